@@ -71,7 +71,7 @@ struct ExploreCommand {
     app.add_option("--latency", latency_ms, "One-way latency between nodes, milliseconds")
         ->check(decimal_number(Bound::above, 0, longest_latency_ms))
         ->default_str("100");
-    app.add_option("--seed", seed, "Decides what the nodes' clocks show")
+    app.add_option("--seed", seed, "Decides what the nodes' clocks show, and what --sample draws")
         ->check(whole_number())
         ->capture_default_str();
     app.add_option("-k,--deviations", deviations, "Most deviations of a run")
@@ -105,6 +105,11 @@ struct ExploreCommand {
                    "Do shard i of N only, counted from 0: every N-th first deviation, with all "
                    "that follow it. All N together are the whole search")
         ->type_name("i/N");
+    app.add_option("--sample", sample,
+                   "Not exhaustive: after each first deviation follow only so many next ones at "
+                   "each step, drawn from --seed. For searches that are too large to finish")
+        ->check(whole_number(1, UINT32_MAX))
+        ->default_str("all");
     app.add_option("--limit", runs_most, "Stop after so many runs")
         ->check(whole_number(1))
         ->default_str("none");
@@ -171,6 +176,7 @@ struct ExploreCommand {
     chosen.messages_most = messages_most;
     chosen.jobs = jobs;
     chosen.shard = choose_shard(shard, [](const char* name) { return std::getenv(name); }).shard;
+    chosen.sample = sample;
     chosen.runs_most = runs_most.value_or(UINT64_MAX);
     chosen.keep_going = keep_going;
     if (!failing_folder.empty()) chosen.failing_kept = failing_kept;
@@ -373,6 +379,7 @@ struct ExploreCommand {
   std::optional<std::uint64_t> messages_most;
   unsigned jobs = std::max(1U, std::thread::hardware_concurrency());
   std::string shard;
+  std::optional<std::uint32_t> sample;
   std::optional<std::uint64_t> runs_most;
   bool keep_going = false;
   bool count_only = false;

@@ -459,6 +459,37 @@ TEST(Explorer, MakesEveryRunInOneShard) {
   EXPECT_EQ(failing, whole.failing());
 }
 
+TEST(Explorer, ASampleHasEveryFirstDeviationAndFewOfThoseThatFollow) {
+  ExploreOptions options = cluster(core::StrategyKind::rounds, 2, 3);
+  options.kinds = only({DeviationKind::kill}, 3);
+  const auto whole = count_patterns(options).front().by_deviations;
+  options.sample = 2;
+  const Exploration sampled = explore(options);
+  // After a restart there is always more to kill.
+  EXPECT_THAT(sampled.placements.front().runs_by_deviations,
+              ElementsAre(1, whole[1], 2 * whole[1], 4 * whole[1]));
+  options.sample = UINT32_MAX;
+  EXPECT_EQ(count_patterns(options).front().by_deviations, whole);
+  options.sample = 0;
+  EXPECT_THROW(explore(options), std::invalid_argument);
+}
+
+TEST(Explorer, ASampleFollowsFromTheSeed) {
+  ExploreOptions options = cluster(core::StrategyKind::flood, 2, 2);
+  options.sample = 1;
+  const auto drawn = [&](std::uint64_t seed) {
+    options.simulation.test.seed = seed;
+    std::vector<std::pair<Duration, DeviationKind>> followers;
+    list_patterns(options, [&](Placement, const Pattern& pattern) {
+      if (pattern.size() == 2) followers.emplace_back(pattern[1].at, pattern[1].kind());
+      return true;
+    });
+    return followers;
+  };
+  EXPECT_EQ(drawn(1), drawn(1));
+  EXPECT_NE(drawn(1), drawn(2));
+}
+
 TEST(Explorer, MakesExactlyAsManyRunsAsItMay) {
   ExploreOptions options = cluster(core::StrategyKind::reliable_flood, 2, 2);
   options.kinds = only({DeviationKind::loss, DeviationKind::freeze}, 2);

@@ -109,6 +109,7 @@ std::string what_is_explored(const workbench::ExploreOptions& options, std::stri
                         core::format_duration(budget.median));
   }
   text += fmt::format("; up to {}", workbench::count_of(options.deviations, "deviation"));
+  if (options.sample) text += fmt::format(", only a sample of {} at each step", *options.sample);
   if (options.shard.count > 1) {
     text += fmt::format(", shard {} of {}", options.shard.index, options.shard.count);
   }
@@ -226,6 +227,7 @@ json::object exploration_json(const workbench::ExploreOptions& options,
   }
   chosen["deviations"] = options.deviations;
   chosen["kinds"] = kinds_text(options.kinds);
+  if (options.sample) chosen["sample"] = *options.sample;
   chosen["shard"] = fmt::format("{}/{}", options.shard.index, options.shard.count);
   return {{"options", std::move(chosen)},     {"end", name_of(exploration.end)},
           {"runs", exploration.runs()},       {"auxiliary_runs", exploration.auxiliary_runs},

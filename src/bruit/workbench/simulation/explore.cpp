@@ -35,6 +35,7 @@ void check(const ExploreOptions& options) {
         "the explorer needs one constant latency above zero on all links, and nodes that start at "
         "once");
   }
+  if (options.sample == 0U) throw std::invalid_argument("a sample of 0; expected at least 1");
   if (options.placements.empty()) {
     throw std::invalid_argument("no placement of values; expected at least one");
   }
@@ -127,7 +128,9 @@ class Explorer {
   void begin_stage(Pattern units, Lacking lacking) {
     units_ = std::move(units);
     weights_.assign(units_.size(), 1);
-    for (unsigned more = 1; more < lacking.deviations + (lacking.value ? 1 : 0); ++more) {
+    // In a sample equally many follow each.
+    const unsigned steps = options_.sample ? 1 : lacking.deviations + (lacking.value ? 1 : 0);
+    for (unsigned more = 1; more < steps; ++more) {
       for (std::size_t i = 0; i < units_.size(); ++i) {
         weights_[i] *= static_cast<double>(units_.size() - i);
       }

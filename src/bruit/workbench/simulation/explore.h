@@ -64,6 +64,9 @@ struct ExploreOptions {
   // Of the first deviations at each stage only those of this shard are followed. The run without
   // any deviation belongs to the first shard.
   Shard shard;
+  // For searches too large to finish: of the ways in which a pattern can go on after its first
+  // deviation only so many (at least 1) are followed at each step, drawn evenly from the seed.
+  std::optional<std::uint32_t> sample;
   std::uint64_t runs_most = UINT64_MAX;
   bool keep_going = false;       // else the search ends with the first pattern that fails
   std::size_t failing_kept = 0;  // of each placement, so many patterns that fail are remembered
@@ -73,7 +76,7 @@ struct ExploreOptions {
 std::vector<KindLimit> any_kind(unsigned deviations);
 
 // On each link in each direction 40, and for each deviation 40 more, five a second for the first
-// ten seconds that it lasts, and one a second from there. A guess: nodes may repeat themselves
+// 20 seconds that it lasts, and one a second from there. A guess: nodes may repeat themselves
 // often for a while, but must back off.
 std::uint64_t default_message_limit(std::uint32_t node_count, std::span<const Deviation> pattern);
 

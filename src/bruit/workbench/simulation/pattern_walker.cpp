@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
+#include "bruit/workbench/basics/random.h"
 
 namespace bruit::workbench {
 
@@ -178,6 +179,11 @@ Pattern PatternWalker::choices(Lacking lacking) {
   deviations_.add_changes(pattern_, reach);
   deviations_.choices(events_, pattern_, kinds, reach, next);
   if ((kinds & set_of(DeviationKind::hold)) != 0) add_late_messages(reach, last, next);
+  if (last && options_.sample && next.size() > *options_.sample) {
+    // From the run itself, so it makes no difference which thread or shard comes here.
+    Random(result.seed, result.trace_hash).shuffle(std::span(next));
+    next.resize(*options_.sample);
+  }
   std::stable_sort(next.begin(), next.end(), [](const Deviation& a, const Deviation& b) {
     return place_of(a) < place_of(b);
   });
