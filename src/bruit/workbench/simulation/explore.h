@@ -65,7 +65,8 @@ struct ExploreOptions {
   // any deviation belongs to the first shard.
   Shard shard;
   // For searches too large to finish: of the ways in which a pattern can go on after its first
-  // deviation only so many (at least 1) are followed at each step, drawn evenly from the seed.
+  // deviation only so many (at least 1) are followed at each step, drawn evenly from the seed. A
+  // held message counts as one, with all its releases.
   std::optional<std::uint32_t> sample;
   std::uint64_t runs_most = UINT64_MAX;
   bool keep_going = false;       // else the search ends with the first pattern that fails

@@ -7,6 +7,21 @@
 #include "bruit/workbench/basics/random.h"
 
 namespace bruit::workbench {
+namespace {
+
+// Keeps `wanted` of both lists together, each with the same chance (selection sampling).
+void keep_sample(std::size_t wanted, Random random, Pattern& next, std::vector<Arrival>& held) {
+  std::size_t left = next.size() + held.size();
+  const auto is_left_out = [&](const auto&) {
+    if (random.below(left--) >= wanted) return true;
+    --wanted;
+    return false;
+  };
+  std::erase_if(next, is_left_out);
+  std::erase_if(held, is_left_out);
+}
+
+}  // namespace
 
 std::size_t faults_in(const Pattern& pattern) {
   return static_cast<std::size_t>(std::count_if(
@@ -178,12 +193,13 @@ Pattern PatternWalker::choices(Lacking lacking) {
   }
   deviations_.add_changes(pattern_, reach);
   deviations_.choices(events_, pattern_, kinds, reach, next);
-  if ((kinds & set_of(DeviationKind::hold)) != 0) add_late_messages(reach, last, next);
-  if (last && options_.sample && next.size() > *options_.sample) {
-    // From the run itself, so it makes no difference which thread or shard comes here.
-    Random(result.seed, result.trace_hash).shuffle(std::span(next));
-    next.resize(*options_.sample);
+  std::vector<Arrival> held;
+  if ((kinds & set_of(DeviationKind::hold)) != 0) held = may_be_held(reach, last);
+  // Drawn from the run itself, so it makes no difference which thread or shard comes here.
+  if (last && options_.sample) {
+    keep_sample(*options_.sample, Random(result.seed, result.trace_hash), next, held);
   }
+  for (const Arrival& arrival : held) add_releases(arrival, next);
   std::stable_sort(next.begin(), next.end(), [](const Deviation& a, const Deviation& b) {
     return place_of(a) < place_of(b);
   });
@@ -204,21 +220,24 @@ KindSet PatternWalker::allowed(Lacking lacking) const {
   return kinds;
 }
 
-void PatternWalker::add_late_messages(const Reach& reach, const std::optional<Place>& last,
-                                      Pattern& next) {
+std::vector<Arrival> PatternWalker::may_be_held(const Reach& reach,
+                                                const std::optional<Place>& last) const {
+  std::vector<Arrival> held;
   for (const Arrival& arrival : events_.arrivals()) {
-    Deviation late{arrival.at, MessageLate{arrival.message, {}, {}}};
-    if (!reach.contains(arrival.at) || (last && place_of(late) <= *last)) continue;
-    late.what = MessageLost{arrival.message};
-    pattern_.push_back(late);
-    without_message_.clear();
-    ++tally_->auxiliary_runs;
-    runner_.run(pattern_, &without_message_);
-    pattern_.pop_back();
-    for (const auto& [at, until] : releases(without_message_, arrival)) {
-      late.what = MessageLate{arrival.message, at, until};
-      next.push_back(late);
-    }
+    const Deviation late{arrival.at, MessageLate{arrival.message, {}, {}}};
+    if (reach.contains(arrival.at) && (!last || *last < place_of(late))) held.push_back(arrival);
+  }
+  return held;
+}
+
+void PatternWalker::add_releases(const Arrival& arrival, Pattern& next) {
+  pattern_.push_back({arrival.at, MessageLost{arrival.message}});
+  without_message_.clear();
+  ++tally_->auxiliary_runs;
+  runner_.run(pattern_, &without_message_);
+  pattern_.pop_back();
+  for (const auto& [at, until] : releases(without_message_, arrival)) {
+    next.push_back({arrival.at, MessageLate{arrival.message, at, until}});
   }
 }
 

@@ -81,8 +81,9 @@ class PatternWalker {
   void count(std::vector<FailureCount>& failures, const FailureKind& kind) const;
   Pattern choices(Lacking lacking);
   KindSet allowed(Lacking lacking) const;
-  // When a message can be released depends on what its lack brings about.
-  void add_late_messages(const Reach& reach, const std::optional<Place>& last, Pattern& next);
+  std::vector<Arrival> may_be_held(const Reach& reach, const std::optional<Place>& last) const;
+  // When a message can be released depends on what its lack brings about: that takes a run.
+  void add_releases(const Arrival& arrival, Pattern& next);
 
   const ExploreOptions& options_;
   const Deviations& deviations_;
