@@ -12,7 +12,7 @@
 
 #include "bruit/workbench/basics/random.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::hunt_test {
 namespace {
 
 using Kind = TestOutcome::Kind;
@@ -24,6 +24,8 @@ class InstantJobs final : public TestJobs {
       : program_(std::move(program)) {}
 
   std::size_t width() const override { return 20; }
+  std::size_t undisturbed_width() const override { return cores; }
+  std::size_t running() const { return running_.size(); }
   void start(const HuntCase& test, std::uint64_t ticket) override {
     EXPECT_LT(running_.size(), width());
     running_.push_back({ticket,
@@ -50,6 +52,7 @@ class InstantJobs final : public TestJobs {
   }
 
   std::function<std::set<std::string>(const HuntCase&)> mistakes;
+  std::size_t cores = 20;
   bool never_begin = false;
   std::uint64_t started = 0;
   std::uint64_t waits_in_vain = 0;  // before the first test ends
@@ -88,6 +91,17 @@ TEST(Hunt, FindsTheOneFaultThatBreaksAProgram) {
   EXPECT_EQ(size.nodes, 1U);
   EXPECT_EQ(size.faults, 1U);
   EXPECT_LE(size.operations, 6U);
+  EXPECT_EQ(result.find->failed_again, 10U);
+}
+
+// As a node does that takes ids from its clock: on a crowded machine no two come within one tick.
+TEST(Hunt, ShrinksAndCountsOnAMachineThatIsNotCrowded) {
+  InstantJobs jobs(
+      [&](const HuntCase&) { return jobs.running() < jobs.cores ? Kind::failed : Kind::passed; });
+  jobs.cores = 2;
+  const HuntResult result = hunt(plan(), until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(size_of(result.find->test).operations, 1U);
   EXPECT_EQ(result.find->failed_again, 10U);
 }
 
@@ -208,4 +222,4 @@ TEST(Hunt, EndsAtOnceWhenItIsStopped) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::hunt_test

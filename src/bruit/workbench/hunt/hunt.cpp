@@ -174,7 +174,7 @@ class Hunt {
     for (std::size_t i = 0; i < tests.size(); ++i) waiting.insert(waiting.end(), at_once, i);
     std::size_t running = 0;
     while (running + waiting.size() > 0 && !stopped() && !is_decided(tallies, tries)) {
-      for (; !waiting.empty() && running < jobs_.width(); ++running) {
+      for (; !waiting.empty() && running < jobs_.undisturbed_width(); ++running) {
         jobs_.start(tests[waiting.front()], started.size());
         started.push_back(waiting.front());
         waiting.pop_front();

@@ -7,7 +7,7 @@
 // Programs do not always repeat themselves. So a smaller test counts only if it fails each time
 // that it is tried, and by the same mistake. The last figure says how far the outcome can be
 // trusted. If the smallest fails too seldom, the next larger one is counted too, and the surer one
-// is the outcome.
+// is the outcome. Whoever runs it again does so on a calm machine, so only the search crowds it.
 //
 // Nodes get less time to recover than Maelstrom gives them, since most need little. When they are
 // counted, they get all of it. If a test that judges the last reads then never fails, the nodes are

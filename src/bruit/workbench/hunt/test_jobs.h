@@ -41,6 +41,8 @@ class TestJobs {
 
   // Most tests at once.
   virtual std::size_t width() const = 0;
+  // Most at once, 1 to width(), if each is to run as it would alone on the machine.
+  virtual std::size_t undisturbed_width() const { return width(); }
   // Fewer than width() are running.
   virtual void start(const HuntCase& test, std::uint64_t ticket) = 0;
   struct Done {

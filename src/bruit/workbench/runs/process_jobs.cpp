@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <stdexcept>
 #include <string_view>
@@ -43,6 +44,12 @@ ProcessJobs::ProcessJobs(ProcessJobOptions options)
 }
 
 ProcessJobs::~ProcessJobs() { cancel(); }
+
+// A test that never waits keeps a core busy.
+std::size_t ProcessJobs::undisturbed_width() const {
+  if (last_waited_) return width();
+  return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, width());
+}
 
 // A test that is killed cannot end what its nodes have left to itself. Each that is ended here may
 // leave others.
@@ -106,6 +113,7 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       Done done{ticket, outcome_of(job)};
       const auto waited = std::chrono::duration_cast<JobPace::Clock::duration>(
           options_.skips_waiting ? done.outcome.waited_for_timers : job.planned);
+      last_waited_ = !options_.skips_waiting || done.outcome.has_timers();
       pace_.ended(job.began, now, now - job.began - waited);
       running_.erase(ticket);
       return done;

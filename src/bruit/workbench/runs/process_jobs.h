@@ -34,6 +34,7 @@ class ProcessJobs final : public TestJobs {
   ProcessJobs& operator=(const ProcessJobs&) = delete;
 
   std::size_t width() const override { return pace_.width(); }
+  std::size_t undisturbed_width() const override;
   void start(const HuntCase& test, std::uint64_t ticket) override;
   std::optional<Done> wait(std::chrono::milliseconds timeout) override;
   // With all that their nodes have started.
@@ -58,7 +59,8 @@ class ProcessJobs final : public TestJobs {
   JobPace pace_;
   std::map<std::uint64_t, Job> running_;  // by ticket
   std::uint64_t started_ = 0;
-  bool has_run_ = false;  // some test, and left results
+  bool last_waited_ = true;  // the test that ended last, for time to pass
+  bool has_run_ = false;     // some test, and left results
 };
 
 }  // namespace bruit::workbench
