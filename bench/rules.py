@@ -31,6 +31,7 @@ ROWS = [
     ("m10-seeks-nobody", "3d, majorities-ring", ["--challenge", "3d", *RING]),
     ("m11-trusts-its-parent", "3d, majorities-ring", ["--challenge", "3d", *RING]),
     ("r1-straight-in-any-case", "3d, 105 ms over hops of 200", ["--challenge", "3d", "--latency", "200", "--max-latency", "105ms", "--median-latency", "105ms"]),
+    ("r3-one-gather-a-round", "3d, reorder", ["--challenge", "3d", "--faults", "reorder"]),
     ("r3-waits-for-the-next-round", "3d, uniform", ["--challenge", "3d", "--latency-dist", "uniform"]),
     ("r4-nothing-hurries", "3d, uniform", ["--challenge", "3d", "--latency-dist", "uniform"]),
     ("r5-asks-once", "3d, loss=0.05", ["--challenge", "3d", "--faults", "loss=0.05"]),

@@ -3,7 +3,7 @@
 
 #include "core/rounds/membership_node.h"
 
-namespace bruit::core {
+namespace bruit::core::membership_place_test {
 namespace {
 
 using namespace membership_alone;
@@ -162,7 +162,7 @@ TEST(MembershipM3, IfNobodyHasNewsTheMostSeniorThatAnsweredIsTheParent) {
 
 // --- M4: a node that finds nobody ranked above it is a root ---
 
-TEST(MembershipM4, TellsItsChildrenAndSoonAsksEverybodyElse) {
+TEST(MembershipM4, TellsItsChildrenAndAtOnceAsksThoseRankedBelowIt) {
   InTree node(1);
   const Time last = node->standing(node.now()).epoch.spoken;
   node.hear(3);
@@ -175,8 +175,8 @@ TEST(MembershipM4, TellsItsChildrenAndSoonAsksEverybodyElse) {
   EXPECT_EQ(node->root(), NodeId{1});
   EXPECT_TRUE(node.wants<TellChildren>());
   EXPECT_FALSE(node->is_silent(NodeId{3}));
-  node.run(seconds(1));
   for (const std::uint32_t other : {2U, 4U, 5U, 6U}) EXPECT_TRUE(node.asked(other)) << other;
+  node.run(seconds(1));
   EXPECT_FALSE(node.asked(3)) << "a child, and it hears it";
 }
 
@@ -192,6 +192,17 @@ TEST(MembershipM4, IsInNoHurryIfNobodyAnswers) {
 }
 
 // --- M5: if nobody answers a search, the network has stalled ---
+
+TEST(MembershipM5, AQuestionThatWasHeldUpGivesAnswersAnotherHop) {
+  InTree node(1);
+  node.parent_is_silent();
+  node.run(InTree::timeout - milliseconds(1));
+  node.hello(at({2}, node.now()));
+  node.run(InTree::timeout / 2 - milliseconds(1));
+  EXPECT_TRUE(node->is_searching());
+  node.run(milliseconds(1));
+  EXPECT_TRUE(node->is_root());
+}
 
 TEST(MembershipM5, WaitsOnceIfNobodyAnswersAtAll) {
   InTree node(1);
@@ -339,4 +350,4 @@ TEST(MembershipM7, OfTwoThatTakeEachOtherForTheirParentTheSeniorIsTheRoot) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::membership_place_test

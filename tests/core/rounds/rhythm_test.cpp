@@ -6,7 +6,7 @@
 
 #include <optional>
 
-namespace bruit::core {
+namespace bruit::core::rhythm_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -198,6 +198,37 @@ TEST_F(RhythmR3, ArrivesEarlierWhereLatencyVaries) {
             milliseconds(300) - tree.parent.smoothed() - early - 4 * tree.parent.spread());
 }
 
+// A round trip of 300 ms among those of 200 makes a margin of 100 ms.
+class RhythmR3Margin : public Child {
+ protected:
+  RhythmR3Margin() {
+    tree.parent.add(now, now + milliseconds(300), none);
+    told(period);
+    wait(in_time_for(period) - milliseconds(80));
+  }
+};
+
+TEST_F(RhythmR3Margin, WhatIsNewWithinItLeavesHalfwayToItsEnd) {
+  news();
+  EXPECT_EQ(leaves(), milliseconds(40));
+  wait(milliseconds(30));
+  news();
+  EXPECT_EQ(leaves(), milliseconds(10)) << "more values do not hold it up";
+}
+
+TEST_F(RhythmR3Margin, AThousandValuesWithinItTakeTenGathersAtMost) {
+  int gathers = 0;
+  for (int value = 0; value < 1000; ++value) {
+    news();
+    wait(std::chrono::microseconds(80));
+    if (leaves() > none) continue;
+    gather();
+    ++gathers;
+  }
+  EXPECT_GT(gathers, 1);
+  EXPECT_LE(gathers, 10);
+}
+
 TEST_F(RhythmR3, GathersAtOnceIfItIsToldNothing) {
   news();
   EXPECT_EQ(leaves(), none);
@@ -262,14 +293,22 @@ using RhythmR4Root = Root;
 
 TEST_F(RhythmR4Child, AValueThatWouldBeLateLeavesEarly) {
   told(milliseconds(900), seconds(1));
+  wait(milliseconds(1));
   own_value();
   EXPECT_EQ(leaves(), latest_at_child);
 }
 
 TEST_F(RhythmR4Child, SoDoesOneFromBelow) {
   told(milliseconds(900), seconds(1));
+  wait(milliseconds(1));
   news(milliseconds(150));
   EXPECT_EQ(leaves(), latest_at_child - milliseconds(150));
+}
+
+TEST_F(RhythmR4Child, WhoLearnsItFromAScatterGathersAtOnce) {
+  told(milliseconds(900), seconds(1));
+  news(milliseconds(150));
+  EXPECT_EQ(leaves(), none);
 }
 
 TEST_F(RhythmR4Child, WhatIsTooLateAlreadyMayWait) {
@@ -298,13 +337,15 @@ TEST_F(RhythmR4Root, WhatIsTooLateAlreadyMayWait) {
   EXPECT_EQ(next(), period);
 }
 
-TEST_F(RhythmR4Root, WhatIsLaterThanLostMessagesExplainIsCutAtOnceButNotTwice) {
+TEST_F(RhythmR4Root, WhatIsLaterThanLostMessagesExplainIsFlushedAfterAQuarterOfAHop) {
   wait(milliseconds(100));
   EXPECT_FALSE(news(milliseconds(1099)));
-  EXPECT_TRUE(news(milliseconds(1100))) << "two messages in a row were lost";
-  rhythm.flush(true, tree, now);
+  EXPECT_EQ(next(), period - milliseconds(100));
   EXPECT_FALSE(news(milliseconds(1100)));
-  EXPECT_EQ(next(), milliseconds(25)) << "one flush for all of them";
+  EXPECT_EQ(next(), milliseconds(25)) << "two messages in a row were lost";
+  wait(milliseconds(10));
+  EXPECT_FALSE(news(milliseconds(1100)));
+  EXPECT_EQ(next(), milliseconds(15)) << "one flush for all of them";
 }
 
 // --- R5: a gather is answered by the first scatter that can have left after it came ---
@@ -542,4 +583,4 @@ TEST_F(RhythmR8, NoticesByATimerThatComesLate) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::rhythm_test

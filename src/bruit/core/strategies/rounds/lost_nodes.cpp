@@ -1,6 +1,7 @@
 #include "bruit/core/strategies/rounds/lost_nodes.h"
 
 #include <algorithm>
+#include <tuple>
 
 namespace bruit::core {
 
@@ -47,8 +48,9 @@ std::vector<NodeId> LostNodes::take_due(Duration round_trip, Time now) {
   for (const auto& [node, lost] : lost_) {
     if (!lost.asked || now - *lost.asked >= interval * 15 / 16) due.push_back(node);
   }
-  std::stable_sort(due.begin(), due.end(),
-                   [this](NodeId a, NodeId b) { return lost_.at(a).asked < lost_.at(b).asked; });
+  std::sort(due.begin(), due.end(), [this](NodeId a, NodeId b) {
+    return std::tie(lost_.at(a).asked, a) < std::tie(lost_.at(b).asked, b);
+  });
   const std::size_t most = in_a_hurry ? (due.size() + 3) / 4 : 1;
   if (due.size() > most) due.resize(most);
   return due;

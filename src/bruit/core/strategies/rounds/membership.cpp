@@ -56,6 +56,7 @@ NodeId Membership::root() const {
 // Who searches stands for nobody but itself.
 Path Membership::path() const {
   Path result;
+  result.reserve(hops_to_root() + 1);
   if (const Child* child = as_child()) result = child->standing.path;
   result.push_back(self_);
   return result;
@@ -289,6 +290,11 @@ void Membership::consider_stranger(NodeId from, const Standing& standing, Time n
 void Membership::consider_answer(Searching& searching, NodeId from, const Standing& standing,
                                  Time now) {
   if (known(from).deaf_since) return;
+  if (self_ < from && searching.search.answers.empty()) {
+    // M5. If a stall held up its question, this node's own have only just arrived, too.
+    const Time answered_by = now + round_trips_.longest_timeout() / 2;
+    searching.search.ends = std::max(searching.search.ends, answered_by);
+  }
   searching.search.answers[from] = standing;
   if (standing.root() != searching.former_root || is_on(standing.path)) return;
   const bool parent_lives = from == searching.former_parent;  // only messages were lost

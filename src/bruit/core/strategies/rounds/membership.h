@@ -18,8 +18,10 @@
 //     (root_epochs.h). If nobody has any, the highest-ranked node that answered is the parent:
 //     either it still hears the root, or it will be the root.
 // M4  A node that finds nobody ranked above it is a *root*. It tells its children; whoever else it
-//     has not just heard is silent (M8).
+//     has not just heard is silent (M8). Unless nobody answered, it asks those ranked below it at
+//     once.
 // M5  If nobody answers a search at all, the network has stalled rather than failed: it waits once.
+//     If the first word is another one's question, answers get the time of one more hop.
 // M6  Who hears of a tree with a higher-ranked root joins it, if that is current; who hears of one
 //     with a lower-ranked root tells where it stands itself. Of two places in one tree the better
 //     one is the layout's, if it is no deeper than it should be, or, in a tree that failures made
@@ -248,6 +250,7 @@ class Membership {
   void return_to_layout(Time now);
   void ask_below_higher_root(Time now);
   void seek_other_trees();
+  void give_up_lost(Time now);
   void ask_lost(Time now);
   // Who may reach others that this node does not.
   std::vector<NodeId> helpers() const;

@@ -182,6 +182,8 @@ void Membership::become_root(bool alone, Time now) {
   const auto consider = [&](NodeId node) {
     if (is_served(node) && heard_within(node, 2 * round_trips_.timeout(node), now)) return;
     lose(node, !alone, now);
+    // No search asks these, and those of them that have nothing to say notice nothing.
+    if (!alone && self_ < node) ask_in_reaction(node, Ask::With::digest, now);
   };
   for (const NodeId node : higher_ranked(now)) consider(node);
   const std::uint32_t first = layout_.first_child(self_);

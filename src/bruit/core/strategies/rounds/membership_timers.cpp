@@ -205,9 +205,8 @@ void Membership::seek_other_trees() {
 }
 
 // M8
-void Membership::ask_lost(Time now) {
+void Membership::give_up_lost(Time now) {
   for (const NodeId node : lost_.all()) {
-    if (is_root()) break;
     const bool is_guest = is_child(node) && layout_.parent(node) != self_;
     const bool given_up =
         !is_child(node) || (is_guest && now - *lost_.silent_since(node) >= guest_timeout);
@@ -218,6 +217,11 @@ void Membership::ask_lost(Time now) {
     lost_.remove(node);
     set_child(node, false);
   }
+}
+
+// M8
+void Membership::ask_lost(Time now) {
+  if (!is_root()) give_up_lost(now);
   if (lost_.empty()) return;
   // All hang below the highest-ranked root in the end. So it has everybody sought who is silent,
   // not only its own children.

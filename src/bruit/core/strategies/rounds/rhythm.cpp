@@ -12,6 +12,9 @@ using std::chrono::milliseconds;
 
 // How much before its parent's flush a gather should arrive. Guess: timers of an ordinary machine.
 constexpr Duration early_arrival = milliseconds(2);
+// R3. What is new within so small a margin waits for the next round. Measured: on 3d with
+// Maelstrom's jitter another gather costs more than it saves.
+constexpr Duration slight_margin = milliseconds(8);
 // R6. Guess: a few rounds of challenge 3d, so that most acknowledgements ride on a gather.
 constexpr Duration acknowledge_after = milliseconds(800);
 // In a large cluster few nodes have something to gather in a round, and most would acknowledge by
@@ -97,12 +100,8 @@ bool Rhythm::on_news_at_root(Duration age, const Tree& tree, Time now) {
   if (age >= budget_.worst + 2 * repeat) {
     BRUIT_MARK("rounds.R4.later-than-losses-explain");
     // Many may bring such values at once: one flush for all of them.
-    const Time soonest = root.last_flush + tree.hop.late / 4;
-    if (soonest <= now) return true;
-    root.next_flush = std::min(*root.next_flush, soonest);
-    return false;
-  }
-  if (can_be_in_time && !tree.anybody_silent) {
+    root.next_flush = std::min(*root.next_flush, now + tree.hop.late / 4);
+  } else if (can_be_in_time && !tree.anybody_silent) {
     BRUIT_MARK("rounds.R4.flushes-early");
     root.next_flush = std::min(*root.next_flush, std::max(latest, now));
   }
@@ -152,13 +151,14 @@ void Rhythm::take_phase(ChildState& child, const std::optional<Scatter::Phase>& 
   child.phase.reset();
   if (!told) return;
   // How much a latency varies is not known from a few samples.
-  const Duration varies =
+  const Duration margin =
       tree.parent.confirmed() ? 4 * tree.parent.spread() : tree.parent.smoothed() / 64;
-  child.phase =
-      Phase{.told_at = now,
-            .gather_at = now + told->collect_in - tree.parent.smoothed() - early_arrival - varies,
-            .scatter_arrives = now + told->scatter_in,
-            .period = told->period};
+  const Time last = now + told->collect_in - tree.parent.smoothed() - early_arrival;
+  child.phase = Phase{.told_at = now,
+                      .gather_at = last - margin,
+                      .last_gather_at = margin > slight_margin ? last : last - margin,
+                      .scatter_arrives = now + told->scatter_in,
+                      .period = told->period};
 }
 
 // Otherwise gathers are always for a later round than the next. (Up to the root and back.)
@@ -187,26 +187,40 @@ Time Rhythm::first_answer(const Phase& phase, Time gathered_at, const Tree& tree
   return phase.scatter_arrives + (late + phase.period - Duration(1)) / phase.period * phase.period;
 }
 
-void Rhythm::plan_gather(const Tree& tree, Time now) {
-  ChildState& child = this->child();
+// R3
+Time Rhythm::regular_departure(const ChildState& child, const Tree& tree, Time now) {
   const auto& phase = child.phase;
   if (!phase || now > phase->scatter_arrives + tree.parent_timeout) {
     // The answer to a gather that is under way will tell the phase.
-    child.gather_at = child.answer_due ? *child.answer_due : now;
-  } else if (now > phase->gather_at && has_time_for_answer(*phase, tree)) {
+    return child.answer_due.value_or(now);
+  }
+  if (now > phase->gather_at && now <= phase->last_gather_at) {
+    BRUIT_MARK("rounds.R3.follows-within-the-margin");
+    // One gather is cheaper than an early flush to everybody. Each halves what is left of the
+    // margin, so their number grows only with the logarithm of the load.
+    const Time halfway = now + (phase->last_gather_at - now) / 2;
+    return std::min(child.gather_at.value_or(halfway), halfway);
+  }
+  if (now > phase->gather_at && has_time_for_answer(*phase, tree)) {
     BRUIT_MARK("rounds.R3.has-just-missed-it");
     // Otherwise the gather for it has left, and the scatter that answers it tells the next.
-    child.gather_at = now == phase->told_at ? now : phase->scatter_arrives + RoundTrips::slack;
-  } else {
-    child.gather_at = std::max(next_gather(*phase, now), now);
+    return now == phase->told_at ? now : phase->scatter_arrives + RoundTrips::slack;
   }
+  return std::max(next_gather(*phase, now), now);
+}
+
+void Rhythm::plan_gather(const Tree& tree, Time now) {
+  ChildState& child = this->child();
+  child.gather_at = regular_departure(child, tree, now);
   if (!child.oldest_news) return;
   // R4
   const std::int64_t hops = tree.hops_to_root + tree.depth;
   const Time latest = latest_departure(*child.oldest_news, budget_.worst, hops, tree);
-  if (latest + budget_.worst / 20 >= now) {
-    child.gather_at = std::min(*child.gather_at, std::max(latest, now));
-  }
+  const bool is_too_late = latest + budget_.worst / 20 < now;
+  if (is_too_late || *child.gather_at <= std::max(latest, now)) return;
+  BRUIT_MARK("rounds.R4.gathers-early");
+  const bool just_told = child.phase && now == child.phase->told_at;
+  child.gather_at = just_told ? now : std::max(latest, now);
 }
 
 // When the answer to a gather that leaves now should have come.

@@ -9,13 +9,15 @@
 // R2  A root that is idle flushes at once when something comes. While values flow it flushes once
 //     in a period, and each scatter tells when it will next. A round with nothing new sends
 //     nothing.
-// R3  A child gathers just in time for its parent's next flush. Who has just missed it is better
-//     late for this round than a whole round later. A flush that was never told is taken to be a
-//     period after the last.
+// R3  A child gathers just in time for its parent's next flush, with a margin where latency varies.
+//     What is new within that margin follows in another gather. Who has just missed the flush is
+//     better late for this round than a whole round later. A flush that was never told is taken to
+//     be a period after the last.
 // R4  A value that would be late for its budget does not wait for the next round: its node gathers,
 //     and its root flushes, early. (Not while somebody is silent: then the root keeps to its
-//     rounds.) The rhythm that was told stays. What is too late already may wait, unless it is
-//     later than lost messages explain.
+//     rounds.) Who learns that from a scatter gathers at once, so one flush serves all of them. The
+//     rhythm that was told stays. What is too late already may wait, unless it is later than lost
+//     messages explain.
 // R5  A gather with something new is answered by the first scatter that can have left after it
 //     came. If that does not come, the parent is asked once more, and then is silent (Membership,
 //     M2).
@@ -146,7 +148,8 @@ class Rhythm {
   // The parent's last word on when the next round is, on this node's clock.
   struct Phase {
     Time told_at;
-    Time gather_at;        // so that a gather arrives just before the parent collects
+    Time gather_at;        // so that even a slow gather arrives before the parent collects
+    Time last_gather_at;   // so that one of the usual latency does
     Time scatter_arrives;  // the answer to it
     Duration period{};
   };
@@ -169,6 +172,7 @@ class Rhythm {
   static bool has_time_for_answer(const Phase& phase, const Tree& tree);
   static std::int64_t next_round(const Phase& phase, Time now);
   static Time next_gather(const Phase& phase, Time now);
+  static Time regular_departure(const ChildState& child, const Tree& tree, Time now);
   static Time first_answer(const Phase& phase, Time gathered_at, const Tree& tree);
   static Time answer_expected_by(const ChildState& child, bool asks, const Tree& tree, Time now);
   static bool is_missing(const ChildState& child, const Timestamps& times, const Tree& tree);

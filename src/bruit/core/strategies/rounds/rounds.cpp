@@ -45,6 +45,7 @@ void Rounds::restore(std::span<const Entry> journal) {
 }
 
 Rounds::Peer& Rounds::peer(NodeId id) {
+  if (const auto known = peers_.find(id); known != peers_.end()) return known->second;
   const bool passes_on = layout_.parent(id) == self() && layout_.child_count(id) > 0;
   return peers_.try_emplace(id, id, passes_on).first->second;
 }

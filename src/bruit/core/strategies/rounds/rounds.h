@@ -79,6 +79,7 @@ class Rounds final : public Strategy {
     insist,       // whatever Rhythm says
   };
   static constexpr std::size_t timer_count = 11;
+  static constexpr Time never = Time::max();
 
   struct Peer {
     Peer(NodeId id, bool passes_on) : link(id, passes_on) {}
@@ -160,12 +161,10 @@ class Rounds final : public Strategy {
   void ask_parent_again();
 
   // Timers.
-  std::optional<Time>& timer(Timer which) { return timers_[static_cast<std::size_t>(which)]; }
   bool expired(Timer which, Time now) const;
   void on_overdue_answer(Time now);
   void check_children(Time now);
-  Time child_overdue_at(NodeId child, Time unacknowledged_since) const;
-  std::optional<Time> next_child_overdue();
+  Time child_overdue_at(NodeId child, const Link& link) const;
   void ask_for_gaps(Time now);
   void ask_for_overtaken(Time now);
   void name_soon(Time now);
@@ -211,7 +210,7 @@ class Rounds final : public Strategy {
   std::optional<Time> rest_at_;
   NodeId fed_;  // the neighbour that got the last of these parts
 
-  std::array<std::optional<Time>, timer_count> timers_{};
+  std::array<Time, timer_count> timers_{};  // `never` for those that do not run
   std::optional<Time> next_tick_;
   std::size_t pending_ = 0;
   // L3. By then whoever can be reached should hold what the log held up to this position.

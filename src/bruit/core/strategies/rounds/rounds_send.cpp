@@ -83,12 +83,10 @@ void Rounds::scatter_to_children(bool to_all) {
 // Neighbours whose last message was full, in order.
 std::vector<NodeId> Rounds::lacking_the_rest() {
   std::vector<NodeId> lacking;
-  for (const NodeId child : membership_.children()) {
-    if (!membership_.is_silent(child) && peer(child).link.has_rest(log_)) lacking.push_back(child);
+  for (auto& [id, peer] : peers_) {
+    if (!peer.link.has_rest(log_)) continue;
+    if (membership_.is_served(id) || id == membership_.parent()) lacking.push_back(id);
   }
-  const auto parent = membership_.parent();
-  if (parent && peer(*parent).link.has_rest(log_)) lacking.push_back(*parent);
-  std::sort(lacking.begin(), lacking.end());
   return lacking;
 }
 

@@ -21,8 +21,7 @@ constexpr Duration longest_lack = seconds(30);
 }  // namespace
 
 bool Rounds::expired(Timer which, Time now) const {
-  const auto& at = timers_[static_cast<std::size_t>(which)];
-  return at && *at <= now;
+  return timers_[static_cast<std::size_t>(which)] <= now;
 }
 
 void Rounds::on_overdue_answer(Time now) {
@@ -38,30 +37,18 @@ void Rounds::on_overdue_answer(Time now) {
   follow_role(now);
 }
 
-Time Rounds::child_overdue_at(NodeId child, Time unacknowledged_since) const {
+// Never, unless it is a child that is served and owes an acknowledgement.
+Time Rounds::child_overdue_at(NodeId child, const Link& link) const {
+  const auto since = link.unacknowledged_since();
+  if (!since || !membership_.is_served(child)) return never;
   const Duration usual = rhythm_.acknowledgement_wait(members_.count());
   const Duration clocks_differ = usual / 16;
-  return unacknowledged_since + usual + clocks_differ + round_trips_.timeout(child) +
-         RoundTrips::slack;
-}
-
-std::optional<Time> Rounds::next_child_overdue() {
-  std::optional<Time> next;
-  for (const NodeId child : membership_.children()) {
-    if (membership_.is_silent(child)) continue;
-    const auto since = peer(child).link.unacknowledged_since();
-    if (!since) continue;
-    const Time at = child_overdue_at(child, *since);
-    if (!next || at < *next) next = at;
-  }
-  return next;
+  return *since + usual + clocks_differ + round_trips_.timeout(child) + RoundTrips::slack;
 }
 
 void Rounds::check_children(Time now) {
-  for (const NodeId child : std::vector<NodeId>(membership_.children())) {
-    if (membership_.is_silent(child)) continue;
-    const auto since = peer(child).link.unacknowledged_since();
-    if (!since || child_overdue_at(child, *since) > now) continue;
+  for (const auto& [child, peer] : peers_) {
+    if (child_overdue_at(child, peer.link) > now) continue;
     BRUIT_MARK("rounds.L3.a-child-is-silent");
     membership_.on_child_silent(child, now);
   }
@@ -137,30 +124,35 @@ void Rounds::compare(Time now) {
 }
 
 void Rounds::plan_timers() {
-  timers_.fill(std::nullopt);
+  timers_.fill(never);
   if (members_.count() == 1) return;
-  timer(Timer::membership) = membership_.next_tick();
-  timer(Timer::flush) = rhythm_.next_flush();
-  timer(Timer::gather) = rhythm_.gather_at();
-  timer(Timer::answer) = rhythm_.answer_due();
+  Time next = never;
+  // Of several times for one timer the earliest counts.
+  const auto set = [&](Timer which, const std::optional<Time>& time) {
+    if (!time) return;
+    Time& timer = timers_[static_cast<std::size_t>(which)];
+    timer = std::min(timer, *time);
+    next = std::min(next, *time);
+  };
+  set(Timer::membership, membership_.next_tick());
+  set(Timer::flush, rhythm_.next_flush());
+  set(Timer::gather, rhythm_.gather_at());
+  set(Timer::answer, rhythm_.answer_due());
   if (const auto parent = membership_.parent()) {
-    const auto owes_since = peer(*parent).link.owes_since();
-    if (owes_since) {
-      timer(Timer::acknowledge) = *owes_since + rhythm_.acknowledgement_wait(members_.count());
+    if (const auto since = peer(*parent).link.owes_since()) {
+      set(Timer::acknowledge, *since + rhythm_.acknowledgement_wait(members_.count()));
     }
   }
-  const auto earlier = [](std::optional<Time>& timer, const std::optional<Time>& time) {
-    if (time && (!timer || *time < *timer)) timer = time;
-  };
-  timer(Timer::child) = next_child_overdue();
-  for (const auto& [id, peer] : peers_) earlier(timer(Timer::gap), peer.ask_for_gap_at);
-  if (!overtaken_.empty()) timer(Timer::overtaken) = overtaken_[0].ask_at;
-  earlier(timer(Timer::compare), compare_at_);
-  earlier(timer(Timer::compare), compare_children_at_);
-  timer(Timer::rest) = rest_at_;
-  timer(Timer::insist) = insist_at_;
-  next_tick_.reset();
-  for (const auto& at : timers_) earlier(next_tick_, at);
+  for (const auto& [id, peer] : peers_) {
+    set(Timer::child, child_overdue_at(id, peer.link));
+    set(Timer::gap, peer.ask_for_gap_at);
+  }
+  if (!overtaken_.empty()) set(Timer::overtaken, overtaken_[0].ask_at);
+  set(Timer::compare, compare_at_);
+  set(Timer::compare, compare_children_at_);
+  set(Timer::rest, rest_at_);
+  set(Timer::insist, insist_at_);
+  next_tick_ = next == never ? std::nullopt : std::optional(next);
 }
 
 // L3. Links remember what is owed, so it is sent and asked for even if Rhythm never says when.
