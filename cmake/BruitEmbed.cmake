@@ -18,7 +18,7 @@ function(bruit_embed target namespace)
       COMMAND "${CMAKE_COMMAND}" -DINPUT=${file} -DOUTPUT=${source} -DNAMESPACE=${namespace} -DNAME=${name} -P "${script}"
       DEPENDS "${file}" "${script}" VERBATIM)
     target_sources(${target} PRIVATE "${source}")
-    set_source_files_properties("${source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # all are made of the same words
+    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP embedded)
   endforeach()
   file(CONFIGURE OUTPUT "${folder}/include/${target}/embedded.h" @ONLY CONTENT
 "// Generated: the files that are part of the program.

@@ -6,11 +6,11 @@ file(WRITE "${OUTPUT}" "#include <string_view>
 
 namespace ${NAMESPACE} {
 namespace {
-constexpr unsigned char bytes[] = {
+constexpr unsigned char ${NAME}_bytes[] = {
 ${bytes}0x00};
 }  // namespace
 
 std::string_view ${NAME}();
-std::string_view ${NAME}() { return {reinterpret_cast<const char*>(bytes), sizeof(bytes) - 1}; }
+std::string_view ${NAME}() { return {reinterpret_cast<const char*>(${NAME}_bytes), sizeof(${NAME}_bytes) - 1}; }
 }  // namespace ${NAMESPACE}
 ")

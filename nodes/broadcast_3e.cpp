@@ -1,7 +1,7 @@
 // broadcast-3e: the node for challenge 3e, 25 nodes, still fewer messages, latency below 2 s.
 #include <chrono>
 
-#include "bruit/cli/node_program.h"
+#include "bruit/cli/node_main.h"
 
 int main(int argc, char** argv) {
   bruit::core::StrategyOptions defaults;

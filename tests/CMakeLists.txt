@@ -1,6 +1,6 @@
 # Unit tests mirror src/bruit; a folder's .cpp files are one test program.
-# Each source by itself: tests call their helpers alike.
-set(CMAKE_UNITY_BUILD OFF)
+# They are compiled many at a time, and call their helpers alike. So each file has a namespace of its own name.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
@@ -15,8 +15,8 @@ function(bruit_test name)
   add_executable(${name} ${ARGN})
   target_link_libraries(${name} PRIVATE bruit_commands bruit_cli_shared bruit_simulation bruit_workbench bruit_maelstrom
                         bruit_core GTest::gtest GTest::gmock GTest::gtest_main rapidcheck ZLIB::ZLIB test_places)
-  # The optimiser takes a third of the time of compiling a test, and no test needs it.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  # The optimiser takes much of the time of compiling a test, and no test needs it.
+  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-Og>)
   target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}")
   add_dependencies(${name} programs)  # some tests start them
 endfunction()
@@ -70,7 +70,14 @@ if(TARGET examples_test)
   add_dependencies(examples_test examples)
 endif()
 
-# Of a planted fault, sets its `name`, and the `copy` of its source in which the rule is broken.
+# `rounds` once more, each source an object of its own.
+file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/bruit/core/strategies/rounds/*.cpp")
+add_library(rounds_apart OBJECT ${sources})
+set_target_properties(rounds_apart PROPERTIES UNITY_BUILD OFF)
+target_link_libraries(rounds_apart PRIVATE bruit_core)
+
+# Of a planted fault, sets its `name`, the `copy` of its source in which the rule is broken, and the `rest` of `rounds`.
+# Together these take the place of that unit of bruit_core.
 function(bruit_plant fault)
   get_filename_component(name "${fault}" NAME_WE)
   file(STRINGS "${fault}" lines LIMIT_COUNT 2)
@@ -83,6 +90,7 @@ function(bruit_plant fault)
     DEPENDS "${fault}" "${original}" planted/plant.cmake VERBATIM)
   set(name "${name}" PARENT_SCOPE)
   set(copy "${copy}" PARENT_SCOPE)
+  set(rest "$<FILTER:$<TARGET_OBJECTS:rounds_apart>,EXCLUDE,/${source}>" PARENT_SCOPE)
 endfunction()
 
 # Rules of `rounds`, each broken in a copy of its source. Of Link and Membership: the explorer must see it. Of Rhythm:
@@ -93,8 +101,7 @@ function(bruit_planted_faults folder program)
   file(GLOB faults CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/planted/${folder}/*.txt")
   foreach(fault ${faults})
     bruit_plant("${fault}")
-    # It takes the place of the archive's own.
-    add_executable(planted-${name} "${copy}" $<TARGET_OBJECTS:planted_${folder}>)
+    add_executable(planted-${name} "${copy}" ${rest} $<TARGET_OBJECTS:planted_${folder}>)
     target_link_libraries(planted-${name} PRIVATE bruit_workbench bruit_core)
     target_compile_options(planted-${name} PRIVATE -w)  # what a broken rule leaves over
     add_test(NAME planted.${name} COMMAND planted-${name})
@@ -112,7 +119,7 @@ foreach(fault ${faults})
   bruit_plant("${fault}")
   list(APPEND copies "${copy}")
   list(APPEND without without-${name})
-  add_executable(without-${name} EXCLUDE_FROM_ALL "${copy}" $<TARGET_OBJECTS:bruit>)
+  add_executable(without-${name} EXCLUDE_FROM_ALL "${copy}" ${rest} $<TARGET_OBJECTS:bruit>)
   target_link_libraries(without-${name} PRIVATE bruit_commands)
   target_compile_options(without-${name} PRIVATE -w)
 endforeach()
@@ -150,6 +157,11 @@ add_test(NAME package.every_header_compiles_alone
           bruit_maelstrom_headers_verify_interface_header_sets
           bruit_simulation_headers_verify_interface_header_sets)
 set_tests_properties(package.every_header_compiles_alone PROPERTIES LABELS slow PROCESSORS 2)
+
+# The playground names its sources. That one has moved shows without a compiler for WebAssembly, too.
+add_test(NAME playground.finds_its_sources
+  COMMAND "${CMAKE_COMMAND}" -G "${CMAKE_GENERATOR}" -S "${PROJECT_SOURCE_DIR}/src/bruit/playground/module"
+          -B "${CMAKE_CURRENT_BINARY_DIR}/playground_sources" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")
 
 # Ctrl-C during the set-up of ./run and ./check.
 add_test(NAME package.an_interrupted_set_up_ends_with_130

@@ -9,7 +9,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::bad_nodes_test {
 namespace {
 
 using std::chrono::seconds;
@@ -224,4 +224,4 @@ TEST(Arguments, ThatAreWrongAreNamedWithWhatWasExpected) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::bad_nodes_test

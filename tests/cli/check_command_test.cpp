@@ -11,7 +11,7 @@
 #include "cli/bruit_command.h"
 #include "places.h"
 
-namespace bruit::cli {
+namespace bruit::cli::check_command_test {
 namespace {
 
 using testing::HasSubstr;
@@ -172,8 +172,7 @@ TEST(CheckCommand, BadArgumentsAreErrors) {
 TEST(CheckCommand, AHistoryOfAnotherWorkloadIsAnError) {
   const Finished finished = check({"-w", "echo", recorded("g-counter-lost")});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err,
-              HasSubstr("is in this history; it is of another workload than echo"));
+  EXPECT_THAT(finished.err, HasSubstr("is in this history; it is of another workload than echo"));
 }
 
 TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {
@@ -183,4 +182,4 @@ TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::check_command_test

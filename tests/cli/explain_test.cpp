@@ -7,7 +7,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::explain_test {
 namespace {
 
 using testing::AllOf;
@@ -160,4 +160,4 @@ TEST(ExplainInWords, AnAbortedRead) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::explain_test

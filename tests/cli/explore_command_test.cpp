@@ -15,7 +15,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::explore_command_test {
 namespace {
 
 namespace json = boost::json;
@@ -229,4 +229,4 @@ TEST(ExploreCommand, SaysThatAFileCannotBeWrittenBeforeItBegins) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::explore_command_test

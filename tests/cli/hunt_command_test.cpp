@@ -6,7 +6,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::hunt_command_test {
 namespace {
 
 using testing::ContainsRegex;
@@ -75,4 +75,4 @@ TEST(HuntCommand, EndsSoonIfNoNodeEverStarts) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::hunt_command_test

@@ -8,7 +8,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::idle_flags_test {
 namespace {
 
 using testing::HasSubstr;
@@ -93,4 +93,4 @@ TEST(IdleFlags, AreNoneWithTheirOtherHalf) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::idle_flags_test

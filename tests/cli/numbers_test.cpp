@@ -4,7 +4,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::numbers_test {
 namespace {
 
 using testing::HasSubstr;
@@ -24,4 +24,4 @@ TEST(LargeNumbers, InIdsAreToldApartAndWrittenToTheDigit) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::numbers_test

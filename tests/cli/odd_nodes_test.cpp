@@ -12,7 +12,7 @@
 #include "cli/bruit_command.h"
 #include "places.h"
 
-namespace bruit::cli {
+namespace bruit::cli::odd_nodes_test {
 namespace {
 
 using testing::HasSubstr;
@@ -154,4 +154,4 @@ TEST(OriginalsFlags, SoManyTestsAsAreWantedEachWithTheNextSeed) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::odd_nodes_test

@@ -9,7 +9,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::reference_command_test {
 namespace {
 
 using testing::HasSubstr;
@@ -63,4 +63,4 @@ TEST(Completion, IsRefusedForOtherShells) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::reference_command_test

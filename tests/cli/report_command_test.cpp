@@ -7,7 +7,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::report_command_test {
 namespace {
 
 using testing::EndsWith;
@@ -103,4 +103,4 @@ TEST(ChallengeCommand, StoresWhichChallengeItWas) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::report_command_test

@@ -13,7 +13,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::sim_command_test {
 namespace {
 
 using testing::HasSubstr;
@@ -167,4 +167,4 @@ TEST(SimCommand, ReportsWhatIsFinishedWhenItIsInterrupted) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::sim_command_test

@@ -8,7 +8,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::suggestion_test {
 namespace {
 
 using testing::HasSubstr;
@@ -52,4 +52,4 @@ TEST(Suggestion, KnowsTheFlagsOfStrategiesToo) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::suggestion_test

@@ -11,7 +11,7 @@
 #include "bruit/workbench/sweep/sweep_part.h"
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::sweep_command_test {
 namespace {
 
 using testing::AllOf;
@@ -238,4 +238,4 @@ TEST_F(SweepCommandTest, AFolderThatCannotBeMadeIsNamedBeforeTheRuns) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::sweep_command_test

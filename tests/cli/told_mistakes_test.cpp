@@ -8,7 +8,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::told_mistakes_test {
 namespace {
 
 using testing::HasSubstr;
@@ -41,4 +41,4 @@ TEST(ToldMistake, AKeyThatWasWrittenAndIsDenied) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::told_mistakes_test

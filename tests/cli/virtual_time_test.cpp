@@ -10,7 +10,7 @@
 #include "cli/bruit_command.h"
 #include "maelstrom/child.h"
 
-namespace bruit::cli {
+namespace bruit::cli::virtual_time_test {
 namespace {
 
 using testing::HasSubstr;
@@ -161,4 +161,4 @@ TEST(VirtualChallenge, GivesArgumentsToTheStrategy) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::virtual_time_test

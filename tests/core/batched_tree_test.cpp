@@ -6,7 +6,7 @@
 #include "core/cluster.h"
 #include "core/transcript.h"
 
-namespace bruit::core {
+namespace bruit::core::batched_tree_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -118,4 +118,4 @@ TEST(BatchedTree, limits_how_many_values_one_batch_carries) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::batched_tree_test

@@ -10,7 +10,7 @@
 
 #include "bruit/core/coverage_marks.h"
 
-namespace bruit::core {
+namespace bruit::core::coverage_mark_test {
 namespace {
 
 using testing::ElementsAre;
@@ -69,4 +69,4 @@ TEST_F(CoverageMarks, MayBePassedByManyThreadsAtOnce) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::coverage_mark_test

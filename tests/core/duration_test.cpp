@@ -5,7 +5,7 @@
 
 #include <limits>
 
-namespace bruit::core {
+namespace bruit::core::duration_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -59,4 +59,4 @@ TEST(Duration, WhatIsWrittenReadsBack) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::duration_test

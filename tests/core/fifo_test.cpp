@@ -6,7 +6,7 @@
 #include <memory>
 #include <random>
 
-namespace bruit::core {
+namespace bruit::core::fifo_test {
 namespace {
 
 TEST(Fifo, hands_out_items_in_the_order_they_came) {
@@ -67,4 +67,4 @@ TEST(FifoDeathTest, refuses_to_go_beyond_its_end) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::fifo_test

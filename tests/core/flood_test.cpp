@@ -4,7 +4,7 @@
 
 #include <variant>
 
-namespace bruit::core {
+namespace bruit::core::flood_test {
 namespace {
 
 constexpr Time start{};
@@ -77,4 +77,4 @@ TEST(Flood, a_lone_node_delivers_to_itself) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::flood_test

@@ -6,7 +6,7 @@
 #include <queue>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::grid_tree_test {
 namespace {
 
 // Distances from the root by breadth-first search over Maelstrom's grid: the naive model.
@@ -110,4 +110,4 @@ TEST(GridTree, works_for_the_largest_count) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::grid_tree_test

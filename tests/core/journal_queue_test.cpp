@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace bruit::core {
+namespace bruit::core::journal_queue_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -101,4 +101,4 @@ TEST_F(JournalQueueTest, AfterAFailureTheNextClientsValueIsTheAttempt) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::journal_queue_test

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-namespace bruit::core {
+namespace bruit::core::read_double_test {
 namespace {
 
 // What is left of the text, or "refused".
@@ -30,4 +30,4 @@ TEST(ReadDouble, RefusesWhatIsNoNumberOrTooLarge) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::read_double_test

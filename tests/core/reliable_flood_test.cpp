@@ -5,7 +5,7 @@
 #include "core/cluster.h"
 #include "core/transcript.h"
 
-namespace bruit::core {
+namespace bruit::core::reliable_flood_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -106,4 +106,4 @@ TEST(ReliableFlood, drains_when_all_nodes_were_apart_with_full_queues) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::reliable_flood_test

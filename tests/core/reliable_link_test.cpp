@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::reliable_link_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -314,4 +314,4 @@ TEST_F(ReliableLinkTest, can_have_all_its_waits_equal) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::reliable_link_test

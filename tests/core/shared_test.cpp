@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::shared_test {
 namespace {
 
 TEST(Shared, copies_are_the_same_object) {
@@ -39,4 +39,4 @@ TEST(Shared, ends_the_object_with_its_last_holder) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::shared_test

@@ -6,7 +6,7 @@
 
 #include "core/cluster.h"
 
-namespace bruit::core {
+namespace bruit::core::strategies_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -234,4 +234,4 @@ TEST(Strategies, repeat_a_run_exactly_with_the_same_seed) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::strategies_test

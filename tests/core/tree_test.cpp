@@ -10,7 +10,7 @@
 #include "core/cluster.h"
 #include "core/transcript.h"
 
-namespace bruit::core {
+namespace bruit::core::tree_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -145,4 +145,4 @@ TEST(Tree, has_everything_everywhere_a_probe_and_a_walk_down_after_a_partition_e
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::tree_test

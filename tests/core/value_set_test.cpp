@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-namespace bruit::core {
+namespace bruit::core::value_set_test {
 namespace {
 
 TEST(ValueSet, is_empty_at_first) {
@@ -47,4 +47,4 @@ TEST(ValueSet, agrees_with_a_set_of_strings_through_growth) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::value_set_test

@@ -13,7 +13,7 @@
 #include "examples/broadcast_3d.h"
 #include "examples/broadcast_3e.h"
 
-namespace bruit::examples {
+namespace bruit::examples::broadcast_examples_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -143,4 +143,4 @@ TEST(SimpleBroadcast3e, LosesNothingInAPartition) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::broadcast_examples_test

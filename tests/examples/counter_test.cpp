@@ -6,7 +6,7 @@
 #include "bruit/simulation/cluster.h"
 #include "examples/counter_4.h"
 
-namespace bruit::examples {
+namespace bruit::examples::counter_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -75,4 +75,4 @@ TEST(Counter4, RefusesWhatDoesNotFit) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::counter_test

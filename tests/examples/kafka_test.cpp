@@ -12,7 +12,7 @@
 #include "examples/kafka_5b.h"
 #include "examples/kafka_5c.h"
 
-namespace bruit::examples {
+namespace bruit::examples::kafka_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -109,4 +109,4 @@ TEST(Kafka5c, CostsFewMessages) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::kafka_test

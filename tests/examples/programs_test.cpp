@@ -18,7 +18,7 @@
 #include "examples/unique_ids.h"
 #include "maelstrom/child.h"
 
-namespace bruit::examples {
+namespace bruit::examples::programs_test {
 namespace {
 
 using namespace maelstrom;
@@ -212,4 +212,4 @@ TEST_P(TxnPrograms, RunTransactions) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::programs_test

@@ -8,7 +8,7 @@
 #include "examples/txn_6a.h"
 #include "examples/txn_6c.h"
 
-namespace bruit::examples {
+namespace bruit::examples::txn_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -103,4 +103,4 @@ TEST(Txn6c, WhatWasReadIsOlderThanWhatIsWritten) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::txn_test

@@ -7,7 +7,7 @@
 
 #include "bruit/simulation/cluster.h"
 
-namespace bruit::examples {
+namespace bruit::examples::unique_ids_test {
 namespace {
 
 using namespace maelstrom;
@@ -31,4 +31,4 @@ TEST(UniqueIds, NoTwoAreEqualInAPartitionNorAfterARestart) {
 }
 
 }  // namespace
-}  // namespace bruit::examples
+}  // namespace bruit::examples::unique_ids_test

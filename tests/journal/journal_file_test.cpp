@@ -19,7 +19,7 @@
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 
-namespace bruit::journal {
+namespace bruit::journal::journal_file_test {
 namespace {
 
 using core::NodeId;
@@ -345,4 +345,4 @@ TEST_F(JournalFileTest, ASecondProcessIsToldWhoHasIt) {
 }
 
 }  // namespace
-}  // namespace bruit::journal
+}  // namespace bruit::journal::journal_file_test

@@ -15,7 +15,7 @@
 #include "bruit/journal/journal_file.h"
 #include "journal/test_records.h"
 
-namespace bruit::journal {
+namespace bruit::journal::journal_place_test {
 namespace {
 
 using testing::AllOf;
@@ -154,4 +154,4 @@ TEST_F(JournalPlaceTest, AFolderThatCannotBeUsedIsNamed) {
 }
 
 }  // namespace
-}  // namespace bruit::journal
+}  // namespace bruit::journal::journal_place_test

@@ -9,7 +9,7 @@
 
 #include "journal/test_disk.h"
 
-namespace bruit::journal {
+namespace bruit::journal::journal_writer_test {
 namespace {
 
 constexpr core::Duration long_enough = std::chrono::seconds(30);
@@ -69,4 +69,4 @@ TEST(JournalWriter, TellsWhyNothingWasWritten) {
 }
 
 }  // namespace
-}  // namespace bruit::journal
+}  // namespace bruit::journal::journal_writer_test

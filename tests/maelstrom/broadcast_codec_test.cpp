@@ -4,7 +4,7 @@
 
 #include "maelstrom/broadcast_bodies.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::broadcast_codec_test {
 namespace {
 
 TEST(BroadcastCodec, EveryMessageSurvives) {
@@ -53,4 +53,4 @@ TEST(BroadcastCodec, AValueNestedTooDeeplyIsRefusedBeforeItIsPassedOn) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::broadcast_codec_test

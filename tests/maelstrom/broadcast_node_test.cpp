@@ -8,7 +8,7 @@
 
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::broadcast_node_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -193,4 +193,4 @@ TEST(BroadcastNodeWithFlood, PassesOnWhatIsNew) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::broadcast_node_test

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::codec_test {
 namespace {
 
 using testing::HasSubstr;
@@ -152,4 +152,4 @@ TEST(Errors, NamesAndDefinitenessAreMaelstroms) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::codec_test

@@ -11,7 +11,7 @@
 #include "bruit/maelstrom/node.h"
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::coroutine_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -423,4 +423,4 @@ TEST(CallUntilAnswered, StopsAtADefiniteErrorAndAfterSoManyAttempts) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::coroutine_test

@@ -8,7 +8,7 @@
 
 #include "bruit/maelstrom/json.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::fields_test {
 namespace {
 
 struct Point {
@@ -158,4 +158,4 @@ TEST(Fields, IntegersOfEveryWidthSurvive) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::fields_test

@@ -12,7 +12,7 @@
 #include "bruit/maelstrom/kv.h"
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::go_library_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -322,4 +322,4 @@ TEST(GoLibraryRpcError, Error) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::go_library_test

@@ -13,7 +13,7 @@
 
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::journal_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -210,4 +210,4 @@ TEST_F(JournaledNode, ItsLimitCountsWhatWaitsForTheDisk) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::journal_test

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <limits>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::json_test {
 namespace {
 
 using testing::HasSubstr;
@@ -210,4 +210,4 @@ TEST(Json, WhatJsonCannotSayIsNull) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::json_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::line_buffer_test {
 namespace {
 
 void give(LineBuffer& buffer, std::string_view bytes) {
@@ -52,4 +52,4 @@ TEST(LineBuffer, LinesOfAnyLengthInPiecesOfAnySizeComeOutAsTheyWentIn) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::line_buffer_test

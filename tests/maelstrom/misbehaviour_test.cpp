@@ -12,7 +12,7 @@
 #include "maelstrom/child.h"
 #include "places.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::misbehaviour_test {
 namespace {
 
 using testing::HasSubstr;
@@ -202,4 +202,4 @@ TEST_F(Misbehaviour, AHundredThousandRequestsThatThrowCostNothingThatStays) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::misbehaviour_test

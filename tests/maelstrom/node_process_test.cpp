@@ -7,7 +7,7 @@
 
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::node_process_test {
 namespace {
 
 using testing::HasSubstr;
@@ -213,4 +213,4 @@ TEST(NodeProcess, WhatAProgramGaveToTheNodeIsDestroyedBeforeIt) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::node_process_test

@@ -7,7 +7,7 @@
 
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::node_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -235,4 +235,4 @@ TEST(Node, MessagesOfOneSenderAreHandledInOrder) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::node_test

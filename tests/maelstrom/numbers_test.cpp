@@ -9,7 +9,7 @@
 #include "bruit/maelstrom/broadcast_node.h"
 #include "maelstrom/driven_node.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::numbers_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -165,4 +165,4 @@ TEST(Numbers, BeforeInitAreRefusedAsWell) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::numbers_test

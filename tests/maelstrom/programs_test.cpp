@@ -10,7 +10,7 @@
 #include "maelstrom/child.h"
 #include "places.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::programs_test {
 namespace {
 
 using testing::HasSubstr;
@@ -183,4 +183,4 @@ TEST(Program, BadArgumentsAreExplained) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::programs_test

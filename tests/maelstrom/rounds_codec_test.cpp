@@ -10,7 +10,7 @@
 
 #include "maelstrom/broadcast_bodies.h"
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::rounds_codec_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -192,4 +192,4 @@ TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::rounds_codec_test

@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::timer_queue_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -89,4 +89,4 @@ TEST(TimerQueue, APeriodOfZeroIsRefused) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::timer_queue_test

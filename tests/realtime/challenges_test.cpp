@@ -3,7 +3,8 @@
 // Counts of messages of the baselines are tested against what Maelstrom 0.2.4 counts for the same
 // protocols; those of `rounds` against twice what it costs in virtual time, since a busy machine
 // makes messages late. Times depend on the machine: they are printed, and only the challenge's own
-// limits are demanded. The clusters of 25 nodes run beside each other, and nothing else beside them.
+// limits are demanded. The clusters of 25 nodes run beside each other, and nothing else beside
+// them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -15,7 +16,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::challenges_test {
 namespace {
 
 using testing::HasSubstr;
@@ -85,4 +86,4 @@ TEST(LargeClusters, PassTheirChallengesAndBaselinesCostWhatTheyCostUnderMaelstro
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::challenges_test

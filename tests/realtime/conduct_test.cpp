@@ -9,7 +9,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::conduct_test {
 namespace {
 
 using testing::HasSubstr;
@@ -107,4 +107,4 @@ TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::conduct_test

@@ -15,7 +15,7 @@
 
 #include "maelstrom/child.h"
 
-namespace bruit {
+namespace bruit::embedding_test {
 namespace {
 
 using maelstrom::Child;
@@ -149,4 +149,4 @@ TEST(Embedding, SaysWhatIsWrongWithItsArguments) {
 }
 
 }  // namespace
-}  // namespace bruit
+}  // namespace bruit::embedding_test

@@ -15,7 +15,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::endings_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -175,4 +175,4 @@ TEST(SilentNodes, AreGivenTenSecondsAndToldWhatMayBeWrong) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::endings_test

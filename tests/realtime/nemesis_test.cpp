@@ -8,7 +8,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::nemesis_test {
 namespace {
 
 using testing::HasSubstr;
@@ -117,4 +117,4 @@ TEST(Nemesis, ClocksOfProgramsCannotDrift) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::nemesis_test

@@ -11,7 +11,7 @@
 #include "cli/bruit_command.h"
 #include "places.h"
 
-namespace bruit::cli {
+namespace bruit::cli::test_command_test {
 namespace {
 
 using testing::HasSubstr;
@@ -245,4 +245,4 @@ TEST(TestCommand, IsNotHeldUpByANodeThatFloodsItsLog) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::test_command_test

@@ -8,7 +8,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::workloads_test {
 namespace {
 
 using testing::HasSubstr;
@@ -90,9 +90,8 @@ TEST(Workloads, NodesEachWithAStoreOfItsOwnAreNotLinearizableAndItIsSaidWhy) {
   const auto found = run.command.results().at("workload");
   ASSERT_EQ(found.at("failures").as_array().size(), 1U);
   const auto& key = found.at_pointer("/results/0/linearizable");
-  EXPECT_THAT(std::string(key.at("why").as_string()),
-              HasSubstr("but the register can only have "));
+  EXPECT_THAT(std::string(key.at("why").as_string()), HasSubstr("but the register can only have "));
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::workloads_test

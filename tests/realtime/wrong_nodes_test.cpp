@@ -12,7 +12,7 @@
 #include "cli/bruit_command.h"
 #include "places.h"
 
-namespace bruit::cli {
+namespace bruit::cli::wrong_nodes_test {
 namespace {
 
 using testing::HasSubstr;
@@ -109,4 +109,4 @@ TEST(WrongNodes, AreFoundAndTheReasonIsSaid) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::wrong_nodes_test

@@ -8,7 +8,7 @@
 
 #include "bruit/serve/live_request.h"
 
-namespace bruit::serve {
+namespace bruit::serve::frontier_test {
 namespace {
 
 namespace json = boost::json;
@@ -69,4 +69,4 @@ TEST(Frontier, OfAStrategyWithoutSettingsIsOnePoint) {
 }
 
 }  // namespace
-}  // namespace bruit::serve
+}  // namespace bruit::serve::frontier_test

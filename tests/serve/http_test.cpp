@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace bruit::serve {
+namespace bruit::serve::http_test {
 namespace {
 
 using testing::ElementsAre;
@@ -42,4 +42,4 @@ TEST(Responses, SayErrorsAsJson) {
 }
 
 }  // namespace
-}  // namespace bruit::serve
+}  // namespace bruit::serve::http_test

@@ -7,7 +7,7 @@
 
 #include <boost/json.hpp>
 
-namespace bruit::serve {
+namespace bruit::serve::live_run_test {
 namespace {
 
 namespace json = boost::json;
@@ -188,4 +188,4 @@ TEST(LiveRun, LosesNothingThatMayTakeLong) {
 }
 
 }  // namespace
-}  // namespace bruit::serve
+}  // namespace bruit::serve::live_run_test

@@ -20,7 +20,7 @@
 #include "cli/bruit_command.h"
 #include "maelstrom/child.h"
 
-namespace bruit::serve {
+namespace bruit::serve::server_test {
 namespace {
 
 namespace asio = boost::asio;
@@ -292,4 +292,4 @@ TEST(ServeCommandTest, SaysWhatItCannotListenOn) {
 }
 
 }  // namespace
-}  // namespace bruit::serve
+}  // namespace bruit::serve::server_test

@@ -10,7 +10,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::serve {
+namespace bruit::serve::site_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -206,4 +206,4 @@ TEST(SiteWithoutStore, HasNoRuns) {
 }
 
 }  // namespace
-}  // namespace bruit::serve
+}  // namespace bruit::serve::site_test

@@ -12,7 +12,7 @@
 #include "bruit/maelstrom/broadcast_node.h"
 #include "bruit/maelstrom/kv.h"
 
-namespace bruit::simulation {
+namespace bruit::simulation::cluster_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -426,4 +426,4 @@ TEST_F(ServiceTest, AServiceThatCannotBeReachedIsATimeout) {
 }
 
 }  // namespace
-}  // namespace bruit::simulation
+}  // namespace bruit::simulation::cluster_test

@@ -24,7 +24,7 @@
 #include "examples/unique_ids.h"
 #include "programs/counted_ids.h"
 
-namespace bruit::simulation {
+namespace bruit::simulation::simulation_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -482,4 +482,4 @@ TEST(Simulation, OfANodeThatWritesToNobodyEndsThere) {
 }
 
 }  // namespace
-}  // namespace bruit::simulation
+}  // namespace bruit::simulation::simulation_test

@@ -23,7 +23,7 @@
 namespace bruit::cli {
 namespace {
 
-std::string check_workload(const std::string& name) {
+std::string check_recorded_workload(const std::string& name) {
   const auto names = workbench::workload_list();
   if (std::find(names.begin(), names.end(), name) != names.end()) return {};
   return fmt::format("{} is not a workload whose histories can be judged; expected {}", name,
@@ -73,7 +73,7 @@ void add_check_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "-w,--workload", state->options.workload,
           fmt::format("What the history is of: {}", fmt::join(workbench::workload_list(), ", ")))
-      ->check(check_workload, "")
+      ->check(check_recorded_workload, "")
       ->required();
   command->add_option("history", state->file, "history.edn, which may be compressed by gzip")
       ->type_name("HISTORY")

@@ -20,8 +20,8 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/explore_flags.h"
 #include "bruit/cli/flags/fault_flags.h"
-#include "bruit/cli/flags/kind_limits.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/flags/simulated_strategy.h"
@@ -54,7 +54,7 @@ using workbench::say_to;
 
 // As in the challenges 3d and 3e.
 constexpr double usual_latency_ms = 100;
-constexpr double longest_latency_ms = 10'000;
+constexpr double longest_explored_latency_ms = 10'000;
 constexpr std::uint32_t nodes_most = 10;
 constexpr unsigned deviations_most = 8;
 constexpr std::size_t failing_kept = 10'000;
@@ -69,7 +69,7 @@ struct ExploreCommand {
         ->check(whole_number(2, nodes_most))
         ->capture_default_str();
     app.add_option("--latency", latency_ms, "One-way latency between nodes, milliseconds")
-        ->check(decimal_number(Bound::above, 0, longest_latency_ms))
+        ->check(decimal_number(Bound::above, 0, longest_explored_latency_ms))
         ->default_str("100");
     app.add_option("--seed", seed, "Decides what the nodes' clocks show, and what --sample draws")
         ->check(whole_number())
@@ -162,17 +162,7 @@ struct ExploreCommand {
     const auto recovery = workbench::with_recovery(chosen.simulation).recovery;
     chosen.reach = app.count("--reach") > 0 ? reach : std::max(reach, recovery);
     chosen.kinds = kinds.empty() ? workbench::any_kind(deviations) : parse_kinds(kinds, deviations);
-    if (!placements.empty()) chosen.placements.clear();
-    for (const auto& name : placements) {
-      const auto placement = workbench::parse_placement(name);
-      if (!placement) {
-        throw CLI::ValidationError(
-            "--values", fmt::format("\"{}\" is no placement of values; expected one, three, apart "
-                                    "or moments",
-                                    name));
-      }
-      chosen.placements.push_back(*placement);
-    }
+    if (!placements.empty()) chosen.placements = parse_placements(placements);
     chosen.messages_most = messages_most;
     chosen.jobs = jobs;
     chosen.shard = choose_shard(shard, [](const char* name) { return std::getenv(name); }).shard;

@@ -10,7 +10,7 @@
 namespace bruit::cli {
 namespace {
 
-std::atomic<bool> interrupted{false};
+std::atomic<bool> interrupt_came{false};
 std::atomic<std::int64_t> first_at_ms{0};
 static_assert(std::atomic<bool>::is_always_lock_free &&
                   std::atomic<std::int64_t>::is_always_lock_free,
@@ -26,7 +26,7 @@ std::int64_t now_ms() {
 }
 
 void on_signal(int signal) {
-  if (!interrupted.exchange(true)) {
+  if (!interrupt_came.exchange(true)) {
     first_at_ms = now_ms();
     constexpr std::string_view text = "\nfinishing what was begun; once more ends it at once\n";
     [[maybe_unused]] const auto written = ::write(STDERR_FILENO, text.data(), text.size());
@@ -46,7 +46,7 @@ const std::atomic<bool>& heed_interrupts() {
   struct sigaction hang_up {};
   ::sigaction(SIGHUP, nullptr, &hang_up);
   if (hang_up.sa_handler != SIG_IGN) ::sigaction(SIGHUP, &action, nullptr);  // as it is under nohup
-  return interrupted;
+  return interrupt_came;
 }
 
 }  // namespace bruit::cli

@@ -9,6 +9,7 @@
 
 #include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/strategy_flags.h"
+#include "bruit/cli/node_main.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/help_formatter.h"
 #include "bruit/cli/output/terminal.h"

@@ -24,7 +24,7 @@
 namespace bruit::cli {
 namespace {
 
-constexpr auto interval_on_terminal = std::chrono::milliseconds(100);
+constexpr auto shrink_progress_interval = std::chrono::milliseconds(100);
 
 std::string describe(const workbench::ShrinkProgress& size) {
   return fmt::format("{}, {}, {}", workbench::count_of(size.faults, "fault"),
@@ -75,7 +75,7 @@ void shrink_to_file(const workbench::SimulationOptions& options, std::vector<std
                     const std::string& path, const std::string& report_folder) {
   std::optional<workbench::Shrunk> shrunk;
   {
-    StatusLine line_of_progress(interval_on_terminal, StatusLine::First::after_an_interval);
+    StatusLine line_of_progress(shrink_progress_interval, StatusLine::First::after_an_interval);
     shrunk = workbench::shrink(options, [&](const workbench::ShrinkProgress& now) {
       if (!line_of_progress.due()) return;
       line_of_progress.show(

@@ -15,7 +15,5 @@ bruit_library(bruit_core INSTALLED
   core/wire/binary_codec.h
   core/wire/pieces.h)
 
-# Tests replace single sources (tests/planted), so there each is an object of its own.
-if(BUILD_TESTING)
-  set_target_properties(bruit_core PROPERTIES UNITY_BUILD OFF)
-endif()
+# Tests replace this unit (tests/planted).
+bruit_unite(bruit_core rounds strategies/rounds)

@@ -22,9 +22,9 @@ inline constexpr bool lies_beside = std::same_as<T, core::Envelope> ||
 
 // --- Writing ---
 
-class Writer {
+class FieldWriter {
  public:
-  explicit Writer(std::string& out) : out_(out) {}
+  explicit FieldWriter(std::string& out) : out_(out) {}
 
   template <core::Described Message>
   void members_of(const Message& message) {
@@ -126,7 +126,7 @@ class Writer {
 template <typename Message>
 void append(const Message& message, std::string& out) {
   out.append("\"type\":\"").append(Message::name).append("\"");
-  Writer(out).members_of(message);
+  FieldWriter(out).members_of(message);
 }
 
 // --- Reading ---

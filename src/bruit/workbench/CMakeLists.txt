@@ -1,5 +1,8 @@
 # The test harness: network, nemesis, workload, hosts, history, checkers, report.
 bruit_library(bruit_workbench)
+bruit_unite(bruit_workbench checkers checkers)
+bruit_unite(bruit_workbench searches simulation sweep trace)
+bruit_unite(bruit_workbench runs hunt processes report runs verdict)
 target_link_libraries(bruit_workbench PUBLIC bruit_core bruit_maelstrom Boost::json fmt::fmt Threads::Threads
                       PRIVATE ZLIB::ZLIB)
 

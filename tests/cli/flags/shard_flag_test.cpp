@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace bruit::cli {
+namespace bruit::cli::shard_flag_test {
 namespace {
 
 using testing::AllOf;
@@ -123,4 +123,4 @@ TEST(ShardFlag, VariablesThatAreNoNumbersAreNamed) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::shard_flag_test

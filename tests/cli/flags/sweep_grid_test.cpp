@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::cli {
+namespace bruit::cli::sweep_grid_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -163,4 +163,4 @@ TEST(SweepGrid, FormsASeriesOfWhatDiffersAlongAnAxis) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::sweep_grid_test

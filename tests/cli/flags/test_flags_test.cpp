@@ -13,7 +13,7 @@
 
 #include "bruit/workbench/options/challenge.h"
 
-namespace bruit::cli {
+namespace bruit::cli::test_flags_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -191,4 +191,4 @@ TEST(TestFlags, BadValuesAreRefusedWithTheFlagsName) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::test_flags_test

@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace bruit::cli {
+namespace bruit::cli::value_list_test {
 namespace {
 
 using testing::ElementsAre;
@@ -69,4 +69,4 @@ TEST(ValueList, NumbersAndDurationsHaveAPositionOnAnAxis) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::value_list_test

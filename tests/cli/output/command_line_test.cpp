@@ -12,7 +12,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::command_line_test {
 namespace {
 
 using testing::ElementsAre;
@@ -83,4 +83,4 @@ TEST(PrintedCommands, TakeAScheduleFromStdin) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::command_line_test

@@ -9,7 +9,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::help_formatter_test {
 namespace {
 
 using testing::HasSubstr;
@@ -54,4 +54,4 @@ TEST(Help, HasTheFlagsOfAGroupBelowItsName) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::help_formatter_test

@@ -6,7 +6,7 @@
 
 #include "cli/bruit_command.h"
 
-namespace bruit::cli {
+namespace bruit::cli::output_file_test {
 namespace {
 
 using testing::HasSubstr;
@@ -72,4 +72,4 @@ TEST(OutputFiles, AreNotTheSame) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::output_file_test

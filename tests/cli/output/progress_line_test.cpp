@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::cli {
+namespace bruit::cli::progress_line_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -54,4 +54,4 @@ TEST(ProgressLine, IsRareWhereItCannotBeRewritten) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::progress_line_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::cli {
+namespace bruit::cli::run_report_test {
 namespace {
 
 using workbench::EarlyEnd;
@@ -27,4 +27,4 @@ TEST(RunReport, ARunWithoutItsEndHasNoVerdict) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::run_report_test

@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <string>
 
-namespace bruit::cli {
+namespace bruit::cli::status_line_test {
 namespace {
 
 // What is seen of 100 letters on 40 columns of this kind of terminal.
@@ -43,4 +43,4 @@ TEST(StatusLine, IsALineAmongOthersWhereNoneCanBeWrittenAgain) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::status_line_test

@@ -12,7 +12,7 @@
 
 #include "bruit/cli/output/sweep_plot.h"
 
-namespace bruit::cli {
+namespace bruit::cli::sweep_report_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -188,4 +188,4 @@ TEST(SweepReport, HasABoundThatHoldsForLatenciesThatAreDrawn) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::sweep_report_test

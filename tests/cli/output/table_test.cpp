@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::cli {
+namespace bruit::cli::table_test {
 namespace {
 
 TEST(Table, AlignsItsColumns) {
@@ -21,4 +21,4 @@ TEST(Table, WithoutRowsIsItsHeader) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::table_test

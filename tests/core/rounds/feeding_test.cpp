@@ -6,7 +6,7 @@
 
 #include "core/cluster.h"
 
-namespace bruit::core {
+namespace bruit::core::feeding_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -166,4 +166,4 @@ TEST(DeliveredByRounds, SaysWhichNodeAValueIsFromAndItsNumberThere) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::feeding_test

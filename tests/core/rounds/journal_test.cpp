@@ -12,7 +12,7 @@
 #include "bruit/core/journal_queue.h"
 #include "bruit/core/strategies/rounds/rounds.h"
 
-namespace bruit::core {
+namespace bruit::core::journal_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -249,4 +249,4 @@ TEST_P(RoundsLives, WhatOnlyADeadNodeHadIsEverywhereOnceItIsBack) {
 INSTANTIATE_TEST_SUITE_P(Nodes, RoundsLives, testing::Values(0U, 1U, 2U));
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::journal_test

@@ -5,7 +5,7 @@
 #include "bruit/core/strategies/rounds/median.h"
 #include "bruit/core/strategies/rounds/planner.h"
 
-namespace bruit::core {
+namespace bruit::core::layout_planner_median_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -120,4 +120,4 @@ TEST(MedianKeeper, CountsValuesThatDidNotWaitForARound) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::layout_planner_median_test

@@ -5,7 +5,7 @@
 
 #include "core/rounds/link_pair.h"
 
-namespace bruit::core {
+namespace bruit::core::link_acknowledgement_test {
 namespace {
 
 // --- L3: what is not acknowledged has a timer at one end ---
@@ -169,4 +169,4 @@ TEST_F(LinkL3, RemembersALimitedNumberOfMessagesAfterAGap) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::link_acknowledgement_test

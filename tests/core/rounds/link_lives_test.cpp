@@ -5,7 +5,7 @@
 
 #include "core/rounds/link_pair.h"
 
-namespace bruit::core {
+namespace bruit::core::link_lives_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -247,4 +247,4 @@ TEST_F(LinkL4, ANewLifeOfThePeerHasNotMetThisOne) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::link_lives_test

@@ -12,7 +12,7 @@
 
 #include "core/rounds/link_end.h"
 
-namespace bruit::core {
+namespace bruit::core::link_schedules_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -297,4 +297,4 @@ TEST(LinkSchedules, ReachQuietAgainAfterMoreFaults) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::link_schedules_test

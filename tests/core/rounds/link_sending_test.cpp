@@ -5,7 +5,7 @@
 
 #include "core/rounds/link_pair.h"
 
-namespace bruit::core {
+namespace bruit::core::link_sending_test {
 namespace {
 
 // --- L2: what is not known to be held is sent until it is acknowledged ---
@@ -312,4 +312,4 @@ TEST_F(LinkL2, NothingGoesToWhoMayNotBeThere) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::link_sending_test

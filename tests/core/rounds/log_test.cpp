@@ -11,7 +11,7 @@
 #include <tuple>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::log_test {
 namespace {
 
 using Name = std::tuple<std::uint32_t, Incarnation, std::uint64_t>;  // node, life, sequence number
@@ -303,4 +303,4 @@ TEST(InsertIntoRanges, IsAsASetOfNumbers) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::log_test

@@ -5,7 +5,7 @@
 
 #include "core/rounds/membership_node.h"
 
-namespace bruit::core::membership_alone {
+namespace bruit::core::membership_alone::membership_hidden_cuts_test {
 namespace {
 
 TEST(MembershipM8, WhoIsLedIntoAnotherTreeAsksItsOwnChildren) {
@@ -157,4 +157,4 @@ TEST(MembershipM12, AsksChildrenThatHaveChildren) {
 }
 
 }  // namespace
-}  // namespace bruit::core::membership_alone
+}  // namespace bruit::core::membership_alone::membership_hidden_cuts_test

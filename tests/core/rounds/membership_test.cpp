@@ -7,7 +7,7 @@
 
 #include "core/rounds/membership_node.h"
 
-namespace bruit::core {
+namespace bruit::core::membership_test {
 namespace {
 
 using namespace membership_alone;
@@ -419,4 +419,4 @@ TEST(MembershipReactions, NoChainOfQuestionsGoesOnForEver) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::membership_test

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::messages_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -285,4 +285,4 @@ TEST(Validate, NamesTheFirstThingThatIsWrong) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::messages_test

@@ -7,7 +7,7 @@
 #include <random>
 #include <utility>
 
-namespace bruit::core {
+namespace bruit::core::round_trips_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -230,4 +230,4 @@ TEST(RoundTrips, WaitsForNobodyForEver) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::round_trips_test

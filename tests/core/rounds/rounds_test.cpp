@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::rounds_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -502,4 +502,4 @@ TEST(RoundsNode, WhoseParentDiesIsARootSoonAndComesBackWhenThatIsBack) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::rounds_test

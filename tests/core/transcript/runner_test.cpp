@@ -8,7 +8,7 @@
 
 #include "core/transcript/script.h"
 
-namespace bruit::core::transcript {
+namespace bruit::core::transcript::runner_test {
 namespace {
 
 std::string error_of(const std::string& text) {
@@ -194,4 +194,4 @@ TEST(TranscriptRunner, records_outputs_and_leaves_prose_and_commands_as_they_are
 }
 
 }  // namespace
-}  // namespace bruit::core::transcript
+}  // namespace bruit::core::transcript::runner_test

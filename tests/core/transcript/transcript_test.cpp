@@ -16,7 +16,7 @@
 #include "core/transcript/script.h"
 #include "places.h"
 
-namespace bruit::core::transcript {
+namespace bruit::core::transcript::transcript_test {
 namespace {
 
 const std::filesystem::path folder = test_data("core/transcripts");
@@ -83,4 +83,4 @@ TEST(Transcripts, tell_of_every_strategy_in_three_scenarios_or_more) {
 }
 
 }  // namespace
-}  // namespace bruit::core::transcript
+}  // namespace bruit::core::transcript::transcript_test

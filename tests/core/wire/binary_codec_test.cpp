@@ -11,7 +11,7 @@
 #include "bruit/maelstrom/broadcast_codec.h"
 #include "fuzz/rounds_messages.h"
 
-namespace bruit::core {
+namespace bruit::core::binary_codec_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -204,4 +204,4 @@ TEST(BinaryCodec, RefusesWhatNoNodeWrites) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::binary_codec_test

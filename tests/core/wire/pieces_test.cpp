@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::core {
+namespace bruit::core::pieces_test {
 namespace {
 
 std::vector<std::string> split(Pieces& pieces, std::string_view message) {
@@ -111,4 +111,4 @@ TEST(Pieces, ThatAreDamagedMakeNoMessage) {
 }
 
 }  // namespace
-}  // namespace bruit::core
+}  // namespace bruit::core::pieces_test

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <string>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::decimal_test {
 namespace {
 
 bool exact(const std::string& text) {
@@ -116,4 +116,4 @@ TEST(Decimal, AgreesWithTheDigitsThatWouldBeWritten) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::decimal_test

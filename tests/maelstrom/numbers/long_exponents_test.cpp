@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::long_exponents_test {
 namespace {
 
 TEST(LongExponents, OnlyTheyAreShortened) {
@@ -32,4 +32,4 @@ TEST(LongExponents, EveryPlaceIsFoundAgain) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::long_exponents_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::maelstrom {
+namespace bruit::maelstrom::natural_order_test {
 namespace {
 
 TEST(NaturalOrder, NumbersCompareAsNumbers) {
@@ -34,4 +34,4 @@ TEST(NaturalOrder, IsAStrictTotalOrder) {
 }
 
 }  // namespace
-}  // namespace bruit::maelstrom
+}  // namespace bruit::maelstrom::natural_order_test

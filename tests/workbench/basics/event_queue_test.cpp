@@ -7,7 +7,7 @@
 
 #include "bruit/workbench/basics/random.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::event_queue_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -108,4 +108,4 @@ TEST(EventQueue, AgreesWithASortedListUnderAnyMixOfPushAndPop) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::event_queue_test

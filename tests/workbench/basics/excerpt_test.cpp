@@ -4,7 +4,7 @@
 
 #include "bruit/workbench/basics/utf8.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::excerpt_test {
 namespace {
 
 TEST(Excerpt, LeavesTextAsItIs) {
@@ -59,4 +59,4 @@ TEST(Sentence, ThatIsLongKeepsItsBeginningAndItsEnd) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::excerpt_test

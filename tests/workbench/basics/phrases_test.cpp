@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::phrases_test {
 namespace {
 
 TEST(Phrases, ListsAreCutShort) {
@@ -30,4 +30,4 @@ TEST(Phrases, SayWhatWasFoundBeforeItsName) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::phrases_test

@@ -4,7 +4,7 @@
 
 #include <numeric>
 
-namespace bruit::workbench {
+namespace bruit::workbench::quantile_test {
 namespace {
 
 TEST(Quantile, IsTheItemAtTheFloorOfItsShareAndAtMostTheLast) {
@@ -24,4 +24,4 @@ TEST(Quantiles, OfNothingAreNothing) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::quantile_test

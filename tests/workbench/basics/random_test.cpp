@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::random_test {
 namespace {
 
 std::vector<std::uint64_t> first_draws(std::uint64_t seed, std::uint64_t stream) {
@@ -100,4 +100,4 @@ TEST(Random, ShuffleGivesEveryOrderEquallyOften) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::random_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::utf8_test {
 namespace {
 
 TEST(Utf8, FindsTheFirstByteThatCannotBeThere) {
@@ -31,4 +31,4 @@ TEST(Utf8, WritesWhatItFindsValid) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::utf8_test

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::conduct_log_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -262,4 +262,4 @@ TEST(ConductLog, CountsBadAnswersAndKeepsTheFirstWithItsTime) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::conduct_log_test

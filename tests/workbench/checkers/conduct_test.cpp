@@ -14,7 +14,7 @@
 #include "workbench/checkers/history_builder.h"
 #include "workbench/golden_runs.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::conduct_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -335,4 +335,4 @@ RC_GTEST_PROP(ConductModel, VanishedValuesAreThoseOfTheDefinition, ()) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::conduct_test

@@ -11,7 +11,7 @@
 #include "bruit/workbench/basics/random.h"
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::counter_test {
 namespace {
 
 struct CounterChecker : testing::Test {
@@ -155,4 +155,4 @@ TEST(IntegerSet, AgreesWithASetOfNumbers) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::counter_test

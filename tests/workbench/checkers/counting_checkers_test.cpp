@@ -6,7 +6,7 @@
 #include "bruit/workbench/checkers/stats.h"
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::counting_checkers_test {
 namespace {
 
 // Three broadcasts (ok, info, still open), a failed read, and a nemesis that is nobody's client.
@@ -78,4 +78,4 @@ TEST(Net, DividesDistinctMessagesByInvocationsOfClients) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::counting_checkers_test

@@ -6,7 +6,7 @@
 
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::echo_test {
 namespace {
 
 Edn asked(int number) { return "Please echo " + std::to_string(number); }
@@ -53,4 +53,4 @@ TEST_F(EchoChecker, AnOperationThatFailedOrNeverCompletedIsAnErrorAsInTheOrigina
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::echo_test

@@ -13,7 +13,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "workbench/hosts/plain_strategy.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::invariants_test {
 namespace {
 
 using core::Outbox;
@@ -452,4 +452,4 @@ TEST(Invariants, HaveNames) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::invariants_test

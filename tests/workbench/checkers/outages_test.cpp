@@ -8,7 +8,7 @@
 
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::outages_test {
 namespace {
 
 using std::chrono::seconds;
@@ -86,4 +86,4 @@ TEST_F(OutagesTest, ExplainThatAClientWaitedInVainForANodeThatWasDownMeanwhile) 
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::outages_test

@@ -9,7 +9,7 @@
 
 #include "bruit/workbench/basics/random.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::register_linearizability_test {
 namespace {
 
 using Kind = RegisterOperation::Kind;
@@ -274,4 +274,4 @@ TEST(RegisterLinearizability, SoDoTenUnknownOutcomes) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::register_linearizability_test

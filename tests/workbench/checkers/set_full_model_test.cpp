@@ -14,7 +14,7 @@
 #include "bruit/workbench/checkers/set_full.h"
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::set_full_model_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -207,4 +207,4 @@ RC_GTEST_PROP(SetFullModel, GivesTheSameOutcomes, ()) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::set_full_model_test

@@ -6,7 +6,7 @@
 
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::set_full_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -235,4 +235,4 @@ TEST(LatencyQuantiles, AreTakenAtTheFloorOfNTimesTheFraction) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::set_full_test

@@ -6,7 +6,7 @@
 
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::unique_ids_test {
 namespace {
 
 struct UniqueIdsChecker : testing::Test {
@@ -73,4 +73,4 @@ TEST_F(UniqueIdsChecker, ListsTheFortyEightMostFrequentDuplicatesAndCountsAll) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::unique_ids_test

@@ -13,7 +13,7 @@
 #include "workbench/engine/simulated_clients.h"
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::clients_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -498,4 +498,4 @@ TEST(Answers, ToBroadcastsAreToldToPropagation) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::clients_test

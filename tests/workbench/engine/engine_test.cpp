@@ -15,7 +15,7 @@
 #include "bruit/workbench/network/client_codec.h"
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::engine_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -449,4 +449,4 @@ TEST(Phases, HaveNamesForPeople) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::engine_test

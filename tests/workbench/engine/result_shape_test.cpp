@@ -12,7 +12,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "workbench/golden_runs.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::result_shape_test {
 namespace {
 
 // One line for every place in `value` that is of interest: the path of keys to it and the kind of
@@ -81,4 +81,4 @@ TEST(ResultShape, OfASingleNodeIsMaelstroms) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::result_shape_test

@@ -12,7 +12,7 @@
 #include "workbench/golden_runs.h"
 #include "workbench/history/edn_show.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::results_test {
 namespace {
 
 class GoldenRun : public testing::TestWithParam<std::string_view> {
@@ -150,4 +150,4 @@ TEST(EdnJson, SaysEveryKindOfValue) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::results_test

@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::fault_generator_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -183,4 +183,4 @@ TEST(FaultGenerator, OneNodeHasNoLinksToCut) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::fault_generator_test

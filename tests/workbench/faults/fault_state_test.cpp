@@ -6,7 +6,7 @@
 
 #include <chrono>
 
-namespace bruit::workbench {
+namespace bruit::workbench::fault_state_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -180,4 +180,4 @@ TEST_F(FaultStateTest, TheEndOfFaultsEndsAllOfThem) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::fault_state_test

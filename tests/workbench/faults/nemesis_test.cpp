@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::nemesis_test {
 namespace {
 
 using std::chrono::seconds;
@@ -180,4 +180,4 @@ TEST(Nemesis, IsAFunctionOfTheSeed) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::nemesis_test

@@ -10,7 +10,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/options/options.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::partition_test {
 namespace {
 
 constexpr std::uint32_t fewest = 3;
@@ -172,4 +172,4 @@ TEST_P(EachShape, IsReadableAsEdn) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::partition_test

@@ -12,7 +12,7 @@
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/options/options.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::scenario_text_test {
 namespace {
 
 using std::chrono::microseconds;
@@ -259,4 +259,4 @@ TEST(Scenario, KnowsWhichFaultsConcernASingleMessage) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::scenario_text_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::cluster_test {
 namespace {
 
 TEST(Cluster, AProcessKeepsItsWorkerAndNodeWhenItsNumberGrows) {
@@ -31,4 +31,4 @@ TEST(Cluster, TheFirstClientsStartTheNodesUp) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::cluster_test

@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/history/compressed_input.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::compressed_output_test {
 namespace {
 
 TEST(CompressedOutput, IsReadBackToTheByte) {
@@ -29,4 +29,4 @@ TEST(CompressedOutput, IsReadBackToTheByte) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::compressed_output_test

@@ -9,7 +9,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "workbench/history/edn_show.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::edn_property_test {
 namespace {
 
 rc::Gen<std::string> arbitrary_text() {
@@ -127,4 +127,4 @@ RC_GTEST_PROP(EdnProperty, ACutTextIsAnErrorOrAValueOfItsOwn, ()) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::edn_property_test

@@ -8,7 +8,7 @@
 #include "workbench/golden_runs.h"
 #include "workbench/history/edn_show.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::edn_test {
 namespace {
 
 // The text of the error that parsing `text` gives.
@@ -196,4 +196,4 @@ INSTANTIATE_TEST_SUITE_P(Edn, GoldenText, testing::ValuesIn(golden::runs),
                          [](const auto& run) { return golden::test_name(run.param); });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::edn_test

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::element_list_test {
 namespace {
 
 std::vector<ElementId> items(const ElementList& list) { return {list.begin(), list.end()}; }
@@ -64,4 +64,4 @@ TEST(ElementList, IsAlwaysEqualToTheListThatItStandsFor) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::element_list_test

@@ -7,7 +7,7 @@
 
 #include "workbench/golden_runs.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::history_io_test {
 namespace {
 
 History read(const std::string& text) {
@@ -243,4 +243,4 @@ INSTANTIATE_TEST_SUITE_P(HistoryReader, GoldenHistory, testing::ValuesIn(golden:
                          [](const auto& run) { return golden::test_name(run.param); });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::history_io_test

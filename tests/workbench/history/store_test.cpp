@@ -16,7 +16,7 @@
 
 #include "bruit/workbench/history/history_io.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::store_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -274,4 +274,4 @@ TEST_F(StoreTest, AWriteThatFailedDuringTheRunIsToldAtTheEnd) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::store_test

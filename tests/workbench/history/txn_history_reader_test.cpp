@@ -11,7 +11,7 @@
 #include <sstream>
 #include <string>
 
-namespace bruit::workbench {
+namespace bruit::workbench::txn_history_reader_test {
 namespace {
 
 using testing::HasSubstr;
@@ -252,4 +252,4 @@ TEST(TxnHistoryReader, AFileThatIsNotThereIsAnError) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::txn_history_reader_test

@@ -12,7 +12,7 @@
 
 #include "workbench/hosts/plain_strategy.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::in_process_host_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -223,4 +223,4 @@ TEST_F(InProcessHostTest, ClocksOfDifferentNodesShowDifferentTimes) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::in_process_host_test

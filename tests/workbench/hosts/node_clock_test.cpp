@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-namespace bruit::workbench {
+namespace bruit::workbench::node_clock_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -50,4 +50,4 @@ TEST(NodeClock, WhatIsOverIsDueAtOnceAndWhatNeverComesNever) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::node_clock_test

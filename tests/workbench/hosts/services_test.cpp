@@ -14,7 +14,7 @@
 #include "bruit/workbench/network/network.h"
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::services_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -206,4 +206,4 @@ TEST_F(ServiceNetwork, AServiceStandsInEveryRegion) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::services_test

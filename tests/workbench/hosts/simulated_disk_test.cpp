@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::simulated_disk_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -85,4 +85,4 @@ TEST_F(SimulatedDiskTest, AWipedOneIsEmptyAtTheNextStart) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::simulated_disk_test

@@ -8,7 +8,7 @@
 
 #include "bruit/workbench/faults/scenario_text.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::draw_case_test {
 namespace {
 
 HuntPlan every_fault(Workload workload) {
@@ -103,4 +103,4 @@ TEST(DrawCase, IsAFunctionOfItsArguments) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::draw_case_test

@@ -15,6 +15,9 @@ void PrintTo(const HuntCase& test, std::ostream* out) {
   *out << schedule_of(test);
 }
 
+}  // namespace bruit::workbench
+
+namespace bruit::workbench::smaller_cases_test {
 namespace {
 
 using std::chrono::seconds;
@@ -129,4 +132,4 @@ TEST(SmallerCases, EndWhereNothingCanGo) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::smaller_cases_test

@@ -7,7 +7,7 @@
 
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::client_codec_test {
 namespace {
 
 using testing::HasSubstr;
@@ -160,4 +160,4 @@ TEST_F(Decoding, WithoutAnIntegerInReplyToThereIsNoReply) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::client_codec_test

@@ -7,7 +7,7 @@
 
 #include "bruit/workbench/basics/random.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::inbox_test {
 namespace {
 
 core::Time at(std::uint64_t ns) {
@@ -68,4 +68,4 @@ TEST_F(InboxTest, AgreesWithASortedListInAndOutOfOrder) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::inbox_test

@@ -11,7 +11,7 @@
 
 #include "workbench/network/simulated_network.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::latency_matrix_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -128,4 +128,4 @@ TEST_F(MatrixNetwork, ALatencyOfOneLinkLeavesTheOthers) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::latency_matrix_test

@@ -12,7 +12,7 @@
 #include "workbench/hosts/plain_strategy.h"
 #include "workbench/network/simulated_network.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::message_faults_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -156,7 +156,7 @@ TEST_P(StruckNetwork, AStallDeliversAtItsEndWhatWouldHaveArrivedMeanwhile) {
   run_until(50);
   conditions.stalls.emplace_back();
   send(150, n0, n1, "sent meanwhile");
-  send(150, client, n1, "request");
+  send(150, c0, n1, "request");
   send(250, n0, n1, "later");
   end_stall(300);
   run_until(1000);
@@ -312,4 +312,4 @@ TEST(RunWithMessageFaults, ThoseAtTimeZeroConcernWhatNodesSendBeforeTheLoad) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::message_faults_test

@@ -10,7 +10,7 @@
 
 #include "workbench/network/simulated_network.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::network_faults_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -43,8 +43,8 @@ TEST_F(FaultyNetwork, LosesTheShareThatItIsTold) {
 
 TEST_F(FaultyNetwork, LosesNothingOfClients) {
   conditions.loss = 1;
-  send(0, client, n0, "request");
-  send(0, n0, client, "reply");
+  send(0, c0, n0, "request");
+  send(0, n0, c0, "reply");
   send(0, n0, n1, "gossip");
   run_until(1000);
   EXPECT_THAT(delivered, ElementsAre(Seen{"request", 0}, Seen{"reply", 0}));
@@ -153,7 +153,7 @@ TEST_F(FaultyNetwork, MendingALinkLeavesThePartition) {
 TEST_F(FaultyNetwork, WhatArrivesAtANodeThatIsDownIsLostAlsoFromClients) {
   send(0, n0, n1, "gossip");
   network.set_down(1, true);
-  send(0, client, n1, "request");
+  send(0, c0, n1, "request");
   run_until(200);
   network.set_down(1, false);
   send(200, n0, n1, "after");
@@ -211,4 +211,4 @@ TEST(Regions, AddTheirLatencyBetweenThem) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::network_faults_test

@@ -11,7 +11,7 @@
 
 #include "workbench/network/simulated_network.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::network_test {
 namespace {
 
 using testing::ElementsAre;
@@ -26,30 +26,30 @@ struct IdealNetwork : testing::Test, Simulated {
 
 TEST_F(MaelstromNetwork, BetweenNodesTakesTheLatencyAndToAndFromClientsNothing) {
   send(0, n0, n1, "gossip");
-  send(0, client, n2, "request");
-  send(0, n2, client, "reply");
+  send(0, c0, n2, "request");
+  send(0, n2, c0, "reply");
   run_until(1000);
   EXPECT_THAT(delivered, ElementsAre(Seen{"request", 0}, Seen{"reply", 0}, Seen{"gossip", 100}));
 }
 
 TEST_F(MaelstromNetwork, ARequestWaitsBehindThePacketThatTheReceiverSleepsOn) {
   send(0, n0, n1, "gossip");
-  send(30, client, n1, "request");
+  send(30, c0, n1, "request");
   run_until(1000);
   EXPECT_THAT(delivered, ElementsAre(Seen{"gossip", 100}, Seen{"request", 100}));
 }
 
 TEST_F(IdealNetwork, ARequestDoesNotWait) {
   send(0, n0, n1, "gossip");
-  send(30, client, n1, "request");
+  send(30, c0, n1, "request");
   run_until(1000);
   EXPECT_THAT(delivered, ElementsAre(Seen{"request", 30}, Seen{"gossip", 100}));
 }
 
 TEST_F(MaelstromNetwork, AfterWakingTheReceiverTakesTheEarliestDeadline) {
   send(0, n0, n1, "first");
-  send(20, n2, n1, "second");   // due at 120
-  send(60, client, n1, "ask");  // due at once, as soon as the receiver is free
+  send(20, n2, n1, "second");  // due at 120
+  send(60, c0, n1, "ask");     // due at once, as soon as the receiver is free
   run_until(1000);
   EXPECT_THAT(delivered, ElementsAre(Seen{"first", 100}, Seen{"ask", 100}, Seen{"second", 120}));
 }
@@ -110,8 +110,8 @@ TEST_F(MaelstromNetwork, ClientsAreNeverCutOff) {
   for (const auto a : {n0, n1, n2}) {
     for (const auto b : {n0, n1, n2}) cut_both_ways(0, a, b);
   }
-  send(0, client, n1, "request");
-  send(0, n1, client, "reply");
+  send(0, c0, n1, "request");
+  send(0, n1, c0, "reply");
   run_until(1000);
   EXPECT_EQ(delivered.size(), 2U);
 }
@@ -148,7 +148,7 @@ TEST_F(MaelstromNetwork, CountsLostPacketsAsSentButNotAsReceived) {
   cut_both_ways(0, n0, n1);
   send(0, n0, n1, "lost");
   send(0, n0, n2, "arrives");
-  send(0, client, n0, "request");
+  send(0, c0, n0, "request");
   run_until(1000);
   const NetStats& stats = network.stats();
   EXPECT_EQ(stats.servers.send_count, 2U);
@@ -160,9 +160,9 @@ TEST_F(MaelstromNetwork, CountsLostPacketsAsSentButNotAsReceived) {
 }
 
 TEST_F(MaelstromNetwork, IdsCountFromZeroOverAllPackets) {
-  EXPECT_EQ(network.send(at(0), client, n0, JsonBody{"a"}), 0U);
+  EXPECT_EQ(network.send(at(0), c0, n0, JsonBody{"a"}), 0U);
   EXPECT_EQ(network.send(at(0), n0, n1, JsonBody{"b"}), 1U);
-  EXPECT_EQ(network.send(at(0), n0, client, JsonBody{"c"}), 2U);
+  EXPECT_EQ(network.send(at(0), n0, c0, JsonBody{"c"}), 2U);
 }
 
 TEST_F(IdealNetwork, KeepsTheOrderOfSendingAtEqualDeadlines) {
@@ -231,4 +231,4 @@ TEST(Latency, OfZeroIsZeroInEveryDistribution) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::network_test

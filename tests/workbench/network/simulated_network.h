@@ -14,7 +14,7 @@
 
 namespace bruit::workbench {
 
-inline constexpr Endpoint client = Endpoint::client(0);
+inline constexpr Endpoint c0 = Endpoint::client(0);
 inline constexpr Endpoint n0 = Endpoint::node(0);
 inline constexpr Endpoint n1 = Endpoint::node(1);
 inline constexpr Endpoint n2 = Endpoint::node(2);

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::challenge_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -51,4 +51,4 @@ TEST(Challenges, HaveTheSizesRatesAndLimitsOfTheirPages) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::challenge_test

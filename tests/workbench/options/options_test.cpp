@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::options_test {
 namespace {
 
 using testing::ElementsAre;
@@ -132,4 +132,4 @@ TEST_P(EachTopology, IsSymmetricConnectedAndHasNoLoops) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::options_test

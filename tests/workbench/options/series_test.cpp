@@ -7,7 +7,7 @@
 
 #include "bruit/workbench/options/challenge.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::series_test {
 namespace {
 
 using testing::ElementsAre;
@@ -55,4 +55,4 @@ TEST(Series, HasTheOptionsOfThePages) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::series_test

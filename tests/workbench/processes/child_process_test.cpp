@@ -18,7 +18,7 @@
 
 #include "bruit/workbench/processes/guardian.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::child_process_test {
 namespace {
 
 using testing::HasSubstr;
@@ -303,4 +303,4 @@ TEST(Guardian, KillsNothingIfAllIsWell) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::child_process_test

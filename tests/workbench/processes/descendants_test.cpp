@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <array>
 
-namespace bruit::workbench {
+namespace bruit::workbench::descendants_test {
 namespace {
 
 // Runs `body` in a child, which then waits to be killed.
@@ -84,4 +84,4 @@ TEST(Descendants, StayInSightWhenTheirParentEndsWhileOrphansAreAdopted) {
 TEST(Descendants, OfNobodyAreNone) { EXPECT_TRUE(descendants_of(-5).empty()); }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::descendants_test

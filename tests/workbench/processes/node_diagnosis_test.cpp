@@ -13,7 +13,7 @@
 
 #include "bruit/workbench/processes/what_it_awaits.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::node_diagnosis_test {
 namespace {
 
 using testing::HasSubstr;
@@ -100,4 +100,4 @@ TEST(LateSilence, OfWhoDoesNotReadCountsAllThatWaits) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::node_diagnosis_test

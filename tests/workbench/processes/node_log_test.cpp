@@ -7,7 +7,7 @@
 #include <iterator>
 #include <string>
 
-namespace bruit::workbench {
+namespace bruit::workbench::node_log_test {
 namespace {
 
 std::string content(const std::string& path) {
@@ -33,4 +33,4 @@ TEST(NodeLog, OfAFewLinesHasJustThose) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::node_log_test

@@ -8,7 +8,7 @@
 
 #include "bruit/workbench/processes/child_process.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::what_it_awaits_test {
 namespace {
 
 // They need a moment to come to it.
@@ -67,4 +67,4 @@ TEST(WhatItAwaits, IsNeverInputWhileProcessesHandWorkToEachOther) {
 TEST(WhatItAwaits, IsTimeForWhoCannotBeSeen) { EXPECT_EQ(what_it_awaits(-1), Awaits::time); }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::what_it_awaits_test

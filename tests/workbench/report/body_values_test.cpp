@@ -7,7 +7,7 @@
 
 #include "bruit/maelstrom/json.h"
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::body_values_test {
 namespace {
 
 std::string values_of(const std::string& text) {
@@ -40,4 +40,4 @@ TEST(BodyValues, OfARunAreNotItsNodeIncarnationAndSequence) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::body_values_test

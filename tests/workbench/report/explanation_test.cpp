@@ -15,7 +15,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::explanation_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -284,4 +284,4 @@ TEST(Explanation, DoesNotSayThatANodePassedAValueOnBeforeItHadIt) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::explanation_test

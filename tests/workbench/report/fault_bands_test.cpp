@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::fault_bands_test {
 namespace {
 
 using std::chrono::duration_cast;
@@ -131,4 +131,4 @@ TEST(FaultBands, WhatMaelstromsNemesisDoesIsKnown) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::fault_bands_test

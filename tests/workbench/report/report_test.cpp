@@ -9,7 +9,7 @@
 
 #include "bruit/workbench/report/report_data.h"
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::report_test {
 namespace {
 
 using testing::HasSubstr;
@@ -101,4 +101,4 @@ TEST(Report, UrlOfAFileCanBeClickedOn) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::report_test

@@ -13,7 +13,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::run_record_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -162,4 +162,4 @@ TEST(RunRecord, ReadsARunThatHasNoTrace) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::run_record_test

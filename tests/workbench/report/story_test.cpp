@@ -7,7 +7,7 @@
 #include <sstream>
 #include <string>
 
-namespace bruit::workbench::report {
+namespace bruit::workbench::report::story_test {
 namespace {
 
 // A schedule has the cut at 180 ms, and a verdict says that 17 was acknowledged at 600 ms.
@@ -88,4 +88,4 @@ TEST(Story, OfALongRunLeavesOutWhatNodesSayToEachOtherAllTheTime) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::report
+}  // namespace bruit::workbench::report::story_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::job_pace_test {
 namespace {
 
 using std::chrono::seconds;
@@ -33,4 +33,4 @@ TEST(JobPace, AlwaysHasOne) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::job_pace_test

@@ -10,7 +10,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace bruit::workbench {
+namespace bruit::workbench::process_jobs_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -173,4 +173,4 @@ TEST_F(ProcessJobsTest, GoOnWhenATestCannotBeRunAnyMore) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::process_jobs_test

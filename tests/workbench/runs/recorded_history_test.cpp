@@ -17,7 +17,7 @@
 #include "bruit/workbench/history/history_io.h"
 #include "places.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::recorded_history_test {
 namespace {
 
 using testing::HasSubstr;
@@ -283,4 +283,4 @@ TEST_F(JudgedText, DamagedFilesOfEveryWorkloadAreErrorsThatNameThem) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::recorded_history_test

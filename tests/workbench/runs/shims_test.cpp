@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-namespace bruit::workbench {
+namespace bruit::workbench::shims_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -55,4 +55,4 @@ TEST_F(Shims, AreNotWhereAnInterpreterIsNamedOrIsAProgram) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::shims_test

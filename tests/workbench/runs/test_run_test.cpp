@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <string>
 
-namespace bruit::workbench {
+namespace bruit::workbench::test_run_test {
 namespace {
 
 TEST(TestRun, BeginsNothingAfterAnInterrupt) {
@@ -24,4 +24,4 @@ TEST(TestRun, BeginsNothingAfterAnInterrupt) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::test_run_test

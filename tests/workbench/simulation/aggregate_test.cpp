@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::aggregate_test {
 namespace {
 
 TEST(Aggregate, OfNothingIsNothing) { EXPECT_FALSE(aggregate({})); }
@@ -39,4 +39,4 @@ TEST(Aggregate, GivesStudentsIntervalForManySamples) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::aggregate_test

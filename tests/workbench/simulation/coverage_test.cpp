@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/simulation/explore.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::coverage_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -92,4 +92,4 @@ TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::coverage_test

@@ -11,7 +11,7 @@
 
 #include "bruit/workbench/faults/scenario_text.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::deviation_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -150,4 +150,4 @@ TEST(Reach, IsTheTimeAroundEachChange) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::deviation_test

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::distinct_count_test {
 namespace {
 
 TEST(DistinctCount, IsExactWhileThereAreFew) {
@@ -48,4 +48,4 @@ TEST(DistinctCount, AtItsLimitIsStillExact) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::distinct_count_test

@@ -14,7 +14,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "workbench/hosts/plain_strategy.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::explore_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -561,4 +561,4 @@ TEST(Explorer, RefusesWhatItCannotSearch) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::explore_test

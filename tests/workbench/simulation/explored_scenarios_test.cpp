@@ -13,7 +13,7 @@
 #include "bruit/workbench/simulation/explore.h"
 #include "places.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::explored_scenarios_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -96,4 +96,4 @@ INSTANTIATE_TEST_SUITE_P(, ExploredScenario, testing::ValuesIn(explored),
                          });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::explored_scenarios_test

@@ -13,7 +13,7 @@
 #include "bruit/workbench/simulation/explore.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::journal_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -182,4 +182,4 @@ TEST(Journal, TwoNodesSurviveAKillAtEveryEvent) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::journal_test

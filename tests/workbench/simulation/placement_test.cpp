@@ -5,7 +5,7 @@
 
 #include <set>
 
-namespace bruit::workbench {
+namespace bruit::workbench::placement_test {
 namespace {
 
 TEST(Placement, HasAName) {
@@ -38,4 +38,4 @@ TEST(Placement, OfThreeValuesIsAtThreeNodesIfThereAreSoMany) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::placement_test

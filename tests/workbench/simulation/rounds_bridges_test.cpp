@@ -14,7 +14,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_bridges_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -107,4 +107,4 @@ TEST(OneLinkBetweenHalves, IsEnough) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_bridges_test

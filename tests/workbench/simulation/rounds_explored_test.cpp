@@ -8,7 +8,7 @@
 
 #include "bruit/workbench/simulation/explore.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_explored_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -86,4 +86,4 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& scope) { return std::string(scope.param.name); });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_explored_test

@@ -12,7 +12,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_faults_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -139,4 +139,4 @@ INSTANTIATE_TEST_SUITE_P(Each, RoundsUnderPartition,
                          });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_faults_test

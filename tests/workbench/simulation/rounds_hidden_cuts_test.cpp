@@ -9,7 +9,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/simulation/explore.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_hidden_cuts_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -164,4 +164,4 @@ TEST(RoundsDuringAHiddenCut, ADeepTreeFallsSilentAgain) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_hidden_cuts_test

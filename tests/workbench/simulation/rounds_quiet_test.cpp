@@ -14,7 +14,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/simulation/explore.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_quiet_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -235,4 +235,4 @@ TEST(RoundsAfterAPartition, OneLinkIsAWayToTheOtherSide) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_quiet_test

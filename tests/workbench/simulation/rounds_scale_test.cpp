@@ -15,7 +15,7 @@
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_scale_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -163,4 +163,4 @@ TEST(RoundsAtScaleSlow, CostsAndTakesWhatArithmeticSaysAlsoWithTenThousandNodes)
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_scale_test

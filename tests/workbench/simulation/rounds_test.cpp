@@ -10,7 +10,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::rounds_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -206,4 +206,4 @@ TEST(Rounds, SurvivesLatenciesThatVary) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::rounds_test

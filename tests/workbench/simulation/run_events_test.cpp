@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::run_events_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -113,4 +113,4 @@ TEST(RunEvents, CanBeUsedForAnotherRun) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::run_events_test

@@ -10,7 +10,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation_batch.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::shipped_nodes_test {
 namespace {
 
 // When which node sent something to which.
@@ -67,4 +67,4 @@ INSTANTIATE_TEST_SUITE_P(Simulation, ShippedNode,
                          });
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::shipped_nodes_test

@@ -13,7 +13,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "workbench/hosts/plain_strategy.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::shrink_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -229,4 +229,4 @@ TEST(Failure, IsTheFirstInvariantThatWasBroken) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::shrink_test

@@ -17,7 +17,7 @@
 #include "bruit/workbench/simulation/simulation_batch.h"
 #include "workbench/hosts/plain_strategy.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::simulation_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -286,4 +286,4 @@ TEST(SimulationBatch, PassesAnExceptionOn) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::simulation_test

@@ -6,7 +6,7 @@
 
 #include "bruit/workbench/runs/strategy_jobs.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::time_needed_test {
 namespace {
 
 using core::StrategyKind;
@@ -81,4 +81,4 @@ TEST(TimeNeeded, IsGivenInHuntsAndInTheCommandsThatTheyPrint) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::time_needed_test

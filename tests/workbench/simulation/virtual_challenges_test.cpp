@@ -13,7 +13,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::virtual_challenges_test {
 namespace {
 
 using core::StrategyKind;
@@ -173,4 +173,4 @@ TEST(VirtualNetwork, IdealHidesNothingOfTheLastHop) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::virtual_challenges_test

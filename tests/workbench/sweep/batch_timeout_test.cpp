@@ -11,7 +11,7 @@
 #include "bruit/workbench/sweep/line_fit.h"
 #include "bruit/workbench/sweep/sweep.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::batch_timeout_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -66,4 +66,4 @@ TEST(BatchTimeout, StartsThatAreSpreadAreFixedByTheSeed) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::batch_timeout_test

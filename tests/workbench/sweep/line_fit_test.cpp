@@ -4,7 +4,7 @@
 
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::line_fit_test {
 namespace {
 
 TEST(LineFit, FindsALineThatIsExact) {
@@ -39,4 +39,4 @@ TEST(LineFit, NeedsThreePointsAndTwoPlaces) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::line_fit_test

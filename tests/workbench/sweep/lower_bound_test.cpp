@@ -6,7 +6,7 @@
 #include <chrono>
 #include <cmath>
 
-namespace bruit::workbench {
+namespace bruit::workbench::lower_bound_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -58,4 +58,4 @@ TEST(LowerBound, ASingleNodeNeedsNoMessage) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::lower_bound_test

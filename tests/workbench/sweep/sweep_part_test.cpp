@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench {
+namespace bruit::workbench::sweep_part_test {
 namespace {
 
 using testing::AllOf;
@@ -153,4 +153,4 @@ TEST(SweepPart, AFileThatIsNoPartIsRefusedWithItsNameAndTheReason) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::sweep_part_test

@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/options/challenge.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::sweep_test {
 namespace {
 
 using testing::ElementsAre;
@@ -108,4 +108,4 @@ TEST(Sweep, FiguresComeFromCounts) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::sweep_test

@@ -12,7 +12,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::fate_log_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -108,4 +108,4 @@ TEST(FateLog, HasARowForAllFurtherTypes) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::fate_log_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bruit::workbench {
+namespace bruit::workbench::packet_printer_test {
 namespace {
 
 TestOptions three_nodes() {
@@ -73,4 +73,4 @@ TEST(PacketPrinter, ShowsOnlyWhatWasAskedFor) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::packet_printer_test

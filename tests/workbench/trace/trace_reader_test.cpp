@@ -18,7 +18,7 @@
 #include "bruit/workbench/simulation/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::trace_reader_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -192,4 +192,4 @@ TEST(TraceReader, SaysWhatIsWrongWithALine) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::trace_reader_test

@@ -15,7 +15,7 @@
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::trace_writer_test {
 namespace {
 
 using std::chrono::microseconds;
@@ -148,4 +148,4 @@ TEST(TraceWriter, WritesValuesThatAreNoNumbersAsJsonToo) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::trace_writer_test

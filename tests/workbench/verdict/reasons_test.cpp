@@ -10,7 +10,7 @@
 #include "bruit/workbench/workloads/workloads.h"
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::reasons_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -358,4 +358,4 @@ TEST(Reasons, SayWhyExactlyWhatWasAskedIsNotEnough) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::reasons_test

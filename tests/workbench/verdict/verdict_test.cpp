@@ -10,7 +10,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "workbench/checkers/history_builder.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::verdict_test {
 namespace {
 
 Verdict judge(Workload workload, const History& history, Validity validity) {
@@ -91,4 +91,4 @@ TEST(Verdict, IsReadBackFromTheResults) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::verdict_test

@@ -4,7 +4,7 @@
 
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::echo_workload_test {
 namespace {
 
 const Operation please{
@@ -34,4 +34,4 @@ TEST(EchoRules, NameWhatIsMissingOrTooMuch) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::echo_workload_test

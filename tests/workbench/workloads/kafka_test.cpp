@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
-namespace bruit::workbench {
+namespace bruit::workbench::kafka_test {
 namespace {
 
 struct KafkaClient : testing::Test {
@@ -57,4 +57,4 @@ TEST_F(KafkaClient, PollsWhateverKeyAnAnswerListedAlsoWithoutMessages) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::kafka_test

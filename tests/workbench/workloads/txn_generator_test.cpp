@@ -12,7 +12,7 @@
 
 #include "bruit/workbench/workloads/kafka.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::txn_generator_test {
 namespace {
 
 constexpr std::uint64_t seeds = 1000;
@@ -96,7 +96,8 @@ TEST(KafkaWorkload, DrawsSendsPollsAssignsAndCrashesAsTheOriginal) {
       const Operation operation = rules.next(random, workers).operation;
       if (operation.f == "send") {
         ++sends;
-        highest = std::max(highest, std::stod(std::string(operation.members.at("key").as_string())));
+        highest =
+            std::max(highest, std::stod(std::string(operation.members.at("key").as_string())));
       }
       if (operation.f == "poll") ++polls;
       if (operation.f == "assign") ++assigns;
@@ -146,4 +147,4 @@ TEST(KafkaWorkload, AThirdOfAssignsHaveWhatNobodyPolled) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::txn_generator_test

@@ -11,7 +11,7 @@
 
 #include "workbench/network/body_of.h"
 
-namespace bruit::workbench {
+namespace bruit::workbench::workloads_test {
 namespace {
 
 using testing::ElementsAre;
@@ -227,4 +227,4 @@ TEST_F(WorkloadTest, LinKvWaitsTenTimesTheLatencyAndAtLeastASecond) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench
+}  // namespace bruit::workbench::workloads_test

@@ -14,7 +14,7 @@ namespace bruit::cli {
 namespace {
 
 // Numbers are kept in billionths, durations in nanoseconds: both exact.
-constexpr std::int64_t one = 1'000'000'000;
+constexpr std::int64_t units_per_whole = 1'000'000'000;
 constexpr int places = 9;
 constexpr std::int64_t most_units = std::int64_t{1} << 61;  // sums of two do not overflow
 
@@ -56,7 +56,7 @@ std::optional<Quantity> parse_quantity(std::string_view text) {
 
 std::string format_quantity(std::int64_t units, bool as_duration) {
   if (as_duration) return core::format_duration(std::chrono::nanoseconds(units));
-  std::string text = fmt::format("{}.{:09}", units / one, units % one);
+  std::string text = fmt::format("{}.{:09}", units / units_per_whole, units % units_per_whole);
   text.erase(text.find_last_not_of('0') + 1);
   if (text.back() == '.') text.pop_back();
   return text;
@@ -141,7 +141,8 @@ std::optional<double> position_of(std::string_view value) {
   if (!quantity) return std::nullopt;
   constexpr double units_per_millisecond = 1e6;
   const auto units = static_cast<double>(quantity->units);
-  return quantity->is_duration ? units / units_per_millisecond : units / static_cast<double>(one);
+  return quantity->is_duration ? units / units_per_millisecond
+                               : units / static_cast<double>(units_per_whole);
 }
 
 bool is_duration(std::string_view value) {

@@ -48,8 +48,8 @@ const char* name_of(Exploration::End end) {
   return "?";
 }
 
-json::array words_of(const workbench::ExploreOptions& options, workbench::Placement placement,
-                     const workbench::Pattern& pattern) {
+json::array sentences_of(const workbench::ExploreOptions& options, workbench::Placement placement,
+                         const workbench::Pattern& pattern) {
   if (pattern.empty()) return {};
   const FoundPattern found = describe(options, placement, pattern);
   return json::array(found.words.begin(), found.words.end());
@@ -61,24 +61,25 @@ json::object placement_json(const workbench::ExploreOptions& options,
   for (const auto& [kind, runs, first] : summary.failures) {
     failures.push_back(json::object{{"kind", to_string(kind)},
                                     {"runs", runs},
-                                    {"first", words_of(options, summary.placement, first)}});
+                                    {"first", sentences_of(options, summary.placement, first)}});
   }
-  return {{"placement", to_string(summary.placement)},
-          {"runs", summary.runs()},
-          {"runs_by_deviations",
-           json::array(summary.runs_by_deviations.begin(), summary.runs_by_deviations.end())},
-          {"distinct_ends", summary.ends.count()},
-          {"distinct_ends_exact", summary.ends.exact()},
-          {"failing", summary.failing},
-          {"failures", std::move(failures)},
-          {"died_runs", summary.died_runs},
-          {"died", summary.died},
-          {"worst_recovery", summary.worst_recovery
-                                 ? json::value(workbench::milliseconds_of(*summary.worst_recovery))
-                                 : json::value(nullptr)},
-          {"worst_recovery_of", words_of(options, summary.placement, summary.worst_recovery_of)},
-          {"most_messages", summary.most_messages},
-          {"most_messages_of", words_of(options, summary.placement, summary.most_messages_of)}};
+  return {
+      {"placement", to_string(summary.placement)},
+      {"runs", summary.runs()},
+      {"runs_by_deviations",
+       json::array(summary.runs_by_deviations.begin(), summary.runs_by_deviations.end())},
+      {"distinct_ends", summary.ends.count()},
+      {"distinct_ends_exact", summary.ends.exact()},
+      {"failing", summary.failing},
+      {"failures", std::move(failures)},
+      {"died_runs", summary.died_runs},
+      {"died", summary.died},
+      {"worst_recovery", summary.worst_recovery
+                             ? json::value(workbench::milliseconds_of(*summary.worst_recovery))
+                             : json::value(nullptr)},
+      {"worst_recovery_of", sentences_of(options, summary.placement, summary.worst_recovery_of)},
+      {"most_messages", summary.most_messages},
+      {"most_messages_of", sentences_of(options, summary.placement, summary.most_messages_of)}};
 }
 
 std::string kinds_text(const std::vector<workbench::KindLimit>& limits) {

@@ -7,7 +7,7 @@
 namespace bruit::maelstrom {
 namespace {
 
-constexpr std::string_view longest = "999999999";
+constexpr std::string_view longest_exponent = "999999999";
 
 }  // namespace
 
@@ -27,10 +27,10 @@ LongExponents::LongExponents(std::string_view text) : text_(text) {
       const std::size_t digits = std::min(text.find_first_not_of('0', first), text.size());
       std::size_t end = digits;
       while (end < text.size() && is_digit(text[end])) ++end;
-      if (end - digits > longest.size()) {
+      if (end - digits > longest_exponent.size()) {
         shortened_ += text.substr(copied, digits - copied);
-        shortened_ += longest;
-        removed += end - digits - longest.size();
+        shortened_ += longest_exponent;
+        removed += end - digits - longest_exponent.size();
         cuts_.push_back({shortened_.size(), removed});
         copied = end;
       }

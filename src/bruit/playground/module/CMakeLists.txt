@@ -8,7 +8,7 @@ set(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG)  # clang gives what is linked with -O to w
 
 # The rooms that a simulation of broadcasts takes, without what needs threads, files and the checkers
 # of other workloads.
-set(source "${CMAKE_CURRENT_SOURCE_DIR}/../..")
+get_filename_component(source ../.. ABSOLUTE)
 file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/workbench/history/*.cpp"
@@ -18,8 +18,8 @@ list(FILTER rooms EXCLUDE REGEX
   "/(broadcast_programs|library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|conduct.*|lin_kv|register_linearizability)\\.cpp$")
 add_executable(bruit ${core} ${rooms}
   module.cpp workloads.cpp boost_json.cpp
-  "${source}/maelstrom/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
-  "${source}/maelstrom/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
+  "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
+  "${source}/maelstrom/numbers/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
   "${source}/serve/frontier.cpp" "${source}/serve/live_request.cpp" "${source}/serve/live_run.cpp"
   "${source}/workbench/simulation/simulation.cpp" "${source}/workbench/simulation/time_needed.cpp"
   "${source}/workbench/sweep/lower_bound.cpp"
@@ -28,7 +28,8 @@ add_executable(bruit ${core} ${rooms}
 set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")
 bruit_unite(bruit)
-set_source_files_properties(${core} boost_json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+bruit_unite(bruit core "${source}/core")
+set_source_files_properties(boost_json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(bruit PRIVATE "${source}/..")
 target_compile_definitions(bruit PRIVATE FMT_HEADER_ONLY BOOST_JSON_STATIC_LINK BOOST_JSON_NO_LIB
                            BOOST_NO_CXX11_HDR_MUTEX BOOST_SYSTEM_DISABLE_THREADS)

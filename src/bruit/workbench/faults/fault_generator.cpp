@@ -16,7 +16,7 @@ constexpr std::uint64_t partition_stream = 3;
 constexpr std::uint64_t one_way_stream = 11;
 constexpr std::uint64_t pause_stream = 12;
 constexpr std::uint64_t kill_stream = 13;
-constexpr std::uint64_t latency_stream = 14;
+constexpr std::uint64_t jump_stream = 14;
 constexpr std::uint64_t drift_stream = 15;
 constexpr std::uint64_t process_stream = 16;
 constexpr std::uint64_t stall_stream = 17;
@@ -171,7 +171,7 @@ class Generator {
   }
 
   void latency_jumps() {
-    Random random(options_.seed, latency_stream);
+    Random random(options_.seed, jump_stream);
     const Duration high = std::max(10 * options_.latency, least_jump);
     in_turn(
         random,

@@ -18,7 +18,7 @@ namespace {
 using Words = std::span<const std::string_view>;
 
 // Words are separated by blanks; a semicolon is a word of its own; a # ends the line.
-std::vector<std::string_view> split(std::string_view line) {
+std::vector<std::string_view> tokens_of(std::string_view line) {
   line = line.substr(0, line.find('#'));
   std::vector<std::string_view> words;
   constexpr std::string_view blanks = " \t\r";
@@ -37,9 +37,9 @@ std::vector<std::string_view> split(std::string_view line) {
   return words;
 }
 
-class Parser {
+class ScenarioParser {
  public:
-  explicit Parser(const ScenarioBounds& bounds) : bounds_(bounds) {
+  explicit ScenarioParser(const ScenarioBounds& bounds) : bounds_(bounds) {
     for (std::uint32_t node = 0; node < bounds.nodes.size(); ++node) {
       numbers_.emplace(bounds.nodes[node], node);
     }
@@ -47,7 +47,7 @@ class Parser {
 
   // A line without its time.
   Fault parse_fault(std::string_view line) {
-    const auto words = split(line);
+    const auto words = tokens_of(line);
     expect(!words.empty(), "FAULT");
     return fault(words[0], Words(words).subspan(1));
   }
@@ -59,7 +59,7 @@ class Parser {
       const std::string_view line = text.substr(0, end);
       text.remove_prefix(std::min(end + 1, text.size()));
       ++line_;
-      const auto words = split(line);
+      const auto words = tokens_of(line);
       if (words.empty()) continue;
       if (!begun) {
         if (words.size() != 2 || fmt::format("{} {}", words[0], words[1]) != scenario_header) {
@@ -375,17 +375,17 @@ class Parser {
 }  // namespace
 
 Scenario parse_scenario(std::string_view text, const ScenarioBounds& bounds) {
-  return Parser(bounds).parse(text, false);
+  return ScenarioParser(bounds).parse(text, false);
 }
 
 Scenario parse_scenario_body(std::string_view text, const ScenarioBounds& bounds) {
-  return Parser(bounds).parse(text, true);
+  return ScenarioParser(bounds).parse(text, true);
 }
 
 std::vector<std::optional<Fault>> parse_faults(std::span<const std::string_view> lines,
                                                std::span<const std::string> names) {
   const ScenarioBounds bounds{.nodes = names};
-  Parser parser(bounds);
+  ScenarioParser parser(bounds);
   std::vector<std::optional<Fault>> faults;
   for (const std::string_view line : lines) {
     auto& fault = faults.emplace_back();

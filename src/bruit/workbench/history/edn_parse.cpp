@@ -59,9 +59,9 @@ std::string shown(std::string_view token) {
   return fmt::format("'{}…'", token.substr(0, end));
 }
 
-class Parser {
+class EdnParser {
  public:
-  explicit Parser(std::string_view text) : text_(text) {}
+  explicit EdnParser(std::string_view text) : text_(text) {}
 
   Edn parse_only_value() {
     if (const auto invalid = find_invalid_utf8(text_)) {
@@ -383,6 +383,6 @@ EdnError::EdnError(std::size_t line, std::size_t column, std::string_view proble
       column_(column),
       problem_(problem) {}
 
-Edn parse_edn(std::string_view text) { return Parser(text).parse_only_value(); }
+Edn parse_edn(std::string_view text) { return EdnParser(text).parse_only_value(); }
 
 }  // namespace bruit::workbench

@@ -189,17 +189,19 @@ class Drawing {
   HuntCase test_;
 };
 
-constexpr std::array<std::string_view, all_hunt_faults.size()> names{
+constexpr std::array<std::string_view, all_hunt_faults.size()> hunt_fault_names{
     "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order"};
 
 }  // namespace
 
-std::string_view to_string(HuntFault fault) { return names[static_cast<std::size_t>(fault)]; }
+std::string_view to_string(HuntFault fault) {
+  return hunt_fault_names[static_cast<std::size_t>(fault)];
+}
 
 std::optional<HuntFault> parse_hunt_fault(std::string_view name) {
-  const auto found = std::find(names.begin(), names.end(), name);
-  if (found == names.end()) return std::nullopt;
-  return all_hunt_faults[static_cast<std::size_t>(found - names.begin())];
+  const auto found = std::find(hunt_fault_names.begin(), hunt_fault_names.end(), name);
+  if (found == hunt_fault_names.end()) return std::nullopt;
+  return all_hunt_faults[static_cast<std::size_t>(found - hunt_fault_names.begin())];
 }
 
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {

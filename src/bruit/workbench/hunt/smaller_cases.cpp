@@ -12,7 +12,6 @@ namespace bruit::workbench {
 namespace {
 
 constexpr Duration least_time = std::chrono::seconds(1);
-constexpr std::size_t few = few_operations;
 constexpr std::size_t fewest = 3;
 // Stretches of one length that are tried.
 constexpr std::size_t most_stretches = 12;
@@ -101,8 +100,8 @@ class Smaller {
   void fewer_operations() {
     const std::size_t count = operations_.size();
     for (const std::size_t length :
-         {std::size_t{1}, fewest, few, count / 8, count / 4, count / 2}) {
-      if (length == 0 || length >= count || (length == 1 && count > few)) continue;
+         {std::size_t{1}, fewest, few_operations, count / 8, count / 4, count / 2}) {
+      if (length == 0 || length >= count || (length == 1 && count > few_operations)) continue;
       const std::size_t rest = count - length;
       const std::size_t step = std::max((length + 1) / 2, rest / most_stretches);
       for (std::size_t begin = 0; begin <= rest; begin += step) add_stretch(begin, length);
@@ -112,7 +111,7 @@ class Smaller {
       if (length < 2 || count > most_scattered) continue;
       for (std::size_t begin = 0; begin < count; begin += length) add_without(begin, length);
     }
-    if (count > 2 * few) return;
+    if (count > 2 * few_operations) return;
     for (std::size_t i = 0; i < count && count > 1; ++i) {
       add_changed([&](HuntCase& test) {
         test.only = operations_;

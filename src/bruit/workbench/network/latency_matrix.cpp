@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view header = "regions";
 
 // Separated by blanks; a # ends the line.
-std::vector<std::string_view> split(std::string_view line) {
+std::vector<std::string_view> cells_of(std::string_view line) {
   constexpr std::string_view blanks = " \t\r";
   line = line.substr(0, line.find('#'));
   std::vector<std::string_view> words;
@@ -26,12 +26,12 @@ std::vector<std::string_view> split(std::string_view line) {
   return words;
 }
 
-class Parser {
+class MatrixParser {
  public:
   LatencyMatrix parse(std::string_view text) {
     while (!text.empty()) {
       const std::size_t end = std::min(text.find('\n'), text.size());
-      const auto words = split(text.substr(0, end));
+      const auto words = cells_of(text.substr(0, end));
       text.remove_prefix(std::min(end + 1, text.size()));
       ++line_;
       if (words.empty()) continue;
@@ -114,7 +114,7 @@ class Parser {
 
 }  // namespace
 
-LatencyMatrix parse_latency_matrix(std::string_view text) { return Parser().parse(text); }
+LatencyMatrix parse_latency_matrix(std::string_view text) { return MatrixParser().parse(text); }
 
 std::string to_text(const LatencyMatrix& matrix) {
   std::string text(header);

@@ -80,8 +80,8 @@ Awaits until_timeout(pid_t process, std::uint64_t address,
 }
 
 // The same for a number of milliseconds.
-Awaits until_timeout(std::uint64_t milliseconds) {
-  const auto timeout = static_cast<std::int32_t>(milliseconds);
+Awaits until_timeout(std::uint64_t timeout_ms) {
+  const auto timeout = static_cast<std::int32_t>(timeout_ms);
   if (timeout == 0) return Awaits::nothing;  // it only looks
   return timeout < 0 || std::chrono::milliseconds(timeout) > far_away ? Awaits::input
                                                                       : Awaits::time;

@@ -12,7 +12,7 @@
 namespace bruit::workbench {
 namespace {
 
-constexpr std::array<std::string_view, deviation_kind_count> names = {
+constexpr std::array<std::string_view, deviation_kind_count> deviation_names = {
     "loss", "double", "hold", "cut", "kill", "death", "freeze", "value"};
 
 std::string text_of(Duration duration) { return core::format_duration(duration); }
@@ -23,7 +23,9 @@ Duration beside(const Moment& moment, Side side) {
 
 }  // namespace
 
-std::string_view to_string(DeviationKind kind) { return names[static_cast<std::size_t>(kind)]; }
+std::string_view to_string(DeviationKind kind) {
+  return deviation_names[static_cast<std::size_t>(kind)];
+}
 
 std::optional<DeviationKind> parse_deviation_kind(std::string_view name) {
   for (const DeviationKind kind : fault_kinds) {

@@ -23,8 +23,8 @@ constexpr double final_poll_gap_seconds = 0.2;
 constexpr Duration final_time_max = std::chrono::seconds(10);
 constexpr std::int64_t highest_next = std::numeric_limits<std::int64_t>::max();
 
-Duration from_seconds(double seconds) {
-  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+Duration from_seconds(double count) {
+  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(count));
 }
 
 Edn poll_value() { return EdnVector{{EdnVector{{Edn::keyword("poll")}}}}; }

@@ -16,7 +16,7 @@
 #include "bruit/workbench/history/history_io.h"
 #include "places.h"
 
-namespace bruit::workbench::kafka {
+namespace bruit::workbench::kafka::golden_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -68,4 +68,4 @@ INSTANTIATE_TEST_SUITE_P(Runs, GoldenKafka, testing::ValuesIn(runs()), [](const 
 });
 
 }  // namespace
-}  // namespace bruit::workbench::kafka
+}  // namespace bruit::workbench::kafka::golden_test

@@ -11,7 +11,7 @@
 #include "bruit/workbench/checkers/kafka/kafka_words.h"
 #include "bruit/workbench/history/history_io.h"
 
-namespace bruit::workbench::kafka {
+namespace bruit::workbench::kafka::kafka_test {
 namespace {
 
 using testing::HasSubstr;
@@ -199,4 +199,4 @@ TEST(Kafka, APollThatFailedMayHaveHadWhatIsMissing) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::kafka
+}  // namespace bruit::workbench::kafka::kafka_test

@@ -17,7 +17,7 @@
 #include "bruit/workbench/history/history_io.h"
 #include "small_log.h"
 
-namespace bruit::workbench::kafka {
+namespace bruit::workbench::kafka::naive_log_test {
 namespace {
 
 // Each error as a text; of keys on whose log there is no agreement only those that do not need one.
@@ -270,4 +270,4 @@ TEST(NaiveLog, FindsTheSameInEveryHistory) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::kafka
+}  // namespace bruit::workbench::kafka::naive_log_test

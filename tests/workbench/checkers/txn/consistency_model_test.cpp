@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::consistency_model_test {
 namespace {
 
 using testing::Contains;
@@ -60,8 +60,9 @@ TEST(ConsistencyModel, WhatTheOthersForbidBeyondThat) {
 }
 
 TEST(ConsistencyModel, SomeNamesForbidNothing) {
-  for (const char* name : {"linearizable", "sequential", "causal", "PRAM", "1SR", "view-serializable",
-                           "monotonic-reads", "read-your-writes", "writes-follow-reads"}) {
+  for (const char* name :
+       {"linearizable", "sequential", "causal", "PRAM", "1SR", "view-serializable",
+        "monotonic-reads", "read-your-writes", "writes-follow-reads"}) {
     const auto model = parse_model(name);
     ASSERT_TRUE(model) << name;
     EXPECT_TRUE(prohibited_by({*model}).empty()) << name;
@@ -129,4 +130,4 @@ TEST(ConsistencyModel, ListsOfThemAreRead) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::consistency_model_test

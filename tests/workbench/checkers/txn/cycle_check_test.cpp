@@ -13,7 +13,7 @@
 #include "bruit/workbench/checkers/txn/rw_register.h"
 #include "written_history.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::cycle_check_test {
 namespace {
 
 using testing::HasSubstr;
@@ -43,9 +43,9 @@ std::string problem_after(const TxnHistory& history, Cycle cycle,
 }
 
 TEST(CycleCheck, ListsAreReadAndAppendedToAsEachStepSays) {
-  const TxnHistory history = concurrent(
-      Values::lists, {"ok [[:append 1 1] [:append 2 1]]", "ok [[:r 1 [1]] [:r 2 nil] [:append 1 2]]",
-                      "ok [[:r 1 [1 2]]]", "ok [[:append 1 3]]"});
+  const TxnHistory history = concurrent(Values::lists, {"ok [[:append 1 1] [:append 2 1]]",
+                                                        "ok [[:r 1 [1]] [:r 2 nil] [:append 1 2]]",
+                                                        "ok [[:r 1 [1 2]]]", "ok [[:append 1 3]]"});
   const Cycle cycle = the_cycle(history, check_list_append(history), Anomaly::G_single_item);
   ASSERT_EQ(cycle.ops.size(), 2U);
   const std::size_t wr = cycle.steps[0].relation == Relation::rw ? 1 : 0;
@@ -55,7 +55,8 @@ TEST(CycleCheck, ListsAreReadAndAppendedToAsEachStepSays) {
   };
   EXPECT_THAT(after([](Cycle& c) { c.kind = Anomaly::G2_item; }), HasSubstr("is a G-single-item"));
   EXPECT_THAT(after([](Cycle& c) { c.steps.pop_back(); }), HasSubstr("no step for each"));
-  EXPECT_THAT(after([](Cycle& c) { c.ops[1] = c.ops[0]; }), HasSubstr("visits a transaction twice"));
+  EXPECT_THAT(after([](Cycle& c) { c.ops[1] = c.ops[0]; }),
+              HasSubstr("visits a transaction twice"));
   EXPECT_THAT(after([&](Cycle& c) { c.steps[rw].new_value = Atom::integer(9); }),
               HasSubstr("the second did not append"));
   EXPECT_THAT(after([&](Cycle& c) { c.steps[rw].value = Atom::integer(1); }),
@@ -82,9 +83,9 @@ TEST(CycleCheck, ListsAreReadAndAppendedToAsEachStepSays) {
 }
 
 TEST(CycleCheck, RegistersAreReadAndWrittenAsEachStepSays) {
-  const TxnHistory history = concurrent(
-      Values::registers, {"ok [[:w 1 1] [:w 2 1]]", "ok [[:r 1 1] [:r 2 nil] [:w 1 2]]",
-                          "ok [[:w 1 3]]", "ok [[:r 1 3]]"});
+  const TxnHistory history =
+      concurrent(Values::registers, {"ok [[:w 1 1] [:w 2 1]]", "ok [[:r 1 1] [:r 2 nil] [:w 1 2]]",
+                                     "ok [[:w 1 3]]", "ok [[:r 1 3]]"});
   const Cycle cycle = the_cycle(history, check_rw_register(history), Anomaly::G_single_item);
   const std::size_t wr = cycle.steps[0].relation == Relation::rw ? 1 : 0;
   const std::size_t rw = 1 - wr;
@@ -114,10 +115,9 @@ TEST(CycleCheck, TimeIsThatOfTheAnswers) {
       sequential(Values::lists, {"ok [[:append 1 1]]", "ok [[:r 1 nil]]", "ok [[:r 1 [1]]]"});
   const Cycle cycle =
       the_cycle(history, check_list_append(history), Anomaly::G_single_item_realtime);
-  EXPECT_THAT(problem_after(history, cycle,
-                            [](Cycle& c) { std::swap(c.ops[0], c.ops[1]); }),
+  EXPECT_THAT(problem_after(history, cycle, [](Cycle& c) { std::swap(c.ops[0], c.ops[1]); }),
               HasSubstr("step 1"));
 }
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::cycle_check_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::cycle_search_test {
 namespace {
 
 using Vertices = std::vector<std::uint32_t>;
@@ -270,4 +270,4 @@ INSTANTIATE_TEST_SUITE_P(With, CycleSearchTest, testing::Bool(),
                          [](const auto& run) { return run.param ? "real_time" : "processes"; });
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::cycle_search_test

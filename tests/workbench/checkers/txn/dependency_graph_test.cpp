@@ -10,7 +10,7 @@
 
 #include "small_history.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::dependency_graph_test {
 namespace {
 
 bool is_before(const TxnHistory& history, OpPlace first, OpPlace second, Precedence precedence) {
@@ -159,4 +159,4 @@ INSTANTIATE_TEST_SUITE_P(Of, DependencyGraphTest,
                          name_of);
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::dependency_graph_test

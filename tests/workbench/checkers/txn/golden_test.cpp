@@ -23,7 +23,7 @@
 #include "bruit/workbench/history/txn_history_reader.h"
 #include "places.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::golden_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -229,4 +229,4 @@ INSTANTIATE_TEST_SUITE_P(Runs, GoldenTxn, testing::ValuesIn(runs()), [](const au
 });
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::golden_test

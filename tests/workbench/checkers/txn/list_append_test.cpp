@@ -13,7 +13,7 @@
 #include "bruit/workbench/checkers/txn/txn_words.h"
 #include "written_history.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::list_append_test {
 namespace {
 
 using testing::ElementsAre;
@@ -316,4 +316,4 @@ TEST(ListAppend, AnElementThatWasReadAndThenLostIsNotSaidToBeInNoRead) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::list_append_test

@@ -8,7 +8,7 @@
 #include <numeric>
 #include <vector>
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::original_order_test {
 namespace {
 
 std::int32_t hash_of(const char* edn) {
@@ -53,4 +53,4 @@ TEST(OriginalOrder, EqualHashesKeepTheOrderInWhichTheyCame) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::original_order_test

@@ -10,7 +10,7 @@
 #include "bruit/workbench/checkers/txn/txn_words.h"
 #include "written_history.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::rw_register_test {
 namespace {
 
 using testing::Contains;
@@ -191,4 +191,4 @@ TEST(RwRegister, AKeyThatTooManyReadAndOverwroteIsSearchedInPart) {
 }
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::rw_register_test

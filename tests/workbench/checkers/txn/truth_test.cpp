@@ -24,7 +24,7 @@
 #include "bruit/workbench/checkers/txn/rw_register.h"
 #include "naive_models.h"
 
-namespace bruit::workbench::txn {
+namespace bruit::workbench::txn::truth_test {
 namespace {
 
 constexpr int histories = 100'000;
@@ -353,10 +353,10 @@ TEST_P(TxnTruthSlow, ReadsOfFailedTransactionsAreBelieved) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Workloads, TxnTruthSlow,
-                         testing::Values(Values::lists, Values::registers), [](const auto& run) {
+INSTANTIATE_TEST_SUITE_P(Workloads, TxnTruthSlow, testing::Values(Values::lists, Values::registers),
+                         [](const auto& run) {
                            return run.param == Values::lists ? "list_append" : "rw_register";
                          });
 
 }  // namespace
-}  // namespace bruit::workbench::txn
+}  // namespace bruit::workbench::txn::truth_test

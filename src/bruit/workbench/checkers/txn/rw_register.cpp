@@ -24,7 +24,7 @@ using Kind = MicroOp::Kind;
 
 // ---- What makes a history unfit to be judged.
 
-std::optional<Unjudgeable> find_other_mops(const TxnHistory& history) {
+std::optional<Unjudgeable> find_neither_read_nor_write(const TxnHistory& history) {
   for (const MicroOp& mop : history.mops()) {
     if (mop.kind != Kind::other) continue;
     const std::string text = history.atoms().text(mop.atom());
@@ -201,7 +201,7 @@ void sort_findings(Findings& findings, const AtomTable& atoms) {
 }  // namespace
 
 TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models, CycleSearch search) {
-  if (auto failure = find_other_mops(history)) {
+  if (auto failure = find_neither_read_nor_write(history)) {
     return unjudged(Values::registers, *std::move(failure));
   }
   DependencyGraph graph(history, Vertices::ok, precedence_for(models));

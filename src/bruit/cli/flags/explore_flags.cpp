@@ -1,4 +1,4 @@
-#include "bruit/cli/flags/kind_limits.h"
+#include "bruit/cli/flags/explore_flags.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -61,6 +61,21 @@ std::vector<KindLimit> parse_kinds(const std::vector<std::string>& groups, unsig
                                  : parse_most(group.substr(colon + 1))});
   }
   return limits;
+}
+
+std::vector<workbench::Placement> parse_placements(const std::vector<std::string>& names) {
+  std::vector<workbench::Placement> placements;
+  for (const auto& name : names) {
+    const auto placement = workbench::parse_placement(name);
+    if (!placement) {
+      throw CLI::ValidationError(
+          "--values", fmt::format("\"{}\" is no placement of values; expected one, three, apart "
+                                  "or moments",
+                                  name));
+    }
+    placements.push_back(*placement);
+  }
+  return placements;
 }
 
 }  // namespace bruit::cli

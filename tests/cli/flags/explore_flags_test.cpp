@@ -1,5 +1,5 @@
 // What --kinds of bruit explore takes, and what it says of what it does not.
-#include "bruit/cli/flags/kind_limits.h"
+#include "bruit/cli/flags/explore_flags.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace bruit::cli {
+namespace bruit::cli::explore_flags_test {
 namespace {
 
 using testing::ElementsAre;
@@ -50,4 +50,4 @@ TEST(KindLimits, SayWhatWasExpected) {
 }
 
 }  // namespace
-}  // namespace bruit::cli
+}  // namespace bruit::cli::explore_flags_test

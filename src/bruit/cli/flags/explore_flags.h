@@ -1,4 +1,4 @@
-// What `bruit explore --kinds` takes: which deviations a pattern may have, and how many of them.
+// What `bruit explore` takes as --kinds and --values.
 #pragma once
 
 #include <string>
@@ -13,5 +13,8 @@ namespace bruit::cli {
 // CLI::ValidationError for what is no kind, stands twice, or is no number from 1 on.
 std::vector<workbench::KindLimit> parse_kinds(const std::vector<std::string>& groups,
                                               unsigned deviations);
+
+// "one", "three", "apart", "moments". Throws CLI::ValidationError for any other.
+std::vector<workbench::Placement> parse_placements(const std::vector<std::string>& names);
 
 }  // namespace bruit::cli

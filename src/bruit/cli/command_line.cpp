@@ -1,0 +1,166 @@
+#include "bruit/cli/command_line.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <exception>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "bruit/cli/commands.h"
+#include "bruit/cli/flags/every_option.h"
+#include "bruit/cli/output/build_name.h"
+#include "bruit/cli/output/command_reference.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/help_formatter.h"
+#include "bruit/cli/output/terminal.h"
+#include "bruit/cli/suggestion.h"
+#include "bruit/workbench/basics/say.h"
+
+namespace bruit::cli {
+namespace {
+
+// Also those of its option groups, which are commands without a name.
+void append_flags(const CLI::App& command, std::vector<std::string>& names) {
+  for (const auto* option : command.get_options()) {
+    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  }
+  for (const auto* group :
+       command.get_subcommands([](const CLI::App* one) { return one->get_name().empty(); })) {
+    append_flags(*group, names);
+  }
+}
+
+// CLI11 would only say of a misspelt command that one is required.
+void check_command(const CLI::App& app, const std::string& word) {
+  if (app.get_option_no_throw(word) != nullptr) return;
+  std::vector<std::string> names;
+  for (const auto* command : app.get_subcommands([](const CLI::App*) { return true; })) {
+    if (command->get_name() == word) return;
+    names.push_back(command->get_name());
+  }
+  std::vector<std::string> known = names;
+  append_flags(app, known);
+  const std::string meant = nearest_name(word, known);
+  throw std::invalid_argument(fmt::format("there is no command \"{}\"; {}expected one of {}", word,
+                                          meant.empty() ? "" : "did you mean " + meant + "? Else ",
+                                          fmt::join(names, ", ")));
+}
+
+// CLI11 names the option that it does not know. Somebody who misspelt one wants to know the right
+// one.
+std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
+  const std::string_view text = error.what();
+  const std::size_t begin = text.find("--");
+  if (begin == std::string_view::npos) {
+    const std::size_t space = text.rfind(' ');
+    const std::string_view word = text.substr(space + 1);
+    const bool is_path =
+        space != std::string_view::npos && word.find('/') != std::string_view::npos;
+    const bool knows_only_strategies =
+        app.got_subcommand("sim") || app.got_subcommand("sweep") || app.got_subcommand("explore");
+    if (!is_path || !knows_only_strategies) return {};
+    return fmt::format("A program is tested by: bruit test --bin {}\n", word);
+  }
+  const std::string_view written = text.substr(begin, text.find_first_of(" =,", begin) - begin);
+  std::vector<std::string> names;
+  for (const auto* command : app.get_subcommands()) append_flags(*command, names);
+  const std::string meant = nearest_name(written, names);
+  return meant.empty() ? meant : "Did you mean " + meant + "?\n";
+}
+
+// A file that is opened would else become what was closed, and get what is meant for a terminal.
+// Who reads stdin or writes to stdout is told that it is closed, by a file that allows neither;
+// nobody has to read stderr.
+void open_missing_streams() {
+  for (const auto& [stream, mode] :
+       {std::pair{STDIN_FILENO, O_WRONLY}, {STDOUT_FILENO, O_RDONLY}, {STDERR_FILENO, O_WRONLY}}) {
+    if (::fcntl(stream, F_GETFD) == -1 && errno == EBADF) ::open("/dev/null", mode);
+  }
+}
+
+// What was printed last may not have fitted on a disk. A reader that has gone has what it wanted.
+int after_printing(int exit_code) {
+  errno = 0;
+  if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
+  const int error = errno;
+  struct stat out {};
+  if (::fstat(STDOUT_FILENO, &out) == 0 && (S_ISFIFO(out.st_mode) || S_ISSOCK(out.st_mode))) {
+    return exit_code;
+  }
+  workbench::say("bruit: the output could not be written{}{}\n", error == 0 ? "" : ": ",
+                 error == 0 ? "" : std::strerror(error));
+  return exit_crash;
+}
+
+int parse_and_run(int argc, char** argv) {
+  CLI::App app{
+      "bruit tests nodes of distributed systems, in any language, as Maelstrom does. It simulates "
+      "whole clusters, and has broadcast nodes of its own.",
+      "bruit"};
+  app.set_version_flag("--version", "bruit " + std::string(build_name()));
+  app.require_subcommand(1);
+  constexpr std::size_t widest = 100;  // is read with ease
+  app.formatter(std::make_shared<HelpFormatter>(std::min(widest, columns_of(STDOUT_FILENO))));
+
+  int exit_code = exit_valid;
+  add_test_command(app, exit_code);
+  add_challenge_command(app, exit_code);
+  add_explain_command(app, exit_code);
+  add_hunt_command(app, exit_code);
+  add_serve_command(app, exit_code);
+  add_report_command(app, exit_code);
+  add_check_command(app, exit_code);
+  add_sim_command(app, exit_code);
+  add_sweep_command(app, exit_code);
+  add_explore_command(app, exit_code);
+  add_node_command(app, exit_code);
+  add_journal_command(app, exit_code);
+  add_reference_commands(app, exit_code);
+  settle_options(app);
+
+  if (argc == 1) {
+    std::fputs(first_help().c_str(), stdout);
+    return exit_valid;
+  }
+
+  try {
+    check_command(app, argv[1]);
+    app.parse(argc, argv);
+  } catch (const CLI::ExtrasError& error) {
+    app.exit(error);
+    std::fputs(suggestion_for(error, app).c_str(), stderr);
+    return exit_bad_arguments;
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? exit_valid : exit_bad_arguments;
+  } catch (const std::invalid_argument& error) {
+    std::fprintf(stderr, "bruit: %s\n", error.what());
+    return exit_bad_arguments;
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "bruit: %s\n", error.what());
+    return exit_crash;
+  }
+  return exit_code;
+}
+
+}  // namespace
+
+int run_command_line(int argc, char** argv) {
+  open_missing_streams();
+  return after_printing(parse_and_run(argc, argv));
+}
+
+}  // namespace bruit::cli
