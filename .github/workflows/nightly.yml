@@ -24,7 +24,6 @@ jobs:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
-      - run: git config --global --add safe.directory "$PWD"
       - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
       - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
       - run: cmake --build build/release --target bruit

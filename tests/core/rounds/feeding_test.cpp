@@ -80,7 +80,7 @@ TEST(RoundsInATree, QuietNodesBelowADeadOneHearOfNewValues) {
   StrategyOptions options;
   options.rounds.fan_out = 1;
   Cluster cluster(options, 4, {.latency_min = 50ms, .latency_max = 50ms});
-  ASSERT_TRUE(cluster.run_for(1min));
+  ASSERT_TRUE(cluster.run_for(3min));  // M12 is over
   cluster.connected = [](std::uint32_t from, std::uint32_t to) { return from != 1 && to != 1; };
   cluster.run_for(1min);
   const Time published = cluster.now();
@@ -127,7 +127,7 @@ TEST(LimitsOfRounds, AValueIsAtMostAsLargeAsAMessage) {
   options.rounds.message_size_max = 100;
   Cluster cluster(options, 2);
   EXPECT_EQ(cluster.publish(0, std::string(101, 'x')), PublishResult::too_large);
-  EXPECT_TRUE(cluster.run_for(1min));
+  EXPECT_TRUE(cluster.run_for(3min));  // M12 is over
   EXPECT_EQ(cluster.delivered(0).size(), 0U);
   EXPECT_EQ(cluster.publish(0, std::string(100, 'x')), PublishResult::accepted);
   cluster.run_for(1min);

@@ -36,9 +36,33 @@ TEST(MembershipM1, AChildGreetsItsParentUntilItHasAnswered) {
   EXPECT_GE(node.wanted<AskParent>().size(), 4U);
   node.meet(2);
   node.forget();
-  node.run(hours(1));
+  node.run(seconds(119));
   EXPECT_TRUE(node.wants_nothing());
+  node.run(hours(1));
+  EXPECT_EQ(node.wanted<AskParent>().size(), 1U) << "M12";
   EXPECT_EQ(node->next_tick(), std::nullopt);
+}
+
+TEST(MembershipM1, ALifeThatReplacesAChildsMustEchoSomethingSentSince) {
+  InTree node(2);
+  const Time before = node.now();
+  node.wait(seconds(10));
+  for (const std::uint32_t child : {5U, 6U}) node.new_life(child);
+  node.hello(at({0, 1, 5}, before), before);
+  node.meet(6);
+  node.run(milliseconds(1500));
+  EXPECT_TRUE(node->is_silent(NodeId{5}));
+  node.run(seconds(60));
+  EXPECT_TRUE(node->is_silent(NodeId{5})) << "that it hangs elsewhere may be a dead life's word";
+  EXPECT_FALSE(node.asked(6));
+}
+
+TEST(MembershipM1, GreetsAChildThatHasOnlyToldAnotherLifeThatItHangsElsewhere) {
+  Node node(2, tree_count, tree_fan_out);
+  for (const std::uint32_t other : {0U, 6U}) node.meet(other);
+  node.hello(at({0, 1, 5}, node.now()), std::nullopt);
+  node.run(seconds(5));
+  EXPECT_TRUE(node.asked(5));
 }
 
 TEST(MembershipM1, AParentGreetsOneChildAndThenTheOthers) {
@@ -242,6 +266,9 @@ TEST(MembershipM9, BelowAnotherParentItRenewsItsLease) {
 
 TEST(MembershipM9, BelowTheLayoutsParentThereIsNoLease) {
   InTree node(5);
+  node.run(seconds(120));
+  EXPECT_EQ(node.wanted<AskParent>().size(), 1U) << "M12";
+  node.forget();
   node.run(hours(1));
   EXPECT_TRUE(node.wants_nothing());
 }

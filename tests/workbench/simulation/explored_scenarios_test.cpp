@@ -19,19 +19,21 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
+constexpr core::Budget budget_of_3d{.worst = milliseconds(600), .median = milliseconds(400)};
+constexpr core::Budget budget_of_3e{.worst = seconds(2), .median = seconds(1)};
+
 struct Explored {
   const char* file;
   std::uint32_t nodes;
   seconds time_limit;
   bool journals = false;
-  core::Budget budget{.worst = milliseconds(600), .median = milliseconds(400)};  // of 3d
+  core::Budget budget = budget_of_3d;
+  std::uint32_t fan_out = core::RoundsOptions{}.fan_out;
 };
 
 std::ostream& operator<<(std::ostream& out, const Explored& explored) {
   return out << explored.file;
 }
-
-constexpr core::Budget budget_of_3e{.worst = seconds(2), .median = seconds(1)};
 
 // rounds, 100 ms.
 constexpr Explored explored[] = {
@@ -59,6 +61,16 @@ constexpr Explored explored[] = {
     {"root-that-dies-before-a-heal-3-nodes.txt", 3, seconds(422)},
     // A child that nobody knows any more asks for its place when all should be silent.
     {"guest-of-a-restarted-root-3-nodes.txt", 3, seconds(275), false, budget_of_3e},
+    // A held message of a dead life replaces the living one, and the answer to it is lost.
+    {"dead-life-replaces-the-living-2-nodes.txt", 2, seconds(260), false, budget_of_3e},
+    // A root has others sought through a child that has long left it.
+    {"helper-that-has-left-3-nodes.txt", 3, seconds(444)},
+    // Who had no news never made sure of its parent, nor who had only joined another.
+    {"empty-life-below-an-empty-root-3-nodes.txt", 3, seconds(475)},
+    {"joined-a-root-that-falls-silent-3-nodes.txt", 3, seconds(446)},
+    // An inner node was owed names, and no timer but the last resort knew of it.
+    {"names-after-an-acknowledgement-5-nodes.txt", 5, seconds(32), false, budget_of_3d, 2},
+    {"names-after-a-late-digest-3-nodes.txt", 3, seconds(42), false, budget_of_3d, 1},
 };
 
 class ExploredScenario : public testing::TestWithParam<Explored> {};
@@ -69,6 +81,7 @@ TEST_P(ExploredScenario, LosesNothing) {
   text << std::ifstream(test_data("workbench/simulation/scenarios/") + expected.file).rdbuf();
   SimulationOptions options;
   options.strategy.rounds.budget = expected.budget;
+  options.strategy.rounds.fan_out = expected.fan_out;
   options.expectations.component_progress = progress_time;
   options.expectations.check_ups = fewest_check_ups;
   TestOptions& test = options.test;

@@ -2,6 +2,7 @@
 // rest.
 #include <gtest/gtest.h>
 
+#include <optional>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -22,6 +23,7 @@ struct Scope {
   std::vector<DeviationKind> kinds;  // empty: all
   std::vector<Placement> placements;
   std::uint32_t fan_out = 64;
+  std::optional<std::uint32_t> sample{};
 };
 
 std::ostream& operator<<(std::ostream& out, const Scope& scope) { return out << scope.name; }
@@ -47,6 +49,7 @@ TEST_P(RoundsExploredSlow, HasNoPatternThatFails) {
     options.kinds.front().kinds = 0;
     for (const DeviationKind kind : scope.kinds) options.kinds.front().kinds |= set_of(kind);
   }
+  options.sample = scope.sample;
   options.jobs = 2;
   const Exploration exploration = explore(options);
   EXPECT_EQ(exploration.end, Exploration::End::complete);
@@ -79,6 +82,7 @@ INSTANTIATE_TEST_SUITE_P(
             "a_loss_and_a_death_in_a_tree", challenge_3d, 6, 2, {loss, death}, {Placement::one}, 2},
         Scope{"any_one_in_a_tree", challenge_3d, 7, 1, {}, {Placement::one, Placement::apart}, 2},
         Scope{"any_one_in_a_chain", challenge_3d, 5, 1, {}, {Placement::one, Placement::apart}, 1},
+        Scope{"a_sample_of_five_in_a_chain", challenge_3d, 3, 5, {loss, hold, kill}, few, 1, 3},
         Scope{"any_two_with_two_nodes_in_long_rounds", challenge_3e, 2, 2, {}, {Placement::one}},
         Scope{"any_one_with_three_nodes_in_long_rounds", challenge_3e, 3, 1, {}, few},
         Scope{"any_two_with_two_nodes_straight", straight, 2, 2, {}, {Placement::one}},

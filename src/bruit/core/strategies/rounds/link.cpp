@@ -204,8 +204,10 @@ void Link::acknowledge(const Sync& sync, const Log& log, Time now) {
   if (position > acknowledged_) {
     acknowledged_ = position;
     if (unacknowledged_since_) unacknowledged_since_ = now;
-    if (sent_ < position) {
-      sent_ = clean_until_ = position;
+    sent_ = std::max(sent_, position);
+    // What was found clean beyond it stays so.
+    if (names_from_.value_or(clean_until_) < position) {
+      clean_until_ = position;
       names_from_.reset();
     }
     if (basis_ && basis_->end <= position) basis_.reset();

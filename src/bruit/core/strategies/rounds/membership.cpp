@@ -153,9 +153,10 @@ void Membership::found(NodeId node) {
 }
 
 void Membership::on_met(NodeId from, Time now) {
-  if (std::exchange(known(from).met, true) || !greet_at_) return;
+  if (std::exchange(known(from).met, true)) return;
+  if (from == parent()) unsure_since_ = now;  // M12
   // The first child has answered: now the others.
-  if (greeted_child_ && is_child(from)) {
+  if (greet_at_ && greeted_child_ && is_child(from)) {
     BRUIT_MARK("rounds.M1.one-child-first");
     greet_at_ = now;
   }
@@ -165,6 +166,11 @@ void Membership::on_met(NodeId from, Time now) {
 void Membership::on_new_life(NodeId from, Time now) {
   known(from).met = known(from).greeted = false;
   if (from == parent()) actions_.push_back(Join{});
+  if (is_child(from)) {
+    // A late message of a dead life looks the same, and the life that it replaces notices nothing.
+    BRUIT_MARK("rounds.M1.makes-sure-of-a-new-life");
+    make_sure(from, now, unconfirmed_timeout + round_trips_.longest_timeout());
+  }
   greet_interval_ = greet_after / 2;
   greet_at_ = now + greet_after;
 }
@@ -214,7 +220,11 @@ void Membership::on_scatter(NodeId from, const Standing& standing, Time now) {
     return;
   }
   consider(from, standing, now);
-  // It takes this node for its child. What it sent is welcome, but it should stop.
+  correct_stranger(from, now);
+}
+
+// It takes this node for its neighbour in the tree. What it sent is welcome, but it should stop.
+void Membership::correct_stranger(NodeId from, Time now) {
   if (!is_searching() && parent() != from && !is_child(from)) answer_in_reaction(from, now);
 }
 
@@ -316,6 +326,7 @@ void Membership::on_parent_silent(Time asked, Time now) {
 void Membership::on_child_silent(NodeId child, Time now) { lose(child, true, now); }
 
 void Membership::on_seek(NodeId from, const Seek& sought, Time now) {
+  correct_stranger(from, now);
   for (const NodeId node : sought.nodes) {
     if (node == self_ || node == parent() || is_child(node)) continue;
     if (node < root()) {

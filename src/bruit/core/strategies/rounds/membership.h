@@ -9,7 +9,8 @@
 //
 // M1  The *layout* (layout.h) gives each node a parent and children. These edges exist without a
 //     word; both ends greet the other, in each new life, until it has answered. A layout child that
-//     says that it hangs elsewhere is no child until it says otherwise.
+//     says that it hangs elsewhere is no child until it says otherwise. A child's life that
+//     replaces another must echo something sent since, else it is silent (M8).
 // M2  A node whose parent stays silent *searches*: it asks the way to the root, then the
 //     higher-ranked nodes that it has just heard, then the highest-ranked ones, then some between
 //     these and itself. It takes one with current news of the tree with the highest-ranked root,
@@ -43,15 +44,15 @@
 //     it, and asks those that the layout has below it, and below these if they do not answer. Each
 //     helper has its turn. A root that has a parent in the layout has its children seek who is
 //     silent: one of them may reach the other tree. The highest-ranked root has everybody sought
-//     who is silent.
+//     who is silent. Who is asked to seek by somebody that is no neighbour tells where it stands.
 // M11 A node asks a parent that it has not heard lately if somebody else has newer news of the
 //     root, or if somebody above the parent writes to it directly. Who is asked, and has no recent
 //     news of the root, asks its own parent and passes on the answer. A parent that repeats a
 //     question has not heard the answer: it is asked in turn, and given up if it does not hear that
 //     either.
-// M12 Two minutes after its last news, or after it was last asked to seek somebody, a node makes
-//     sure once that its parent lives, and those children that have children and have said nothing
-//     since: they may have died with something that they had not passed on.
+// M12 Two minutes after it last had news, joined or met a parent, or was asked to seek somebody, a
+//     node makes sure once that its parent lives, and those children that have children and have
+//     said nothing since: they may have died with something that they had not passed on.
 #pragma once
 
 #include <cstdint>
@@ -197,6 +198,8 @@ class Membership {
 
   // M1. How long a node waits to be met by its parent before it greets.
   static constexpr Duration greet_after = std::chrono::seconds(1);
+  // M1, M7. Until then an acknowledgement of values mostly tells it without a question.
+  static constexpr Duration unconfirmed_timeout = std::chrono::seconds(1);
   // M10. How far others are asked: in a ring the way round it.
   static constexpr std::uint32_t seek_hops = 2;
   // M12. A neighbour that lives has mostly passed on by then what it was told. Guess.
@@ -217,6 +220,7 @@ class Membership {
   void consider(NodeId from, const Standing& standing, Time now);
   void consider_answer(Searching& searching, NodeId from, const Standing& standing, Time now);
   void consider_stranger(NodeId from, const Standing& standing, Time now);
+  void correct_stranger(NodeId from, Time now);
   void welcome_child(NodeId child, const Path& path);
   void lose(NodeId node, bool hurry, Time now);
   void found(NodeId node);

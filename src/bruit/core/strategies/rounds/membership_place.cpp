@@ -17,8 +17,6 @@ constexpr std::size_t first_search_limit = 8;
 constexpr std::size_t search_limit = 64;
 // M5. Guess: hosts that stall mostly do so for less than a second.
 constexpr Duration stall_wait = milliseconds(500);
-// M7. Until then an acknowledgement of values mostly tells it without a question.
-constexpr Duration unconfirmed_timeout = seconds(1);
 // M11. How long whoever has asked is told news of the root. Guess: some hops up and down a tree.
 constexpr Duration news_within = seconds(2);
 
@@ -65,6 +63,7 @@ void Membership::adopt(NodeId parent, const Standing& standing, Time now) {
   role_ = Child{parent, standing, now};
   set_child(parent, false);
   lost_.remove(parent);
+  unsure_since_ = now;  // M12. Whom it missed is the business of the new root now.
   plan_return(now);
   actions_.push_back(Join{});
   change_path(now);

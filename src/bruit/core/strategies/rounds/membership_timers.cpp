@@ -96,9 +96,9 @@ std::vector<NodeId> Membership::unmet() const {
     if (found == known_.end() || !found->second.met) result.push_back(id);
   };
   if (const auto above = layout_.parent(self_)) add(*above);
-  for (const NodeId child : children_) {
-    if (layout_.parent(child) == self_) add(child);
-  }
+  // Those too that are said to hang elsewhere: that was not written for this life.
+  const std::uint32_t first = layout_.first_child(self_);
+  for (std::uint32_t i = 0; i < layout_.child_count(self_); ++i) add(NodeId{first + i});
   return result;
 }
 
@@ -207,10 +207,8 @@ void Membership::seek_other_trees() {
 // M8
 void Membership::give_up_lost(Time now) {
   for (const NodeId node : lost_.all()) {
-    const bool is_guest = is_child(node) && layout_.parent(node) != self_;
-    const bool given_up =
-        !is_child(node) || (is_guest && now - *lost_.silent_since(node) >= guest_timeout);
-    if (!given_up) continue;
+    if (layout_.parent(node) == self_) continue;
+    if (is_child(node) && now - *lost_.silent_since(node) < guest_timeout) continue;
     BRUIT_MARK("rounds.M8.gives-up-a-guest");
     // It may still hear this node, and not know where that stands now.
     if (is_child(node)) ask(node, Ask::With::nothing, now);

@@ -63,6 +63,9 @@ Rounds::Taken Rounds::take(NodeId from, const Envelope& envelope, const Sync& sy
   taken.progress = sender.link.acknowledged() > acknowledged;
   taken.answers = asked && !sender.link.asked();
   watch_gap(sender, from, now);
+  // L3. A digest that came late may leave something to be named again.
+  const bool will_name = compare_at_ || compare_children_at_;
+  if (sync.digest && !taken.latest && !will_name && sender.link.has_names(log_)) name_soon(now);
   return taken;
 }
 
