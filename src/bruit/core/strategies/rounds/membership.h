@@ -50,9 +50,9 @@
 //     news of the root, asks its own parent and passes on the answer. A parent that repeats a
 //     question has not heard the answer: it is asked in turn, and given up if it does not hear that
 //     either.
-// M12 Two minutes after it last had news, joined or met a parent, or was asked to seek somebody, a
-//     node makes sure once that its parent lives, and those children that have children and have
-//     said nothing since: they may have died with something that they had not passed on.
+// M12 Two minutes after it last had news, met its parent, got another path or was asked to seek
+//     somebody, a node makes sure once that its parent lives, and those children that have children
+//     and have said nothing since: they may have died with something that they had not passed on.
 #pragma once
 
 #include <cstdint>

@@ -63,7 +63,6 @@ void Membership::adopt(NodeId parent, const Standing& standing, Time now) {
   role_ = Child{parent, standing, now};
   set_child(parent, false);
   lost_.remove(parent);
-  unsure_since_ = now;  // M12. Whom it missed is the business of the new root now.
   plan_return(now);
   actions_.push_back(Join{});
   change_path(now);
@@ -92,6 +91,7 @@ void Membership::offer_places() {
 void Membership::change_path(Time now) {
   if (path() == announced_path_) return;
   const NodeId old_root = announced_path_.front();
+  unsure_since_ = now;  // M12. It relies on others now to find whoever is missed.
   tell_children(now);
   offer_places();
   // M6: failures have made the tree deeper than it need be.
