@@ -105,6 +105,17 @@ TEST(Hunt, ShrinksAndCountsOnAMachineThatIsNotCrowded) {
   EXPECT_EQ(result.find->failed_again, 10U);
 }
 
+TEST(Hunt, EndsShrinkingInTimeThoughNoTestOfARoundHasEnded) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
+  HuntLimits limits = until(jobs, 100);
+  limits.shrinking_time = std::chrono::milliseconds(5);
+  const HuntResult result = hunt(plan(), limits, jobs, [&](const HuntProgress& progress) {
+    jobs.waits_in_vain = progress.phase == HuntProgress::Phase::shrink ? 1 : 0;
+  });
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->failed_again, 10U);
+}
+
 TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
   const HuntResult result = hunt(plan(), until(jobs, 300), jobs);

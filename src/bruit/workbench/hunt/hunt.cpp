@@ -165,15 +165,16 @@ class Hunt {
   }
 
   // Runs each test `at_once` times, and if all of these fail, until there were `tries`. Ends when
-  // it is known which is the first that fails each time.
+  // it is known which is the first that fails each time, or at `end`.
   std::vector<Tally> run_all(std::span<const HuntCase> tests, std::uint32_t at_once,
-                             std::uint32_t tries) {
+                             std::uint32_t tries, std::chrono::steady_clock::time_point end) {
     std::vector<Tally> tallies(tests.size());
     std::vector<std::size_t> started;  // by ticket, which test it is
     std::deque<std::size_t> waiting;
     for (std::size_t i = 0; i < tests.size(); ++i) waiting.insert(waiting.end(), at_once, i);
     std::size_t running = 0;
-    while (running + waiting.size() > 0 && !stopped() && !is_decided(tallies, tries)) {
+    while (running + waiting.size() > 0 && !stopped() && !is_decided(tallies, tries) &&
+           std::chrono::steady_clock::now() < end) {
       for (; !waiting.empty() && running < jobs_.undisturbed_width(); ++running) {
         jobs_.start(tests[waiting.front()], started.size());
         started.push_back(waiting.front());
@@ -265,7 +266,7 @@ class Hunt {
       least.reset();
       if (tests.empty()) break;
       tried_.insert(tried_.end(), tests.begin(), tests.end());
-      std::vector<Tally> tallies = run_all(tests, 1, limits_.tries);
+      std::vector<Tally> tallies = run_all(tests, 1, limits_.tries, end);
       const std::size_t before = failed.size();
       std::vector<HuntCase> promising;  // as far as they were tried
       for (std::size_t i = 0; i < tests.size(); ++i) {
@@ -310,7 +311,9 @@ class Hunt {
 
   HuntFind count(Failure found) {
     const Duration before = std::exchange(found.test.recovery, quiet_period);
-    Tally tally = run_all({&found.test, 1}, limits_.repetitions, limits_.repetitions).front();
+    constexpr auto no_end = std::chrono::steady_clock::time_point::max();
+    Tally tally =
+        run_all({&found.test, 1}, limits_.repetitions, limits_.repetitions, no_end).front();
     note_time();
     if (tally.failed == 0 && stopped()) found.test.recovery = before;  // as it was seen to fail
     if (tally.outcome) found.outcome = *std::move(tally.outcome);

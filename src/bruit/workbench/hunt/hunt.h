@@ -40,9 +40,9 @@ struct HuntLimits {
   // Ctrl-C: everything ends, with what is known.
   std::function<bool()> stop;
   // Guess: beyond that a test gets little smaller.
-  std::uint32_t shrinking_rounds = 30;
-  // No round begins later than that. Guess: whoever waits has waited for the search already.
-  std::chrono::milliseconds shrinking_time = std::chrono::seconds(25);
+  std::uint32_t shrinking_rounds = 100;
+  // It ends then, within a round too. Guess: whoever waits has waited for the search already.
+  std::chrono::milliseconds shrinking_time = std::chrono::seconds(30);
   // Each smaller test is tried so often.
   std::uint32_t tries = 4;
   std::uint32_t repetitions = 10;

@@ -21,6 +21,8 @@ namespace fs = std::filesystem;
 
 // Between two looks at the processes.
 constexpr std::chrono::milliseconds look_interval{10};
+// Of a small test. Guess: three nodes in Python start in that time.
+constexpr std::chrono::milliseconds usual_computing{100};
 
 // What a pipe holds now. It must not fill up, or its writer stands still.
 void drain(int pipe, std::string& into) {
@@ -45,10 +47,10 @@ ProcessJobs::ProcessJobs(ProcessJobOptions options)
 
 ProcessJobs::~ProcessJobs() { cancel(); }
 
-// A test that never waits keeps a core busy.
+// A test that never waits keeps a core busy. While one does wait, others can have it.
 std::size_t ProcessJobs::undisturbed_width() const {
-  if (last_waited_) return width();
-  return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, width());
+  const std::size_t on_each_core = 1 + last_waited_ / usual_computing;
+  return std::clamp<std::size_t>(on_each_core * std::thread::hardware_concurrency(), 1, width());
 }
 
 // A test that is killed cannot end what its nodes have left to itself. Each that is ended here may
@@ -113,7 +115,7 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       Done done{ticket, outcome_of(job)};
       const auto waited = std::chrono::duration_cast<JobPace::Clock::duration>(
           options_.skips_waiting ? done.outcome.waited_for_timers : job.planned);
-      last_waited_ = !options_.skips_waiting || done.outcome.has_timers();
+      last_waited_ = waited;
       pace_.ended(job.began, now, now - job.began - waited);
       running_.erase(ticket);
       return done;

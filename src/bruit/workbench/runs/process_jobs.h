@@ -59,8 +59,8 @@ class ProcessJobs final : public TestJobs {
   JobPace pace_;
   std::map<std::uint64_t, Job> running_;  // by ticket
   std::uint64_t started_ = 0;
-  bool last_waited_ = true;  // the test that ended last, for time to pass
-  bool has_run_ = false;     // some test, and left results
+  JobPace::Clock::duration last_waited_{};  // the test that ended last, for time to pass
+  bool has_run_ = false;                    // some test, and left results
 };
 
 }  // namespace bruit::workbench
