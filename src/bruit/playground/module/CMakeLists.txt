@@ -15,7 +15,7 @@ file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/hosts/*.cpp"
   "${source}/workbench/engine/*.cpp" "${source}/workbench/checkers/*.cpp" "${source}/workbench/trace/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
-  "/(broadcast_programs|library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|conduct.*|lin_kv|register_linearizability)\\.cpp$")
+  "/(broadcast_programs|library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|lin_kv|register_linearizability)\\.cpp$")
 add_executable(bruit ${core} ${rooms}
   module.cpp workloads.cpp boost_json.cpp
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
