@@ -36,7 +36,7 @@ std::map<Offset, std::string> read_all(Client& client, const std::string& node,
 
 template <typename Program>
 struct KafkaTest : testing::Test {
-  static constexpr std::size_t nodes = std::is_same_v<Program, Kafka5a> ? 1 : 3;
+  static constexpr std::uint32_t nodes = std::is_same_v<Program, Kafka5a> ? 1 : 3;
 };
 using Programs = testing::Types<Kafka5a, Kafka5b, Kafka5c>;
 TYPED_TEST_SUITE(KafkaTest, Programs);

@@ -23,13 +23,12 @@ std::string as_utf8(std::string_view text) {
 }  // namespace
 
 std::string tightened(std::string_view line) {
-  constexpr unsigned char first_printable = 0x20;
   std::string result;
   bool in_string = false;
   bool after_backslash = false;
   for (const char character : as_utf8(line)) {
     const auto byte = static_cast<unsigned char>(character);
-    if (in_string && byte < first_printable) {
+    if (in_string && byte < ' ') {
       fmt::format_to(std::back_inserter(result), "\\u{:04x}", byte);
     } else {
       result += character;

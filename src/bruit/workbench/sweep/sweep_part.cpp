@@ -22,7 +22,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::uint64_t format = 3;  // of the file; a change that breaks old readers counts it up
+constexpr std::uint64_t file_format = 3;  // a change that breaks old readers counts it up
 constexpr std::array all_outcomes{SimulationOutcome::passed, SimulationOutcome::failed,
                                   SimulationOutcome::unknown, SimulationOutcome::ended_early};
 
@@ -144,7 +144,7 @@ SweepPart read(const json::value& value) {
     throw std::invalid_argument("this is not a part of a sweep");
   }
   const json::object& object = value.get_object();
-  if (whole(object, "bruit_sweep_part") != format) {
+  if (whole(object, "bruit_sweep_part") != file_format) {
     throw std::invalid_argument("another version of bruit wrote this part");
   }
   SweepPart part;
@@ -200,10 +200,12 @@ bool has_its_checksum(std::string_view text) {
 std::string to_text(const SweepPart& part) {
   json::array flags;
   for (const auto& [flag, value] : part.flags) flags.push_back(json::array{flag, value});
-  const json::object head{
-      {"bruit_sweep_part", format}, {"build", part.build},
-      {"flags", std::move(flags)},  {"seeds", json::array{part.seeds.first, part.seeds.last}},
-      {"points", part.points},      {"shard", json::array{part.shard.index, part.shard.count}}};
+  const json::object head{{"bruit_sweep_part", file_format},
+                          {"build", part.build},
+                          {"flags", std::move(flags)},
+                          {"seeds", json::array{part.seeds.first, part.seeds.last}},
+                          {"points", part.points},
+                          {"shard", json::array{part.shard.index, part.shard.count}}};
   std::string text = json::serialize(head);
   text.pop_back();  // the closing brace
   text += ",\"runs\":[";

@@ -4,8 +4,6 @@
 
 namespace bruit::workbench::txn {
 
-using Kind = MicroOp::Kind;
-
 Step ListExplainer::explain(Relation relation, OpPlace first, OpPlace second) {
   Step step{.relation = relation, .key = {}, .value = {}, .new_value = {}};
   if (relation == Relation::process || relation == Relation::realtime) return step;
@@ -23,13 +21,13 @@ Step ListExplainer::explain(Relation relation, OpPlace first, OpPlace second) {
 // and where they are in the first.
 bool ListExplainer::explain_by(const MicroOp& mop, OpPlace first, Step& step) {
   if (step.relation == Relation::wr) {
-    const List list = mop.kind == Kind::read ? records_.history().list(mop.value) : List{};
+    const List list = mop.kind == MicroOp::Kind::read ? records_.history().list(mop.value) : List{};
     if (list.empty() || writer_of(mop.key, list.back()) != first) return false;
     step.value = list.back();
     step.first_mop = append_position(first, mop.key, step.value);
     return true;
   }
-  if (mop.kind != Kind::write) return false;
+  if (mop.kind != MicroOp::Kind::write) return false;
   step.new_value = mop.atom();
   step.value = element_before(mop.key, step.new_value);
   step.is_unplaced = !known_key(mop.key).places.contains(step.new_value.bits());
@@ -78,7 +76,8 @@ OpPlace ListExplainer::writer_of(Atom key, Atom element) {
 std::uint32_t ListExplainer::append_position(OpPlace op, Atom key, Atom element) const {
   const auto mops = records_.history().mops(op);
   for (std::uint32_t i = 0; i < mops.size(); ++i) {
-    if (mops[i].kind == Kind::write && mops[i].key == key && mops[i].atom() == element) return i;
+    if (mops[i].kind == MicroOp::Kind::write && mops[i].key == key && mops[i].atom() == element)
+      return i;
   }
   throw std::logic_error("a transaction that did not append what it appended");
 }
@@ -88,7 +87,7 @@ std::optional<std::uint32_t> ListExplainer::read_position(OpPlace op, Atom key, 
   const TxnHistory& history = records_.history();
   const auto mops = history.mops(op);
   for (std::uint32_t i = 0; i < mops.size(); ++i) {
-    if (mops[i].kind != Kind::read || mops[i].key != key) continue;
+    if (mops[i].kind != MicroOp::Kind::read || mops[i].key != key) continue;
     if (!ListRecords::says_something(history.ops()[op].type, mops[i])) continue;
     const List list = history.list(mops[i].value);
     if (last.is_nil() ? list.empty() : !list.empty() && list.back() == last) return i;
