@@ -6,6 +6,7 @@
 
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/workloads/workloads.h"
 #include "fuzz/require.h"
 
 namespace {
@@ -17,27 +18,48 @@ bool is_small(const Scenario& scenario) {
          (!scenario.operations || scenario.operations->size() <= 20);
 }
 
-}  // namespace
+// Strategies only broadcast. Of the other workloads, the requests are made.
+void make_requests(const Scenario& scenario, const TestOptions& test) {
+  if (!scenario.operations) return;
+  ElementTable elements;
+  const auto rules = make_workload(test, elements);
+  for (const auto& [at, client, what] : *scenario.operations) {
+    Operation operation = rules->listed(what);
+    require(operation.f == to_string(what.verb));
+    if (!rules->begin(client, operation)) rules->request(operation, 1);
+  }
+}
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const std::string_view text(reinterpret_cast<const char*>(data), size);
+void read_as(Workload workload, std::string_view text) {
   SimulationOptions options;
+  options.test.workload = workload;
+  options.test.concurrency = 10;
   options.test.nodes = numbered_nodes(5);
   options.test.time_limit = std::chrono::seconds(20);
   options.test.rate = 1;
   const ScenarioBounds bounds{.nodes = options.test.nodes,
                               .clients = options.test.concurrency,
-                              .time_limit = options.test.time_limit};
+                              .time_limit = options.test.time_limit,
+                              .workload = workload};
   try {
     const Scenario scenario = parse_scenario(text, bounds);
     for (const auto& [at, fault] : scenario.faults) require(fits(fault, 5));
     require(parse_scenario(to_text(scenario, options.test.nodes), bounds) == scenario);
-    if (!is_small(scenario)) return 0;
+    make_requests(scenario, options.test);
+    if (workload != Workload::broadcast || !is_small(scenario)) return;
     options.strategy.kind = bruit::core::StrategyKind::flood;
     options.test.scenario = std::make_shared<const Scenario>(scenario);
     require(!simulate(options).early_end.has_value());
   } catch (const ScenarioError& error) {
     require(text.empty() || std::string_view(error.what()).starts_with("line "));
+  }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  for (const auto& name : workload_list()) {
+    read_as(*parse_workload(name), {reinterpret_cast<const char*>(data), size});
   }
   return 0;
 }

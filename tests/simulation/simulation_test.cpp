@@ -392,13 +392,47 @@ class CarelessCounter {
   maelstrom::KeyValueStore store_;
 };
 
+std::size_t operations_in(const SmallCase& small) {
+  const std::string& text = small.simulation.schedule;
+  std::size_t count = 0;
+  for (std::size_t at = 0; (at = text.find("client", at + 1)) != std::string::npos;) ++count;
+  return count;
+}
+
+TEST(Simulation, ShrinksTheOperationsOfAnyWorkload) {
+  const Simulation simulation{.program = application<CarelessCounter>(),
+                              .workload = Workload::g_counter,
+                              .nodes = 3,
+                              .rate = 100,
+                              .latency = 20ms};
+  const auto small = simulation.shrink(0);
+  ASSERT_TRUE(small);
+  EXPECT_EQ(operations_in(*small), 2U) << *small;
+  EXPECT_FALSE(small->simulation.run(small->seed).passed) << *small;
+}
+
+TEST(Simulation, RefusesOperationsOfAnotherWorkload) {
+  const Simulation echo{.program = application(examples::echo),
+                        .workload = Workload::echo,
+                        .schedule = "0s client 0 read"};
+  EXPECT_THROW(echo.run(0), std::invalid_argument);
+}
+
+TEST(Simulation, TakesAnyNumberOfOperationsThatEndAtOnce) {
+  Simulation log{.program = application<examples::Kafka5b>(),
+                 .workload = Workload::kafka,
+                 .schedule = "0s client 0 send 1\n"};
+  for (int i = 0; i < 30'000; ++i) log.schedule += "0s client 0 crash\n";
+  EXPECT_GT(log.run(0).operations, 30'000U);
+}
+
 TEST(Simulation, IsHuntedForASmallTestOfAnyWorkload) {
   Simulation simulation{
       .program = application<CarelessCounter>(), .workload = Workload::g_counter, .nodes = 3};
   const Explored found = simulation.hunt();
   ASSERT_FALSE(found.passed());
   const SmallCase& small = *found.smallest;
-  EXPECT_LE(small.simulation.only_operations.size(), 6U) << small;
+  EXPECT_EQ(operations_in(small), 2U) << small;
   EXPECT_FALSE(small.simulation.run(small.seed).passed) << small;
   EXPECT_EQ(simulation.hunt().smallest->seed, small.seed) << "it repeats itself";
 

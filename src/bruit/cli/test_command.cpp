@@ -64,11 +64,6 @@ struct TestCommand {
     if (!program.empty()) {
       strategy.expect_none();
       faults.apply_to(test, FaultFlags::Nodes::programs);
-      if (test.scenario != nullptr && test.scenario->operations &&
-          test.workload != workbench::Workload::broadcast) {
-        throw CLI::ValidationError("--schedule",
-                                   "lists broadcasts and reads, which only -w broadcast has");
-      }
       return {.test = std::move(test), .strategy = {}};
     }
     if (!arguments.empty()) {

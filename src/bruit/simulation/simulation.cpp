@@ -42,8 +42,10 @@ unsigned threads(unsigned jobs) {
 std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& schedule,
                                                          const workbench::TestOptions& test) {
   const bool complete = schedule.find(workbench::scenario_header) != std::string::npos;
-  const workbench::ScenarioBounds bounds{
-      .nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit};
+  const workbench::ScenarioBounds bounds{.nodes = test.nodes,
+                                         .clients = test.concurrency,
+                                         .time_limit = test.time_limit,
+                                         .workload = test.workload};
   try {
     return std::make_shared<const workbench::Scenario>(
         complete ? workbench::parse_scenario(schedule, bounds)
@@ -255,14 +257,14 @@ Explored Simulation::hunt(const Hunt& hunt) const {
   Explored explored{.runs = result.progress.runs, .smallest = {}};
   const workbench::HuntCase& test = result.find->test;
   workbench::TestOptions options = workbench::options_of(test);
-  options.scenario =
-      std::make_shared<const workbench::Scenario>(workbench::Scenario{test.faults, {}});
+  options.scenario = std::make_shared<const workbench::Scenario>(
+      workbench::Scenario{test.faults, test.operations});
   explored.smallest = small_case(*this, options, result.find->outcome.why);
   Simulation& small = explored.smallest->simulation;
   small.rate = test.rate;
   small.latency = test.latency;
   small.latency_distribution = options.latency_distribution;
-  small.only_operations = test.only;
+  small.only_operations = {};
   small.keys = test.keys;
   return explored;
 }

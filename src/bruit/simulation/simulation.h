@@ -154,8 +154,7 @@ struct Simulation {
   Runs run(Seeds seeds, unsigned jobs = 0) const;
 
   // The smallest run that fails as this seed does: fewer faults, operations, nodes, seconds.
-  // Nothing if it does not fail. Takes up to some thousand runs. Only of the workload broadcast are
-  // operations taken away one by one; others keep their random load, for a shorter time.
+  // Nothing if it does not fail. Takes up to some thousand runs.
   std::optional<SmallCase> shrink(std::uint64_t seed) const;
 
   // The smallest test that could be found to break the program, of any workload. Load, latencies

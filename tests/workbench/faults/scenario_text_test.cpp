@@ -90,8 +90,8 @@ TEST_F(ScenarioText, EveryFaultSurvivesBeingWrittenAndReadAgain) {
 TEST_F(ScenarioText, OperationsSurviveTooAndNoneIsNotTheSameAsAnEmptyLoad) {
   Scenario scenario;
   EXPECT_FALSE(parse(to_text(scenario, names_)).operations.has_value());
-  scenario.operations = {{.at = seconds(0), .client = 4, .read = false},
-                         {.at = milliseconds(1234), .client = 0, .read = true}};
+  scenario.operations = {{.at = seconds(0), .client = 4},
+                         {.at = milliseconds(1234), .client = 0, .what = {Verb::read}}};
   EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
   scenario.operations.emplace();  // what --shrink leaves of a run that needs none
   EXPECT_EQ(parse(to_text(scenario, names_)), scenario);

@@ -10,12 +10,22 @@
 #include <set>
 #include <string>
 
-#include "bruit/workbench/basics/random.h"
-
 namespace bruit::workbench::hunt_test {
 namespace {
 
 using Kind = TestOutcome::Kind;
+
+// What it lists, or additions of 0, 1, 2, ..., one each millisecond.
+std::vector<TimedOperation> asked_in(const HuntCase& test) {
+  if (test.operations) return *test.operations;
+  std::vector<TimedOperation> load;
+  for (std::uint32_t i = 0; i < size_of(test).operations; ++i) {
+    load.push_back({std::chrono::milliseconds(i),
+                    i % test.clients,
+                    {Verb::add, {static_cast<std::int32_t>(i)}}});
+  }
+  return load;
+}
 
 // Tests end in the order in which they were started.
 class InstantJobs final : public TestJobs {
@@ -33,7 +43,8 @@ class InstantJobs final : public TestJobs {
                          .why = "",
                          .mistakes = mistakes ? mistakes(test) : std::set<std::string>(),
                          .folder = {},
-                         .never_began = never_begin}});
+                         .never_began = never_begin,
+                         .load = asked_in(test)}});
     ++started;
   }
   std::optional<Done> wait(std::chrono::milliseconds) override {
@@ -197,21 +208,29 @@ TEST(Hunt, StaysWithTheMistakeThatItFound) {
   EXPECT_THAT(result.find->outcome.mistakes, testing::ElementsAre("loss"));
 }
 
-// Each change to such a test changes all that follows. But one test in ten fails, large or small.
-TEST(Hunt, FindsASmallTestOfAMistakeThatHangsOnEverything) {
+TEST(Hunt, FindsFourOperationsFarApartAmongHundreds) {
   InstantJobs jobs([](const HuntCase& test) {
-    std::uint64_t all = test.seed * 31 + test.nodes;
-    for (const std::uint32_t operation : test.only) all = all * 31 + operation;
-    const bool can_fail = size_of(test).operations >= 4;
-    return can_fail && Random(all, 0).chance(0.1) ? Kind::failed : Kind::passed;
+    std::set<std::int32_t> lacks{3, 170, 171, 555};
+    for (const auto& operation : asked_in(test)) lacks.erase(operation.what.arguments.front());
+    return lacks.empty() ? Kind::failed : Kind::passed;
   });
-  for (std::uint64_t seed = 0; seed < 5; ++seed) {
-    HuntPlan chaotic = plan();
-    chaotic.seed = seed;
-    const HuntResult result = hunt(chaotic, until(jobs, jobs.started + 1000), jobs);
-    ASSERT_TRUE(result.find);
-    EXPECT_LE(size_of(result.find->test).operations, 6U);
-  }
+  jobs.cores = 2;
+  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(size_of(result.find->test).operations, 4U);
+  EXPECT_EQ(result.find->test.operations->front().at, Duration::zero()) << "the tidiest of them";
+  EXPECT_LT(result.progress.runs - result.find->found_after, 600U);
+}
+
+TEST(Hunt, TakesAnotherTestIfTheFirstDoesNotBecomeSmall) {
+  std::optional<std::uint64_t> first;
+  InstantJobs jobs([&](const HuntCase& test) {
+    if (!first) first = test.seed;
+    return test.seed == first && test.operations ? Kind::passed : Kind::failed;
+  });
+  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(size_of(result.find->test).operations, 1U);
 }
 
 TEST(Hunt, GivesUpANodeThatNeverStarts) {

@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/hunt/shrink_queue.h"
 
 namespace bruit::workbench {
 
@@ -23,11 +24,29 @@ namespace {
 using std::chrono::seconds;
 using testing::Contains;
 
+// Of two seconds.
+HuntCase listed(Workload workload, std::uint32_t nodes, std::uint32_t clients,
+                std::string_view schedule) {
+  const auto names = numbered_nodes(nodes);
+  const Scenario scenario = parse_scenario_body("0s client none\n" + std::string(schedule),
+                                                {names, clients, seconds(2), workload});
+  return {.workload = workload,
+          .nodes = nodes,
+          .clients = clients,
+          .time_limit = seconds(2),
+          .faults = scenario.faults,
+          .operations = scenario.operations};
+}
+
 HuntCase three_nodes(std::string_view schedule) {
-  HuntCase test{.nodes = 3, .clients = 3, .time_limit = seconds(2), .only = {}, .faults = {}};
-  const auto names = numbered_nodes(3);
-  const std::string text = "scenario 1\n" + std::string(schedule);
-  test.faults = parse_scenario(text, {names, 3, seconds(2)}).faults;
+  return listed(Workload::g_counter, 3, 3, schedule);
+}
+
+// The same with an addition of each of these.
+HuntCase adding(const std::vector<std::int32_t>& deltas, std::string_view faults = "") {
+  HuntCase test = three_nodes(faults);
+  for (const std::int32_t delta : deltas)
+    test.operations->push_back({.what = {Verb::add, {delta}}});
   return test;
 }
 
@@ -42,10 +61,13 @@ TEST(SmallerCases, LeaveAFaultWithoutItsEnd) {
 }
 
 TEST(SmallerCases, MoveTheOtherNodesUpWhenOneGoes) {
-  HuntCase expected{.nodes = 2, .clients = 2, .time_limit = seconds(2), .only = {}, .faults = {}};
-  const auto names = numbered_nodes(2);
-  expected.faults = parse_scenario("scenario 1\n0s kill n1\n", {names, 2, seconds(2)}).faults;
-  EXPECT_THAT(smaller_cases(three_nodes("0s kill n2\n")), Contains(expected));
+  const auto smaller =
+      smaller_cases(three_nodes("0s kill n2\n0s client 1 add 1\n0s client 2 add 2"));
+  EXPECT_THAT(smaller,
+              Contains(listed(Workload::g_counter, 2, 2, "0s kill n1\n0s client 1 add 2")));
+  EXPECT_THAT(smaller, Contains(listed(Workload::g_counter, 2, 4,
+                                       "0s kill n1\n0s client 1 add 1\n0s client 3 add 2")))
+      << "its client asks the next node";
 }
 
 TEST(SmallerCases, StrikeTheFirstMessagesOfALink) {
@@ -56,60 +78,64 @@ TEST(SmallerCases, StrikeTheFirstMessagesOfALink) {
 }
 
 TEST(SmallerCases, KeepStretchesOfTheOperations) {
-  HuntCase from = three_nodes("0s lose n0 -> n1 message 4\n");
-  from.rate = 20;
-  HuntCase expected = from;
-  expected.only = {16, 17, 18, 19, 20, 21};
-  EXPECT_THAT(smaller_cases(from), Contains(expected));
-  expected.faults = three_nodes("0s lose n0 -> n1 message 1\n").faults;
-  EXPECT_THAT(smaller_cases(from), Contains(expected)) << "whose messages are others";
-
-  from.only = {3, 8, 9};
-  expected = from;
-  expected.only = {3, 9};
-  EXPECT_THAT(smaller_cases(from), Contains(expected));
+  constexpr std::string_view loss = "0s lose n0 -> n1 message 4";
+  const auto smaller = smaller_cases(adding({1, 2, 3, 4, 5, 6, 7, 8}, loss));
+  EXPECT_THAT(smaller, Contains(adding({3, 4, 5}, loss)));
+  EXPECT_THAT(smaller, Contains(adding({3, 4, 5}, "0s lose n0 -> n1 message 1")))
+      << "whose messages are others";
 }
 
 TEST(SmallerCases, LeaveOutWhatLiesBetween) {
-  HuntCase from = three_nodes("");
-  from.rate = 8;
-  HuntCase expected = from;
-  expected.only = {1, 2, 3, 4, 9, 10, 11, 12, 13, 14, 15, 16};
-  EXPECT_THAT(smaller_cases(from), Contains(expected));
+  EXPECT_THAT(smaller_cases(adding({1, 2, 3, 4, 5, 6, 7, 8})),
+              Contains(adding({1, 2, 5, 6, 7, 8})));
+  EXPECT_THAT(smaller_cases(adding({3, 8, 9})), Contains(adding({3, 9})));
+}
+
+TEST(SmallerCases, LeaveOutAllOfAKind) {
+  EXPECT_THAT(smaller_cases(three_nodes(
+                  "0s client 0 add 1\n0s client 0 read\n0s client 0 add 2\n0s client 0 read")),
+              Contains(adding({1, 2})));
+}
+
+TEST(SmallerCases, WriteWhatAChainOfSwapsLedTo) {
+  EXPECT_THAT(
+      smaller_cases(listed(Workload::lin_kv, 1, 2,
+                           "0s client 0 write 7 1\n0s client 0 cas 7 1 2\n0s client 1 read 7")),
+      Contains(listed(Workload::lin_kv, 1, 2, "0s client 0 write 7 2\n0s client 1 read 7")));
+}
+
+TEST(SmallerCases, TakeAStepOutOfATransaction) {
+  EXPECT_THAT(
+      smaller_cases(listed(Workload::txn_rw_register, 1, 1, "0s client 0 txn r 1; r 2; w 1")),
+      Contains(listed(Workload::txn_rw_register, 1, 1, "0s client 0 txn r 1; w 1")));
+}
+
+TEST(SmallerCases, AreTidyInOneStep) {
+  HuntCase tidy =
+      listed(Workload::lin_kv, 2, 4, "0s pause n0\n0s client 1 read 0\n5ms client 3 read 0");
+  tidy.time_limit = seconds(1);
+  EXPECT_THAT(
+      smaller_cases(listed(Workload::lin_kv, 2, 8,
+                           "1s pause n0\n1500.3ms client 7 read 0\n1505.9ms client 1 read 0")),
+      Contains(tidy));
 }
 
 TEST(WithoutEach, LeavesOutTogetherWhatCouldGoByItself) {
-  HuntCase from = three_nodes("");
-  from.only = {1, 2, 3, 4, 5};
-  const auto with = [&](std::vector<std::uint32_t> only) {
-    HuntCase test = from;
-    test.only = std::move(only);
-    return test;
-  };
-  HuntCase other = with({4});
-  other.seed = 7;
-  EXPECT_EQ(without_each(with({1, 2, 3, 4}), from, {with({1, 3, 4, 5}), with({2, 3, 4, 5}), other}),
-            with({3, 4}));
-  EXPECT_EQ(without_each(with({1, 2}), from, {with({3, 4, 5})}), with({1, 2})) << "not all";
-
-  // A node went, and all operations were left.
-  from.only.clear();
-  HuntCase smaller = with({});
-  smaller.nodes = 2;
-  EXPECT_EQ(without_each(smaller, from, {with({2, 3}), with({2, 3, 4})}).only,
-            (std::vector<std::uint32_t>{2, 3}));
+  const HuntCase from = adding({1, 2, 3, 4, 5});
+  const std::vector failed{adding({4}, "0s kill n0"), adding({1, 3, 4, 5}), adding({2, 3, 4, 5})};
+  EXPECT_EQ(without_each(adding({1, 2, 3, 4}), from, failed), adding({3, 4}));
+  EXPECT_EQ(without_each(adding({1, 2}), from, std::vector{adding({3, 4, 5})}), adding({1, 2}))
+      << "not all";
 }
 
-TEST(Redraw, HasTheSameFaultsAndAsManyOperationsAsAreAskedFor) {
-  HuntCase from = three_nodes("0s lose n0 -> n1 message 4\n");
-  from.rate = 20;
-  from.only = {1, 2, 3, 4, 5, 6, 7, 8};
-  const HuntCase test = redraw(from, 6, 3);
-  EXPECT_EQ(test.faults, from.faults);
-  EXPECT_EQ(test.only.size(), 6U);
-  EXPECT_EQ(test.only.back() - test.only.front(), 5U);
-  EXPECT_EQ(redraw(from, 6, 3), test);
-  EXPECT_NE(redraw(from, 6, 4).seed, test.seed);
+TEST(ShrinkQueue, TriesLastWhatIsAPartOfATestThatPassed) {
+  ShrinkQueue queue;
+  queue.note_passed(adding({1, 2}));
+  queue.restart_from(adding({1, 2, 3}));
+  EXPECT_THAT(queue.take(100),
+              testing::AllOf(Contains(adding({3})), testing::Not(Contains(adding({1, 2})))));
+  EXPECT_THAT(queue.take(100), testing::ElementsAre(adding({1}), adding({2})));
+  EXPECT_TRUE(queue.take(100).empty());
 }
 
 TEST(SmallerCases, AreSmallerAndComeInTheOrderOfTheirSize) {
@@ -126,8 +152,8 @@ TEST(SmallerCases, AreSmallerAndComeInTheOrderOfTheirSize) {
 }
 
 TEST(SmallerCases, EndWhereNothingCanGo) {
-  HuntCase least{
-      .nodes = 1, .clients = 1, .rate = 1, .time_limit = seconds(1), .only = {}, .faults = {}};
+  HuntCase least = listed(Workload::broadcast, 1, 1, "0s client 0 broadcast");
+  least.time_limit = seconds(1);
   EXPECT_TRUE(smaller_cases(least).empty());
 }
 

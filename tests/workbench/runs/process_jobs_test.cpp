@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 using Kind = TestOutcome::Kind;
 
-const HuntCase usual{.workload = Workload::kafka, .only = {}, .faults = {}};
+const HuntCase usual{.workload = Workload::kafka};
 
 class ProcessJobsTest : public testing::Test {
  protected:
@@ -82,7 +82,7 @@ TEST_F(ProcessJobsTest, DoNotBlameANodeWhenThereWasNothingToJudge) {
 }
 
 TEST_F(ProcessJobsTest, DoNotBlameAFrozenNodeForNotAnswering) {
-  HuntCase test{.workload = Workload::echo, .only = {}, .faults = {}};
+  HuntCase test{.workload = Workload::echo};
   const std::string unanswered =
       R"({:stats {:count 2, :info-count 1}, :workload {:valid? false, :errors [[]]}})";
   EXPECT_EQ(outcome(unanswered, test), Kind::failed);

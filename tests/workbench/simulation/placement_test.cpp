@@ -21,7 +21,7 @@ TEST(Placement, PublishesInTimeOrderAtNodesThatThereAre) {
       const auto published = operations(placement, nodes);
       for (std::size_t i = 0; i < published.size(); ++i) {
         EXPECT_LT(published[i].client, nodes);
-        EXPECT_FALSE(published[i].read);
+        EXPECT_EQ(published[i].what.verb, Verb::broadcast);
         EXPECT_TRUE(i == 0 || published[i - 1].at < published[i].at);
       }
     }

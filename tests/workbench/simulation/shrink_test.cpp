@@ -123,7 +123,7 @@ TEST(Shrink, KeepsWhatAFailureNeedsAmongEveryFault) {
   EXPECT_EQ(test.nodes.size(), 2U);
   EXPECT_EQ(test.concurrency, 2U);
   ASSERT_EQ(scenario.operations->size(), 1U);
-  EXPECT_FALSE(scenario.operations->front().read);
+  EXPECT_EQ(scenario.operations->front().what.verb, Verb::broadcast);
   // One node sleeps, awakes, and is then told of a value.
   ASSERT_EQ(scenario.faults.size(), 2U);
   EXPECT_TRUE(std::holds_alternative<Pause>(scenario.faults[0].fault));

@@ -50,10 +50,10 @@ SimulationOptions two_nodes() {
   options.test.latency = microseconds(20'500);
   options.test.network = NetworkModel::ideal;
   options.test.time_limit = seconds(1);
-  options.test.scenario = std::make_shared<const Scenario>(
-      Scenario{{{milliseconds(10), CutLinks{{{0}, {1}, false}}}},
-               std::vector<TimedOperation>{{.at = {}, .client = 0},
-                                           {.at = milliseconds(500), .client = 1, .read = true}}});
+  options.test.scenario = std::make_shared<const Scenario>(Scenario{
+      {{milliseconds(10), CutLinks{{{0}, {1}, false}}}},
+      std::vector<TimedOperation>{{.at = {}, .client = 0},
+                                  {.at = milliseconds(500), .client = 1, .what = {Verb::read}}}});
   return options;
 }
 

@@ -6,9 +6,13 @@
 
 #include <map>
 #include <numeric>
+#include <sstream>
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/trace/load_log.h"
 #include "workbench/network/body_of.h"
 
 namespace bruit::workbench::workloads_test {
@@ -70,6 +74,39 @@ struct WorkloadTest : testing::Test {
   Random random{1, 2};
   std::vector<std::uint32_t> free_workers;
 };
+
+// The way that a hunt takes: history.edn, a list of operations, the file of a schedule.
+TEST_F(WorkloadTest, ALoadThatIsWrittenDownAsksTheSameAgain) {
+  for (const auto& name : workload_list()) {
+    SCOPED_TRACE(name);
+    use(*parse_workload(name), 10);
+    std::vector<Operation> load;
+    History history;
+    for (std::uint32_t i = 0; i < 500; ++i) {
+      const Operation& operation = load.emplace_back(next());
+      history.ops.push_back({.index = i,
+                             .process = {i},
+                             .f = std::string(operation.f),
+                             .value = operation.value,
+                             .error = {}});
+    }
+    history.elements = elements;
+    std::stringstream file;
+    write_history_edn(file, history);
+    const Scenario written{{}, load_of(read_history_edn(file, "history.edn"), options)};
+    const Scenario listed = parse_scenario(
+        to_text(written, options.nodes), {options.nodes, 10, options.time_limit, options.workload});
+    use(options.workload, 10);
+    ASSERT_EQ(listed.operations->size(), load.size());
+    for (std::size_t i = 0; i < load.size(); ++i) {
+      const Operation again = rules->listed(listed.operations->at(i).what);
+      ASSERT_EQ(listed.operations->at(i).client, i % 10);
+      ASSERT_EQ(again.f, load[i].f);
+      ASSERT_EQ(value(again.value), value(load[i].value));
+      ASSERT_TRUE(again.members == load[i].members);
+    }
+  }
+}
 
 TEST_F(WorkloadTest, EveryWorkloadHasANameThatFindsIt) {
   for (const auto& name : workload_list()) {

@@ -240,7 +240,8 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
     options.scenario = std::make_shared<const workbench::Scenario>(workbench::parse_scenario(
         read_file("--schedule", schedule_), {.nodes = options.nodes,
                                              .clients = options.concurrency,
-                                             .time_limit = options.time_limit}));
+                                             .time_limit = options.time_limit,
+                                             .workload = options.workload}));
   } catch (const workbench::ScenarioError& error) {
     throw CLI::ValidationError("--schedule", schedule_ + ": " + error.what());
   }

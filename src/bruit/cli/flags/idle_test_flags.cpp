@@ -39,7 +39,9 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
     if (is("--nemesis", "--nemesis-shape", "--nemesis-interval")) {
       return "--schedule says what goes wrong; give one of them";
     }
-    if (is("--rate", "--only-operations") && test.scenario->operations) {
+    if (is("--rate", "--only-operations", "--key-count", "--max-txn-length",
+           "--max-writes-per-key") &&
+        test.scenario->operations) {
       return "the file of --schedule lists the operations";
     }
   }

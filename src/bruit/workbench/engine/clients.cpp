@@ -97,9 +97,9 @@ void Clients::invoke_listed(const std::vector<TimedOperation>& operations, Time 
       return;
     }
     if (workers_[next.client].busy) {
-      workers_[next.client].waiting.push(next);
+      workers_[next.client].waiting.push(&next.what);
     } else {
-      invoke(next.client, rules_.listed(next), false, now);
+      invoke(next.client, rules_.listed(next.what), false, now);
     }
   }
 }
@@ -310,7 +310,11 @@ void Clients::complete(std::uint32_t index, OpType type, OpValue value, Edn erro
     rules_.on_process_retired(index);
   }
   if (!worker.waiting.empty()) {
-    invoke(index, rules_.listed(worker.waiting.pop()), false, now);
+    // Taken out, since one that asks nobody ends at once, and would begin the next by recursion.
+    auto waiting = std::exchange(worker.waiting, {});
+    while (!worker.busy && !waiting.empty())
+      invoke(index, rules_.listed(*waiting.pop()), false, now);
+    worker.waiting = std::move(waiting);
     return;
   }
   if (final_begun_) {

@@ -72,11 +72,11 @@ class Clients {
     Operation operation;  // while busy
     std::uint64_t msg_id = 0;
     bool final = false;
-    std::uint32_t final_steps = 0;        // operations of the end, begun or planned
-    std::optional<Operation> final_next;  // planned, while its time has not come
-    ElementList last_read;                // whose array the next one shares
-    std::vector<std::uint64_t> given_up;  // requests of this client that got no answer in time
-    core::Fifo<TimedOperation> waiting;   // listed operations that came while it was busy
+    std::uint32_t final_steps = 0;          // operations of the end, begun or planned
+    std::optional<Operation> final_next;    // planned, while its time has not come
+    ElementList last_read;                  // whose array the next one shares
+    std::vector<std::uint64_t> given_up;    // requests of this client that got no answer in time
+    core::Fifo<const Invocation*> waiting;  // listed operations that came while it was busy
   };
 
   void invoke(std::uint32_t worker, Operation operation, bool final, Time now);

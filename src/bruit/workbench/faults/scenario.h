@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/disk_state.h"
+#include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/faults/partition.h"
 #include "bruit/workbench/network/links.h"
 #include "bruit/workbench/options/options.h"
@@ -122,7 +123,7 @@ struct TimedFault {
 struct TimedOperation {
   Duration at{};
   std::uint32_t client = 0;  // below TestOptions::concurrency; talks to node `client` mod n
-  bool read = false;         // else a broadcast of the next value
+  Invocation what{};         // one that the workload has
   friend bool operator==(const TimedOperation&, const TimedOperation&) = default;
 };
 

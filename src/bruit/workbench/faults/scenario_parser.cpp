@@ -21,18 +21,10 @@ using Words = std::span<const std::string_view>;
 std::vector<std::string_view> tokens_of(std::string_view line) {
   line = line.substr(0, line.find('#'));
   std::vector<std::string_view> words;
-  constexpr std::string_view blanks = " \t\r";
-  for (std::size_t at = 0; at < line.size();) {
-    if (blanks.find(line[at]) != std::string_view::npos) {
-      ++at;
-    } else if (line[at] == ';') {
-      words.push_back(line.substr(at, 1));
-      ++at;
-    } else {
-      const std::size_t end = std::min(line.find_first_of(" \t\r;", at), line.size());
-      words.push_back(line.substr(at, end - at));
-      at = end;
-    }
+  for (std::size_t at = 0; (at = line.find_first_not_of(" \t\r", at)) != std::string_view::npos;) {
+    const std::size_t end = line[at] == ';' ? at + 1 : line.find_first_of(" \t\r;", at);
+    words.push_back(line.substr(at, end - at));
+    at = end;
   }
   return words;
 }
@@ -98,9 +90,7 @@ class ScenarioParser {
     auto& operations = scenario_.operations;
     if (!operations) operations.emplace();
     if (words.size() == 1 && words[0] == "none") return;
-    if (words.size() != 2 || (words[1] != "read" && words[1] != "broadcast")) {
-      fail("expected `client NUMBER broadcast`, `client NUMBER read` or `client none`");
-    }
+    Invocation what = invocation(words.empty() ? words : words.subspan(1));
     std::uint32_t client = 0;
     if (!number(words[0], client) || client >= bounds_.clients) {
       fail(fmt::format("\"{}\" is not a client; expected a number below {}", words[0],
@@ -109,7 +99,15 @@ class ScenarioParser {
     if (!operations->empty() && at < operations->back().at) {
       fail("the operation above is later; times of operations do not descend");
     }
-    operations->push_back({.at = at, .client = client, .read = words[1] == "read"});
+    operations->push_back({.at = at, .client = client, .what = std::move(what)});
+  }
+
+  Invocation invocation(Words words) const {
+    try {
+      return parse_invocation(words, bounds_.workload);
+    } catch (const std::invalid_argument& error) {
+      fail(error.what());
+    }
   }
 
   Fault fault(std::string_view what, Words words) {

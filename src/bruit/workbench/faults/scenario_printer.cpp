@@ -124,9 +124,9 @@ std::string to_text(const Scenario& scenario, std::span<const std::string> names
   if (scenario.operations) {
     // Without a line there would be the random load.
     if (scenario.operations->empty()) text += fmt::format("{:<15} client none\n", "0s");
-    for (const auto& [at, client, read] : *scenario.operations) {
-      text += fmt::format("{:<15} client {} {}\n", core::format_duration(at), client,
-                          read ? "read" : "broadcast");
+    for (const auto& [at, client, what] : *scenario.operations) {
+      text +=
+          fmt::format("{:<15} client {} {}\n", core::format_duration(at), client, to_text(what));
     }
   }
   return text;

@@ -31,7 +31,7 @@
 //     0s      hold n1 -> n0 message 1  # it does not arrive before it is released
 //     5s      release n1 -> n0 message 1
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
-//     1.5s    client 0 read
+//     1.5s    client 0 read            # those of other workloads: invocation.h
 //     0s      client none              # alone: neither operations nor a random load
 //
 // Times are durations as in duration.h and do not descend, apart for faults and for operations.
@@ -62,6 +62,7 @@ struct ScenarioBounds {
   std::span<const std::string> nodes;  // their names
   std::uint32_t clients = 0;
   Duration time_limit{};  // times are below
+  Workload workload = Workload::broadcast;
 };
 
 // Throws ScenarioError. Takes time linear in the text and in the links that it names.

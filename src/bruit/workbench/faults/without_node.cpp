@@ -78,4 +78,21 @@ std::optional<Fault> without_node(const Fault& fault, std::uint32_t node) {
   return std::visit(WithoutNode{node}, fault);
 }
 
+Scenario without_node(const Scenario& scenario, std::uint32_t node, std::uint32_t node_count) {
+  Scenario rest;
+  for (const auto& [at, fault] : scenario.faults) {
+    if (auto left = without_node(fault, node)) rest.faults.push_back({at, *std::move(left)});
+  }
+  if (!scenario.operations) return rest;
+  rest.operations.emplace();
+  for (TimedOperation operation : *scenario.operations) {
+    const std::uint32_t asked = operation.client % node_count;
+    if (asked == node) continue;
+    operation.client =
+        operation.client / node_count * (node_count - 1) + (asked > node ? asked - 1 : asked);
+    rest.operations->push_back(std::move(operation));
+  }
+  return rest;
+}
+
 }  // namespace bruit::workbench

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/hunt/shrink_queue.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 
 namespace bruit::workbench {
@@ -21,6 +22,13 @@ struct Failure {
   HuntCase test;
   TestOutcome outcome;
   std::uint64_t found_after = 0;
+
+  // The test with the operations that it had, so that one can go and the others stay as they were.
+  HuntCase listed() const {
+    HuntCase copy = test;
+    if (!copy.operations) copy.operations = outcome.load;
+    return copy;
+  }
 };
 
 // The kind of a drawn fault; nothing for one that only ends others.
@@ -48,7 +56,7 @@ class Hunt {
     for (const Duration recovery : {limits_.recovery, quiet_period}) {
       std::optional<Failure> found = search(recovery);
       if (!found) break;
-      HuntFind find = surest(shrink(*std::move(found)));
+      HuntFind find = surest(shrink(*found));
       const bool had_its_time = recovery == quiet_period || !has_final_reads(plan_.workload);
       if (find.failed_again > 0 || had_its_time || stopped()) return {progress_, std::move(find)};
       progress_.smallest.reset();
@@ -198,89 +206,50 @@ class Hunt {
     return tallies;
   }
 
-  // What is smaller and was not tried yet.
-  std::vector<HuntCase> candidates(const Failure& found) const {
-    std::vector<HuntCase> tests = smaller_cases(found.test);
-    std::erase_if(tests, [this](const HuntCase& test) {
-      return std::find(tried_.begin(), tried_.end(), test) != tried_.end();
-    });
-    return tests;
-  }
-
-  // Takes `count` out of `tests`, from the smallest to the largest in even steps: so one round
-  // tells how much can go at once.
-  static std::vector<HuntCase> take_spread(std::vector<HuntCase>& tests, std::size_t count) {
-    if (tests.size() <= count) return std::exchange(tests, {});
-    std::vector<HuntCase> taken;
-    std::vector<HuntCase> rest;
-    for (std::size_t i = 0; i < tests.size(); ++i) {
-      const bool chosen = i * count / tests.size() != (i + 1) * count / tests.size();
-      (chosen ? taken : rest).push_back(std::move(tests[i]));
-    }
-    tests = std::move(rest);
-    return taken;
-  }
-
-  // What is tried next: smaller tests that are left, and of many operations in every other round
-  // new ones. Some mistakes hang on all that was before, and then a new test is found sooner than
-  // an old one becomes smaller.
-  std::vector<HuntCase> next_round(const Failure& found, std::vector<HuntCase>& left,
-                                   std::uint32_t round) {
-    const std::size_t operations = size_of(found.test).operations;
-    const bool is_small = operations <= few_operations;
-    const bool takes_old = operations <= 2 * few_operations || round % 2 == 0;
-    if (is_small || (takes_old && !left.empty())) return take_spread(left, jobs_.width());
-    // From as few operations as there should be, up to eight times that: the more, the surer.
-    std::size_t sizes = 1;
-    while (sizes < 4 && few_operations << sizes < operations) ++sizes;
+  // For a test that stays large: it may be one that seldom fails.
+  std::vector<HuntCase> other_tests(Duration recovery) {
     std::vector<HuntCase> tests;
-    const std::size_t width = jobs_.width();
-    for (std::size_t i = 0; i < width; ++i) {
-      tests.push_back(redraw(found.test, few_operations << (i * sizes / width), redrawn_++));
-      // Or wholly new ones: what was found may be one that seldom fails.
-      if (i % 2 != 0) continue;
-      HuntCase drawn = draw_case(plan_, drawn_++);
-      drawn.recovery = found.test.recovery;
-      if (is_smaller(drawn, found.test)) tests.back() = std::move(drawn);
+    while (tests.size() < jobs_.width()) {
+      tests.push_back(draw_case(plan_, drawn_++));
+      tests.back().recovery = recovery;
     }
-    std::stable_sort(tests.begin(), tests.end(), is_smaller);
     return tests;
   }
 
-  // What failed each time that it was tried, the smallest first.
-  std::vector<Failure> shrink(Failure found) {
+  // What failed each time that it was tried: the smallest first, and of equals the tidiest.
+  std::vector<Failure> shrink(const Failure& found) {
     begin(HuntProgress::Phase::shrink);
-    std::vector<Failure> failed{found};
     const auto end = std::chrono::steady_clock::now() + limits_.shrinking_time;
     mistakes_ = found.outcome.mistakes;
-    tried_.clear();
-    std::vector<HuntCase> left = candidates(found);
-    std::optional<HuntCase> least;  // a guess
+    std::vector<Failure> failed{found};
+    HuntCase best = found.listed();
+    HuntCase guess = best;  // with all left out that could go in the last round
+    ShrinkQueue queue;
+    queue.restart_from(best);
     for (std::uint32_t round = 0; round < limits_.shrinking_rounds && !stopped(); ++round) {
       if (std::chrono::steady_clock::now() >= end) break;
-      std::vector<HuntCase> tests = next_round(found, left, round);
-      if (least && *least != found.test) {
-        const auto place = std::upper_bound(tests.begin(), tests.end(), *least, is_smaller);
-        tests.insert(place, *std::move(least));
-      }
-      least.reset();
-      if (tests.empty()) break;
-      tried_.insert(tried_.end(), tests.begin(), tests.end());
+      std::vector<HuntCase> tests = queue.take(jobs_.width());
+      if (guess != best) tests.push_back(std::exchange(guess, best));
+      if (tests.empty() && size_of(best).operations <= few_operations) break;
+      if (tests.empty()) tests = other_tests(best.recovery);
+      std::stable_sort(tests.begin(), tests.end(), is_smaller);
       std::vector<Tally> tallies = run_all(tests, 1, limits_.tries, end);
       const std::size_t before = failed.size();
       std::vector<HuntCase> promising;  // as far as they were tried
       for (std::size_t i = 0; i < tests.size(); ++i) {
-        auto& outcome = tallies[i].outcome;
-        if (outcome && tallies[i].failed == tallies[i].runs) promising.push_back(tests[i]);
-        if (!outcome || tallies[i].failed < limits_.tries) continue;
+        auto& [runs, failures, outcome] = tallies[i];
+        if (failures < runs) queue.note_passed(tests[i]);
+        if (outcome && failures == runs) promising.push_back(tests[i]);
+        if (!outcome || failures < limits_.tries) continue;
         failed.push_back({std::move(tests[i]), *std::move(outcome), found.found_after});
       }
       if (failed.size() == before) continue;
-      const HuntCase from = std::exchange(found, failed[before]).test;  // the smallest of them
-      progress_.smallest = size_of(found.test);
-      left = candidates(found);
-      least = without_each(found.test, from, std::move(promising));
+      const HuntCase from = std::exchange(best, failed[before].listed());  // the smallest of them
+      progress_.smallest = size_of(best);
+      queue.restart_from(best);
+      guess = without_each(best, from, promising);
     }
+    std::reverse(failed.begin(), failed.end());
     std::stable_sort(failed.begin(), failed.end(),
                      [](const Failure& a, const Failure& b) { return is_smaller(a.test, b.test); });
     return failed;
@@ -331,9 +300,7 @@ class Hunt {
   HuntProgress progress_;
   std::chrono::steady_clock::time_point noted_ = std::chrono::steady_clock::now();
   std::uint64_t drawn_ = 0;         // tests
-  std::vector<HuntCase> tried_;     // smaller ones
   std::set<std::string> mistakes_;  // of the test that is made smaller; empty: not told apart
-  std::uint64_t redrawn_ = 0;       // tests
 };
 
 }  // namespace

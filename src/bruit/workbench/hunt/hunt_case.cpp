@@ -1,7 +1,6 @@
 #include "bruit/workbench/hunt/hunt_case.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -57,7 +56,7 @@ bool is_end(const Fault& fault) {
 HuntSize size_of(const HuntCase& test) {
   const double drawn = std::ceil(test.rate * seconds_of(test.time_limit));
   return {.nodes = test.nodes,
-          .operations = test.only.empty() ? static_cast<std::size_t>(drawn) : test.only.size(),
+          .operations = test.operations ? test.operations->size() : static_cast<std::size_t>(drawn),
           .faults = static_cast<std::size_t>(
               std::count_if(test.faults.begin(), test.faults.end(),
                             [](const TimedFault& timed) { return !is_end(timed.fault); }))};
@@ -78,9 +77,8 @@ TestOptions options_of(const HuntCase& test) {
   options.key_count = test.keys;
   options.recovery = test.recovery;
   options.seed = test.seed;
-  options.only_operations = test.only;
-  if (!test.faults.empty()) {
-    options.scenario = std::make_shared<const Scenario>(Scenario{test.faults, {}});
+  if (test.has_schedule()) {
+    options.scenario = std::make_shared<const Scenario>(Scenario{test.faults, test.operations});
   }
   return options;
 }
@@ -96,29 +94,25 @@ std::vector<std::string> flags_of(const HuntCase& test) {
                                  std::to_string(test.nodes),
                                  "--concurrency",
                                  std::to_string(test.clients),
-                                 "--rate",
-                                 fmt::format("{:g}", test.rate),
                                  "--time-limit",
                                  fmt::format("{:g}", seconds_of(test.time_limit)),
                                  "--seed",
                                  std::to_string(test.seed)};
-  if (!test.only.empty()) {
-    flags.insert(flags.end(), {"--only-operations", fmt::format("{}", fmt::join(test.only, ","))});
-  }
+  if (!test.operations) flags.insert(flags.end(), {"--rate", fmt::format("{:g}", test.rate)});
   if (test.recovery != quiet_period) {
     flags.insert(flags.end(), {"--recovery", fmt::format("{:g}", seconds_of(test.recovery))});
   }
   if (test.latency > Duration::zero()) {
     flags.insert(flags.end(), {"--latency", fmt::format("{:g}", seconds_of(test.latency) * 1000)});
   }
-  if (test.keys != TestOptions().key_count) {
+  if (!test.operations && test.keys != TestOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});
   }
   return flags;
 }
 
 std::string schedule_of(const HuntCase& test) {
-  return to_text({test.faults, {}}, numbered_nodes(test.nodes));
+  return to_text({test.faults, test.operations}, numbered_nodes(test.nodes));
 }
 
 }  // namespace bruit::workbench

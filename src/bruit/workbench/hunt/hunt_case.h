@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,8 +23,12 @@ struct HuntCase {
   std::uint32_t keys = TestOptions().key_count;  // at a time; of the workloads that have keys
   Duration recovery = quiet_period;              // from the last fault to the last reads
   std::uint64_t seed = 0;
-  std::vector<std::uint32_t> only;  // as TestOptions::only_operations
-  std::vector<TimedFault> faults;   // times do not descend
+  std::vector<TimedFault> faults{};  // times do not descend
+  // As Scenario::operations: instead of those that `seed`, `rate` and `keys` draw.
+  std::optional<std::vector<TimedOperation>> operations{};
+
+  // Whether it needs --schedule.
+  bool has_schedule() const { return !faults.empty() || operations; }
   friend bool operator==(const HuntCase&, const HuntCase&) = default;
 };
 
@@ -53,7 +58,7 @@ bool has_keys(Workload workload);
 
 // The flags of `bruit test` for it, but for the program, --schedule and --store.
 std::vector<std::string> flags_of(const HuntCase& test);
-// Its faults, as a file for --schedule has them.
+// Its faults and operations, as a file for --schedule has them.
 std::string schedule_of(const HuntCase& test);
 
 }  // namespace bruit::workbench

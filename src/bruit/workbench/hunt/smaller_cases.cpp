@@ -1,25 +1,20 @@
 #include "bruit/workbench/hunt/smaller_cases.h"
 
 #include <algorithm>
-#include <iterator>
-#include <numeric>
+#include <array>
 #include <utility>
 
-#include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/faults/without_node.h"
+#include "bruit/workbench/hunt/tidy_case.h"
 
 namespace bruit::workbench {
 namespace {
 
-constexpr Duration least_time = std::chrono::seconds(1);
 constexpr std::size_t fewest = 3;
 // Stretches of one length that are tried.
 constexpr std::size_t most_stretches = 12;
-// Operations of which some in the middle are left out.
-constexpr std::size_t most_scattered = 50;
-
-// The clients that a node needs.
-std::uint32_t least_clients(Workload workload) { return workload == Workload::lin_kv ? 2 : 1; }
+// Pieces into which the operations are cut, to leave one out.
+constexpr std::size_t most_pieces = 32;
 
 template <typename List>
 auto at(List& list, std::size_t position) {
@@ -28,24 +23,24 @@ auto at(List& list, std::size_t position) {
 
 class Smaller {
  public:
-  explicit Smaller(const HuntCase& from) : from_(from), operations_(from.only) {
-    if (!operations_.empty()) return;
-    operations_.resize(size_of(from).operations);
-    std::iota(operations_.begin(), operations_.end(), 1U);
-  }
+  explicit Smaller(const HuntCase& from) : from_(from), operations_(*from.operations) {}
 
   std::vector<HuntCase> run() {
     fewer_faults();
     for (std::uint32_t node = from_.nodes; node-- > 0;) without(node);
     fewer_of_all();
     fewer_operations();
-    calmer();
+    fewer_kinds();
+    shorter_chains();
+    tidier();
+    shorter_transactions();
     std::stable_sort(cases_.begin(), cases_.end(), is_smaller);
     return std::move(cases_);
   }
 
  private:
   void add(HuntCase test) {
+    if (test.operations->empty() && !operations_.empty()) return;  // there is nothing to judge
     if (test != from_ && std::find(cases_.begin(), cases_.end(), test) == cases_.end()) {
       cases_.push_back(std::move(test));
     }
@@ -81,98 +76,22 @@ class Smaller {
     }
   }
 
-  // Its clients go with it.
+  // Its clients go with it, or ask the next node.
   void without(std::uint32_t node) {
     if (from_.nodes == 1) return;
-    add_changed([&](HuntCase& test) {
-      test.nodes = from_.nodes - 1;
-      test.clients = from_.clients / from_.nodes * test.nodes;
-      test.faults.clear();
-      for (const auto& [at, fault] : from_.faults) {
-        if (auto rest = without_node(fault, node)) {
-          test.faults.push_back({at, *std::move(rest)});
-        }
-      }
-    });
-  }
-
-  // Operations that break something together mostly come one after the other.
-  void fewer_operations() {
-    const std::size_t count = operations_.size();
-    for (const std::size_t length :
-         {std::size_t{1}, fewest, few_operations, count / 8, count / 4, count / 2}) {
-      if (length == 0 || length >= count || (length == 1 && count > few_operations)) continue;
-      const std::size_t rest = count - length;
-      const std::size_t step = std::max((length + 1) / 2, rest / most_stretches);
-      for (std::size_t begin = 0; begin <= rest; begin += step) add_stretch(begin, length);
+    HuntCase moved = from_;
+    moved.clients *= 2;
+    for (TimedOperation& operation : *moved.operations) {
+      if (operation.client % from_.nodes != node) continue;
+      operation.client += from_.clients - node + (node + 1) % from_.nodes;
     }
-    // Or far apart, with much between them that does not matter. Of many, stretches say more.
-    for (const std::size_t length : {count / 2, count / 4, count / 8}) {
-      if (length < 2 || count > most_scattered) continue;
-      for (std::size_t begin = 0; begin < count; begin += length) add_without(begin, length);
+    for (HuntCase test : {from_, moved}) {
+      Scenario rest = without_node({test.faults, test.operations}, node, test.nodes--);
+      test.faults = std::move(rest.faults);
+      test.operations = std::move(rest.operations);
+      drop_idle_clients(test);
+      add(std::move(test));
     }
-    if (count > 2 * few_operations) return;
-    for (std::size_t i = 0; i < count && count > 1; ++i) {
-      add_changed([&](HuntCase& test) {
-        test.only = operations_;
-        test.only.erase(at(test.only, i));
-      });
-    }
-  }
-  void add_stretch(std::size_t begin, std::size_t length) {
-    HuntCase test = from_;
-    test.only.assign(at(operations_, begin), at(operations_, begin + length));
-    add(test);
-    strike_first_messages(test);
-    add(std::move(test));
-  }
-
-  void add_without(std::size_t begin, std::size_t length) {
-    add_changed([&](HuntCase& test) {
-      test.only = operations_;
-      test.only.erase(at(test.only, begin),
-                      at(test.only, std::min(begin + length, operations_.size())));
-    });
-  }
-
-  // Less of what is there in any test.
-  void calmer() {
-    add_changed([](HuntCase& test) { strike_first_messages(test); });
-    add_changed([this](HuntCase& test) { use_few_clients(test); });
-    add_changed([](HuntCase& test) { test.latency = {}; });
-    if (has_keys(from_.workload)) add_changed([](HuntCase& test) { test.keys = 1; });
-    add_changed([this](HuntCase& test) { use_little_time(test); });
-  }
-  // One client of a node asks as well as another.
-  void use_few_clients(HuntCase& test) const {
-    test.clients = least_clients(from_.workload) * test.nodes;
-  }
-  // Of each link: after something else has gone, what was the fifth message may be the first.
-  static void strike_first_messages(HuntCase& test) {
-    std::vector<NthMessage> seen;  // as they were, in their order
-    const auto renumber = [&](NthMessage& message) {
-      if (std::find(seen.begin(), seen.end(), message) == seen.end()) seen.push_back(message);
-      std::uint64_t number = 0;
-      for (const NthMessage& other : seen) {
-        if (other.source == message.source && other.destination == message.destination) ++number;
-        if (other == message) break;
-      }
-      message.number = number;
-    };
-    for (TimedFault& timed : test.faults) {
-      if (auto* lose = std::get_if<LoseMessage>(&timed.fault)) renumber(lose->message);
-      if (auto* doubled = std::get_if<DoubleMessage>(&timed.fault)) renumber(doubled->message);
-      if (auto* hold = std::get_if<HoldMessage>(&timed.fault)) renumber(hold->message);
-      if (auto* release = std::get_if<ReleaseMessage>(&timed.fault)) renumber(release->message);
-    }
-  }
-  // Unless an operation would go with it.
-  void use_little_time(HuntCase& test) const {
-    const Duration less = std::min(from_.time_limit, std::max(from_.time_limit / 2, least_time));
-    const double drawn = test.rate * std::chrono::duration<double>(less).count();
-    if (!test.only.empty() && test.only.back() > drawn) return;
-    test.time_limit = less;
-    std::erase_if(test.faults, [&](const TimedFault& timed) { return timed.at >= less; });
   }
 
   // Several changes at once: a mistake that shows in any case is small in one step.
@@ -182,53 +101,127 @@ class Smaller {
       HuntCase test = cases_[i];
       strike_first_messages(test);
       add(test);
-      test.only.assign(operations_.begin(), at(operations_, std::min(fewest, operations_.size())));
-      use_few_clients(test);
-      use_little_time(test);
-      test.latency = {};
+      if (test.operations->size() <= few_operations) continue;
+      test.operations->resize(fewest);
+      tidy(test);
       add(std::move(test));
     }
   }
 
-  static void erase(std::vector<TimedFault>& faults, std::size_t position) {
-    faults.erase(at(faults, position));
+  void fewer_operations() {
+    const std::size_t count = operations_.size();
+    // Operations that break something together mostly come one after the other.
+    for (const std::size_t length :
+         {std::size_t{1}, fewest, few_operations, count / 8, count / 4, count / 2}) {
+      if (length == 0 || length >= count || (length == 1 && count > few_operations)) continue;
+      const std::size_t rest = count - length;
+      const std::size_t step = std::max((length + 1) / 2, rest / most_stretches);
+      for (std::size_t begin = 0; begin <= rest; begin += step) add_stretch(begin, length);
+    }
+    // Or far apart, with much between them that does not matter.
+    for (std::size_t length = count / 2; length > 0 && count / length <= most_pieces; length /= 2) {
+      for (std::size_t begin = 0; begin < count; begin += length) add_without(begin, length);
+    }
+  }
+  void add_stretch(std::size_t begin, std::size_t length) {
+    HuntCase test = from_;
+    test.operations->assign(at(operations_, begin), at(operations_, begin + length));
+    add(test);
+    strike_first_messages(test);
+    add(std::move(test));
+  }
+  void add_without(std::size_t begin, std::size_t length) {
+    add_changed([&](HuntCase& test) {
+      auto& operations = *test.operations;
+      operations.erase(at(operations, begin),
+                       at(operations, std::min(begin + length, operations.size())));
+    });
+  }
+
+  // Without all reads, for example.
+  void fewer_kinds() {
+    std::vector<Verb> tried;
+    for (const TimedOperation& operation : operations_) {
+      const Verb verb = operation.what.verb;
+      if (std::find(tried.begin(), tried.end(), verb) != tried.end()) continue;
+      tried.push_back(verb);
+      add_changed([verb](HuntCase& test) {
+        std::erase_if(*test.operations, [verb](const auto& any) { return any.what.verb == verb; });
+      });
+    }
+  }
+
+  // Each swap of a chain needs the one before it, so that none can go. But a write needs nothing.
+  void shorter_chains() {
+    if (operations_.size() > most_pieces) return;
+    for (std::size_t i = 1; i < operations_.size(); ++i) {
+      const Invocation& swap = operations_[i].what;
+      if (swap.verb != Verb::cas) continue;
+      add_changed([&](HuntCase& test) {
+        test.operations->assign(at(operations_, i), operations_.end());
+        test.operations->front().what = {Verb::write, {swap.arguments[0], swap.arguments[2]}};
+      });
+    }
+  }
+
+  void shorter_transactions() {
+    if (operations_.size() > few_operations) return;
+    for (std::size_t i = 0; i < operations_.size(); ++i) {
+      const std::size_t count = operations_[i].what.steps.size();
+      for (std::size_t step = 0; step < count && count > 1; ++step) {
+        add_changed([&](HuntCase& test) { erase((*test.operations)[i].what.steps, step); });
+      }
+    }
+  }
+
+  // All at once first.
+  void tidier() {
+    add_changed(tidy);
+    for (const auto change : tidyings) add_changed(change);
+    add_changed(merge_clients);
+    add_changed([](HuntCase& test) { test.latency = {}; });
+  }
+  static constexpr std::array tidyings{strike_first_messages, drop_idle_clients, round_times,
+                                       begin_at_once, end_early};
+  static void tidy(HuntCase& test) {
+    for (const auto change : tidyings) change(test);
+  }
+
+  template <typename List>
+  static void erase(List& list, std::size_t position) {
+    list.erase(at(list, position));
   }
 
   const HuntCase& from_;
-  std::vector<std::uint32_t> operations_;  // those of `from`, by number
+  const std::vector<TimedOperation>& operations_;  // those of `from`
   std::vector<HuntCase> cases_;
 };
 
 }  // namespace
 
-HuntCase without_each(HuntCase test, const HuntCase& from, std::vector<HuntCase> smaller) {
-  // Those first that take the least away.
-  std::stable_sort(smaller.begin(), smaller.end(), [](const HuntCase& a, const HuntCase& b) {
-    return a.only.size() > b.only.size();
-  });
-  for (HuntCase& other : smaller) {
-    const std::vector<std::uint32_t> has = std::exchange(other.only, from.only);
-    if (has.empty() || other != from) continue;
-    if (test.only.empty()) test.only = has;  // it had all
-    std::vector<std::uint32_t> common;
-    std::set_intersection(test.only.begin(), test.only.end(), has.begin(), has.end(),
-                          std::back_inserter(common));
-    if (!common.empty()) test.only = std::move(common);
+bool is_part_of(const HuntCase& test, const HuntCase& whole) {
+  auto next = whole.operations->begin();
+  for (const TimedOperation& operation : *test.operations) {
+    next = std::find(next, whole.operations->end(), operation);
+    if (next == whole.operations->end()) return false;
+    ++next;
   }
-  return test;
+  HuntCase filled = test;
+  filled.operations = whole.operations;
+  return filled == whole;
 }
 
-HuntCase redraw(const HuntCase& from, std::size_t operations, std::uint64_t number) {
-  HuntCase test = from;
-  test.only.clear();
-  const std::size_t drawn = size_of(test).operations;
-  Random random(from.seed, number);
-  test.seed = random.below(1'000'000);
-  if (has_keys(from.workload) && number % 2 == 0) test.keys = 1;
-  operations = std::min(operations, drawn);
-  const std::uint64_t first = 1 + random.below(drawn - operations + 1);
-  test.only.resize(operations);
-  std::iota(test.only.begin(), test.only.end(), static_cast<std::uint32_t>(first));
+HuntCase without_each(HuntCase test, const HuntCase& from, std::span<const HuntCase> smaller) {
+  // Those first that take the least away.
+  for (auto other = smaller.rbegin(); other != smaller.rend(); ++other) {
+    if (!other->operations || !is_part_of(*other, from)) continue;
+    const auto& has = *other->operations;
+    std::vector<TimedOperation> common = *test.operations;
+    std::erase_if(common, [&has](const TimedOperation& operation) {
+      return std::find(has.begin(), has.end(), operation) == has.end();
+    });
+    if (!common.empty()) test.operations = std::move(common);
+  }
   return test;
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
+#include <span>
 #include <vector>
 
 #include "bruit/workbench/hunt/hunt_case.h"
@@ -10,19 +10,19 @@
 namespace bruit::workbench {
 
 // Tests with something less than `from`, the smallest first: fewer faults, nodes, operations or
-// clients, less time or latency. Empty if nothing can go.
+// clients, simpler operations, less time or latency. Empty if nothing can go. The operations of
+// `from` are listed, here and below.
 std::vector<HuntCase> smaller_cases(const HuntCase& from);
 
 // `test` with those of its operations that each of `smaller` has too: what can go by itself can
 // often go together. Those that differ from `from` in more than their operations do not count, nor
-// those that would leave nothing.
-HuntCase without_each(HuntCase test, const HuntCase& from, std::vector<HuntCase> smaller);
+// those that would leave nothing. The smallest of them stands first.
+HuntCase without_each(HuntCase test, const HuntCase& from, std::span<const HuntCase> smaller);
+
+// Whether `test` is `whole` but for operations that are left out.
+bool is_part_of(const HuntCase& test, const HuntCase& whole);
 
 // So many operations can be followed by eye.
 inline constexpr std::size_t few_operations = 6;
-
-// A test like `from`, with the same faults, but with other operations, and only so many. Which ones
-// is a function of `number` too. `from` has more than that. Every other one has a single key.
-HuntCase redraw(const HuntCase& from, std::size_t operations, std::uint64_t number);
 
 }  // namespace bruit::workbench

@@ -33,6 +33,8 @@ struct TestOutcome {
   // little for a moment of its own now and then.
   bool has_timers() const { return waited_for_timers > std::chrono::milliseconds(200); }  // guess
   MessageFates fates{};  // what nodes sent, and which faults it met
+  // What clients asked, if it failed and its operations were drawn.
+  std::vector<TimedOperation> load{};
 };
 
 class TestJobs {

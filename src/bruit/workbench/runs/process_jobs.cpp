@@ -74,7 +74,7 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
   for (const auto& more : {flags_of(test), options_.flags}) {
     words.insert(words.end(), more.begin(), more.end());
   }
-  if (!test.faults.empty()) {
+  if (test.has_schedule()) {
     words.insert(words.end(), {"--schedule", schedule.string()});
   }
   words.insert(words.end(), {"--bin", options_.program});

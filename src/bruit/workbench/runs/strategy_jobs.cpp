@@ -7,6 +7,7 @@
 #include "bruit/workbench/simulation/shrink.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
+#include "bruit/workbench/trace/load_log.h"
 
 namespace bruit::workbench {
 
@@ -48,7 +49,11 @@ SimulationOptions StrategyJobs::options_for(const HuntCase& test) const {
 TestOutcome StrategyJobs::run(const HuntCase& test) const {
   const SimulationOptions options = options_for(test);
   FateLog fates(options.test.nodes.size());
-  const SimulationResult result = simulate(options, &fates);
+  LoadLog load(options.test);
+  EventLogs logs;
+  logs.add(&fates);
+  if (!test.operations) logs.add(&load);
+  const SimulationResult result = simulate(options, &logs);
   TestOutcome outcome{
       .kind = TestOutcome::Kind::undecided, .why = {}, .folder = {}, .fates = fates.fates()};
   if (result.passed()) outcome.kind = TestOutcome::Kind::passed;
@@ -60,6 +65,7 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
   outcome.kind = TestOutcome::Kind::failed;
   outcome.mistakes = {std::string(to_string(*failure))};
   outcome.why = describe_failure(result);
+  outcome.load = load.take();
   if (folder_.empty()) return outcome;
   // Once more, since few runs fail and only those are worth files.
   const TestRun again = run_simulated_test(options, folder_, {}, nullptr, {.report = false});

@@ -10,6 +10,8 @@
 #include <utility>
 
 #include "bruit/workbench/history/edn_items.h"
+#include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/verdict/reasons.h"
 #include "bruit/workbench/workloads/workloads.h"
 
@@ -25,6 +27,15 @@ Edn results_in(const fs::path& folder) {
   try {
     return parse_edn(text);
   } catch (const EdnError&) {
+    return {};
+  }
+}
+
+// Empty if the history cannot be read, as on a full disk. The test has failed all the same.
+std::vector<TimedOperation> load_in(const fs::path& folder, const HuntCase& test) {
+  try {
+    return load_of(read_history_file(folder / "history.edn"), options_of(test));
+  } catch (const HistoryError&) {
     return {};
   }
 }
@@ -162,6 +173,7 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   outcome.kind = TestOutcome::Kind::failed;
   outcome.folder = run;
   outcome.mistakes = all_mistakes_in(results, is_wrong);
+  if (!test.operations) outcome.load = load_in(run, test);
   return outcome;
 }
 

@@ -8,39 +8,20 @@
 
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/without_node.h"
-#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/trace/load_log.h"
 
 namespace bruit::workbench {
 namespace {
-
-// Notes what clients did, as a list that does the same again.
-class OperationRecorder final : public EventLog {
- public:
-  explicit OperationRecorder(const Cluster& cluster) : cluster_(cluster) {}
-
-  void on_operation(const Op& op, Time) override {
-    if (op.type != OpType::invoke || op.final) return;
-    operations_.push_back(
-        {.at = op.time, .client = cluster_.worker_of(op.process), .read = op.f == "read"});
-  }
-  std::vector<TimedOperation> take() { return std::move(operations_); }
-
- private:
-  Cluster cluster_;
-  std::vector<TimedOperation> operations_;
-};
 
 // The parts of a run that shrink.
 struct Candidate {
   std::uint32_t nodes = 0;
   std::uint32_t clients = 0;
   Duration time_limit{};
-  Scenario scenario;  // with operations, where they can be listed
+  Scenario scenario;  // with operations
 
-  std::size_t operation_count() const {
-    return scenario.operations ? scenario.operations->size() : 0;
-  }
+  std::size_t operation_count() const { return scenario.operations->size(); }
 };
 
 class Shrinker {
@@ -107,7 +88,7 @@ class Shrinker {
   }
 
   bool write_down() {
-    OperationRecorder operations(cluster_of(options_.test));
+    LoadLog operations(options_.test);
     ++runs_;
     failure_ = failure_of(simulate(options_, &operations));
     if (!failure_) return false;
@@ -116,8 +97,7 @@ class Shrinker {
              .time_limit = options_.test.time_limit,
              .scenario = options_.test.scenario != nullptr ? *options_.test.scenario
                                                            : generate_faults(options_.test)};
-    const bool can_be_listed = options_.test.workload == Workload::broadcast;
-    if (can_be_listed && !best_.scenario.operations) best_.scenario.operations = operations.take();
+    if (!best_.scenario.operations) best_.scenario.operations = operations.take();
     return accept(best_);
   }
 
@@ -145,7 +125,6 @@ class Shrinker {
     fewer([](auto& candidate) -> auto& { return candidate.scenario.faults; });
   }
   void fewer_operations() {
-    if (!best_.scenario.operations) return;
     fewer([](auto& candidate) -> auto& { return *candidate.scenario.operations; });
   }
 
@@ -162,29 +141,12 @@ class Shrinker {
     return std::max(options_.test.regions, static_cast<std::uint32_t>(listed));
   }
 
-  // The clients of the node go with it; the others keep talking to theirs.
   Candidate with_a_node_less(std::uint32_t gone) const {
-    const std::uint32_t before = best_.nodes;
-    const std::uint32_t after = before - 1;
-    const std::uint32_t its_clients = (best_.clients + before - 1 - gone) / before;
-    Candidate candidate{.nodes = after,
-                        .clients = std::max(best_.clients - its_clients, 1U),
-                        .time_limit = best_.time_limit,
-                        .scenario = {}};
-    for (const auto& [at, fault] : best_.scenario.faults) {
-      if (auto rest = without_node(fault, gone)) {
-        candidate.scenario.faults.push_back({at, *std::move(rest)});
-      }
-    }
-    if (!best_.scenario.operations) return candidate;
-    candidate.scenario.operations.emplace();
-    for (TimedOperation operation : *best_.scenario.operations) {
-      const std::uint32_t node = operation.client % before;
-      if (node == gone) continue;
-      operation.client = operation.client / before * after + (node > gone ? node - 1 : node);
-      candidate.scenario.operations->push_back(operation);
-    }
-    return candidate;
+    const std::uint32_t its_clients = (best_.clients + best_.nodes - 1 - gone) / best_.nodes;
+    return {.nodes = best_.nodes - 1,
+            .clients = std::max(best_.clients - its_clients, 1U),
+            .time_limit = best_.time_limit,
+            .scenario = without_node(best_.scenario, gone, best_.nodes)};
   }
 
   // One for each node; registers need two.
@@ -193,21 +155,12 @@ class Shrinker {
     if (best_.clients <= least) return;
     Candidate candidate = best_;
     candidate.clients = least;
-    if (candidate.scenario.operations) {
-      for (auto& operation : *candidate.scenario.operations) operation.client %= least;
-    }
+    for (auto& operation : *candidate.scenario.operations) operation.client %= least;
     accept(std::move(candidate));
   }
 
   // To the second after the last event.
   void shorter_load() {
-    while (!best_.scenario.operations && best_.time_limit > std::chrono::seconds(1)) {
-      Candidate half = best_;
-      half.time_limit = std::chrono::ceil<std::chrono::seconds>(half.time_limit / 2);
-      std::erase_if(half.scenario.faults,
-                    [&](const TimedFault& fault) { return fault.at >= half.time_limit; });
-      if (!accept(std::move(half))) break;
-    }
     Duration last{};
     const Scenario& scenario = best_.scenario;
     if (!scenario.faults.empty()) last = scenario.faults.back().at;
@@ -224,7 +177,6 @@ class Shrinker {
                                             std::chrono::milliseconds(1)};
     const auto round_all = [](Candidate& candidate, Duration unit) {
       for (auto& fault : candidate.scenario.faults) fault.at -= fault.at % unit;
-      if (!candidate.scenario.operations) return;
       for (auto& operation : *candidate.scenario.operations) operation.at -= operation.at % unit;
     };
     for (const Duration unit : units) {
@@ -234,7 +186,6 @@ class Shrinker {
     }
     round_one_by_one(
         [](auto& candidate) -> auto& { return candidate.scenario.faults; }, units);
-    if (!best_.scenario.operations) return;
     round_one_by_one(
         [](auto& candidate) -> auto& { return *candidate.scenario.operations; }, units);
   }

@@ -6,9 +6,6 @@
 // fault, operation or node makes the run pass (Zeller and Hildebrandt, "Simplifying and Isolating
 // Failure-Inducing Input", 2002, with complements only).
 //
-// Only operations of the broadcast workload can be listed. Of others the load stays random, and
-// just gets shorter.
-//
 // Latencies and losses that are drawn at random are drawn anew for each smaller run, from the same
 // seed; so a failure that depends on such a draw may stay larger than it must be.
 #pragma once

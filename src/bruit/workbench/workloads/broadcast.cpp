@@ -4,8 +4,6 @@
 
 #include <utility>
 
-#include "bruit/workbench/faults/scenario.h"
-
 namespace bruit::workbench {
 namespace {
 
@@ -24,8 +22,8 @@ Turn BroadcastRules::next(Random& random, std::span<const std::uint32_t>) {
   return {.operation = random.chance(0.5) ? final_read() : broadcast(), .worker = {}};
 }
 
-Operation BroadcastRules::listed(const TimedOperation& operation) {
-  return operation.read ? final_read() : broadcast();
+Operation BroadcastRules::listed(const Invocation& invocation) {
+  return invocation.verb == Verb::read ? final_read() : broadcast();
 }
 
 Payload BroadcastRules::request(const Operation& operation, std::uint64_t msg_id) const {

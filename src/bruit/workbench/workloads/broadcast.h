@@ -15,7 +15,7 @@ class BroadcastRules final : public WorkloadRules {
   bool sends_topology() const override { return true; }
 
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
-  Operation listed(const TimedOperation& operation) override;
+  Operation listed(const Invocation& invocation) override;
   Payload request(const Operation& operation, std::uint64_t msg_id) const override;
   std::variant<OpValue, BadReply> result(const Operation& operation,
                                          const boost::json::object& body) const override;

@@ -5,11 +5,16 @@ namespace bruit::workbench {
 Turn CounterRules::next(Random& random, std::span<const std::uint32_t>) {
   while (true) {
     if (random.chance(0.5)) return {.operation = final_read(), .worker = {}};
-    const auto delta = static_cast<std::int64_t>(random.below(10)) - 5;
+    const auto delta = static_cast<std::int32_t>(random.below(10)) - 5;
     if (delta < 0 && deltas_ == Deltas::not_negative) continue;
-    return {.operation = {.f = "add", .value = Edn(delta), .members = {{"delta", delta}}},
-            .worker = {}};
+    return {.operation = listed({Verb::add, {delta}}), .worker = {}};
   }
+}
+
+Operation CounterRules::listed(const Invocation& invocation) {
+  if (invocation.verb == Verb::read) return final_read();
+  const std::int32_t delta = invocation.arguments.front();
+  return {.f = "add", .value = Edn(delta), .members = {{"delta", delta}}};
 }
 
 std::variant<OpValue, BadReply> CounterRules::result(const Operation& operation,

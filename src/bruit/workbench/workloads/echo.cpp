@@ -21,9 +21,13 @@ Edn body_as_edn(const boost::json::object& body) {
 }  // namespace
 
 Turn EchoRules::next(Random& random, std::span<const std::uint32_t>) {
-  const std::string said = fmt::format("Please echo {}", random.below(number_count));
-  return {.operation = {.f = "echo", .value = Edn(said), .members = {{"echo", said}}},
-          .worker = {}};
+  const auto number = static_cast<std::int32_t>(random.below(number_count));
+  return {.operation = listed({Verb::echo, {number}}), .worker = {}};
+}
+
+Operation EchoRules::listed(const Invocation& invocation) {
+  const std::string said = fmt::format("Please echo {}", invocation.arguments.front());
+  return {.f = "echo", .value = Edn(said), .members = {{"echo", said}}};
 }
 
 std::variant<OpValue, BadReply> EchoRules::result(const Operation&,

@@ -9,6 +9,7 @@ namespace bruit::workbench {
 class EchoRules final : public WorkloadRules {
  public:
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   // The whole body, its own keys as keywords.
   std::variant<OpValue, BadReply> result(const Operation& operation,
                                          const boost::json::object& body) const override;

@@ -5,12 +5,15 @@
 namespace bruit::workbench {
 
 Turn GSetRules::next(Random& random, std::span<const std::uint32_t>) {
-  if (random.chance(0.5)) return {.operation = final_read(), .worker = {}};
+  return {.operation = listed({random.chance(0.5) ? Verb::read : Verb::add}), .worker = {}};
+}
+
+Operation GSetRules::listed(const Invocation& invocation) {
+  if (invocation.verb == Verb::read) return final_read();
   const std::uint32_t value = next_value_++;
-  return {.operation = {.f = "add",
-                        .value = elements_.intern(std::to_string(value)),
-                        .members = {{"element", value}}},
-          .worker = {}};
+  return {.f = "add",
+          .value = elements_.intern(std::to_string(value)),
+          .members = {{"element", value}}};
 }
 
 std::variant<OpValue, BadReply> GSetRules::result(const Operation& operation,

@@ -14,6 +14,7 @@ class GSetRules final : public WorkloadRules {
   bool marks_final_reads() const override { return false; }
 
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   std::variant<OpValue, BadReply> result(const Operation& operation,
                                          const boost::json::object& body) const override;
 

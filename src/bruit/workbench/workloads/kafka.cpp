@@ -29,6 +29,12 @@ Duration from_seconds(double count) {
 
 Edn poll_value() { return EdnVector{{EdnVector{{Edn::keyword("poll")}}}}; }
 
+Operation send_operation(const std::string& key, std::uint64_t message) {
+  return {.f = "send",
+          .value = Edn(EdnVector{{EdnVector{{Edn::keyword("send"), key, message}}}}),
+          .members = {{"key", key}, {"msg", message}}};
+}
+
 BadReply bad(std::string_view problem, const json::value& found) {
   return {fmt::format("{}, found {}", problem, excerpt(maelstrom::json_text(found)))};
 }
@@ -83,17 +89,26 @@ Operation KafkaRules::drawn(Random& random) {
   }
   const GeneratedMop mop = generator_.next(random).front();
   kept_key_ = std::to_string(mop.key);
-  if (!mop.is_write) return {.f = "poll", .value = poll_value()};
-  return {.f = "send",
-          .value = Edn(EdnVector{{EdnVector{{Edn::keyword("send"), kept_key_, mop.value}}}}),
-          .members = {{"key", kept_key_}, {"msg", mop.value}}};
+  return mop.is_write ? send_operation(kept_key_, mop.value) : listed({Verb::poll});
+}
+
+Operation KafkaRules::listed(const Invocation& invocation) {
+  if (invocation.verb == Verb::poll) return {.f = "poll", .value = poll_value()};
+  if (invocation.verb == Verb::crash) return {.f = "crash", .value = Nil{}};
+  if (invocation.verb == Verb::send) {
+    const std::int32_t key = invocation.arguments.front();
+    return send_operation(std::to_string(key), ++listed_sends_[key]);
+  }
+  EdnVector keys;
+  for (const std::int32_t key : invocation.arguments) keys.items.emplace_back(std::to_string(key));
+  return {.f = "assign", .value = Edn(std::move(keys))};
 }
 
 Turn KafkaRules::next(Random& random, std::span<const std::uint32_t>) {
   // Both generators are due: either may come first.
   if (elapsed_ >= next_crash_ && random.chance(0.5)) {
     next_crash_ = elapsed_ + from_seconds(random.unit() * crash_gap_seconds_);
-    return {.operation = {.f = "crash", .value = Nil{}}, .worker = {}};
+    return {.operation = listed({Verb::crash}), .worker = {}};
   }
   Operation operation = drawn(random);
   if (!random.chance(assign_chance)) return {.operation = std::move(operation), .worker = {}};
@@ -126,7 +141,7 @@ std::optional<FinalOperation> KafkaRules::final_operation(std::uint32_t worker, 
                                                           Duration elapsed, Random& random) {
   if (targets_.empty()) targets_.resize(consumers_.size(), known_);
   if (targets_[worker].empty() || elapsed >= final_time_max) return std::nullopt;
-  if (step == 0) return FinalOperation{.operation = {.f = "crash", .value = Nil{}}};
+  if (step == 0) return FinalOperation{.operation = listed({Verb::crash})};
   if (step == 1) {
     EdnVector keys;
     for (const auto& [key, offset] : known_) keys.items.emplace_back(key);

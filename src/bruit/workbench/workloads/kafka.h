@@ -31,6 +31,7 @@ class KafkaRules final : public WorkloadRules {
   bool marks_final_reads() const override { return false; }
   void on_turn(Duration elapsed) override { elapsed_ = elapsed; }
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   std::optional<FinalOperation> final_operation(std::uint32_t worker, std::uint32_t step,
                                                 Duration elapsed, Random& random) override;
 
@@ -73,7 +74,8 @@ class KafkaRules final : public WorkloadRules {
   Duration next_crash_{};
   std::optional<Operation> kept_;  // what an assign went before
   std::string kept_key_;
-  std::vector<Consumer> consumers_;  // by worker
+  std::map<std::int32_t, std::uint64_t> listed_sends_;  // by key, how many there were
+  std::vector<Consumer> consumers_;                     // by worker
   // Highest offsets of keys: all that is known, and of those with messages that nobody has polled.
   std::map<std::string, std::int64_t, ByNumber> known_;
   std::map<std::string, std::int64_t, ByNumber> sent_;

@@ -57,28 +57,31 @@ Turn LinKvRules::next(Random& random, std::span<const std::uint32_t> free_worker
   Group& group = groups_[worker / (2 * half_)];
   if (group.processes > process_limit_) group = {next_key_++, 2 * half_};
 
-  Turn turn{.operation = {}, .worker = position};
-  Operation& operation = turn.operation;
-  operation.members = {{"key", group.key}};
-  const auto of_key = [&](Edn value) { return EdnVector{{group.key, std::move(value)}}; };
-  const bool reads = worker / half_ % 2 == 0;
-  if (reads) {
-    operation.f = "read";
-    operation.value = of_key({});
-  } else if (random.below(3) == 0) {
-    const auto value = random.below(value_count);
-    operation.f = "write";
-    operation.value = of_key(value);
-    operation.members["value"] = value;
-  } else {
-    const auto from = random.below(value_count);
-    const auto to = random.below(value_count);
-    operation.f = "cas";
-    operation.value = of_key(EdnVector{{from, to}});
-    operation.members["from"] = from;
-    operation.members["to"] = to;
+  Invocation asked{Verb::read, {static_cast<std::int32_t>(group.key)}};
+  if (worker / half_ % 2 != 0) {
+    asked.verb = random.below(3) == 0 ? Verb::write : Verb::cas;
+    for (int values = asked.verb == Verb::cas ? 2 : 1; values > 0; --values) {
+      asked.arguments.push_back(static_cast<std::int32_t>(random.below(value_count)));
+    }
   }
-  return turn;
+  return {.operation = listed(asked), .worker = position};
+}
+
+Operation LinKvRules::listed(const Invocation& invocation) {
+  const auto& arguments = invocation.arguments;
+  boost::json::object members{{"key", arguments[0]}};
+  Edn value;
+  if (invocation.verb == Verb::write) {
+    value = arguments[1];
+    members["value"] = arguments[1];
+  } else if (invocation.verb == Verb::cas) {
+    value = EdnVector{{arguments[1], arguments[2]}};
+    members["from"] = arguments[1];
+    members["to"] = arguments[2];
+  }
+  return {.f = to_string(invocation.verb),
+          .value = Edn(EdnVector{{arguments[0], std::move(value)}}),
+          .members = std::move(members)};
 }
 
 void LinKvRules::on_process_retired(std::uint32_t worker) {

@@ -34,6 +34,7 @@ class LinKvRules final : public WorkloadRules {
 
   Duration timeout() const override { return timeout_; }
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   void on_process_retired(std::uint32_t worker) override;
   bool reuses_clients() const override { return true; }
   std::optional<Unasked> begin(std::uint32_t worker, Operation& operation) override;

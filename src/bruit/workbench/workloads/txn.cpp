@@ -27,9 +27,24 @@ TxnRules::TxnRules(const TestOptions& options, txn::Values values)
       node_count_(static_cast<std::uint32_t>(options.nodes.size())) {}
 
 Turn TxnRules::next(Random& random, std::span<const std::uint32_t>) {
+  return {.operation = transaction(generator_.next(random)), .worker = {}};
+}
+
+Operation TxnRules::listed(const Invocation& invocation) {
+  std::vector<GeneratedMop> mops;
+  for (const auto& [kind, key] : invocation.steps) {
+    const bool is_write = kind != KeyAccess::Kind::read;
+    mops.push_back({.is_write = is_write,
+                    .key = static_cast<std::uint64_t>(key),
+                    .value = static_cast<std::uint64_t>(is_write ? ++written_[key] : 0)});
+  }
+  return transaction(mops);
+}
+
+Operation TxnRules::transaction(std::span<const GeneratedMop> mops) {
   json::array request;
   EdnVector value;
-  for (const GeneratedMop& mop : generator_.next(random)) {
+  for (const GeneratedMop& mop : mops) {
     if (mop.is_write) {
       written_[static_cast<std::int64_t>(mop.key)] = static_cast<std::int64_t>(mop.value);
     }
@@ -39,10 +54,7 @@ Turn TxnRules::next(Random& random, std::span<const std::uint32_t>) {
     value.items.emplace_back(
         EdnVector{{Edn::keyword(name), mop.key, mop.is_write ? Edn(mop.value) : Edn()}});
   }
-  return {.operation = {.f = "txn",
-                        .value = Edn(std::move(value)),
-                        .members = {{"txn", std::move(request)}}},
-          .worker = {}};
+  return {.f = "txn", .value = Edn(std::move(value)), .members = {{"txn", std::move(request)}}};
 }
 
 // As Maelstrom's schema has it: nobody looks whether it is the transaction that was asked for.

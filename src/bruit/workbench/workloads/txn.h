@@ -16,6 +16,7 @@ class TxnRules final : public WorkloadRules {
   TxnRules(const TestOptions& options, txn::Values values);
 
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   std::variant<OpValue, BadReply> result(const Operation& operation,
                                          const boost::json::object& body) const override;
   // Looks whether the answer fits what was asked, which Maelstrom's client does not.
@@ -24,6 +25,7 @@ class TxnRules final : public WorkloadRules {
   bool reuses_clients() const override { return true; }
 
  private:
+  Operation transaction(std::span<const GeneratedMop> mops);
   void look_for_inventions(std::uint32_t node, const Edn& mop);
 
   txn::Values values_;

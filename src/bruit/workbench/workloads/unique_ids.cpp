@@ -5,8 +5,10 @@
 namespace bruit::workbench {
 
 Turn UniqueIdsRules::next(Random&, std::span<const std::uint32_t>) {
-  return {.operation = {.f = "generate", .value = Nil{}}, .worker = {}};
+  return {.operation = listed({Verb::generate}), .worker = {}};
 }
+
+Operation UniqueIdsRules::listed(const Invocation&) { return {.f = "generate", .value = Nil{}}; }
 
 std::variant<OpValue, BadReply> UniqueIdsRules::result(const Operation&,
                                                        const boost::json::object& body) const {

@@ -9,6 +9,7 @@ namespace bruit::workbench {
 class UniqueIdsRules final : public WorkloadRules {
  public:
   Turn next(Random& random, std::span<const std::uint32_t> free_workers) override;
+  Operation listed(const Invocation& invocation) override;
   bool reuses_clients() const override { return true; }
   // The id, of whatever type.
   std::variant<OpValue, BadReply> result(const Operation& operation,

@@ -6,11 +6,6 @@
 
 namespace bruit::workbench {
 
-Operation WorkloadRules::listed(const TimedOperation&) {
-  BRUIT_CHECK(false);
-  return {};
-}
-
 Operation WorkloadRules::final_read() const { return {.f = "read", .value = Nil{}}; }
 
 std::optional<FinalOperation> WorkloadRules::final_operation(std::uint32_t, std::uint32_t step,

@@ -15,14 +15,13 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/checkers/conduct.h"
+#include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/network/packet.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
-
-struct TimedOperation;
 
 // What a client does: the :f and the :value of an invocation, and what the request has beside
 // "type" (which is the :f) and "msg_id": {"key": 0, "value": 3}.
@@ -63,8 +62,8 @@ class WorkloadRules {
 
   // The next operation; `free_workers`, any order, is not empty.
   virtual Turn next(Random& random, std::span<const std::uint32_t> free_workers) = 0;
-  // One that a scenario lists. Only the broadcast workload has such.
-  virtual Operation listed(const TimedOperation& operation);
+  // One that a scenario lists. It is one that this workload has.
+  virtual Operation listed(const Invocation& invocation) = 0;
   // What each worker does at the end, if has_final_reads() (options.h).
   virtual Operation final_read() const;
   // What it does there as its `step`th operation, counted from 0, `elapsed` after the end began; or

@@ -1,0 +1,77 @@
+#include "bruit/workbench/hunt/tidy_case.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace bruit::workbench {
+namespace {
+
+// The clients of a node are a multiple of it.
+std::uint32_t client_unit(Workload workload) { return workload == Workload::lin_kv ? 2 : 1; }
+
+template <typename Visit>
+void for_each_time(HuntCase& test, Visit visit) {
+  for (TimedFault& fault : test.faults) visit(fault.at);
+  for (TimedOperation& operation : *test.operations) visit(operation.at);
+}
+
+}  // namespace
+
+void strike_first_messages(HuntCase& test) {
+  std::vector<NthMessage> seen;  // as they were, in their order
+  const auto renumber = [&](NthMessage& message) {
+    if (std::find(seen.begin(), seen.end(), message) == seen.end()) seen.push_back(message);
+    std::uint64_t number = 0;
+    for (const NthMessage& other : seen) {
+      if (other.source == message.source && other.destination == message.destination) ++number;
+      if (other == message) break;
+    }
+    message.number = number;
+  };
+  for (TimedFault& timed : test.faults) {
+    if (auto* lose = std::get_if<LoseMessage>(&timed.fault)) renumber(lose->message);
+    if (auto* doubled = std::get_if<DoubleMessage>(&timed.fault)) renumber(doubled->message);
+    if (auto* hold = std::get_if<HoldMessage>(&timed.fault)) renumber(hold->message);
+    if (auto* release = std::get_if<ReleaseMessage>(&timed.fault)) renumber(release->message);
+  }
+}
+
+void drop_idle_clients(HuntCase& test) {
+  std::vector<std::vector<std::uint32_t>> asking(test.nodes);  // by node, as they first ask
+  std::uint32_t most = 1;
+  for (TimedOperation& operation : *test.operations) {
+    const std::uint32_t node = operation.client % test.nodes;
+    auto& clients = asking[node];
+    const auto place = static_cast<std::uint32_t>(
+        std::find(clients.begin(), clients.end(), operation.client) - clients.begin());
+    if (place == clients.size()) clients.push_back(operation.client);
+    operation.client = place * test.nodes + node;
+    most = std::max(most, place + 1);
+  }
+  const std::uint32_t unit = client_unit(test.workload);
+  test.clients = (most + unit - 1) / unit * unit * test.nodes;
+}
+
+void merge_clients(HuntCase& test) {
+  test.clients = client_unit(test.workload) * test.nodes;
+  for (TimedOperation& operation : *test.operations) operation.client %= test.clients;
+}
+
+void begin_at_once(HuntCase& test) {
+  if (test.operations->empty()) return;
+  const Duration first = test.operations->front().at;
+  for_each_time(test, [first](Duration& at) { at -= std::min(at, first); });
+}
+
+void end_early(HuntCase& test) {
+  Duration last{};
+  for_each_time(test, [&last](Duration at) { last = std::max(last, at); });
+  const auto end = std::chrono::floor<std::chrono::seconds>(last) + std::chrono::seconds(1);
+  test.time_limit = std::min<Duration>(test.time_limit, end);
+}
+
+void round_times(HuntCase& test) {
+  for_each_time(test, [](Duration& at) { at = std::chrono::floor<std::chrono::milliseconds>(at); });
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,42 @@
+// LoadLog: notes what clients asked during the load, as a list that makes them ask it again.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "bruit/workbench/history/cluster.h"
+#include "bruit/workbench/trace/event_log.h"
+
+namespace bruit::workbench {
+
+class LoadLog final : public EventLog {
+ public:
+  // `options` outlive the object.
+  explicit LoadLog(const TestOptions& options) : options_(options) {}
+
+  void on_start(const ElementTable& elements) override { elements_ = &elements; }
+  void on_operation(const Op& op, Time /*now*/) override {
+    if (op.type != OpType::invoke || op.time >= options_.time_limit) return;
+    operations_.push_back({.at = op.time,
+                           .client = cluster_of(options_).worker_of(op.process),
+                           .what = invocation_of(op, *elements_, options_.workload)});
+  }
+
+  // For Scenario::operations. The last reads are not among them: every run makes its own.
+  std::vector<TimedOperation> take() { return std::move(operations_); }
+
+ private:
+  const TestOptions& options_;
+  const ElementTable* elements_ = nullptr;
+  std::vector<TimedOperation> operations_;
+};
+
+// The same of the history of a run with these options.
+inline std::vector<TimedOperation> load_of(const History& history, const TestOptions& options) {
+  LoadLog load(options);
+  load.on_start(history.elements);
+  for (const Op& op : history.ops) load.on_operation(op, {});
+  return load.take();
+}
+
+}  // namespace bruit::workbench
