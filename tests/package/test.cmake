@@ -36,24 +36,27 @@ function(test_echo program)
       --availability total --store "${WORK}/store")
 endfunction()
 
+# Nobody debugs these programs, and nobody waits for them to compute.
+set(plain -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG=-O0)
+
 file(REMOVE_RECURSE "${WORK}")
 set(prefix "${WORK}/prefix")
 set(consumer "${SOURCE}/tests/package/consumer")
 run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component library)
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${consumer}" -B "${WORK}/package"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" -DCMAKE_BUILD_TYPE=Debug)
+    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
 run("${CMAKE_COMMAND}" --build "${WORK}/package")
 check_echo("${WORK}/package/echo")
 test_echo("${WORK}/package/echo")
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/examples/tested_node" -B "${WORK}/tested_node"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" -DCMAKE_BUILD_TYPE=Release)
+    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
 run("${CMAKE_COMMAND}" --build "${WORK}/tested_node")
 run("${CMAKE_CTEST_COMMAND}" --test-dir "${WORK}/tested_node" --output-on-failure)
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/every_library" -B "${WORK}/every_library"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" -DCMAKE_BUILD_TYPE=Debug)
+    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
 run("${CMAKE_COMMAND}" --build "${WORK}/every_library")
 run("${CMAKE_COMMAND}" -E chdir "${WORK}" "${WORK}/every_library/every-library")
 
@@ -65,7 +68,7 @@ file(WRITE "${WORK}/all.cpp" "${all}")
 run("${CXX}" -std=c++20 -fsyntax-only "-I${prefix}/include" "${WORK}/all.cpp")
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/embedding" -B "${WORK}/embedding"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" -DCMAKE_BUILD_TYPE=Debug
+    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain}
     "-DEXAMPLES=${SOURCE}/examples" -DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON)
 run("${CMAKE_COMMAND}" --build "${WORK}/embedding")
 run("${WORK}/embedding/core-alone")
@@ -94,6 +97,6 @@ else()
 endif()
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${consumer}" -B "${WORK}/source" "-DBRUIT_SOURCE=${SOURCE}"
-    "-DCMAKE_CXX_COMPILER=${CXX}" -DCMAKE_BUILD_TYPE=Debug)
+    "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
 run("${CMAKE_COMMAND}" --build "${WORK}/source" --target echo)
 check_echo("${WORK}/source/echo")
