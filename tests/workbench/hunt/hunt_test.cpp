@@ -195,6 +195,17 @@ TEST(Hunt, TakesALargerTestIfTheSmallestFailsTooSeldom) {
   EXPECT_GT(size_of(result.find->test).operations, 3U);
 }
 
+TEST(Hunt, TakesAFewOperationsMoreIfThenItFailsEachTime) {
+  std::uint64_t runs = 0;
+  InstantJobs jobs([&](const HuntCase& test) {
+    return size_of(test).operations > 1 || ++runs % 10 != 0 ? Kind::failed : Kind::passed;
+  });
+  const HuntResult result = hunt(plan(), until(jobs, 50), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->failed_again, 10U);
+  EXPECT_LE(size_of(result.find->test).operations, 6U);
+}
+
 // Whatever is smallest of all that is wrong: a crash that any test shows may hide a lost value.
 TEST(Hunt, StaysWithTheMistakeThatItFound) {
   InstantJobs jobs(

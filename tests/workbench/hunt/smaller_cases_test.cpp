@@ -120,12 +120,30 @@ TEST(SmallerCases, AreTidyInOneStep) {
       Contains(tidy));
 }
 
+TEST(SmallerCases, ShowARaceInSlowMotion) {
+  HuntCase quick =
+      three_nodes("0s reorder 1 by 2ms to 5ms\n0s client 0 add 1\n103ms client 1 add 2");
+  HuntCase slow =
+      three_nodes("0s reorder 1 by 20ms to 50ms\n0s client 0 add 1\n1030ms client 1 add 2");
+  quick.latency = std::chrono::milliseconds(5);
+  slow.latency = std::chrono::milliseconds(50);
+  EXPECT_THAT(smaller_cases(quick), Contains(slow));
+  for (const HuntCase& test : smaller_cases(slow)) EXPECT_LE(test.latency, slow.latency);
+}
+
 TEST(WithoutEach, LeavesOutTogetherWhatCouldGoByItself) {
   const HuntCase from = adding({1, 2, 3, 4, 5});
   const std::vector failed{adding({4}, "0s kill n0"), adding({1, 3, 4, 5}), adding({2, 3, 4, 5})};
   EXPECT_EQ(without_each(adding({1, 2, 3, 4}), from, failed), adding({3, 4}));
   EXPECT_EQ(without_each(adding({1, 2}), from, std::vector{adding({3, 4, 5})}), adding({1, 2}))
       << "not all";
+}
+
+TEST(AroundFaults, KeepsTheNearestOperations) {
+  HuntCase test = three_nodes("1005ms kill n1\n1.5s restart n1");
+  for (int i = 0; i < 200; ++i) test.operations->push_back({std::chrono::milliseconds(10 * i)});
+  EXPECT_EQ(*around_faults(test).operations,
+            std::vector(test.operations->begin() + 98, test.operations->begin() + 104));
 }
 
 TEST(ShrinkQueue, TriesLastWhatIsAPartOfATestThatPassed) {

@@ -223,7 +223,7 @@ class Hunt {
     mistakes_ = found.outcome.mistakes;
     std::vector<Failure> failed{found};
     HuntCase best = found.listed();
-    HuntCase guess = best;  // with all left out that could go in the last round
+    HuntCase guess = around_faults(best);  // tried beside what the queue has
     ShrinkQueue queue;
     queue.restart_from(best);
     for (std::uint32_t round = 0; round < limits_.shrinking_rounds && !stopped(); ++round) {
@@ -234,17 +234,20 @@ class Hunt {
       if (tests.empty()) tests = other_tests(best.recovery);
       std::stable_sort(tests.begin(), tests.end(), is_smaller);
       std::vector<Tally> tallies = run_all(tests, 1, limits_.tries, end);
+      // What there was no time to try again is counted afterwards, like any other.
+      const std::uint32_t enough = std::chrono::steady_clock::now() < end ? limits_.tries : 1;
       const std::size_t before = failed.size();
       std::vector<HuntCase> promising;  // as far as they were tried
-      for (std::size_t i = 0; i < tests.size(); ++i) {
+      for (std::size_t i = tests.size(); i-- > 0;) {
         auto& [runs, failures, outcome] = tallies[i];
         if (failures < runs) queue.note_passed(tests[i]);
-        if (outcome && failures == runs) promising.push_back(tests[i]);
-        if (!outcome || failures < limits_.tries) continue;
+        if (!outcome || failures < runs) continue;
+        promising.push_back(tests[i]);
+        if (failures < enough) continue;
         failed.push_back({std::move(tests[i]), *std::move(outcome), found.found_after});
       }
       if (failed.size() == before) continue;
-      const HuntCase from = std::exchange(best, failed[before].listed());  // the smallest of them
+      const HuntCase from = std::exchange(best, failed.back().listed());  // the smallest of them
       progress_.smallest = size_of(best);
       queue.restart_from(best);
       guess = without_each(best, from, promising);
@@ -255,7 +258,8 @@ class Hunt {
     return failed;
   }
 
-  // The smallest that is sure to fail. What is as small as one that is not is left out.
+  // The smallest that is sure to fail. What is as small as one that is not is left out. As long
+  // as tests can be followed by eye, sure means each time: another machine may be less lucky.
   HuntFind surest(std::vector<Failure> failed) {
     begin(HuntProgress::Phase::count);
     std::optional<HuntFind> best;
@@ -264,9 +268,10 @@ class Hunt {
     const auto end = std::chrono::steady_clock::now() + limits_.counting_time;
     for (Failure& next : failed) {
       const bool is_late = std::chrono::steady_clock::now() >= end;
-      if (best && (best->failed_again >= limits_.sure || is_late || stopped())) break;
-      if (counted == limits_.counted_most) break;
       const HuntSize size = size_of(next.test);
+      const auto enough = size.operations <= few_operations ? limits_.repetitions : limits_.sure;
+      if (best && (best->failed_again >= enough || is_late || stopped())) break;
+      if (counted == limits_.counted_most) break;
       if (best && size.weight() <= weight) continue;
       weight = size.weight();
       progress_.smallest = size;

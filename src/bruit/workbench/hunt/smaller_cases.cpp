@@ -180,6 +180,7 @@ class Smaller {
     for (const auto change : tidyings) add_changed(change);
     add_changed(merge_clients);
     add_changed([](HuntCase& test) { test.latency = {}; });
+    if (operations_.size() <= few_operations) add_changed(slow_down);
   }
   static constexpr std::array tidyings{strike_first_messages, drop_idle_clients, round_times,
                                        begin_at_once, end_early};
@@ -199,6 +200,22 @@ class Smaller {
 
 }  // namespace
 
+HuntCase around_faults(HuntCase test) {
+  const auto distance = [&test](const TimedOperation& operation) {
+    Duration least = Duration::max();
+    for (const auto& [time, fault] : test.faults) {
+      if (!is_end(fault)) least = std::min(least, std::chrono::abs(operation.at - time));
+    }
+    return least;
+  };
+  const auto is_nearer = [&](const auto& a, const auto& b) { return distance(a) < distance(b); };
+  auto& operations = *test.operations;
+  while (operations.size() > few_operations) {
+    operations.erase(std::max_element(operations.begin(), operations.end(), is_nearer));
+  }
+  return test;
+}
+
 bool is_part_of(const HuntCase& test, const HuntCase& whole) {
   auto next = whole.operations->begin();
   for (const TimedOperation& operation : *test.operations) {
@@ -212,10 +229,9 @@ bool is_part_of(const HuntCase& test, const HuntCase& whole) {
 }
 
 HuntCase without_each(HuntCase test, const HuntCase& from, std::span<const HuntCase> smaller) {
-  // Those first that take the least away.
-  for (auto other = smaller.rbegin(); other != smaller.rend(); ++other) {
-    if (!other->operations || !is_part_of(*other, from)) continue;
-    const auto& has = *other->operations;
+  for (const HuntCase& other : smaller) {
+    if (!other.operations || !is_part_of(other, from)) continue;
+    const auto& has = *other.operations;
     std::vector<TimedOperation> common = *test.operations;
     std::erase_if(common, [&has](const TimedOperation& operation) {
       return std::find(has.begin(), has.end(), operation) == has.end();

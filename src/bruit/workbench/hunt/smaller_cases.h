@@ -16,7 +16,7 @@ std::vector<HuntCase> smaller_cases(const HuntCase& from);
 
 // `test` with those of its operations that each of `smaller` has too: what can go by itself can
 // often go together. Those that differ from `from` in more than their operations do not count, nor
-// those that would leave nothing. The smallest of them stands first.
+// those that would leave nothing. Those that take the least away stand first.
 HuntCase without_each(HuntCase test, const HuntCase& from, std::span<const HuntCase> smaller);
 
 // Whether `test` is `whole` but for operations that are left out.
@@ -24,5 +24,9 @@ bool is_part_of(const HuntCase& test, const HuntCase& whole);
 
 // So many operations can be followed by eye.
 inline constexpr std::size_t few_operations = 6;
+
+// `test` with so many of its operations, the nearest to the beginning of a fault; the last ones if
+// it has no fault. Takes time quadratic in them.
+HuntCase around_faults(HuntCase test);
 
 }  // namespace bruit::workbench

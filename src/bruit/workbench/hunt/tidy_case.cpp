@@ -15,6 +15,11 @@ void for_each_time(HuntCase& test, Visit visit) {
   for (TimedOperation& operation : *test.operations) visit(operation.at);
 }
 
+Duration last_time(const HuntCase& test) {
+  return std::max(test.faults.empty() ? Duration() : test.faults.back().at,
+                  test.operations->empty() ? Duration() : test.operations->back().at);
+}
+
 }  // namespace
 
 void strike_first_messages(HuntCase& test) {
@@ -64,10 +69,27 @@ void begin_at_once(HuntCase& test) {
 }
 
 void end_early(HuntCase& test) {
-  Duration last{};
-  for_each_time(test, [&last](Duration at) { last = std::max(last, at); });
-  const auto end = std::chrono::floor<std::chrono::seconds>(last) + std::chrono::seconds(1);
+  const auto end =
+      std::chrono::floor<std::chrono::seconds>(last_time(test)) + std::chrono::seconds(1);
   test.time_limit = std::min<Duration>(test.time_limit, end);
+}
+
+void slow_down(HuntCase& test) {
+  constexpr int factor = 10;
+  constexpr auto short_latency = std::chrono::milliseconds(5);
+  constexpr auto short_test = std::chrono::milliseconds(300);
+  if (test.latency == Duration::zero() || test.latency > short_latency) return;
+  if (last_time(test) > short_test) return;
+  test.latency *= factor;
+  test.time_limit *= factor;
+  for_each_time(test, [](Duration& at) { at *= factor; });
+  for (TimedFault& timed : test.faults) {
+    if (auto* late = std::get_if<SetReordering>(&timed.fault)) {
+      late->most *= factor;
+      late->least *= factor;
+    }
+  }
+  end_early(test);
 }
 
 void round_times(HuntCase& test) {

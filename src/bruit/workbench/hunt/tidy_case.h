@@ -20,5 +20,8 @@ void begin_at_once(HuntCase& test);
 void end_early(HuntCase& test);
 // Down to whole milliseconds.
 void round_times(HuntCase& test);
+// A short test with a short latency takes ten times as long for everything. A race that hangs on a
+// millisecond would not show on a slower machine.
+void slow_down(HuntCase& test);
 
 }  // namespace bruit::workbench

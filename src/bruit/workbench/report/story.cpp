@@ -160,11 +160,12 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
 
 std::string story_of(const RunRecord& record, std::size_t lines_most) {
   std::vector<Line> lines;
-  for (std::size_t i = 0; i < record.messages.size(); ++i) {
-    if (!is_start_up(record, i)) lines.push_back(line_of(record, i));
-  }
+  // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
     lines.push_back({.at = fault.at, .text = fault.text, .is_fault = true});
+  }
+  for (std::size_t i = 0; i < record.messages.size(); ++i) {
+    if (!is_start_up(record, i)) lines.push_back(line_of(record, i));
   }
   std::stable_sort(lines.begin(), lines.end(),
                    [](const Line& a, const Line& b) { return a.at < b.at; });
@@ -202,7 +203,10 @@ std::string loss_in_words(const RunRecord& record) {
   const std::vector<ElementId> worst = worst_values(record, 1);
   if (worst.empty() || !record.has_trace) return {};
   const Explanation told = explain(record, worst.front());
-  if (told.outcome != Explanation::Outcome::lost) return {};
+  // Maelstrom calls a value lost only if the very last read lacks it. Simulated nodes tell more.
+  const bool is_missing =
+      !told.without.empty() && !record.arrivals_are_inferred && !record.arrivals_are_partial;
+  if (told.outcome != Explanation::Outcome::lost && !is_missing) return {};
   const std::string& value = record.history.elements.text(told.element);
   if (told.without.empty()) return fmt::format("Every node had value {}: one forgot it.", value);
   const std::uint32_t node = told.without.front();
