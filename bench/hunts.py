@@ -3,6 +3,7 @@
 
     bench/hunts.py BIN                     wrong nodes; each is hunted --tries times, and tested --tests times for 20 s
     bench/hunts.py BIN --right 10min       right nodes, hunted so long: whatever is found there is a false alarm
+    bench/hunts.py BIN --keep FOLDER       wrong nodes; the smallest test of each is kept as a file, for tests/wrong_nodes/replay.py
 
 BIN is the build's bin folder. --only WORD takes the nodes whose line has it, --at-once N hunts so many of them side by side. --shrink-for 0s only tells whether a
 mistake is found, and when: most of a hunt makes the test smaller.
@@ -111,7 +112,21 @@ class Node:
         return [bruit, kind, "-w", self.workload, "--bin", self.program, *flags, *self.arguments]
 
 
-def hunt(bruit, node, seed, flags):
+def as_file(said):
+    """The schedule of what a hunt found, below its verdict and its command."""
+    words = shlex.split(next(line for line in said.splitlines() if line.startswith("  bruit test ")))
+    schedule = "scenario 1\n"
+    if "--schedule" in words:
+        at = words.index("--schedule")
+        schedule = Path(words[at + 1]).read_text()
+        del words[at:at + 2]
+    at = words.index("--bin") + 1
+    words[at] = Path(words[at]).name
+    why = next(line for line in said.splitlines() if line.startswith("Broken, ")).partition(": ")[2]
+    return f"# {why}\n# {shlex.join(words)}\n{schedule}"
+
+
+def hunt(bruit, node, seed, flags, keep=None):
     with tempfile.TemporaryDirectory(prefix="bruit-hunts-") as store:
         ended = subprocess.run(node.command(bruit, "hunt", *node.flags, *flags, "--seed", str(seed), "--json", "-", "--store", store),
                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
@@ -121,6 +136,10 @@ def hunt(bruit, node, seed, flags):
         print(node.workload, node.name, ended.stdout.strip(), file=sys.stderr, flush=True)
         if outcome["found"]:
             outcome["said"] = ended.stderr
+            if keep:
+                keep.mkdir(parents=True, exist_ok=True)
+                (keep / f"{node.workload}.{node.name.replace(' ', '.')}.txt").write_text(as_file(ended.stderr))
+                print(ended.stderr, file=sys.stderr, flush=True)
         return outcome
 
 
@@ -141,7 +160,7 @@ def row(*cells):
 
 def wrong_nodes(bruit, nodes, options):
     with ThreadPoolExecutor(options.at_once) as pool:
-        rounds = [[pool.submit(hunt, bruit, node, seed, ["--for", "60s", "--shrink-for", options.shrink_for]) for node in nodes] for seed in range(1, options.tries + 1)]
+        rounds = [[pool.submit(hunt, bruit, node, seed, ["--for", "60s", "--shrink-for", options.shrink_for], options.keep) for node in nodes] for seed in range(1, options.tries + 1)]
         hunts = [[tries[i].result() for tries in rounds] for i in range(len(nodes))]
     with ThreadPoolExecutor(4 * options.at_once) as pool:  # they wait for most of their time
         tests = [[pool.submit(fails_plainly, bruit, node, seed) for seed in range(1, options.tests + 1)] for node in nodes]
@@ -175,7 +194,8 @@ def main():
     parser.add_argument("--tries", type=int, default=10)
     parser.add_argument("--tests", type=int, default=6)
     parser.add_argument("--at-once", type=int, default=1)
-    parser.add_argument("--shrink-for", metavar="TIME", default="20s")
+    parser.add_argument("--shrink-for", metavar="TIME", default="30s")
+    parser.add_argument("--keep", metavar="FOLDER", type=Path)
     options = parser.parse_args()
     binaries = options.bin.resolve()
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"

@@ -36,8 +36,9 @@ foreach(part core journal maelstrom workbench simulation serve cli examples)
   endif()
 endforeach()
 
-# Suites named ...Slow take seconds. ./check gives ctest two places for each core, since the tests in
-# real time mostly wait; what computes for long takes two.
+# Suites named ...Slow take seconds. ./check gives ctest three places for each core, since the tests in
+# real time mostly wait; what computes for long takes two. The longest have a COST, about their seconds: ctest
+# begins with them, so that some compute while others wait.
 gtest_discover_tests(workbench_test TEST_PREFIX "workbench." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "*Slow.*" PROPERTIES LABELS slow TIMEOUT 600 PROCESSORS 2)
 
@@ -137,7 +138,7 @@ bruit_test(realtime_test ${sources} cli/bruit_command.cpp maelstrom/child.cpp)
 add_dependencies(realtime_test examples kv-node counted-ids)
 gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "-LargeClusters.*"
-                     PROPERTIES LABELS slow TIMEOUT 600)
+                     PROPERTIES LABELS slow TIMEOUT 600 COST 10)
 gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "LargeClusters.*"
                      PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE)
@@ -179,7 +180,8 @@ if(NOT BRUIT_SANITIZE)
             "-DWORK=${CMAKE_CURRENT_BINARY_DIR}/package" "-DCXX=${CMAKE_CXX_COMPILER}"
             "-DGENERATOR=${CMAKE_GENERATOR}" -P "${CMAKE_CURRENT_SOURCE_DIR}/package/test.cmake")
   set_tests_properties(package.a_project_outside_the_tree_builds_against_the_installed_library
-                       PROPERTIES LABELS slow TIMEOUT 1200 PROCESSORS 2)
+                       PROPERTIES LABELS slow TIMEOUT 1200 COST 120
+                       ENVIRONMENT CMAKE_BUILD_PARALLEL_LEVEL=1)
 endif()
 
 # Pages while 64 simulations run to their limits, and hostile requests come. The limit is for machines that are busy too.
@@ -187,6 +189,14 @@ find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_test(NAME serve.pages_do_not_wait_for_simulations
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/serve/load_test.py" $<TARGET_FILE:bruit> 2 2000)
+endif()
+
+# What hunts have found fails on this machine too. But for nodes that look at a clock or race a timer: they need a calm one.
+if(Python3_FOUND)
+  add_test(NAME hunt.what_was_found_fails_again
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/wrong_nodes/replay.py" "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}"
+            --runs 3 --at-least 1 --skip "clock-|answers-the-newest|any-confirmation|saves-late|counter-4|wrong-node")
+  set_tests_properties(hunt.what_was_found_fails_again PROPERTIES LABELS slow TIMEOUT 600 PROCESSORS 2)
 endif()
 
 # docs/architecture.svg has the rooms and arrows that the READMEs allow.
@@ -204,7 +214,7 @@ if(BRUIT_BROWSER_PYTHON AND BRUIT_CHROMIUM AND BRUIT_CHROMEDRIVER)
   foreach(page report serve)
     add_test(NAME browser.${page}
       COMMAND "${BRUIT_BROWSER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/browser/${page}_test.py" $<TARGET_FILE:bruit>)
-    set_tests_properties(browser.${page} PROPERTIES LABELS "slow;browser" TIMEOUT 300
+    set_tests_properties(browser.${page} PROPERTIES LABELS "slow;browser" TIMEOUT 300 COST 9
                          ENVIRONMENT "${browser_environment}")
   endforeach()
 
@@ -237,5 +247,5 @@ if(BRUIT_BROWSER_PYTHON)
   add_test(NAME docs.commands COMMAND ${docs_test})
   add_test(NAME docs.commands-in-real-time COMMAND ${docs_test} --slow)
   set_tests_properties(docs.commands PROPERTIES TIMEOUT 300)
-  set_tests_properties(docs.commands-in-real-time PROPERTIES LABELS slow TIMEOUT 1200 PROCESSORS 2)
+  set_tests_properties(docs.commands-in-real-time PROPERTIES LABELS slow TIMEOUT 1200 PROCESSORS 2 COST 100)
 endif()

@@ -1,0 +1,61 @@
+#!/usr/bin/env python3
+"""Runs again what hunts have found, from the files in found/ alone: each is a schedule below its verdict and its command.
+
+A run counts if it fails with that verdict, numbers apart. Exit code 1 if a test fails less often than --at-least.
+`bench/hunts.py BIN --tries 1 --tests 0 --keep tests/wrong_nodes/found` makes the files.
+"""
+import argparse
+import os
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+
+
+def without_numbers(text):
+    return re.sub(r"[\d\s]+", "", text)
+
+
+def fails(binaries, case):
+    verdict, command = (line.removeprefix("# ") for line in case.read_text().splitlines()[:2])
+    flags = shlex.split(command)[2:]
+    at = flags.index("--bin") + 1
+    flags[at] = (HERE if (HERE / flags[at]).is_file() else binaries) / flags[at]
+    with tempfile.TemporaryDirectory(prefix="bruit-replay-") as store:
+        ended = subprocess.run([binaries / "bruit", "test", "--schedule", case, "--no-report", "--store", store, *flags],
+                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    return ended.returncode in (1, 255) and without_numbers(verdict) in without_numbers(ended.stdout)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("bin", type=Path, help="the build's bin folder")
+    parser.add_argument("--runs", type=int, default=10, help="of each test (10)")
+    parser.add_argument("--at-least", type=int, default=8, help="so many of them must fail (8)")
+    parser.add_argument("--at-once", type=int, default=2, help="runs side by side (2)")
+    parser.add_argument("--only", metavar="REGEX", default="", help="the files whose names have it")
+    parser.add_argument("--skip", metavar="REGEX", default="^$", help="but for these")
+    options = parser.parse_args()
+    os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+    cases = [case for case in sorted((HERE / "found").glob("*.txt"))
+             if re.search(options.only, case.stem) and not re.search(options.skip, case.stem)]
+    if not cases:
+        parser.error("no file of found/ has such a name")
+    sure = 0
+    with ThreadPoolExecutor(options.at_once) as pool:
+        runs = {case: [pool.submit(fails, options.bin.resolve(), case) for _ in range(options.runs)] for case in cases}
+        for case in cases:
+            count = sum(run.result() for run in runs[case])
+            print(f"{case.stem:45} fails in {count} of {options.runs}", flush=True)
+            sure += count >= options.at_least
+    print(f"{sure} of {len(cases)} fail in at least {options.at_least}")
+    return 0 if sure == len(cases) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
