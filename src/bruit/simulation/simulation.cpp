@@ -87,8 +87,7 @@ void check(const Simulation& simulation) {
 
 // Those of lin-kv work in groups of two a node.
 std::uint32_t clients_of(const Simulation& simulation) {
-  const std::uint32_t group =
-      simulation.workload == Workload::lin_kv ? 2 * simulation.nodes : simulation.nodes;
+  const std::uint32_t group = fewest_clients_per_node(simulation.workload) * simulation.nodes;
   if (simulation.clients == 0) return group;
   require(simulation.workload != Workload::lin_kv || simulation.clients % group == 0,
           fmt::format("{} clients; lin_kv needs two for each node, {}, or a multiple of that",
@@ -257,8 +256,7 @@ Explored Simulation::hunt(const Hunt& hunt) const {
   Explored explored{.runs = result.progress.runs, .smallest = {}};
   const workbench::HuntCase& test = result.find->test;
   workbench::TestOptions options = workbench::options_of(test);
-  options.scenario = std::make_shared<const workbench::Scenario>(
-      workbench::Scenario{test.faults, test.operations});
+  options.scenario = std::make_shared<const workbench::Scenario>(test.scenario);
   explored.smallest = small_case(*this, options, result.find->outcome.why);
   Simulation& small = explored.smallest->simulation;
   small.rate = test.rate;

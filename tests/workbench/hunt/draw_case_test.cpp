@@ -24,21 +24,21 @@ TEST(DrawCase, HasSchedulesThatCanBeReadBack) {
     const auto names = numbered_nodes(test.nodes);
     const std::string text = schedule_of(test);
     const Scenario scenario = parse_scenario(text, {names, test.clients, test.time_limit});
-    EXPECT_EQ(scenario.faults, test.faults) << text;
+    EXPECT_EQ(scenario.faults, test.scenario.faults) << text;
   }
 }
 
 TEST(DrawCase, BeginsSmallAndReachesEveryFault) {
   const HuntPlan plan = every_fault(Workload::broadcast);
   EXPECT_EQ(draw_case(plan, 0).nodes, 1U);
-  EXPECT_TRUE(draw_case(plan, 0).faults.empty());
+  EXPECT_TRUE(draw_case(plan, 0).scenario.faults.empty());
   std::set<std::size_t> kinds;
   for (std::uint64_t number = 0; number < 200; ++number) {
     const HuntCase test = draw_case(plan, number);
     EXPECT_LE(test.nodes, plan.nodes_most);
     EXPECT_EQ(test.clients % test.nodes, 0U);
     EXPECT_LE(size_of(test).faults, number < 16 ? 2U : 6U) << number;  // two nodes die at once
-    for (const TimedFault& timed : test.faults) kinds.insert(timed.fault.index());
+    for (const TimedFault& timed : test.scenario.faults) kinds.insert(timed.fault.index());
   }
   const std::vector<Fault> expected{LoseMessage{},    DoubleMessage{}, HoldMessage{},
                                     ReleaseMessage{}, CutLinks{},      MendLinks{},
@@ -63,7 +63,7 @@ TEST(DrawCase, DrawsOnlyWhatWasAskedFor) {
   HuntPlan plan = every_fault(Workload::g_set);
   plan.faults = {HuntFault::loss};
   for (std::uint64_t number = 0; number < 200; ++number) {
-    for (const TimedFault& timed : draw_case(plan, number).faults) {
+    for (const TimedFault& timed : draw_case(plan, number).scenario.faults) {
       EXPECT_TRUE(std::holds_alternative<LoseMessage>(timed.fault));
     }
   }
@@ -74,7 +74,7 @@ TEST(DrawCase, AsksANodeThatIsBackAfterAKill) {
   plan.faults = {HuntFault::kill};
   for (std::uint64_t number = 0; number < 200; ++number) {
     const HuntCase test = draw_case(plan, number);
-    if (test.faults.empty()) continue;
+    if (test.scenario.faults.empty()) continue;
     EXPECT_GE(test.time_limit, std::chrono::seconds(3));
     EXPECT_LE(test.rate, 5);
     EXPECT_EQ(test.clients, 4 * test.nodes);

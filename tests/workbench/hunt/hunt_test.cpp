@@ -17,7 +17,7 @@ using Kind = TestOutcome::Kind;
 
 // What it lists, or additions of 0, 1, 2, ..., one each millisecond.
 std::vector<TimedOperation> asked_in(const HuntCase& test) {
-  if (test.operations) return *test.operations;
+  if (test.scenario.operations) return *test.scenario.operations;
   std::vector<TimedOperation> load;
   for (std::uint32_t i = 0; i < size_of(test).operations; ++i) {
     load.push_back({std::chrono::milliseconds(i),
@@ -86,7 +86,7 @@ HuntLimits until(const InstantJobs& jobs, std::uint64_t runs) {
 
 template <typename FaultKind>
 bool has(const HuntCase& test) {
-  const auto& faults = test.faults;
+  const auto& faults = test.scenario.faults;
   return std::any_of(faults.begin(), faults.end(), [](const TimedFault& timed) {
     return std::holds_alternative<FaultKind>(timed.fault);
   });
@@ -229,7 +229,8 @@ TEST(Hunt, FindsFourOperationsFarApartAmongHundreds) {
   const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
   ASSERT_TRUE(result.find);
   EXPECT_EQ(size_of(result.find->test).operations, 4U);
-  EXPECT_EQ(result.find->test.operations->front().at, Duration::zero()) << "the tidiest of them";
+  EXPECT_EQ(result.find->test.scenario.operations->front().at, Duration::zero())
+      << "the tidiest of them";
   EXPECT_LT(result.progress.runs - result.find->found_after, 600U);
 }
 
@@ -237,7 +238,7 @@ TEST(Hunt, TakesAnotherTestIfTheFirstDoesNotBecomeSmall) {
   std::optional<std::uint64_t> first;
   InstantJobs jobs([&](const HuntCase& test) {
     if (!first) first = test.seed;
-    return test.seed == first && test.operations ? Kind::passed : Kind::failed;
+    return test.seed == first && test.scenario.operations ? Kind::passed : Kind::failed;
   });
   const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
   ASSERT_TRUE(result.find);

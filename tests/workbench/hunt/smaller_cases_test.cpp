@@ -34,8 +34,7 @@ HuntCase listed(Workload workload, std::uint32_t nodes, std::uint32_t clients,
           .nodes = nodes,
           .clients = clients,
           .time_limit = seconds(2),
-          .faults = scenario.faults,
-          .operations = scenario.operations};
+          .scenario = scenario};
 }
 
 HuntCase three_nodes(std::string_view schedule) {
@@ -46,7 +45,7 @@ HuntCase three_nodes(std::string_view schedule) {
 HuntCase adding(const std::vector<std::int32_t>& deltas, std::string_view faults = "") {
   HuntCase test = three_nodes(faults);
   for (const std::int32_t delta : deltas)
-    test.operations->push_back({.what = {Verb::add, {delta}}});
+    test.scenario.operations->push_back({.what = {Verb::add, {delta}}});
   return test;
 }
 
@@ -141,9 +140,11 @@ TEST(WithoutEach, LeavesOutTogetherWhatCouldGoByItself) {
 
 TEST(AroundFaults, KeepsTheNearestOperations) {
   HuntCase test = three_nodes("1005ms kill n1\n1.5s restart n1");
-  for (int i = 0; i < 200; ++i) test.operations->push_back({std::chrono::milliseconds(10 * i)});
-  EXPECT_EQ(*around_faults(test).operations,
-            std::vector(test.operations->begin() + 98, test.operations->begin() + 104));
+  for (int i = 0; i < 200; ++i)
+    test.scenario.operations->push_back({std::chrono::milliseconds(10 * i)});
+  EXPECT_EQ(
+      *around_faults(test).scenario.operations,
+      std::vector(test.scenario.operations->begin() + 98, test.scenario.operations->begin() + 104));
 }
 
 TEST(ShrinkQueue, TriesLastWhatIsAPartOfATestThatPassed) {

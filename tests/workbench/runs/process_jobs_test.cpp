@@ -86,7 +86,7 @@ TEST_F(ProcessJobsTest, DoNotBlameAFrozenNodeForNotAnswering) {
   const std::string unanswered =
       R"({:stats {:count 2, :info-count 1}, :workload {:valid? false, :errors [[]]}})";
   EXPECT_EQ(outcome(unanswered, test), Kind::failed);
-  test.faults = {{{}, Pause{0}}};
+  test.scenario.faults = {{{}, Pause{0}}};
   EXPECT_EQ(outcome(unanswered, test), Kind::undecided);
   EXPECT_EQ(outcome(R"({:stats {:count 2, :info-count 1},
                         :workload {:valid? false, :errors [[], []]}})",

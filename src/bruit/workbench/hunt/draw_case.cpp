@@ -52,7 +52,7 @@ class Drawing {
     draw_load();
     test_.latency = pick<Duration>({Duration::zero(), milliseconds(5), milliseconds(50)});
     for (std::uint64_t left = draw_fault_count(); left > 0; --left) add_fault();
-    auto& faults = test_.faults;
+    auto& faults = test_.scenario.faults;
     std::stable_sort(faults.begin(), faults.end(),
                      [](const TimedFault& a, const TimedFault& b) { return a.at < b.at; });
     return std::move(test_);
@@ -100,7 +100,7 @@ class Drawing {
     return tick * random_.below(static_cast<std::uint64_t>(test_.time_limit / tick));
   }
   void add(Duration at, Fault fault) {
-    if (at < test_.time_limit) test_.faults.push_back({at, std::move(fault)});
+    if (at < test_.time_limit) test_.scenario.faults.push_back({at, std::move(fault)});
   }
   std::uint32_t draw_node() { return static_cast<std::uint32_t>(random_.below(test_.nodes)); }
 

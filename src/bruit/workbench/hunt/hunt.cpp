@@ -26,7 +26,7 @@ struct Failure {
   // The test with the operations that it had, so that one can go and the others stay as they were.
   HuntCase listed() const {
     HuntCase copy = test;
-    if (!copy.operations) copy.operations = outcome.load;
+    if (!copy.scenario.operations) copy.scenario.operations = outcome.load;
     return copy;
   }
 };
@@ -81,7 +81,7 @@ class Hunt {
 
   void count_faults(const HuntCase& test) {
     std::array<bool, all_hunt_faults.size()> has{};
-    for (const TimedFault& timed : test.faults) {
+    for (const TimedFault& timed : test.scenario.faults) {
       if (const auto kind = kind_of(timed.fault)) has[static_cast<std::size_t>(*kind)] = true;
     }
     for (std::size_t i = 0; i < has.size(); ++i) progress_.with_fault[i] += has[i] ? 1 : 0;

@@ -56,9 +56,10 @@ bool is_end(const Fault& fault) {
 HuntSize size_of(const HuntCase& test) {
   const double drawn = std::ceil(test.rate * seconds_of(test.time_limit));
   return {.nodes = test.nodes,
-          .operations = test.operations ? test.operations->size() : static_cast<std::size_t>(drawn),
+          .operations = test.scenario.operations ? test.scenario.operations->size()
+                                                 : static_cast<std::size_t>(drawn),
           .faults = static_cast<std::size_t>(
-              std::count_if(test.faults.begin(), test.faults.end(),
+              std::count_if(test.scenario.faults.begin(), test.scenario.faults.end(),
                             [](const TimedFault& timed) { return !is_end(timed.fault); }))};
 }
 
@@ -78,7 +79,7 @@ TestOptions options_of(const HuntCase& test) {
   options.recovery = test.recovery;
   options.seed = test.seed;
   if (test.has_schedule()) {
-    options.scenario = std::make_shared<const Scenario>(Scenario{test.faults, test.operations});
+    options.scenario = std::make_shared<const Scenario>(test.scenario);
   }
   return options;
 }
@@ -98,21 +99,22 @@ std::vector<std::string> flags_of(const HuntCase& test) {
                                  fmt::format("{:g}", seconds_of(test.time_limit)),
                                  "--seed",
                                  std::to_string(test.seed)};
-  if (!test.operations) flags.insert(flags.end(), {"--rate", fmt::format("{:g}", test.rate)});
+  if (!test.scenario.operations)
+    flags.insert(flags.end(), {"--rate", fmt::format("{:g}", test.rate)});
   if (test.recovery != quiet_period) {
     flags.insert(flags.end(), {"--recovery", fmt::format("{:g}", seconds_of(test.recovery))});
   }
   if (test.latency > Duration::zero()) {
     flags.insert(flags.end(), {"--latency", fmt::format("{:g}", seconds_of(test.latency) * 1000)});
   }
-  if (!test.operations && test.keys != TestOptions().key_count) {
+  if (!test.scenario.operations && test.keys != TestOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});
   }
   return flags;
 }
 
 std::string schedule_of(const HuntCase& test) {
-  return to_text({test.faults, test.operations}, numbered_nodes(test.nodes));
+  return to_text(test.scenario, numbered_nodes(test.nodes));
 }
 
 }  // namespace bruit::workbench

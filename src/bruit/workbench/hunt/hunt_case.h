@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,12 +22,10 @@ struct HuntCase {
   std::uint32_t keys = TestOptions().key_count;  // at a time; of the workloads that have keys
   Duration recovery = quiet_period;              // from the last fault to the last reads
   std::uint64_t seed = 0;
-  std::vector<TimedFault> faults{};  // times do not descend
-  // As Scenario::operations: instead of those that `seed`, `rate` and `keys` draw.
-  std::optional<std::vector<TimedOperation>> operations{};
+  Scenario scenario{};  // if it lists no operations, `seed`, `rate` and `keys` draw them
 
   // Whether it needs --schedule.
-  bool has_schedule() const { return !faults.empty() || operations; }
+  bool has_schedule() const { return scenario != Scenario{}; }
   friend bool operator==(const HuntCase&, const HuntCase&) = default;
 };
 

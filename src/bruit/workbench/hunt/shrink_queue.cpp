@@ -14,7 +14,7 @@ void ShrinkQueue::restart_from(const HuntCase& test) {
 }
 
 void ShrinkQueue::note_passed(const HuntCase& test) {
-  if (!test.operations) return;
+  if (!test.scenario.operations) return;
   passed_.push_back(test);
   for (HuntCase& next : std::exchange(likely_, {})) {
     (is_part_of(next, test) ? unlikely_ : likely_).push_back(std::move(next));

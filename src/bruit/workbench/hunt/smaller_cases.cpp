@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "bruit/workbench/faults/without_node.h"
+#include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/tidy_case.h"
 
 namespace bruit::workbench {
@@ -23,7 +23,7 @@ auto at(List& list, std::size_t position) {
 
 class Smaller {
  public:
-  explicit Smaller(const HuntCase& from) : from_(from), operations_(*from.operations) {}
+  explicit Smaller(const HuntCase& from) : from_(from), operations_(*from.scenario.operations) {}
 
   std::vector<HuntCase> run() {
     fewer_faults();
@@ -40,7 +40,8 @@ class Smaller {
 
  private:
   void add(HuntCase test) {
-    if (test.operations->empty() && !operations_.empty()) return;  // there is nothing to judge
+    if (test.scenario.operations->empty() && !operations_.empty())
+      return;  // there is nothing to judge
     if (test != from_ && std::find(cases_.begin(), cases_.end(), test) == cases_.end()) {
       cases_.push_back(std::move(test));
     }
@@ -55,23 +56,23 @@ class Smaller {
 
   // Each fault goes with its end.
   void fewer_faults() {
-    const auto& faults = from_.faults;
-    add_changed([](HuntCase& test) { test.faults.clear(); });
+    const auto& faults = from_.scenario.faults;
+    add_changed([](HuntCase& test) { test.scenario.faults.clear(); });
     for (std::size_t i = 0; i < faults.size(); ++i) {
       if (is_end(faults[i].fault)) {
         // What was begun lasts until the end.
-        add_changed([&](HuntCase& test) { erase(test.faults, i); });
+        add_changed([&](HuntCase& test) { erase(test.scenario.faults, i); });
         continue;
       }
       std::size_t end = i + 1;
       while (end < faults.size() && !ends(faults[end].fault, faults[i].fault)) ++end;
       add_changed([&](HuntCase& test) {
-        if (end < faults.size()) erase(test.faults, end);
-        erase(test.faults, i);
+        if (end < faults.size()) erase(test.scenario.faults, end);
+        erase(test.scenario.faults, i);
       });
       add_changed([&](HuntCase& test) {
-        test.faults = {faults[i]};
-        if (end < faults.size()) test.faults.push_back(faults[end]);
+        test.scenario.faults = {faults[i]};
+        if (end < faults.size()) test.scenario.faults.push_back(faults[end]);
       });
     }
   }
@@ -80,15 +81,12 @@ class Smaller {
   void without(std::uint32_t node) {
     if (from_.nodes == 1) return;
     HuntCase moved = from_;
-    moved.clients *= 2;
-    for (TimedOperation& operation : *moved.operations) {
+    for (TimedOperation& operation : *moved.scenario.operations) {
       if (operation.client % from_.nodes != node) continue;
       operation.client += from_.clients - node + (node + 1) % from_.nodes;
     }
     for (HuntCase test : {from_, moved}) {
-      Scenario rest = without_node({test.faults, test.operations}, node, test.nodes--);
-      test.faults = std::move(rest.faults);
-      test.operations = std::move(rest.operations);
+      test.scenario = without_node(test.scenario, node, test.nodes--);
       drop_idle_clients(test);
       add(std::move(test));
     }
@@ -101,8 +99,8 @@ class Smaller {
       HuntCase test = cases_[i];
       strike_first_messages(test);
       add(test);
-      if (test.operations->size() <= few_operations) continue;
-      test.operations->resize(fewest);
+      if (test.scenario.operations->size() <= few_operations) continue;
+      test.scenario.operations->resize(fewest);
       tidy(test);
       add(std::move(test));
     }
@@ -125,14 +123,14 @@ class Smaller {
   }
   void add_stretch(std::size_t begin, std::size_t length) {
     HuntCase test = from_;
-    test.operations->assign(at(operations_, begin), at(operations_, begin + length));
+    test.scenario.operations->assign(at(operations_, begin), at(operations_, begin + length));
     add(test);
     strike_first_messages(test);
     add(std::move(test));
   }
   void add_without(std::size_t begin, std::size_t length) {
     add_changed([&](HuntCase& test) {
-      auto& operations = *test.operations;
+      auto& operations = *test.scenario.operations;
       operations.erase(at(operations, begin),
                        at(operations, std::min(begin + length, operations.size())));
     });
@@ -146,7 +144,8 @@ class Smaller {
       if (std::find(tried.begin(), tried.end(), verb) != tried.end()) continue;
       tried.push_back(verb);
       add_changed([verb](HuntCase& test) {
-        std::erase_if(*test.operations, [verb](const auto& any) { return any.what.verb == verb; });
+        std::erase_if(*test.scenario.operations,
+                      [verb](const auto& any) { return any.what.verb == verb; });
       });
     }
   }
@@ -158,8 +157,9 @@ class Smaller {
       const Invocation& swap = operations_[i].what;
       if (swap.verb != Verb::cas) continue;
       add_changed([&](HuntCase& test) {
-        test.operations->assign(at(operations_, i), operations_.end());
-        test.operations->front().what = {Verb::write, {swap.arguments[0], swap.arguments[2]}};
+        test.scenario.operations->assign(at(operations_, i), operations_.end());
+        test.scenario.operations->front().what = {Verb::write,
+                                                  {swap.arguments[0], swap.arguments[2]}};
       });
     }
   }
@@ -169,7 +169,8 @@ class Smaller {
     for (std::size_t i = 0; i < operations_.size(); ++i) {
       const std::size_t count = operations_[i].what.steps.size();
       for (std::size_t step = 0; step < count && count > 1; ++step) {
-        add_changed([&](HuntCase& test) { erase((*test.operations)[i].what.steps, step); });
+        add_changed(
+            [&](HuntCase& test) { erase((*test.scenario.operations)[i].what.steps, step); });
       }
     }
   }
@@ -178,12 +179,12 @@ class Smaller {
   void tidier() {
     add_changed(tidy);
     for (const auto change : tidyings) add_changed(change);
-    add_changed(merge_clients);
+    add_changed(keep_fewest_clients);
     add_changed([](HuntCase& test) { test.latency = {}; });
     if (operations_.size() <= few_operations) add_changed(slow_down);
   }
-  static constexpr std::array tidyings{strike_first_messages, drop_idle_clients, round_times,
-                                       begin_at_once, end_early};
+  static constexpr std::array tidyings{strike_first_messages, drop_idle_clients,
+                                       round_to_milliseconds, begin_at_once, end_early};
   static void tidy(HuntCase& test) {
     for (const auto change : tidyings) change(test);
   }
@@ -203,13 +204,13 @@ class Smaller {
 HuntCase around_faults(HuntCase test) {
   const auto distance = [&test](const TimedOperation& operation) {
     Duration least = Duration::max();
-    for (const auto& [time, fault] : test.faults) {
+    for (const auto& [time, fault] : test.scenario.faults) {
       if (!is_end(fault)) least = std::min(least, std::chrono::abs(operation.at - time));
     }
     return least;
   };
   const auto is_nearer = [&](const auto& a, const auto& b) { return distance(a) < distance(b); };
-  auto& operations = *test.operations;
+  auto& operations = *test.scenario.operations;
   while (operations.size() > few_operations) {
     operations.erase(std::max_element(operations.begin(), operations.end(), is_nearer));
   }
@@ -217,26 +218,26 @@ HuntCase around_faults(HuntCase test) {
 }
 
 bool is_part_of(const HuntCase& test, const HuntCase& whole) {
-  auto next = whole.operations->begin();
-  for (const TimedOperation& operation : *test.operations) {
-    next = std::find(next, whole.operations->end(), operation);
-    if (next == whole.operations->end()) return false;
+  auto next = whole.scenario.operations->begin();
+  for (const TimedOperation& operation : *test.scenario.operations) {
+    next = std::find(next, whole.scenario.operations->end(), operation);
+    if (next == whole.scenario.operations->end()) return false;
     ++next;
   }
   HuntCase filled = test;
-  filled.operations = whole.operations;
+  filled.scenario.operations = whole.scenario.operations;
   return filled == whole;
 }
 
 HuntCase without_each(HuntCase test, const HuntCase& from, std::span<const HuntCase> smaller) {
   for (const HuntCase& other : smaller) {
-    if (!other.operations || !is_part_of(other, from)) continue;
-    const auto& has = *other.operations;
-    std::vector<TimedOperation> common = *test.operations;
+    if (!other.scenario.operations || !is_part_of(other, from)) continue;
+    const auto& has = *other.scenario.operations;
+    std::vector<TimedOperation> common = *test.scenario.operations;
     std::erase_if(common, [&has](const TimedOperation& operation) {
       return std::find(has.begin(), has.end(), operation) == has.end();
     });
-    if (!common.empty()) test.operations = std::move(common);
+    if (!common.empty()) test.scenario.operations = std::move(common);
   }
   return test;
 }

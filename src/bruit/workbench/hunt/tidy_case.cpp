@@ -3,24 +3,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/workbench/faults/smaller_scenario.h"
+
 namespace bruit::workbench {
-namespace {
-
-// The clients of a node are a multiple of it.
-std::uint32_t client_unit(Workload workload) { return workload == Workload::lin_kv ? 2 : 1; }
-
-template <typename Visit>
-void for_each_time(HuntCase& test, Visit visit) {
-  for (TimedFault& fault : test.faults) visit(fault.at);
-  for (TimedOperation& operation : *test.operations) visit(operation.at);
-}
-
-Duration last_time(const HuntCase& test) {
-  return std::max(test.faults.empty() ? Duration() : test.faults.back().at,
-                  test.operations->empty() ? Duration() : test.operations->back().at);
-}
-
-}  // namespace
 
 void strike_first_messages(HuntCase& test) {
   std::vector<NthMessage> seen;  // as they were, in their order
@@ -33,7 +18,7 @@ void strike_first_messages(HuntCase& test) {
     }
     message.number = number;
   };
-  for (TimedFault& timed : test.faults) {
+  for (TimedFault& timed : test.scenario.faults) {
     if (auto* lose = std::get_if<LoseMessage>(&timed.fault)) renumber(lose->message);
     if (auto* doubled = std::get_if<DoubleMessage>(&timed.fault)) renumber(doubled->message);
     if (auto* hold = std::get_if<HoldMessage>(&timed.fault)) renumber(hold->message);
@@ -44,7 +29,7 @@ void strike_first_messages(HuntCase& test) {
 void drop_idle_clients(HuntCase& test) {
   std::vector<std::vector<std::uint32_t>> asking(test.nodes);  // by node, as they first ask
   std::uint32_t most = 1;
-  for (TimedOperation& operation : *test.operations) {
+  for (TimedOperation& operation : *test.scenario.operations) {
     const std::uint32_t node = operation.client % test.nodes;
     auto& clients = asking[node];
     const auto place = static_cast<std::uint32_t>(
@@ -53,25 +38,23 @@ void drop_idle_clients(HuntCase& test) {
     operation.client = place * test.nodes + node;
     most = std::max(most, place + 1);
   }
-  const std::uint32_t unit = client_unit(test.workload);
+  const std::uint32_t unit = fewest_clients_per_node(test.workload);
   test.clients = (most + unit - 1) / unit * unit * test.nodes;
 }
 
-void merge_clients(HuntCase& test) {
-  test.clients = client_unit(test.workload) * test.nodes;
-  for (TimedOperation& operation : *test.operations) operation.client %= test.clients;
+void keep_fewest_clients(HuntCase& test) {
+  test.clients = fewest_clients_per_node(test.workload) * test.nodes;
+  merge_clients(test.scenario, test.clients);
 }
 
 void begin_at_once(HuntCase& test) {
-  if (test.operations->empty()) return;
-  const Duration first = test.operations->front().at;
-  for_each_time(test, [first](Duration& at) { at -= std::min(at, first); });
+  if (test.scenario.operations->empty()) return;
+  const Duration first = test.scenario.operations->front().at;
+  for_each_time(test.scenario, [first](Duration& at) { at -= std::min(at, first); });
 }
 
 void end_early(HuntCase& test) {
-  const auto end =
-      std::chrono::floor<std::chrono::seconds>(last_time(test)) + std::chrono::seconds(1);
-  test.time_limit = std::min<Duration>(test.time_limit, end);
+  test.time_limit = std::min(test.time_limit, shortest_time_limit(test.scenario));
 }
 
 void slow_down(HuntCase& test) {
@@ -79,11 +62,11 @@ void slow_down(HuntCase& test) {
   constexpr auto short_latency = std::chrono::milliseconds(5);
   constexpr auto short_test = std::chrono::milliseconds(300);
   if (test.latency == Duration::zero() || test.latency > short_latency) return;
-  if (last_time(test) > short_test) return;
+  if (last_time(test.scenario) > short_test) return;
   test.latency *= factor;
   test.time_limit *= factor;
-  for_each_time(test, [](Duration& at) { at *= factor; });
-  for (TimedFault& timed : test.faults) {
+  for_each_time(test.scenario, [](Duration& at) { at *= factor; });
+  for (TimedFault& timed : test.scenario.faults) {
     if (auto* late = std::get_if<SetReordering>(&timed.fault)) {
       late->most *= factor;
       late->least *= factor;
@@ -92,8 +75,8 @@ void slow_down(HuntCase& test) {
   end_early(test);
 }
 
-void round_times(HuntCase& test) {
-  for_each_time(test, [](Duration& at) { at = std::chrono::floor<std::chrono::milliseconds>(at); });
+void round_to_milliseconds(HuntCase& test) {
+  round_times(test.scenario, std::chrono::milliseconds(1));
 }
 
 }  // namespace bruit::workbench

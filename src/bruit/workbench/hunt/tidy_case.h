@@ -13,13 +13,13 @@ void strike_first_messages(HuntCase& test);
 // Clients that ask nothing go, as far as each node keeps as many as the others.
 void drop_idle_clients(HuntCase& test);
 // Each node has as few clients as the workload allows; they take over what the others asked.
-void merge_clients(HuntCase& test);
+void keep_fewest_clients(HuntCase& test);
 // The first operation is at 0, and so is every fault that was before it.
 void begin_at_once(HuntCase& test);
 // The load ends with the second in which the last thing happens.
 void end_early(HuntCase& test);
-// Down to whole milliseconds.
-void round_times(HuntCase& test);
+// Every time is rounded down.
+void round_to_milliseconds(HuntCase& test);
 // A short test with a short latency takes ten times as long for everything. A race that hangs on a
 // millisecond would not show on a slower machine.
 void slow_down(HuntCase& test);

@@ -31,6 +31,10 @@ enum class Workload : std::uint8_t {
   txn_list_append,
   txn_rw_register
 };
+// lin-kv gives each key to a group of two clients for each node (Maelstrom, workload/lin_kv.clj).
+constexpr std::uint32_t fewest_clients_per_node(Workload workload) {
+  return workload == Workload::lin_kv ? 2 : 1;
+}
 constexpr bool has_transactions(Workload workload) {
   return workload == Workload::txn_list_append || workload == Workload::txn_rw_register;
 }

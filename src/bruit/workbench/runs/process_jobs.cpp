@@ -91,7 +91,7 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const fs::path schedule = folder / "schedule.txt";
   write_whole_file(schedule, schedule_of(test));
   // Who asked a node that was killed or cut off waits so long, on any machine.
-  const Duration timeout = test.faults.empty() ? Duration::zero() : client_timeout;
+  const Duration timeout = test.scenario.faults.empty() ? Duration::zero() : client_timeout;
   std::vector<std::string> words = command(test, schedule);
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
   running_.emplace(ticket, Job{ChildProcess(Program(options_.bruit, std::move(words))),

@@ -52,7 +52,7 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
   LoadLog load(options.test);
   EventLogs logs;
   logs.add(&fates);
-  if (!test.operations) logs.add(&load);
+  if (!test.scenario.operations) logs.add(&load);
   const SimulationResult result = simulate(options, &logs);
   TestOutcome outcome{
       .kind = TestOutcome::Kind::undecided, .why = {}, .folder = {}, .fates = fates.fates()};

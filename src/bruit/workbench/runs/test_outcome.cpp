@@ -152,8 +152,8 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   const bool broke_off = is_invalid(results, "early-end");
   const bool breached = is_invalid(results, "warnings");  // with --strict
   const bool excused =
-      judged_nothing_in(results) ||
-      (test.workload == Workload::echo && !test.faults.empty() && only_lacks_answers(results));
+      judged_nothing_in(results) || (test.workload == Workload::echo &&
+                                     !test.scenario.faults.empty() && only_lacks_answers(results));
   const bool is_wrong = is_invalid(results, "workload") && !excused;
   const bool failed = is_wrong || broke_off || breached;
   const Edn* const valid = results.at("valid?");
@@ -173,7 +173,7 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   outcome.kind = TestOutcome::Kind::failed;
   outcome.folder = run;
   outcome.mistakes = all_mistakes_in(results, is_wrong);
-  if (!test.operations) outcome.load = load_in(run, test);
+  if (!test.scenario.operations) outcome.load = load_in(run, test);
   return outcome;
 }
 

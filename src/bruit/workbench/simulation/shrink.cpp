@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/faults/without_node.h"
+#include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/trace/load_log.h"
 
@@ -149,24 +149,18 @@ class Shrinker {
             .scenario = without_node(best_.scenario, gone, best_.nodes)};
   }
 
-  // One for each node; registers need two.
   void fewer_clients() {
-    const std::uint32_t least = (options_.test.workload == Workload::lin_kv ? 2 : 1) * best_.nodes;
+    const std::uint32_t least = fewest_clients_per_node(options_.test.workload) * best_.nodes;
     if (best_.clients <= least) return;
     Candidate candidate = best_;
     candidate.clients = least;
-    for (auto& operation : *candidate.scenario.operations) operation.client %= least;
+    merge_clients(candidate.scenario, least);
     accept(std::move(candidate));
   }
 
-  // To the second after the last event.
   void shorter_load() {
-    Duration last{};
-    const Scenario& scenario = best_.scenario;
-    if (!scenario.faults.empty()) last = scenario.faults.back().at;
-    if (best_.operation_count() > 0) last = std::max(last, scenario.operations->back().at);
     Candidate candidate = best_;
-    candidate.time_limit = std::chrono::floor<std::chrono::seconds>(last) + std::chrono::seconds(1);
+    candidate.time_limit = shortest_time_limit(best_.scenario);
     if (candidate.time_limit < best_.time_limit) accept(std::move(candidate));
   }
 
@@ -175,13 +169,9 @@ class Shrinker {
     constexpr std::array<Duration, 4> units{std::chrono::seconds(1), std::chrono::milliseconds(100),
                                             std::chrono::milliseconds(10),
                                             std::chrono::milliseconds(1)};
-    const auto round_all = [](Candidate& candidate, Duration unit) {
-      for (auto& fault : candidate.scenario.faults) fault.at -= fault.at % unit;
-      for (auto& operation : *candidate.scenario.operations) operation.at -= operation.at % unit;
-    };
     for (const Duration unit : units) {
       Candidate candidate = best_;
-      round_all(candidate, unit);
+      round_times(candidate.scenario, unit);
       if (accept(std::move(candidate))) break;
     }
     round_one_by_one(

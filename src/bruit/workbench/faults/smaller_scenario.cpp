@@ -1,5 +1,8 @@
-#include "bruit/workbench/faults/without_node.h"
+#include "bruit/workbench/faults/smaller_scenario.h"
 
+#include <algorithm>
+#include <chrono>
+#include <optional>
 #include <vector>
 
 namespace bruit::workbench {
@@ -74,14 +77,11 @@ struct WithoutNode {
 
 }  // namespace
 
-std::optional<Fault> without_node(const Fault& fault, std::uint32_t node) {
-  return std::visit(WithoutNode{node}, fault);
-}
-
 Scenario without_node(const Scenario& scenario, std::uint32_t node, std::uint32_t node_count) {
   Scenario rest;
   for (const auto& [at, fault] : scenario.faults) {
-    if (auto left = without_node(fault, node)) rest.faults.push_back({at, *std::move(left)});
+    auto left = std::visit(WithoutNode{node}, fault);
+    if (left) rest.faults.push_back({at, *std::move(left)});
   }
   if (!scenario.operations) return rest;
   rest.operations.emplace();
@@ -93,6 +93,25 @@ Scenario without_node(const Scenario& scenario, std::uint32_t node, std::uint32_
     rest.operations->push_back(std::move(operation));
   }
   return rest;
+}
+
+void merge_clients(Scenario& scenario, std::uint32_t client_count) {
+  if (!scenario.operations) return;
+  for (TimedOperation& operation : *scenario.operations) operation.client %= client_count;
+}
+
+void round_times(Scenario& scenario, Duration unit) {
+  for_each_time(scenario, [unit](Duration& at) { at -= at % unit; });
+}
+
+Duration last_time(const Scenario& scenario) {
+  const auto& [faults, operations] = scenario;
+  return std::max(faults.empty() ? Duration() : faults.back().at,
+                  !operations || operations->empty() ? Duration() : operations->back().at);
+}
+
+Duration shortest_time_limit(const Scenario& scenario) {
+  return std::chrono::floor<std::chrono::seconds>(last_time(scenario)) + std::chrono::seconds(1);
 }
 
 }  // namespace bruit::workbench
