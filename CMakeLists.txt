@@ -42,9 +42,9 @@ include(CTest)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 find_package(CLI11 REQUIRED)
 
+add_subdirectory(src/bruit/cli)  # ninja keeps this order, and the longer unit should not be the last
 add_subdirectory(src/bruit/serve)
 add_subdirectory(src/bruit/playground)
-add_subdirectory(src/bruit/cli)
 add_subdirectory(nodes)
 
 add_subdirectory(examples)

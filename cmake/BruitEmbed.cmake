@@ -8,6 +8,10 @@ function(bruit_embed target namespace)
   set(folder "${CMAKE_CURRENT_BINARY_DIR}/${target}_embedded")
   set(script "${PROJECT_SOURCE_DIR}/cmake/embed_file.cmake")
   set(declarations "")
+  # A target of its own: one with generated sources is not begun before all that it links is built.
+  add_library(${target}_files OBJECT)
+  set_target_properties(${target}_files PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+  target_sources(${target} PRIVATE $<TARGET_OBJECTS:${target}_files>)
   foreach(file IN LISTS ARGN)
     cmake_path(ABSOLUTE_PATH file BASE_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" NORMALIZE)
     cmake_path(GET file FILENAME name)
@@ -17,8 +21,7 @@ function(bruit_embed target namespace)
     add_custom_command(OUTPUT "${source}"
       COMMAND "${CMAKE_COMMAND}" -DINPUT=${file} -DOUTPUT=${source} -DNAMESPACE=${namespace} -DNAME=${name} -P "${script}"
       DEPENDS "${file}" "${script}" VERBATIM)
-    target_sources(${target} PRIVATE "${source}")
-    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP embedded)
+    target_sources(${target}_files PRIVATE "${source}")
   endforeach()
   file(CONFIGURE OUTPUT "${folder}/include/${target}/embedded.h" @ONLY CONTENT
 "// Generated: the files that are part of the program.

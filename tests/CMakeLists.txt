@@ -2,6 +2,9 @@
 # They are compiled many at a time, and call their helpers alike. So each file has a namespace of its own name.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 
+# The optimiser takes much of the time of compiling a test, and no test needs it.
+add_compile_options($<$<CONFIG:Release>:-Og>)
+
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(ZLIB REQUIRED)
@@ -15,8 +18,6 @@ function(bruit_test name)
   add_executable(${name} ${ARGN})
   target_link_libraries(${name} PRIVATE bruit_commands bruit_cli_shared bruit_simulation bruit_workbench bruit_maelstrom
                         bruit_core GTest::gtest GTest::gmock GTest::gtest_main rapidcheck ZLIB::ZLIB test_places)
-  # The optimiser takes much of the time of compiling a test, and no test needs it.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-Og>)
   target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}")
   add_dependencies(${name} programs)  # some tests start them
 endfunction()

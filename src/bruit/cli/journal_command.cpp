@@ -1,10 +1,10 @@
 // bruit journal: what is in a node's journal, and whether it is whole.
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <CLI/App.hpp>
-#include <algorithm>
+#include <array>
 #include <cstdio>
+#include <ctime>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -15,6 +15,7 @@
 #include "bruit/cli/output/table.h"
 #include "bruit/journal/journal_file.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::cli {
 namespace {
@@ -24,7 +25,11 @@ struct JournalCommand {
   bool values = false;
 
   static std::string time_text(const std::optional<std::int64_t>& began) {
-    return began ? fmt::format("{:%F %T} UTC", fmt::gmtime(static_cast<std::time_t>(*began))) : "";
+    const auto seconds = static_cast<std::time_t>(began.value_or(0));
+    std::tm utc{};
+    if (!began || gmtime_r(&seconds, &utc) == nullptr) return "";
+    std::array<char, 64> text{};
+    return {text.data(), std::strftime(text.data(), text.size(), "%F %T UTC", &utc)};
   }
 
   int run() const {
@@ -53,10 +58,7 @@ struct JournalCommand {
                entries.size(), bytes, std::filesystem::file_size(file));
     std::vector<journal::Life> lives = found.lives();
     if (lives.empty()) return;
-    std::stable_sort(lives.begin(), lives.end(),
-                     [](const journal::Life& a, const journal::Life& b) {
-                       return a.origin.node < b.origin.node;
-                     });
+    workbench::sort_by(lives, [](const journal::Life& life) { return life.origin.node; });
     Table table({"node", "life", "values", "began"});
     for (const journal::Life& life : lives) {
       table.add({owner.members[life.origin.node.index],

@@ -4,6 +4,6 @@ bruit_library(bruit_simulation INSTALLED
   simulation/cluster.h
   simulation/simulation.h
   workbench/options/options.h)
-target_sources(bruit_simulation PRIVATE $<TARGET_OBJECTS:bruit_workbench>)
+target_sources(bruit_simulation PRIVATE $<TARGET_OBJECTS:bruit_workbench> $<TARGET_OBJECTS:bruit_workbench_files>)
 target_link_libraries(bruit_simulation PUBLIC bruit_maelstrom bruit_core
                       PRIVATE Boost::json fmt::fmt Threads::Threads ZLIB::ZLIB)

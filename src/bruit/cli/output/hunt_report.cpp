@@ -9,6 +9,7 @@
 
 #include "bruit/cli/output/table.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::cli {
 namespace {
@@ -42,8 +43,8 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   }
   std::vector<std::pair<std::string, FateCount>> types(progress.fates.begin(),
                                                        progress.fates.end());
-  std::stable_sort(types.begin(), types.end(),
-                   [](const auto& a, const auto& b) { return a.second.sent > b.second.sent; });
+  workbench::sort_by(
+      types, [](const auto& type) { return type.second.sent; }, std::greater());
   Table table(std::move(header));
   std::vector<std::string> never;
   for (std::size_t i = 0; i < types.size(); ++i) {

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
-
 #include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::workbench {
@@ -18,14 +16,14 @@ void append_printable(std::string& out, std::string_view text) {
     for (const char c : text.substr(0, valid)) {
       const auto byte = static_cast<unsigned char>(c);
       if ((byte < first_printable && c != '\t') || byte == delete_character) {
-        fmt::format_to(std::back_inserter(out), "\\x{:02x}", byte);
+        out += fmt::format("\\x{:02x}", byte);
       } else {
         out += c;
       }
     }
     text.remove_prefix(valid);
     if (text.empty()) return;
-    fmt::format_to(std::back_inserter(out), "\\x{:02x}", static_cast<unsigned char>(text.front()));
+    out += fmt::format("\\x{:02x}", static_cast<unsigned char>(text.front()));
     text.remove_prefix(1);
   }
 }

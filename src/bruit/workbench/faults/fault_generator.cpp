@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::workbench {
 namespace {
@@ -69,8 +70,7 @@ class Generator {
       if (faults.disk) disks();
       leave_unsynced();
     }
-    std::stable_sort(scenario_.faults.begin(), scenario_.faults.end(),
-                     [](const TimedFault& a, const TimedFault& b) { return a.at < b.at; });
+    sort_by(scenario_.faults, &TimedFault::at);
     return std::move(scenario_);
   }
 

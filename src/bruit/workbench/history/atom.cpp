@@ -30,7 +30,7 @@ void AtomTable::append_text(std::string& out, Atom atom) const {
   if (atom.is_nil()) {
     out += "nil";
   } else if (atom.is_integer()) {
-    fmt::format_to(std::back_inserter(out), "{}", atom.as_integer());
+    out += fmt::format("{}", atom.as_integer());
   } else {
     out += table_text(atom);
   }

@@ -42,7 +42,7 @@ void append_string(std::string& out, std::string_view text) {
         break;
       default:
         if (c >= '\0' && c < ' ') {
-          fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<unsigned>(c));
+          out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
         } else {
           out += c;
         }

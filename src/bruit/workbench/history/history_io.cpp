@@ -35,14 +35,14 @@ void append_process(std::string& out, Process process) {
   if (process.is_nemesis()) {
     out += ":nemesis";
   } else {
-    fmt::format_to(std::back_inserter(out), "{}", process.id);
+    out += fmt::format("{}", process.id);
   }
 }
 
 // One line of history.edn, its line feed included.
 void append_edn_line(std::string& out, const Op& op, const ElementTable& elements) {
-  fmt::format_to(std::back_inserter(out), "{{:index {}, :time {}, :type :{}, :process ", op.index,
-                 op.time.count(), to_string(op.type));
+  out += fmt::format("{{:index {}, :time {}, :type :{}, :process ", op.index, op.time.count(),
+                     to_string(op.type));
   append_process(out, op.process);
   out += ", :f :";
   out += op.f;
@@ -67,7 +67,7 @@ void append_edn_line(std::string& out, const Op& op, const ElementTable& element
 // As jepsen.util/prn-op prints it.
 void append_txt_line(std::string& out, const Op& op, const ElementTable& elements) {
   append_process(out, op.process);
-  fmt::format_to(std::back_inserter(out), "\t:{}\t:{}\t", to_string(op.type), op.f);
+  out += fmt::format("\t:{}\t:{}\t", to_string(op.type), op.f);
   append_value(out, op.value, elements);
   if (!op.error.is_nil()) {
     out += '\t';

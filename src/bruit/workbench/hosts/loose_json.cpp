@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
-
 #include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::workbench {
@@ -29,7 +27,7 @@ std::string tightened(std::string_view line) {
   for (const char character : as_utf8(line)) {
     const auto byte = static_cast<unsigned char>(character);
     if (in_string && byte < ' ') {
-      fmt::format_to(std::back_inserter(result), "\\u{:04x}", byte);
+      result += fmt::format("\\u{:04x}", byte);
     } else {
       result += character;
     }

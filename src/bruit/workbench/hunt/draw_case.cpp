@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_generator.h"
 
 namespace bruit::workbench {
@@ -53,8 +54,7 @@ class Drawing {
     test_.latency = pick<Duration>({Duration::zero(), milliseconds(5), milliseconds(50)});
     for (std::uint64_t left = draw_fault_count(); left > 0; --left) add_fault();
     auto& faults = test_.scenario.faults;
-    std::stable_sort(faults.begin(), faults.end(),
-                     [](const TimedFault& a, const TimedFault& b) { return a.at < b.at; });
+    sort_by(faults, &TimedFault::at);
     return std::move(test_);
   }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/shrink_queue.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 
@@ -232,7 +233,7 @@ class Hunt {
       if (guess != best) tests.push_back(std::exchange(guess, best));
       if (tests.empty() && size_of(best).operations <= few_operations) break;
       if (tests.empty()) tests = other_tests(best.recovery);
-      std::stable_sort(tests.begin(), tests.end(), is_smaller);
+      sort_by(tests, weight_of);
       std::vector<Tally> tallies = run_all(tests, 1, limits_.tries, end);
       // What there was no time to try again is counted afterwards, like any other.
       const std::uint32_t enough = std::chrono::steady_clock::now() < end ? limits_.tries : 1;
@@ -253,8 +254,7 @@ class Hunt {
       guess = without_each(best, from, promising);
     }
     std::reverse(failed.begin(), failed.end());
-    std::stable_sort(failed.begin(), failed.end(),
-                     [](const Failure& a, const Failure& b) { return is_smaller(a.test, b.test); });
+    sort_by(failed, [](const Failure& failure) { return weight_of(failure.test); });
     return failed;
   }
 

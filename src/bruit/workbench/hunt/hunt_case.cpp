@@ -63,9 +63,7 @@ HuntSize size_of(const HuntCase& test) {
                             [](const TimedFault& timed) { return !is_end(timed.fault); }))};
 }
 
-bool is_smaller(const HuntCase& a, const HuntCase& b) {
-  return size_of(a).weight() < size_of(b).weight();
-}
+std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }
 
 TestOptions options_of(const HuntCase& test) {
   TestOptions options;

@@ -45,8 +45,8 @@ bool ends(const Fault& end, const Fault& begin);
 // Whether the fault only ends others.
 bool is_end(const Fault& fault);
 
-// Whether the first is easier to follow.
-bool is_smaller(const HuntCase& a, const HuntCase& b);
+// The lighter a case, the easier it is to follow.
+std::size_t weight_of(const HuntCase& test);
 
 TestOptions options_of(const HuntCase& test);
 

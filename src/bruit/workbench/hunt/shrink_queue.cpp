@@ -1,8 +1,8 @@
 #include "bruit/workbench/hunt/shrink_queue.h"
 
-#include <algorithm>
 #include <utility>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 
 namespace bruit::workbench {
@@ -25,7 +25,7 @@ void ShrinkQueue::note_passed(const HuntCase& test) {
 std::vector<HuntCase> ShrinkQueue::take(std::size_t count) {
   std::vector<HuntCase>& left = likely_.empty() ? unlikely_ : likely_;
   std::vector<HuntCase> all = std::exchange(left, {});
-  std::stable_sort(all.begin(), all.end(), is_smaller);
+  sort_by(all, weight_of);
   std::vector<HuntCase> taken;
   for (std::size_t i = 0; i < all.size(); ++i) {
     const bool chosen = i * count / all.size() != (i + 1) * count / all.size();

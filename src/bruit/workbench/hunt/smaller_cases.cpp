@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/tidy_case.h"
 
@@ -34,7 +35,7 @@ class Smaller {
     shorter_chains();
     tidier();
     shorter_transactions();
-    std::stable_sort(cases_.begin(), cases_.end(), is_smaller);
+    sort_by(cases_, weight_of);
     return std::move(cases_);
   }
 

@@ -4,7 +4,6 @@
 
 #include <boost/json/array.hpp>
 #include <cmath>
-#include <iterator>
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/figures.h"
@@ -55,7 +54,7 @@ class Text {
  private:
   template <typename... Arguments>
   void line(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
-    fmt::format_to(std::back_inserter(text_), format, std::forward<Arguments>(arguments)...);
+    text_ += fmt::format(format, std::forward<Arguments>(arguments)...);
     text_ += '\n';
   }
 

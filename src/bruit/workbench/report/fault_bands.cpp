@@ -4,6 +4,7 @@
 #include <string_view>
 #include <unordered_set>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_stretches.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
@@ -76,8 +77,7 @@ std::vector<FaultBand> fault_bands(const RunRecord& record) {
     const bool is_over = stretch.to && (record.faults_over || *stretch.to <= end);
     add(record.faults[stretch.label], is_over ? std::optional(*stretch.to - Time{}) : std::nullopt);
   }
-  std::stable_sort(bands.begin(), bands.end(),
-                   [](const FaultBand& a, const FaultBand& b) { return a.from < b.from; });
+  sort_by(bands, &FaultBand::from);
   return bands;
 }
 

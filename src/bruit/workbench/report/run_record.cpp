@@ -242,7 +242,7 @@ class Recorder {
         // Not in the middle of a character.
         while (is_continuation(record_.bodies[end])) --end;
         record_.bodies.resize(end);
-        fmt::format_to(std::back_inserter(record_.bodies), " ... ({} bytes)", size);
+        record_.bodies += fmt::format(" ... ({} bytes)", size);
       }
     }
     record_.bodies += '\n';

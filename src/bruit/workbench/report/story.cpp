@@ -13,6 +13,7 @@
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/report/explanation.h"
 
@@ -167,8 +168,7 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
   for (std::size_t i = 0; i < record.messages.size(); ++i) {
     if (!is_start_up(record, i)) lines.push_back(line_of(record, i));
   }
-  std::stable_sort(lines.begin(), lines.end(),
-                   [](const Line& a, const Line& b) { return a.at < b.at; });
+  sort_by(lines, &Line::at);
 
   std::optional<Duration> mistake_at;
   const Edn* const result = record.results.at("workload");

@@ -7,6 +7,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/match.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/simulation/link_lines.h"
 
 namespace bruit::workbench {
@@ -93,8 +94,7 @@ std::vector<Release> releases(const RunEvents& events, const Arrival& arrival) {
   add(events.next_tick(arrival.message.destination, arrival.at), "the next tick of its receiver");
   add(events.next_tick(arrival.message.source, arrival.at), "the next tick of its sender");
   found.push_back({arrival.at + held_longest, "long after"});
-  std::stable_sort(found.begin(), found.end(),
-                   [](const Release& a, const Release& b) { return a.at < b.at; });
+  sort_by(found, &Release::at);
   const auto same_time = [](const Release& a, const Release& b) { return a.at == b.at; };
   found.erase(std::unique(found.begin(), found.end(), same_time), found.end());
   return found;
@@ -241,8 +241,7 @@ std::vector<TimedFault> Deviations::cuts(std::span<const Deviation> pattern) con
     add(shape.rest, deviation.at + cut->lasts + rest_heals_after);
   }
   if (changes.empty()) return faults;
-  std::stable_sort(changes.begin(), changes.end(),
-                   [](const Change& a, const Change& b) { return a.at < b.at; });
+  sort_by(changes, &Change::at);
   std::vector<int> cuts(std::size_t{count_} * count_);
   for (std::size_t begin = 0; begin < changes.size();) {
     const auto before = cuts;
@@ -297,8 +296,7 @@ std::vector<TimedFault> Deviations::faults(std::span<const Deviation> pattern) c
             [](const LinksCut&) {}, [](const ValuePublished&) {}},
         deviation.what);
   }
-  std::stable_sort(faults.begin(), faults.end(),
-                   [](const TimedFault& a, const TimedFault& b) { return a.at < b.at; });
+  sort_by(faults, &TimedFault::at);
   return faults;
 }
 

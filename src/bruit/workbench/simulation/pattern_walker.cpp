@@ -5,6 +5,7 @@
 
 #include "bruit/core/check.h"
 #include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::workbench {
 namespace {
@@ -200,9 +201,7 @@ Pattern PatternWalker::choices(Lacking lacking) {
     keep_sample(*options_.sample, Random(result.seed, result.trace_hash), next, held);
   }
   for (const Arrival& arrival : held) add_releases(arrival, next);
-  std::stable_sort(next.begin(), next.end(), [](const Deviation& a, const Deviation& b) {
-    return place_of(a) < place_of(b);
-  });
+  sort_by(next, [](const Deviation& deviation) { return place_of(deviation); });
   return next;
 }
 

@@ -5,6 +5,7 @@
 
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/parallel.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/trace/trace_hash.h"
 
 namespace bruit::workbench {
@@ -85,8 +86,7 @@ SimulationSummary summarise(const std::vector<SimulationResult>& results) {
     hashes.push_back(result.trace_hash);
   }
   summary.trace_hash = joint_hash(hashes);
-  std::stable_sort(summary.silences.begin(), summary.silences.end(),
-                   [](const Silence& a, const Silence& b) { return a.runs > b.runs; });
+  sort_by(summary.silences, &Silence::runs, std::greater());
   summary.server_messages_per_operation = over(results, [](const SimulationResult& result) {
     return ratio(result.net.servers.msg_count, result.operations);
   });

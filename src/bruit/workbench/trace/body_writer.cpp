@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -63,11 +62,10 @@ void BodyWriter::write_body(const Packet& packet, std::string& out) {
       out += encode_request(request, writer.options_, packet.destination.index(), value);
     }
     void operator()(const Reply& reply) const {
-      fmt::format_to(std::back_inserter(out), "{{\"type\":\"{}\",\"in_reply_to\":{}",
-                     reply.kind == Reply::Kind::error ? "error" : "ok", reply.in_reply_to);
+      out += fmt::format("{{\"type\":\"{}\",\"in_reply_to\":{}",
+                         reply.kind == Reply::Kind::error ? "error" : "ok", reply.in_reply_to);
       if (reply.kind == Reply::Kind::error) {
-        fmt::format_to(std::back_inserter(out), ",\"code\":{}",
-                       static_cast<std::uint64_t>(reply.error_code));
+        out += fmt::format(",\"code\":{}", static_cast<std::uint64_t>(reply.error_code));
       }
       if (!reply.elements.empty()) {
         out += ",\"messages\":";

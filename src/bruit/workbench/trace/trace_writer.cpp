@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
 #include <utility>
 
 #include "bruit/maelstrom/json.h"
@@ -18,10 +17,15 @@ namespace {
 void append_milliseconds(Duration duration, std::string& out) {
   constexpr std::int64_t per_millisecond = 1'000'000;
   const std::int64_t count = duration.count();
-  fmt::format_to(std::back_inserter(out), "{}", count / per_millisecond);
+  out += fmt::format("{}", count / per_millisecond);
   if (count % per_millisecond == 0) return;
-  fmt::format_to(std::back_inserter(out), ".{:06}", count % per_millisecond);
+  out += fmt::format(".{:06}", count % per_millisecond);
   out.erase(out.find_last_not_of('0') + 1);
+}
+
+// Of a field that is not the first.
+void append_name(std::string_view name, std::string& out) {
+  out.append(",\"").append(name).append("\":");
 }
 
 }  // namespace
@@ -45,11 +49,12 @@ bool TraceWriter::leaves_out() {
 }
 
 void TraceWriter::add_integer(std::string_view name, std::uint64_t number) {
-  fmt::format_to(std::back_inserter(line_), ",\"{}\":{}", name, number);
+  append_name(name, line_);
+  line_ += std::to_string(number);
 }
 
 void TraceWriter::add_string(std::string_view name, std::string_view text) {
-  fmt::format_to(std::back_inserter(line_), ",\"{}\":", name);
+  append_name(name, line_);
   maelstrom::append_json_string(text, line_);
 }
 
@@ -61,12 +66,12 @@ void TraceWriter::add_ends(const Packet& packet) {
 }
 
 void TraceWriter::add_options() {
-  fmt::format_to(std::back_inserter(line_),
-                 R"(,"options":{{"rate":{},"time_limit_ms":{},"concurrency":{},"latency_ms":{},)"
-                 R"("latency_distribution":"{}","topology":"{}","network":"{}","seed":{}}})",
-                 options_.rate, milliseconds_of(options_.time_limit), options_.concurrency,
-                 milliseconds_of(options_.latency), to_string(options_.latency_distribution),
-                 to_string(options_.topology), to_string(options_.network), options_.seed);
+  line_ +=
+      fmt::format(R"(,"options":{{"rate":{},"time_limit_ms":{},"concurrency":{},"latency_ms":{},)"
+                  R"("latency_distribution":"{}","topology":"{}","network":"{}","seed":{}}})",
+                  options_.rate, milliseconds_of(options_.time_limit), options_.concurrency,
+                  milliseconds_of(options_.latency), to_string(options_.latency_distribution),
+                  to_string(options_.topology), to_string(options_.network), options_.seed);
 }
 
 void TraceWriter::on_start(const ElementTable& elements) {
@@ -119,7 +124,7 @@ void TraceWriter::on_visible(std::uint32_t node, ElementId element, Time now) {
 void TraceWriter::on_operation(const Op& op, Time now) {
   begin(now, "operation");
   add_string("type", to_string(op.type));
-  fmt::format_to(std::back_inserter(line_), ",\"process\":{}", op.process.id);
+  line_ += fmt::format(",\"process\":{}", op.process.id);
   add_string("f", op.f);
   if (const auto* element = std::get_if<ElementId>(&op.value)) {
     line_ += ",\"value\":";

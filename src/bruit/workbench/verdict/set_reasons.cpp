@@ -12,6 +12,7 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/mistaken_kind.h"
 
 namespace bruit::workbench {
@@ -144,8 +145,8 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
     return fmt::format("In its last read {} lacks {}: it forgets.",
                        speakers.name(lacking[0].second), count_of(lacking[0].first, "value"));
   }
-  std::stable_sort(lacking.begin(), lacking.end(),
-                   [](const auto& a, const auto& b) { return a.first > b.first; });
+  sort_by(
+      lacking, [](const auto& entry) { return entry.first; }, std::greater());
   std::vector<std::string> names;
   for (const auto& [lacks, speaker] : lacking) {
     names.push_back(fmt::format("{} ({})", speakers.name(speaker), lacks));

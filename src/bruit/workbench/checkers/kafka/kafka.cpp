@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/kafka/kafka_cycles.h"
 #include "bruit/workbench/checkers/kafka/message_facts.h"
 #include "bruit/workbench/checkers/txn/original_order.h"
@@ -36,7 +37,7 @@ class Checker {
     if (keys.size() > txn::array_map_max) {
       std::vector<std::pair<std::uint64_t, KeyId>> places;
       for (const KeyId key : keys) places.emplace_back(position(history_.key(key)), key);
-      std::stable_sort(places.begin(), places.end());
+      std::sort(places.begin(), places.end());
       std::transform(places.begin(), places.end(), keys.begin(),
                      [](const auto& place) { return place.second; });
     }
@@ -62,9 +63,7 @@ class Checker {
         }
       }
       if (values > txn::array_map_max) {
-        std::stable_sort(twice.begin(), twice.end(), [&](MessageId a, MessageId b) {
-          return position(history_.messages()[a].value) < position(history_.messages()[b].value);
-        });
+        sort_by(twice, [&](MessageId id) { return position(history_.messages()[id].value); });
       }
       result_.duplicates.insert(result_.duplicates.end(), twice.begin(), twice.end());
     }
@@ -229,9 +228,7 @@ class Checker {
       });
     }
     if (states.size() > txn::array_map_max) {
-      std::stable_sort(states.begin(), states.end(), [&](const auto& a, const auto& b) {
-        return process_position(a.process) < process_position(b.process);
-      });
+      sort_by(states, [&](const auto& state) { return process_position(state.process); });
     }
     for (const ProcessState& state : states) {
       append(result_.poll_skips, state.skips);

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/kafka/kafka.h"
 #include "bruit/workbench/checkers/txn/original_order.h"
 
@@ -51,10 +52,8 @@ class Printer {
   // A Clojure map of more than eight entries is a hash table.
   static void sort_as_map(EdnMap& map) {
     if (map.entries.size() <= txn::array_map_max) return;
-    std::stable_sort(map.entries.begin(), map.entries.end(), [](const auto& a, const auto& b) {
-      return txn::clojure_position(txn::clojure_hash(a.key)) <
-             txn::clojure_position(txn::clojure_hash(b.key));
-    });
+    sort_by(map.entries,
+            [](const auto& entry) { return txn::clojure_position(txn::clojure_hash(entry.key)); });
   }
 
   static Edn names(const std::vector<std::string>& types) {
@@ -88,8 +87,7 @@ class Printer {
   // The first `most` in the order of `rank`.
   template <typename Error, typename Rank, typename Print>
   static Edn lowest(std::vector<Error> all, std::size_t most, Rank rank, Print print) {
-    std::stable_sort(all.begin(), all.end(),
-                     [&](const Error& a, const Error& b) { return rank(a) < rank(b); });
+    sort_by(all, [&](const Error& error) { return rank(error); });
     std::vector<Edn> errors;
     for (std::size_t i = 0; i < std::min(most, all.size()); ++i) errors.push_back(print(all[i]));
     return counted(all.size(), std::move(errors));
@@ -210,8 +208,7 @@ class Printer {
   }
 
   Edn skips(std::vector<Jump> all) const {
-    std::stable_sort(all.begin(), all.end(),
-                     [](const Jump& a, const Jump& b) { return a.delta < b.delta; });
+    sort_by(all, &Jump::delta);
     const std::size_t first = all.size() - std::min(all.size(), shown_few);
     std::vector<Edn> errors;
     for (std::size_t i = first; i < all.size(); ++i) errors.push_back(jump_edn(all[i]));

@@ -63,7 +63,7 @@ class Writer {
  private:
   template <typename... Parts>
   void add(fmt::format_string<Parts...> format, Parts&&... parts) {
-    fmt::format_to(std::back_inserter(text_), format, std::forward<Parts>(parts)...);
+    text_ += fmt::format(format, std::forward<Parts>(parts)...);
   }
   void head(std::string_view type, std::size_t count, std::string_view what) {
     add("{}{}\n", text_.empty() ? "" : "\n", found_in_words(what, type, count));

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/txn/cycle_search.h"
 #include "bruit/workbench/checkers/txn/dependency_graph.h"
 #include "bruit/workbench/checkers/txn/original_order.h"
@@ -193,9 +194,8 @@ void sort_findings(Findings& findings, const AtomTable& atoms) {
   const auto by_key_and_least = [&](const CyclicVersions& a, const CyclicVersions& b) {
     return a.key == b.key ? a.values.front() < b.values.front() : by_position(a, b);
   };
-  std::stable_sort(findings.lost_updates.begin(), findings.lost_updates.end(), by_position);
-  std::stable_sort(findings.cyclic_versions.begin(), findings.cyclic_versions.end(),
-                   by_key_and_least);
+  sort_by(findings.lost_updates, std::identity(), by_position);
+  sort_by(findings.cyclic_versions, std::identity(), by_key_and_least);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/txn/anomaly_words.h"
 #include "bruit/workbench/checkers/txn/list_append.h"
 
@@ -105,8 +106,7 @@ class Writer {
     // What needs no cycle to be understood comes first, then the shortest cycles. A few explain
     // enough: most kinds come of the same cause.
     constexpr std::size_t explained_max = 3;
-    std::stable_sort(kinds.begin(), kinds.end(),
-                     [this](Anomaly a, Anomaly b) { return difficulty(a) < difficulty(b); });
+    sort_by(kinds, [this](Anomaly kind) { return difficulty(kind); });
     std::vector<std::string> others;
     for (std::size_t i = 0; i < kinds.size(); ++i) {
       const Anomaly kind = kinds[i];

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/txn/original_order.h"
 
 namespace bruit::workbench::txn {
@@ -206,20 +207,15 @@ void ListAnomalies::find_repeated_appends(std::uint32_t key) {
 }
 
 void ListAnomalies::sort(Findings& findings) const {
-  const auto by_mop = [](const auto& a, const auto& b) { return a.mop < b.mop; };
-  const auto arrange = [](auto& all, const auto& order) {
-    std::stable_sort(all.begin(), all.end(), order);
-  };
-  arrange(findings.aborted_reads, by_mop);
-  arrange(findings.intermediate_reads, by_mop);
-  arrange(findings.duplicates, by_mop);
+  const auto mop = [](const auto& finding) { return finding.mop; };
+  sort_by(findings.aborted_reads, mop);
+  sort_by(findings.intermediate_reads, mop);
+  sort_by(findings.duplicates, mop);
   const AtomTable& atoms = records_.history().atoms();
-  const auto by_position = [&](const auto& a, const auto& b) {
-    return clojure_position(atoms, a.key) < clojure_position(atoms, b.key);
-  };
-  arrange(findings.incompatible_orders, by_position);
-  arrange(findings.dirty_updates, by_position);
-  arrange(findings.lost_updates, by_position);
+  const auto position = [&](const auto& finding) { return clojure_position(atoms, finding.key); };
+  sort_by(findings.incompatible_orders, position);
+  sort_by(findings.dirty_updates, position);
+  sort_by(findings.lost_updates, position);
 }
 
 std::optional<Unjudgeable> ListAnomalies::failure() const {
