@@ -37,7 +37,6 @@ class Bruit(ConanFile):
             "BRUIT_PROGRAMS": False,
             "BRUIT_JOURNAL": bool(self.options.journal),
             "BRUIT_SIMULATION": bool(self.options.simulation),
-            "CMAKE_UNITY_BUILD": True,  # takes half the time
         })
         toolchain.generate()
 

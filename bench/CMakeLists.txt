@@ -60,6 +60,7 @@ add_custom_target(bench_linearizability COMMAND linearizability_bench USES_TERMI
 add_executable(bench_reality bench_reality.cpp)
 target_link_libraries(bench_reality PRIVATE bruit_workbench CLI11::CLI11 Boost::json fmt::fmt)
 target_compile_definitions(bench_reality PRIVATE BRUIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+target_compile_options(bench_reality PRIVATE $<$<CONFIG:Release>:-Og>)  # it only starts runs, and CLI11 is large
 add_dependencies(bench_reality programs)
 
 add_executable(slow_host slow_host.cpp)

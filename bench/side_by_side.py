@@ -89,7 +89,7 @@ def others(store):
 def first_build(folder):
     uncached = dict(os.environ, CCACHE_DISABLE="1")
     _, configured, _ = run("cmake", "-S", SOURCE, "-B", folder, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DBUILD_TESTING=OFF",
-                           "-DBRUIT_BENCH=OFF", "-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=8", env=uncached)
+                           "-DBRUIT_BENCH=OFF", env=uncached)
     _, built, _ = run("cmake", "--build", folder, "--target", "programs", env=uncached)
     size = sum(file.stat().st_size for file in Path(folder).rglob("*") if file.is_file() and not file.is_symlink())
     row("first build, as `./run` does it", f"{(configured + built) / 60:.1f} min of processor time, {size / 1e6:.0f} MB", "`cmake --build … --target programs`")

@@ -2,7 +2,7 @@
 # They are compiled many at a time, and call their helpers alike. So each file has a namespace of its own name.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 
-# The optimiser takes much of the time of compiling a test, and no test needs it.
+# The optimiser takes much of the time of compiling a test, and few need it.
 add_compile_options($<$<CONFIG:Release>:-Og>)
 
 find_package(GTest REQUIRED)
@@ -77,6 +77,8 @@ file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/bruit/core/strate
 add_library(rounds_apart OBJECT ${sources})
 set_target_properties(rounds_apart PROPERTIES UNITY_BUILD OFF)
 target_link_libraries(rounds_apart PRIVATE bruit_core)
+set(for_many_runs $<$<CONFIG:Release>:-O1>)
+target_compile_options(rounds_apart PRIVATE ${for_many_runs})
 
 # Of a planted fault, sets its `name`, the `copy` of its source in which the rule is broken, and the `rest` of `rounds`.
 # Together these take the place of that unit of bruit_core.
@@ -105,7 +107,7 @@ function(bruit_planted_faults folder program)
     bruit_plant("${fault}")
     add_executable(planted-${name} "${copy}" ${rest} $<TARGET_OBJECTS:planted_${folder}>)
     target_link_libraries(planted-${name} PRIVATE bruit_workbench bruit_core)
-    target_compile_options(planted-${name} PRIVATE -w)  # what a broken rule leaves over
+    target_compile_options(planted-${name} PRIVATE ${for_many_runs} -w)  # -w: what a broken rule leaves over
     add_test(NAME planted.${name} COMMAND planted-${name})
   endforeach()
 endfunction()
@@ -123,7 +125,7 @@ foreach(fault ${faults})
   list(APPEND without without-${name})
   add_executable(without-${name} EXCLUDE_FROM_ALL "${copy}" ${rest} $<TARGET_OBJECTS:bruit>)
   target_link_libraries(without-${name} PRIVATE bruit_commands)
-  target_compile_options(without-${name} PRIVATE -w)
+  target_compile_options(without-${name} PRIVATE ${for_many_runs} -w)
 endforeach()
 add_custom_target(planted_costs ALL DEPENDS ${copies})
 add_custom_target(rules

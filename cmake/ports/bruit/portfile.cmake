@@ -4,7 +4,7 @@ cmake_path(SET SOURCE_PATH NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../../..")
 vcpkg_check_features(OUT_FEATURE_OPTIONS features FEATURES
   journal BRUIT_JOURNAL
   simulation BRUIT_SIMULATION)
-vcpkg_cmake_configure(SOURCE_PATH "${SOURCE_PATH}" OPTIONS -DBRUIT_PROGRAMS=OFF -DCMAKE_UNITY_BUILD=ON ${features})
+vcpkg_cmake_configure(SOURCE_PATH "${SOURCE_PATH}" OPTIONS -DBRUIT_PROGRAMS=OFF ${features})
 vcpkg_cmake_install()
 vcpkg_cmake_config_fixup(CONFIG_PATH lib/cmake/bruit)
 vcpkg_fixup_pkgconfig()
