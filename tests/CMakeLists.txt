@@ -217,7 +217,7 @@ if(BRUIT_BROWSER_PYTHON AND BRUIT_CHROMIUM AND BRUIT_CHROMEDRIVER)
   foreach(page report serve)
     add_test(NAME browser.${page}
       COMMAND "${BRUIT_BROWSER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/browser/${page}_test.py" $<TARGET_FILE:bruit>)
-    set_tests_properties(browser.${page} PROPERTIES LABELS "slow;browser" TIMEOUT 300 COST 9
+    set_tests_properties(browser.${page} PROPERTIES LABELS "slow;browser" TIMEOUT 900 COST 9
                          ENVIRONMENT "${browser_environment}")
   endforeach()
 

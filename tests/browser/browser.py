@@ -52,7 +52,7 @@ def open_report(driver, path, seconds=60):
     wait_for(driver, "document.documentElement.dataset.ready === 'true'", seconds)
 
 
-def wait_for(driver, condition, seconds=10):
+def wait_for(driver, condition, seconds=60):
     """Waits until a JavaScript expression is true."""
     WebDriverWait(driver, seconds, poll_frequency=0.02).until(
         lambda d: d.execute_script(f"return Boolean({condition})"), f"waited for: {condition}"

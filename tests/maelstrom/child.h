@@ -47,7 +47,8 @@ class Child {
  private:
   bool pump(bool write);
 
-  static constexpr auto deadline_ = std::chrono::seconds(20);
+  // Against programs that hang. A million exceptions take 20 s while six tests share two cores.
+  static constexpr auto deadline_ = std::chrono::seconds(60);
   pid_t pid_ = -1;
   int in_ = -1, out_pipe_ = -1, err_pipe_ = -1;
   std::string pending_, out_, err_;
