@@ -2,8 +2,9 @@
 //
 // Right after somebody was lost all are asked at short intervals, a quarter of them at a time,
 // since most losses are short. After that one is asked at a time, whoever was asked longest ago:
-// any answer from the far side of a cut leads to all others there. That never becomes rarer,
-// however long it takes, so the time to notice a heal does not grow with the length of the cut.
+// any answer from the far side of a cut leads to all others there. From 20 s on that is one
+// question a second, however long it takes, so the time to notice a heal does not grow with the
+// length of the cut.
 #pragma once
 
 #include <chrono>

@@ -2,7 +2,10 @@
 //
 // It is told who was heard, where they say they stand, and who is silent. It says who the parent
 // is, which children there are, and what is to be asked or told. It knows nothing of logs and
-// rounds: a mistake here costs messages and time, never values.
+// rounds: a mistake here cannot harm a log, but nodes that it leaves apart lack values.
+//
+// membership.cpp has what follows from a message; membership_place.cpp how the node searches and
+// moves; membership_timers.cpp whom it asks when nothing comes.
 //
 // Its promise: within a stated time after the last fault the nodes that can reach each other,
 // directly or through others, form one tree, however long the fault lasted. Rules:
@@ -20,7 +23,7 @@
 //     either it still hears the root, or it will be the root.
 // M4  A node that finds nobody ranked above it is a *root*. It tells its children; whoever else it
 //     has not just heard is silent (M8). Unless nobody answered, it asks those ranked below it at
-//     once.
+//     once: up to the 64th node, or to its last child in the layout.
 // M5  If nobody answers a search at all, the network has stalled rather than failed: it waits once.
 //     If the first word is another one's question, answers get the time of one more hop.
 // M6  Who hears of a tree with a higher-ranked root joins it, if that is current; who hears of one
@@ -52,7 +55,8 @@
 //     either.
 // M12 Two minutes after it last had news, met its parent, got another path or was asked to seek
 //     somebody, a node makes sure once that its parent lives, and those children that have children
-//     and have said nothing since: they may have died with something that they had not passed on.
+//     in the layout and have said nothing for 90 s: they may have died with something that they had
+//     not passed on.
 #pragma once
 
 #include <cstdint>

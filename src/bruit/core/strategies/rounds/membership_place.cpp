@@ -11,8 +11,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// M2. Most nodes asked in one search: at first few, since of these some one mostly answers, and
-// then three times as many. Guess.
+// M2. Nodes asked in one search: at first few, since of these some one mostly answers, and then
+// three times as many. higher_ranked() adds up to log2(n) beyond the limit. Guess.
 constexpr std::size_t first_search_limit = 8;
 constexpr std::size_t search_limit = 64;
 // M5. Guess: hosts that stall mostly do so for less than a second.

@@ -6,9 +6,9 @@
 //
 // R1  A *plan* (planner.h) says whether there is time for rounds, and how long they may be. Else a
 //     node sends its values straight to everybody.
-// R2  A root that is idle flushes at once when something comes. While values flow it flushes once
-//     in a period, and each scatter tells when it will next. A round with nothing new sends
-//     nothing.
+// R2  A root that is idle flushes when something comes, but a sixteenth of a hop after its last
+//     flush at the earliest. While values flow it flushes once in a period, and each scatter tells
+//     when it will next. A round with nothing new sends nothing.
 // R3  A child gathers just in time for its parent's next flush, with a margin where latency varies.
 //     What is new within that margin follows in another gather. Who has just missed the flush is
 //     better late for this round than a whole round later. A flush that was never told is taken to
@@ -17,10 +17,10 @@
 //     and its root flushes, early. (Not while somebody is silent: then the root keeps to its
 //     rounds.) Who learns that from a scatter gathers at once, so one flush serves all of them. The
 //     rhythm that was told stays. What is too late already may wait, unless it is later than lost
-//     messages explain.
+//     messages explain: then the root flushes soon, whoever is silent.
 // R5  A gather with something new is answered by the first scatter that can have left after it
 //     came. If that does not come, the parent is asked once more, and then is silent (Membership,
-//     M2).
+//     M2). One that was never heard is silent at once.
 // R6  What needs an acknowledgement gets it by the next gather, or after a few rounds without any.
 // R7  The median is kept by an account of early and late values (median.h).
 // R8  A timer that comes late says that the node was frozen. What was under way meanwhile measures

@@ -1,13 +1,13 @@
 // `rounds`: the fewest messages that arrive on time. docs/protocol.md explains the protocol.
 //
-//     Rounds        routes messages, owns the timers; no rules of its own
+//     Rounds        routes messages, owns the timers, has what spans layers (L3, some of M11)
 //      |- Membership  who is whose parent
 //      |- Rhythm      when something leaves
 //      `- Link        one a peer: two logs become equal
 //          `- Log     what this node holds: a set that only grows
 //
 // A message goes through in one pass: it is validated; Link takes what it brings and acknowledges;
-// Membership, who says so and where it stands; Rhythm, what that means for time. Then settle()
+// Membership and Rhythm learn where its sender stands and what that means for time. Then settle()
 // sends what is owed and due. Nothing is lost, since both ends of each edge of the tree go on until
 // there is nothing to send and nothing unacknowledged (link.h), and no edge ends unnoticed
 // (membership.h).
