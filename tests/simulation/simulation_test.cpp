@@ -370,6 +370,11 @@ TEST(Simulation, IsExploredExhaustively) {
   const Explored nothing = simulation.explore();
   EXPECT_TRUE(nothing.passed()) << nothing;
   EXPECT_GT(nothing.runs, 100U);
+  EXPECT_FALSE(nothing.stopped_at_limit);
+
+  const Explored some = simulation.explore({}, 20);
+  EXPECT_TRUE(some.stopped_at_limit);
+  EXPECT_THAT(testing::PrintToString(some), HasSubstr("not every run was tried"));
 }
 
 // Two that add at once may read the same sum before either has written.

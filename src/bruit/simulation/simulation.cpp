@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "bruit/simulation/require.h"
+#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/hosts/library_host.h"
@@ -283,7 +284,11 @@ Explored Simulation::explore(const Deviations& deviations, std::uint64_t runs_mo
   if (runs_most > 0) options.runs_most = runs_most;
   const workbench::Exploration exploration = workbench::explore(options);
   const auto& found = exploration.smallest;
-  if (!found) return after_usual_test(*this, exploration.runs());
+  if (!found) {
+    Explored explored = after_usual_test(*this, exploration.runs());
+    explored.stopped_at_limit = exploration.end == workbench::Exploration::End::limit;
+    return explored;
+  }
   return {.runs = exploration.runs(),
           .smallest = small_case(*this, found->options.test, found->what, found->words)};
 }
@@ -307,8 +312,10 @@ std::ostream& operator<<(std::ostream& out, const Runs& runs) {
 }
 
 std::ostream& operator<<(std::ostream& out, const SmallCase& found) {
-  fmt::print(out, "{}, {}, seed {}: {}\n", workbench::count_of(found.simulation.nodes, "node"),
-             workbench::count_of(found.simulation.clients, "client"), found.seed, found.what);
+  fmt::print(out, "{}, {}, time limit {} s, seed {}: {}\n",
+             workbench::count_of(found.simulation.nodes, "node"),
+             workbench::count_of(found.simulation.clients, "client"),
+             workbench::seconds_of(found.simulation.time_limit), found.seed, found.what);
   for (const auto& sentence : found.story) fmt::print(out, "  {}\n", sentence);
   return out << found.schedule();
 }
@@ -317,6 +324,8 @@ std::ostream& operator<<(std::ostream& out, const Explored& explored) {
   fmt::print(out, "{} runs, {}\n", explored.runs,
              explored.passed() ? "none failed" : "one failed:");
   if (explored.smallest) out << *explored.smallest;
+  if (explored.stopped_at_limit)
+    out << "The search stopped at its limit: not every run was tried.\n";
   return out;
 }
 

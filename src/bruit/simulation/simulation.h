@@ -188,6 +188,7 @@ std::ostream& operator<<(std::ostream& out, const SmallCase& found);
 struct Explored {
   std::uint64_t runs = 0;
   std::optional<SmallCase> smallest;  // that fails
+  bool stopped_at_limit = false;      // explore() left runs out, since `runs_most` were done
 
   bool passed() const { return !smallest; }
 };

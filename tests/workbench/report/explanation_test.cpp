@@ -154,6 +154,20 @@ TEST(Explanation, OfALostValueSaysWhoNeverHadItAndWhatWasSentThere) {
   EXPECT_THAT(text, HasSubstr("  n3     nobody sent it a message with the value\n"));
 }
 
+TEST(Explanation, OfAValueThatOneLastReadLacksDoesNotCallItLate) {
+  std::string trace = late.substr(0, late.find(R"({"at":602)"));
+  trace +=
+      R"({"at":900,"event":"operation","type":"invoke","process":2,"f":"read","final":true}
+{"at":901,"event":"operation","type":"ok","process":2,"f":"read","value":[],"final":true}
+{"at":902,"event":"operation","type":"invoke","process":0,"f":"read","final":true}
+{"at":903,"event":"operation","type":"ok","process":0,"f":"read","value":[7],"final":true}
+)";
+  const RunRecord record = record_of(trace);
+  EXPECT_THAT(to_text(record, explain(record, element(record, "7"))),
+              testing::StartsWith("value 7: MISSING in the last read of n2 (process 2)\n"
+                                  "Maelstrom calls it only late, by 797 ms"));
+}
+
 TEST(Explanation, OfAValueWithoutAnAnswerSaysThatNobodyKnows) {
   const RunRecord record = record_of(late);
   const Explanation told = explain(record, element(record, "8"));

@@ -69,7 +69,8 @@ class ClientsView {
             .ended = ended ? std::optional(ops[*ended].time) : std::nullopt,
             .outcome = ended ? ops[*ended].type : OpType::invoke,
             .process = ops[begun].process.id,
-            .node = node_of(record_, ops[begun].process.id)};
+            .node = node_of(record_, ops[begun].process.id),
+            .is_final = ops[begun].final};
   }
   void on_broadcast_ended(std::size_t begun, std::size_t ended) {
     if (told_.broadcast && told_.broadcast->ended) return;  // broadcast once more

@@ -24,6 +24,7 @@ struct ClientOperation {
   OpType outcome = OpType::invoke;  // as begun, if it has not ended
   std::int64_t process = 0;
   std::optional<std::uint32_t> node;  // that was asked, if the record tells
+  bool is_final = false;              // one of the last reads, after the recovery
 };
 
 // One step of a value from node to node.

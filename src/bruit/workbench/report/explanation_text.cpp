@@ -73,7 +73,11 @@ class Text {
     const std::string& value = record_.history.elements.text(told_.element);
     switch (told_.outcome) {
       case Outcome::stable:
-        if (told_.stable_latency->count() == 0) {
+        if (told_.last_missed && told_.last_missed->is_final) {
+          line("value {}: MISSING in the last read of {}", value, asked(*told_.last_missed));
+          line("Maelstrom calls it only late, by {} ms: a read that began after that one lists it.",
+               told_.stable_latency->count());
+        } else if (told_.stable_latency->count() == 0) {
           line("value {}: in time; no read that began after it was known missed it", value);
         } else {
           line("value {}: late by {} ms, its stable latency", value, told_.stable_latency->count());
