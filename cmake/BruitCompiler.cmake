@@ -43,7 +43,7 @@ include("${CMAKE_CURRENT_LIST_DIR}/BruitUnite.cmake")
 
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ collects its garbage from 128 MB on. A large unit needs much more in any case.
-  add_compile_options(--param=ggc-min-heapsize=700000)
+  add_compile_options(--param=ggc-min-heapsize=450000)
   # A type of a source's own is seen as one of a header.
   add_compile_options(-Wno-subobject-linkage)
 endif()
