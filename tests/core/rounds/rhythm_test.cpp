@@ -518,6 +518,17 @@ TEST_F(RhythmR7, RoundsAreShorterWhileTooManyValuesAreLate) {
   EXPECT_LE(next(), milliseconds(1740)) << "never more than the worst case allows";
 }
 
+TEST_F(RhythmR7, RoundsAreShorterWhereSomeScatterIsMostlyLate) {
+  const auto with = [&](Duration straggle) {
+    rhythm = Rhythm({.worst = seconds(2), .median = seconds(1)}, true, start);
+    tree.hop.straggle = straggle;
+    for (int i = 0; i < 5; ++i) round(45);
+    return next();
+  };
+  EXPECT_LT(with(milliseconds(80)), with(none) - milliseconds(100));
+  EXPECT_EQ(with(seconds(1)), with(hop)) << "at most another hop";
+}
+
 TEST_F(RhythmR7, AValueOfTheRootItselfIsLateIfItHasWaitedForTooLong) {
   const auto after = [&](Duration waited) {
     rhythm = Rhythm({.worst = seconds(2), .median = seconds(1)}, true, start);

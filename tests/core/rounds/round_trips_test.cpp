@@ -203,6 +203,31 @@ TEST(RoundTrips, WaitsForWhatIsUsualAndSomeSlack) {
   EXPECT_EQ(round_trips.longest_round_trip(), milliseconds(100));
 }
 
+TEST(RoundTrip, HasStragglersOnlyWhileOutliersComeAgainAndAgain) {
+  Measured it;
+  it.add({200, 200, 200, 200, 290, 200, 200});
+  EXPECT_EQ(it.round_trip.straggle(), Duration::zero()) << "a single one";
+  it.add({260, 200});
+  EXPECT_EQ(it.round_trip.straggle(), milliseconds(60));
+  EXPECT_EQ(it.round_trip.one_way_late(), milliseconds(100)) << "no plan waits for them";
+  for (int i = 0; i < 16; ++i) it.add({200});
+  EXPECT_EQ(it.round_trip.straggle(), Duration::zero());
+  it.add({290, 200});
+  EXPECT_EQ(it.round_trip.straggle(), Duration::zero()) << "the last one was long ago";
+}
+
+TEST(RoundTrip, HasNoStragglersIfOneStallDelayedTwoMessages) {
+  Measured it;
+  it.add({200, 200, 200, 200});
+  const Time sent = it.now;
+  it.round_trip.add(sent, sent + milliseconds(500), {});
+  it.round_trip.add(sent, sent + milliseconds(501), milliseconds(301));
+  it.round_trip.add(sent + milliseconds(300), sent + milliseconds(700), {});
+  it.now += seconds(1);
+  it.add({200});
+  EXPECT_EQ(it.round_trip.straggle(), Duration::zero());
+}
+
 TEST(RoundTrips, WaitsLongerForWhoVaries) {
   RoundTrips round_trips;
   Time now{seconds(1)};

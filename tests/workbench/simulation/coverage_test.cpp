@@ -57,6 +57,7 @@ void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std
   test.seed = seed;
   test.faults.loss = 0.05;
   test.faults.one_way = true;
+  test.faults.reorder = seed == 0;
   test.faults.pause = true;
   test.faults.kill = true;
   test.partition = true;

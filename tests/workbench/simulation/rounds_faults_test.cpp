@@ -98,6 +98,17 @@ INSTANTIATE_TEST_SUITE_P(Each, RoundsUnderFault,
                                                 std::string(std::get<1>(tested.param).name));
                          });
 
+// Each round has 24 scatters, and a value is everywhere only with the last of them.
+TEST(RoundsUnderReordering, KeepsTheMedianInMostRuns) {
+  std::uint64_t kept = 0;
+  for (std::uint64_t seed = 0; seed < 2 * seeds; ++seed) {
+    SimulationOptions options = rounds_on("3d", seed);
+    options.test.faults.reorder = true;
+    if (simulate(options).propagation->front() < options.strategy.rounds.budget.median) ++kept;
+  }
+  EXPECT_GE(kept, 2 * seeds * 8 / 10);
+}
+
 void expect_progress(std::string_view challenge, PartitionShape shape, std::uint64_t seed) {
   SimulationOptions options = rounds_on(challenge, seed);
   options.test.partition = true;

@@ -30,6 +30,7 @@ struct Plan {
 struct Hop {
   Duration mean{};
   Duration late{};
+  Duration straggle{};  // of single messages beyond that: RoundTrip::straggle()
 };
 
 // `depth` is that of the tree (0 for one node). The worst case is planned with the hop's `late`,

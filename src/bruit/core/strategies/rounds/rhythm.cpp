@@ -23,6 +23,17 @@ constexpr std::uint32_t large_cluster = 64;
 // R8. Guess: a busy machine's worst.
 constexpr Duration freeze_at_least = milliseconds(100);
 
+// R7. Nodes count what is late by the usual latency, but a value is everywhere only with the last
+// scatter. Values come evenly through a round: so many of the early half are late after all.
+std::uint64_t late_by_stragglers(std::uint64_t values, Duration period, const Hop& hop) {
+  if (hop.straggle == Duration::zero() || period == Duration::zero()) return 0;
+  BRUIT_MARK("rounds.R7.counts-with-stragglers");
+  // What takes more than another hop is the business of the worst case.
+  const Duration delay = std::min({hop.straggle, hop.mean, period / 2});
+  const auto count = static_cast<std::int64_t>(values);
+  return static_cast<std::uint64_t>((count * delay + period / 2) / period);
+}
+
 }  // namespace
 
 // --- R1 ---
@@ -111,9 +122,10 @@ bool Rhythm::on_news_at_root(Duration age, const Tree& tree, Time now) {
 void Rhythm::flush(bool anything, const Tree& tree, Time now) {
   auto& root = std::get<RootState>(state_);
   const Duration travel = static_cast<std::int64_t>(tree.depth) * tree.hop.mean;
-  root.median.add_round(root.values_since_flush + waiting_since_.size(),
-                        root.late_since_flush + count_late(travel, now),
-                        root.next_flush ? now - root.last_flush : Duration::zero());
+  const std::uint64_t values = root.values_since_flush + waiting_since_.size();
+  const std::uint64_t late = root.late_since_flush + count_late(travel, now) +
+                             late_by_stragglers(values, period_, tree.hop);
+  root.median.add_round(values, late, root.next_flush ? now - root.last_flush : Duration::zero());
   root.values_since_flush = root.late_since_flush = 0;
   waiting_since_.clear();
   root.last_flush = now;

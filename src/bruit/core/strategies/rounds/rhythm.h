@@ -22,7 +22,8 @@
 //     came. If that does not come, the parent is asked once more, and then is silent (Membership,
 //     M2). One that was never heard is silent at once.
 // R6  What needs an acknowledgement gets it by the next gather, or after a few rounds without any.
-// R7  The median is kept by an account of early and late values (median.h).
+// R7  The median is kept by an account of early and late values (median.h). Where single
+//     messages are late again and again, it counts with one among the scatters of each round.
 // R8  A timer that comes late says that the node was frozen. What was under way meanwhile measures
 //     nothing.
 #pragma once

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "bruit/core/member.h"
 #include "bruit/core/time.h"
@@ -32,7 +33,7 @@ class RoundTrip {
     if (is_steady(sample)) return;
     spread_ += (std::min(distance(sample, smoothed_), 2 * smoothed_) - spread_) / 4;
     if (distance(sample, smoothed_) <= 4 * deviation_ + outlier_slack) {
-      doubted_.reset();
+      note_normal();
       deviation_ += (distance(sample, smoothed_) - deviation_) / 4;
       smoothed_ += (sample - smoothed_) / 4;
       return;
@@ -40,7 +41,7 @@ class RoundTrip {
     // Likewise.
     if (doubted_ && sent < doubted_->arrived) return;
     if (!doubted_ || (sample > smoothed_) != (doubted_->sample > smoothed_)) {
-      doubted_ = Doubted{sample, arrived};
+      doubted_ = Doubted{sample, sent, arrived};
       return;
     }
     // One after the other: the latency has changed.
@@ -62,6 +63,11 @@ class RoundTrip {
   Duration deviation() const { return deviation_; }
   // The same of all samples: outliers change no plan, but one that happens has to be waited for.
   Duration spread() const { return std::max(spread_, deviation_); }
+  // By how much single messages are late, if that happens again and again; else zero. No plan waits
+  // for them, but of many that leave together one is mostly such a straggler.
+  Duration straggle() const {
+    return since_outlier_ < outliers_recur_within ? straggle_ : Duration();
+  }
   // One way, what about one message in a hundred exceeds if latencies are uniform: of their sum the
   // mean deviation is a third of the mean, and three of them reach its end.
   Duration one_way_late() const { return (smoothed() + 3 * deviation_) / 2; }
@@ -70,11 +76,14 @@ class RoundTrip {
   // Beyond four deviations. Guess: timers of an ordinary machine; most deviations are next to none.
   static constexpr Duration outlier_slack = std::chrono::milliseconds(10);
   static constexpr int first_samples = 3;
+  // Samples. Guess: if one message in ten is late, there is mostly another outlier by then.
+  static constexpr int outliers_recur_within = 16;
   // The peer may have been frozen for hours. A latency that is longer shows by the samples after.
   static constexpr Duration longest_at_first = std::chrono::seconds(2);
 
   struct Doubted {
     Duration sample;
+    Time sent;
     Time arrived;
   };
 
@@ -88,6 +97,20 @@ class RoundTrip {
       second_ = sample;
     }
     if (++samples_ == first_samples) deviation_ = (second_ - smoothed_) / 2;
+  }
+
+  // What was doubted was an outlier.
+  void note_normal() {
+    if (doubted_ && doubted_->sample > smoothed_) {
+      // Not if one trouble delayed both.
+      const bool recurs = std::exchange(since_outlier_, 0) < outliers_recur_within &&
+                          doubted_->sent > outlier_arrived_;
+      outlier_arrived_ = doubted_->arrived;
+      straggle_ = recurs ? doubted_->sample - smoothed_ : Duration();
+    } else if (since_outlier_ < outliers_recur_within) {
+      ++since_outlier_;
+    }
+    doubted_.reset();
   }
 
   // The last three samples are alike, whatever was before: that is the latency now.
@@ -114,6 +137,9 @@ class RoundTrip {
   Duration deviation_{};
   Duration spread_{};
   std::optional<Doubted> doubted_;
+  int since_outlier_ = outliers_recur_within;  // normal samples
+  Time outlier_arrived_{};
+  Duration straggle_{};
 };
 
 // To all peers.

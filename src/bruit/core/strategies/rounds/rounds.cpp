@@ -58,6 +58,7 @@ Hop Rounds::hop() const {
     if (!round_trip.known()) return;
     longest.mean = std::max(longest.mean, round_trip.one_way());
     longest.late = std::max(longest.late, round_trip.one_way_late());
+    longest.straggle = std::max(longest.straggle, round_trip.straggle());
     measured = true;
   };
   for (const NodeId child : membership_.children()) {
@@ -68,7 +69,7 @@ Hop Rounds::hop() const {
   // Nothing says yet that the budget cannot be kept.
   const Duration assumed =
       std::min({RoundTrip::assumed / 2, options_.budget.worst, options_.budget.median});
-  return {assumed, assumed};
+  return {.mean = assumed, .late = assumed};
 }
 
 Rhythm::Tree Rounds::tree() const {
