@@ -38,7 +38,7 @@ class KeyNumbers {
   Atom key(std::uint32_t number) const { return keys_[number]; }
 
  private:
-  // Integers up to a small multiple of how many keys there are.
+  // Integers below this, or up to a small multiple of how many keys there are.
   static constexpr std::uint32_t small_min = 1U << 16U;
 
   std::uint32_t& slot(Atom key) {
@@ -49,7 +49,7 @@ class KeyNumbers {
     return others_.try_emplace(bits, none).first->second;
   }
   void grow(std::uint32_t bits) {
-    small_.resize(std::bit_ceil(bits + 1 < small_min ? small_min : bits + 1), none);
+    small_.resize(std::bit_ceil(bits + 1), none);
     for (auto other = others_.begin(); other != others_.end();) {
       if (other->first < small_.size()) {
         small_[other->first] = other->second;
