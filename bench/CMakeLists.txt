@@ -1,4 +1,4 @@
-# Benchmarks. Each prints what it measured; none is a test.
+# Benchmarks. Each prints what it measured; none is a test. They are built on demand: all by the target `benchmarks`.
 set(CMAKE_UNITY_BUILD OFF)  # programs of one source
 find_package(benchmark REQUIRED)
 
@@ -102,3 +102,12 @@ target_link_libraries(journal_bench PRIVATE bruit_journal fmt::fmt)
 target_compile_definitions(journal_bench PRIVATE BRUIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 add_dependencies(journal_bench programs)
 add_custom_target(bench_journal COMMAND journal_bench USES_TERMINAL)
+
+add_custom_target(benchmarks)
+get_property(targets DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
+foreach(target ${targets})
+  get_target_property(type ${target} TYPE)
+  if(type STREQUAL EXECUTABLE)
+    add_dependencies(benchmarks ${target})
+  endif()
+endforeach()

@@ -1,8 +1,10 @@
+# How sources are given to the compiler, so that a first build is quick. See docs/decisions/0018-few-large-units.md.
+
 # bruit_unite(TARGET [UNIT FOLDER...]): with CMAKE_UNITY_BUILD, the sources of a target are compiled as one unit. With
 # UNIT, those below these folders are a unit of their own.
 #
 # Most of a compiler's time goes into headers and their templates, which a unit needs only once. In return a name in an
-# anonymous namespace must be the only one of its kind in its unit. See docs/decisions/0018-few-large-units.md.
+# anonymous namespace must be the only one of its kind in its unit.
 function(bruit_unite target)
   if(ARGN)
     list(POP_FRONT ARGN unit)
@@ -14,4 +16,50 @@ function(bruit_unite target)
   endif()
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+endfunction()
+
+# bruit_hot(LIBRARY SOURCE...): in a release build only these sources of the library are fully optimised, as the object
+# library LIBRARY_hot. The others get -O1, which takes a third less time to compile and up to twice as long to run.
+# To be called after the library has its units and what it links.
+function(bruit_hot library)
+  list(TRANSFORM ARGN PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/" OUTPUT_VARIABLE hot)
+  add_library(${library}_hot OBJECT ${hot})
+  bruit_unite(${library}_hot)
+  get_target_property(libraries ${library} LINK_LIBRARIES)
+  target_link_libraries(${library}_hot PRIVATE ${libraries})
+
+  get_target_property(others ${library} SOURCES)
+  list(REMOVE_ITEM others ${hot})
+  set_target_properties(${library} PROPERTIES SOURCES "$<TARGET_OBJECTS:${library}_hot>;${others}")
+  target_compile_options(${library} PRIVATE $<$<CONFIG:Release>:-O1>)
+endfunction()
+
+# bruit_optimised_first(PROGRAM): for one that has units at -Og, and simulates. Of an inline function that several units
+# have the linker takes the first, so the optimised units stand before the others.
+function(bruit_optimised_first program)
+  foreach(library bruit_core bruit_maelstrom bruit_workbench_hot bruit_workbench)
+    target_link_options(${program} PRIVATE "$<TARGET_OBJECTS:${library}>")
+  endforeach()
+endfunction()
+
+# bruit_precompile(NAME HEADERS <header>... LIBRARIES library...): headers that are read once for many small units. A target
+# that links these libraries, and has the options of the calling folder, says bruit_reuse(TARGET NAME).
+#
+# Only for g++ with large units: a source that is compiled by itself should show what it forgets to include. And not
+# with a compiler cache, which would keep nothing.
+function(bruit_precompile name)
+  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_CXX_COMPILER_LAUNCHER)
+    return()
+  endif()
+  cmake_parse_arguments(PARSE_ARGV 1 argument "" "" "HEADERS;LIBRARIES")
+  file(CONFIGURE OUTPUT "${name}.cpp" CONTENT "")
+  add_library(${name} OBJECT "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+  target_link_libraries(${name} PRIVATE ${argument_LIBRARIES})
+  target_precompile_headers(${name} PRIVATE ${argument_HEADERS})
+endfunction()
+
+function(bruit_reuse target name)
+  if(TARGET ${name})
+    target_precompile_headers(${target} REUSE_FROM ${name})
+  endif()
 endfunction()

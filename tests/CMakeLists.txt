@@ -1,6 +1,6 @@
 # Unit tests mirror src/bruit; a folder's .cpp files are one test program.
 # They are compiled many at a time, and call their helpers alike. So each file has a namespace of its own name.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 42)
 
 # The optimiser takes much of the time of compiling a test, and few need it.
 add_compile_options($<$<CONFIG:Release>:-Og>)
@@ -14,10 +14,15 @@ add_library(test_places STATIC places.cpp)
 target_compile_definitions(test_places PRIVATE BRUIT_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}"
                            BRUIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 
+set(test_libraries bruit_commands bruit_cli_shared bruit_simulation bruit_workbench bruit_maelstrom bruit_core
+    GTest::gtest GTest::gmock GTest::gtest_main rapidcheck ZLIB::ZLIB test_places)
+bruit_precompile(test_headers LIBRARIES ${test_libraries}
+  HEADERS <gmock/gmock.h> <gtest/gtest.h> <boost/json.hpp> <fmt/format.h> <chrono> <filesystem> <fstream> <random> <thread>)
+
 function(bruit_test name)
   add_executable(${name} ${ARGN})
-  target_link_libraries(${name} PRIVATE bruit_commands bruit_cli_shared bruit_simulation bruit_workbench bruit_maelstrom
-                        bruit_core GTest::gtest GTest::gmock GTest::gtest_main rapidcheck ZLIB::ZLIB test_places)
+  target_link_libraries(${name} PRIVATE ${test_libraries})
+  bruit_reuse(${name} test_headers)
   target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}")
   add_dependencies(${name} programs)  # some tests start them
 endfunction()
@@ -35,6 +40,10 @@ foreach(part core journal maelstrom workbench simulation serve cli examples)
     gtest_discover_tests(${part}_test TEST_PREFIX "${part}." DISCOVERY_TIMEOUT 60
                          TEST_FILTER "-*Slow.*")
   endif()
+endforeach()
+
+foreach(part core simulation workbench)
+  bruit_optimised_first(${part}_test)
 endforeach()
 
 # Suites named ...Slow take seconds. ./check gives ctest three places for each core, since the tests in
@@ -77,8 +86,8 @@ file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/bruit/core/strate
 add_library(rounds_apart OBJECT ${sources})
 set_target_properties(rounds_apart PROPERTIES UNITY_BUILD OFF)
 target_link_libraries(rounds_apart PRIVATE bruit_core)
-set(for_many_runs $<$<CONFIG:Release>:-O1>)
-target_compile_options(rounds_apart PRIVATE ${for_many_runs})
+bruit_precompile(rounds_headers HEADERS <bruit/core/strategies/rounds/rounds.h> LIBRARIES bruit_core)
+bruit_reuse(rounds_apart rounds_headers)
 
 # Of a planted fault, sets its `name`, the `copy` of its source in which the rule is broken, and the `rest` of `rounds`.
 # Together these take the place of that unit of bruit_core.
@@ -107,7 +116,8 @@ function(bruit_planted_faults folder program)
     bruit_plant("${fault}")
     add_executable(planted-${name} "${copy}" ${rest} $<TARGET_OBJECTS:planted_${folder}>)
     target_link_libraries(planted-${name} PRIVATE bruit_workbench bruit_core)
-    target_compile_options(planted-${name} PRIVATE ${for_many_runs} -w)  # -w: what a broken rule leaves over
+    target_compile_options(planted-${name} PRIVATE -w)  # what a broken rule leaves over
+    bruit_reuse(planted-${name} rounds_headers)
     add_test(NAME planted.${name} COMMAND planted-${name})
   endforeach()
 endfunction()
@@ -125,7 +135,7 @@ foreach(fault ${faults})
   list(APPEND without without-${name})
   add_executable(without-${name} EXCLUDE_FROM_ALL "${copy}" ${rest} $<TARGET_OBJECTS:bruit>)
   target_link_libraries(without-${name} PRIVATE bruit_commands)
-  target_compile_options(without-${name} PRIVATE ${for_many_runs} -w)
+  target_compile_options(without-${name} PRIVATE -w)
 endforeach()
 add_custom_target(planted_costs ALL DEPENDS ${copies})
 add_custom_target(rules

@@ -4,6 +4,16 @@ add_compile_options($<$<CONFIG:Release>:-O1>)
 # What the command shares with the node programs and the tests: flags and their parsers.
 set(shared flags/duration_option.cpp flags/every_option.cpp flags/number_check.cpp flags/storage_flags.cpp flags/strategy_flags.cpp
     output/help_formatter.cpp output/terminal.cpp node_program.cpp)
+list(TRANSFORM shared PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
+
+# The subcommands, apart from main, so that tests can link them. First, since ninja keeps this order.
+file(GLOB_RECURSE commands CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
+list(REMOVE_ITEM commands ${shared} "${CMAKE_CURRENT_SOURCE_DIR}/main.cpp" "${CMAKE_CURRENT_SOURCE_DIR}/output/build_name.cpp")
+add_library(bruit_commands STATIC ${commands})
+bruit_unite(bruit_commands)
+target_compile_options(bruit_commands PRIVATE $<$<CONFIG:Release>:-Og>)  # a quarter less again
+target_link_libraries(bruit_commands PUBLIC bruit_build_name bruit_cli_shared bruit_workbench bruit_serve CLI11::CLI11 fmt::fmt)
+
 add_library(bruit_cli_shared STATIC ${shared})
 target_link_libraries(bruit_cli_shared PUBLIC bruit_journal bruit_maelstrom bruit_core CLI11::CLI11 fmt::fmt)
 
@@ -12,17 +22,10 @@ include(BruitBuildName)
 add_library(bruit_build_name STATIC output/build_name.cpp)
 bruit_build_name(bruit_build_name "${CMAKE_CURRENT_BINARY_DIR}/build_name")
 
-# The subcommands, apart from main, so that tests can link them.
-file(GLOB_RECURSE commands CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-list(TRANSFORM shared PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
-list(REMOVE_ITEM commands ${shared} "${CMAKE_CURRENT_SOURCE_DIR}/main.cpp" "${CMAKE_CURRENT_SOURCE_DIR}/output/build_name.cpp")
-add_library(bruit_commands STATIC ${commands})
-bruit_unite(bruit_commands)
-target_link_libraries(bruit_commands PUBLIC bruit_build_name bruit_cli_shared bruit_workbench bruit_serve CLI11::CLI11 fmt::fmt)
-
 # The one command.
 add_executable(bruit main.cpp)
 target_link_libraries(bruit PRIVATE bruit_commands)
+bruit_optimised_first(bruit)
 
 # Its manual page and completions, from its own flags: a part of what is installed. `man bruit` finds the page if the
 # build's bin/ is in the PATH.

@@ -1,10 +1,18 @@
 # The test harness: network, nemesis, workload, hosts, history, checkers, report.
 bruit_library(bruit_workbench)
-bruit_unite(bruit_workbench checkers checkers)
-bruit_unite(bruit_workbench searches simulation sweep trace)
-bruit_unite(bruit_workbench runs hunt processes report runs verdict)
+bruit_unite(bruit_workbench checkers checkers history workloads)
 target_link_libraries(bruit_workbench PUBLIC bruit_core bruit_maelstrom Boost::json fmt::fmt Threads::Threads
                       PRIVATE ZLIB::ZLIB)
+
+# What runs for each event of a simulation, each byte of a history or each step of a search, by `perf record`.
+bruit_hot(bruit_workbench
+  checkers/invariants.cpp checkers/register_linearizability.cpp checkers/set_full.cpp
+  engine/clients.cpp engine/engine.cpp engine/propagation.cpp engine/virtual_time.cpp
+  faults/fault_state.cpp faults/nemesis.cpp
+  history/edn_scanner.cpp history/history.cpp
+  hosts/in_process_host.cpp hosts/library_host.cpp
+  network/network.cpp
+  trace/trace_hash.cpp)
 
 # The report's page (report/report.cpp puts its parts together), and the library that draws its charts: Debian's libjs-chart.js.
 find_file(BRUIT_CHART_JS NAMES chart.min.js Chart.min.js chart.umd.js

@@ -74,7 +74,7 @@ std::uint64_t whole(const json::object& object, std::string_view key) {
   return whole(member(object, key), fmt::format("\"{}\"", key));
 }
 
-Duration nanoseconds(const json::value& value, std::string_view what) {
+Duration read_duration(const json::value& value, std::string_view what) {
   const std::uint64_t number = whole(value, what);
   if (number > static_cast<std::uint64_t>(Duration::max().count())) {
     throw std::invalid_argument(fmt::format("{} is no duration", what));
@@ -100,7 +100,7 @@ std::optional<SimulationQuantiles> quantiles(const json::object& object, std::st
   if (times.size() != result.size()) {
     throw std::invalid_argument(fmt::format("\"{}\" has not {} times", key, result.size()));
   }
-  for (std::size_t i = 0; i < result.size(); ++i) result[i] = nanoseconds(times[i], key);
+  for (std::size_t i = 0; i < result.size(); ++i) result[i] = read_duration(times[i], key);
   return result;
 }
 
@@ -134,7 +134,8 @@ NumberedRun run(const json::value& value) {
                              .trace_hash = whole(object, "trace_hash")}};
   const json::value& converged = member(object, "converged_after_last_heal");
   if (!converged.is_null()) {
-    result.run.converged_after_last_heal = nanoseconds(converged, "\"converged_after_last_heal\"");
+    result.run.converged_after_last_heal =
+        read_duration(converged, "\"converged_after_last_heal\"");
   }
   return result;
 }
