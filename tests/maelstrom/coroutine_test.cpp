@@ -366,6 +366,19 @@ TEST(CallUntilAnswered, WithoutAWaitIsRefused) {
   }
 }
 
+TEST(CallUntilAnswered, TakesATypedMessage) {
+  StartedNode node;
+  std::string outcome;
+  const auto ask = [](Node& n, std::string& result) -> Task<> {
+    const Get get{"k"};
+    const Message answer = co_await n.call_until_answered("n2", get);
+    result = answer.body.at("type").as_string();
+  };
+  node.node().spawn(ask(node.node(), outcome));
+  node.give("n2", R"("type":"get_ok","in_reply_to":1,"value":7)");
+  EXPECT_EQ(outcome, "get_ok");
+}
+
 TEST(CallUntilAnswered, IsTypedBothWays) {
   StartedNode node;
   std::string outcome;

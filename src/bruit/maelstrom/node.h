@@ -150,10 +150,14 @@ class Node {
   // if it is an error other than timeout or temporarily-unavailable. The other side may see the
   // request any number of times, so it must be one that can be repeated.
   Task<Message> call_until_answered(std::string dest, json::object body, RetryPolicy retry = {});
+  template <TypedMessage T>
+  Task<Message> call_until_answered(std::string dest, const T& message, RetryPolicy retry = {}) {
+    return call_until_answered(std::move(dest), to_body(message), retry);
+  }
   // The same, typed both ways.
   template <TypedMessage Reply, TypedMessage Request>
   Task<Reply> ask_until_answered(std::string dest, const Request& request, RetryPolicy retry = {}) {
-    return typed<Reply>(call_until_answered(std::move(dest), to_body(request), retry));
+    return typed<Reply>(call_until_answered(std::move(dest), request, retry));
   }
 
   // --- Time ---
