@@ -168,6 +168,20 @@ TEST(Explanation, OfAValueThatOneLastReadLacksDoesNotCallItLate) {
                                   "Maelstrom calls it only late, by 797 ms"));
 }
 
+TEST(Explanation, OfAValueThatCameAndIsMissingAllTheSameBlamesTheNode) {
+  const auto ending_before = [](std::string_view line) {
+    const RunRecord record = record_of(
+        late.substr(0, late.find(line)) +
+        R"({"at":900,"event":"operation","type":"invoke","process":2,"f":"read","final":true}
+{"at":901,"event":"operation","type":"ok","process":2,"f":"read","value":[],"final":true}
+)");
+    return to_text(record, explain(record, element(record, "7")));
+  };
+  EXPECT_THAT(ending_before(R"({"at":800)"),
+              HasSubstr("n2 got it at 0.602 s, and its last read lacks it"));
+  EXPECT_THAT(ending_before(R"({"at":702)"), testing::Not(HasSubstr("got it at")));
+}
+
 TEST(Explanation, OfAValueWithoutAnAnswerSaysThatNobodyKnows) {
   const RunRecord record = record_of(late);
   const Explanation told = explain(record, element(record, "8"));

@@ -113,16 +113,34 @@ class Text {
     if (told_.known && (!told_.broadcast || told_.broadcast->ended != told_.known)) {
       line("{:>10}  a read lists it: from now on it is known", at(*told_.known));
     }
-    if (const auto& missed = told_.last_missed) {
+    const auto& missed = told_.last_missed;
+    const bool missed_after =
+        missed && !told_.arrivals.empty() && missed->begun > told_.arrivals.back().at;
+    if (missed_after) last_arrival();
+    if (missed) {
       line("{:>10}  the last read that misses it begins at {}; {} missed it since it was known",
            at(missed->begun), asked(*missed), count_of(told_.missed_by, "read"));
     }
-    if (!told_.arrivals.empty() && told_.without.empty()) {
-      const Arrival& last = told_.arrivals.back();
-      line("{:>10}  {} has it, the last of {}", at(last.at), name(last.node),
-           count_of(record_.node_count(), "node"));
-    }
+    if (!missed_after) last_arrival();
     text_ += '\n';
+    if (missed && missed->is_final) not_kept(*missed);
+  }
+
+  void last_arrival() {
+    if (told_.arrivals.empty() || !told_.without.empty()) return;
+    const Arrival& last = told_.arrivals.back();
+    line("{:>10}  {} has it, the last of {}", at(last.at), name(last.node),
+         count_of(record_.node_count(), "node"));
+  }
+
+  // Then the mistake is not on the way, of which the rest tells.
+  void not_kept(const ClientOperation& last_read) {
+    for (const Arrival& arrival : told_.arrivals) {
+      if (arrival.node != last_read.node || arrival.at >= last_read.begun) continue;
+      line("{} got it at {}, and its last read lacks it: it has dropped or forgotten it.\n",
+           name(arrival.node), at(arrival.at));
+      return;
+    }
   }
 
   void way() {
