@@ -267,6 +267,10 @@ TEST(Simulation, OfANodeThatForgetsInARestartFailsAndShrinksToOneNote) {
   EXPECT_EQ(again.what, small->what);
   EXPECT_THAT(small->schedule(), HasSubstr("kill"));
   EXPECT_THAT(small->schedule(), HasSubstr("broadcast"));
+
+  Simulation from_print = small->simulation;
+  from_print.schedule = testing::PrintToString(*small);
+  EXPECT_EQ(from_print.run(small->seed).trace_hash, again.trace_hash);
 }
 
 // Each node for itself.
@@ -375,6 +379,35 @@ TEST(Simulation, IsExploredExhaustively) {
   const Explored some = simulation.explore({}, 20);
   EXPECT_TRUE(some.stopped_at_limit);
   EXPECT_THAT(testing::PrintToString(some), HasSubstr("not every run was tried"));
+}
+
+// Has room for three notes, which is all that the explorer's own loads need.
+struct ThreeNotes {
+  explicit ThreeNotes(maelstrom::Node& node) {
+    node.on<notes::Topology>([](const notes::Topology&) { return notes::TopologyOk{}; });
+    node.on<notes::Broadcast>([this, &node](const notes::Broadcast& request) {
+      if (kept.size() < 3 && kept.insert(request.message).second) {
+        node.rpc(node.id() == "n0" ? "n1" : "n0", request, 1s, [](const auto&) {});
+      }
+      return notes::BroadcastOk{};
+    });
+    node.on<notes::Read>([this](const notes::Read&) { return notes::ReadOk{kept}; });
+  }
+  std::set<std::int64_t> kept;
+};
+
+TEST(Simulation, IsExploredWithTheLoadThatItsScheduleLists) {
+  Simulation simulation{.program = application<ThreeNotes>(), .nodes = 2, .latency = 100ms};
+  for (int i = 0; i < 4; ++i) simulation.schedule += "1s client 0 broadcast\n";
+  const Explored found = simulation.explore({.most = 0});
+  ASSERT_FALSE(found.passed());
+  EXPECT_EQ(found.runs, 1U) << found;
+
+  simulation.schedule += "2s kill n0";
+  EXPECT_THROW(simulation.explore(), std::invalid_argument);
+  simulation.clients = 4;
+  simulation.schedule = "1s client 3 broadcast";
+  EXPECT_THROW(simulation.explore(), std::invalid_argument) << "one client for each node";
 }
 
 // Two that add at once may read the same sum before either has written.

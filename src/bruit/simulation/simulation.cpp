@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <ostream>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -276,7 +277,10 @@ Explored Simulation::explore(const Deviations& deviations, std::uint64_t runs_mo
   require(latency > Duration::zero() && latency_distribution == LatencyDistribution::constant,
           "explore() needs a constant latency above zero");
   workbench::ExploreOptions options;
-  options.simulation = options_of(*this, 0);
+  Simulation searched = *this;
+  searched.clients = nodes;
+  options.simulation = options_of(searched, 0);
+  if (!schedule.empty()) options.placements = {workbench::Placement::listed};
   options.deviations = deviations.most;
   options.kinds = {{kinds_of(deviations), deviations.most}};
   options.messages_most = expect.messages.value_or(UINT64_MAX);
@@ -312,11 +316,13 @@ std::ostream& operator<<(std::ostream& out, const Runs& runs) {
 }
 
 std::ostream& operator<<(std::ostream& out, const SmallCase& found) {
-  fmt::print(out, "{}, {}, time limit {} s, seed {}: {}\n",
-             workbench::count_of(found.simulation.nodes, "node"),
-             workbench::count_of(found.simulation.clients, "client"),
-             workbench::seconds_of(found.simulation.time_limit), found.seed, found.what);
-  for (const auto& sentence : found.story) fmt::print(out, "  {}\n", sentence);
+  std::string comment = fmt::format(
+      "{}, {}, time limit {} s, seed {}: {}", workbench::count_of(found.simulation.nodes, "node"),
+      workbench::count_of(found.simulation.clients, "client"),
+      workbench::seconds_of(found.simulation.time_limit), found.seed, found.what);
+  for (const auto& sentence : found.story) comment += "\n" + sentence;
+  std::istringstream lines(comment);
+  for (std::string line; std::getline(lines, line);) out << "# " << line << '\n';
   return out << found.schedule();
 }
 

@@ -168,8 +168,10 @@ struct Simulation {
 
   // Every run of a small cluster (2 to 10 nodes) with up to so many deviations from the one without
   // faults, until one fails or, if it is not 0, `runs_most` are done. One deviation takes a
-  // thousand runs or so, and each further one a thousand times as many. Load and faults are the
-  // explorer's. Only for Workload::broadcast, and with a constant latency above zero.
+  // thousand runs or so, and each further one a thousand times as many. The load is what
+  // `schedule` lists (operations only, of one client for each node), or else one to three values.
+  // Faults are the explorer's. Only for Workload::broadcast, and with a constant latency above
+  // zero.
   Explored explore(const Deviations& deviations = {}, std::uint64_t runs_most = 0,
                    unsigned jobs = 0) const;
 };
@@ -183,6 +185,7 @@ struct SmallCase {
 
   const std::string& schedule() const { return simulation.schedule; }
 };
+// Its schedule, below comments with the rest: so what is printed is a `schedule` again.
 std::ostream& operator<<(std::ostream& out, const SmallCase& found);
 
 struct Explored {

@@ -39,6 +39,13 @@ void check(const ExploreOptions& options) {
   if (options.placements.empty()) {
     throw std::invalid_argument("no placement of values; expected at least one");
   }
+  const bool is_listed =
+      std::count(options.placements.begin(), options.placements.end(), Placement::listed) > 0;
+  if (is_listed &&
+      (test.scenario == nullptr || !test.scenario->operations || !test.scenario->faults.empty())) {
+    throw std::invalid_argument(
+        "the schedule of an exploration lists operations, and no faults: those are the explorer's");
+  }
 }
 
 class Explorer {

@@ -49,7 +49,8 @@ struct KindLimit {
 
 struct ExploreOptions {
   // The cluster: nodes, latency (constant and above zero), seed, strategy, factory, expectations.
-  // Network, load, clients and scenario are the explorer's; so is Expectations::messages.
+  // Network, load, clients and scenario are the explorer's; so is Expectations::messages. Only
+  // Placement::listed takes the scenario's operations, of one client for each node.
   SimulationOptions simulation;
   std::vector<Placement> placements{all_placements.begin(), all_placements.end()};
   unsigned deviations = 1;  // k; with `moments` at most one is made, whatever this says

@@ -20,7 +20,8 @@ PatternRunner::PatternRunner(const ExploreOptions& options, const Deviations& de
       deviations_(deviations),
       options_(options.simulation),
       node_count_(static_cast<std::uint32_t>(options.simulation.test.nodes.size())),
-      operations_(operations(placement, node_count_)) {
+      operations_(placement == Placement::listed ? *options.simulation.test.scenario->operations
+                                                 : operations(placement, node_count_)) {
   options_.test.network = NetworkModel::ideal;
   options_.test.faults_in_history = false;
   options_.only_invariants = true;

@@ -14,7 +14,8 @@ class PatternRunner {
   // Both must outlive it.
   PatternRunner(const ExploreOptions& options, const Deviations& deviations, Placement placement);
 
-  std::uint32_t node_count() const { return node_count_; }
+  // Of the placement.
+  const std::vector<TimedOperation>& load() const { return operations_; }
   SimulationResult run(const Pattern& pattern, EventLog* log = nullptr);
   // The options of this run; valid until the next call.
   const SimulationOptions& prepare(const Pattern& pattern);

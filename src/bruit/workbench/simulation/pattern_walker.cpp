@@ -189,9 +189,7 @@ Pattern PatternWalker::choices(Lacking lacking) {
   if (!pattern_.empty()) last = place_of(pattern_.back());
   Reach reach(options_.reach);
   reach.add(Duration::zero());  // the nodes start
-  for (const TimedOperation& operation : operations(placement_, runner_.node_count())) {
-    reach.add(operation.at);
-  }
+  for (const TimedOperation& operation : runner_.load()) reach.add(operation.at);
   deviations_.add_changes(pattern_, reach);
   deviations_.choices(events_, pattern_, kinds, reach, next);
   std::vector<Arrival> held;

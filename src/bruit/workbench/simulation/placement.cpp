@@ -27,6 +27,8 @@ std::string_view to_string(Placement placement) {
       return "apart";
     case Placement::moments:
       return "moments";
+    case Placement::listed:
+      return "listed";
   }
   return "?";
 }
@@ -50,6 +52,7 @@ std::vector<TimedOperation> operations(Placement placement, std::uint32_t node_c
     case Placement::apart:
       return {{.at = first_at, .client = 0}, {.at = first_at + long_after_first, .client = last}};
     case Placement::moments:
+    case Placement::listed:
       return {};
   }
   return {};
