@@ -16,6 +16,12 @@ def open_browser(width=1440, height=900, dark=False):
         "--no-sandbox",  # needed as root, and in containers
         "--disable-gpu",
         "--disable-dev-shm-usage",
+        # A page under test is all that it should load.
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--disable-quic",
         "--hide-scrollbars",
         "--force-device-scale-factor=1",
         f"--window-size={width},{height}",
