@@ -33,6 +33,8 @@ jobs:
           key: ${{ matrix.preset }}-${{ github.sha }}
           restore-keys: ${{ matrix.preset }}-
       - run: .ci/run --preset ${{ matrix.preset }} ${{ matrix.arguments }}
+      - run: cmake --build --preset ${{ matrix.preset }} --target benchmarks
+        if: matrix.preset == 'release'
 
   # A minute for each target. What is found is kept.
   fuzz:
