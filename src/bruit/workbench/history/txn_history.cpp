@@ -13,14 +13,13 @@ void TxnHistory::check_room(std::size_t size) const {
   }
 }
 
-void TxnHistory::add_op(OpType type, std::int32_t process, std::int64_t time_ns,
-                        std::uint32_t index, std::size_t first_mop, std::string_view f,
-                        std::string_view rest) {
+void TxnHistory::add_op(OpType type, std::int32_t client, std::int64_t time_ns, std::uint32_t index,
+                        std::size_t first_mop, std::string_view f, std::string_view rest) {
   check_room(ops_.size());
   check_room(mops_.size());
   ops_.push_back({.time_ns = time_ns,
                   .index = index,
-                  .process = process,
+                  .process = client,
                   .partner = no_op,
                   .first_mop = static_cast<std::uint32_t>(first_mop),
                   .rest = rest.empty() && f == "txn" ? 0 : intern_rest(f, rest),

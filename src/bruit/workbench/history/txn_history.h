@@ -93,7 +93,7 @@ class TxnHistory {
   void add_element(Atom element) { elements_.push_back(element); }
   void add_list_read(Atom key);
   void add_nil_read(Atom key);
-  void add_op(OpType type, std::int32_t process, std::int64_t time_ns, std::uint32_t index,
+  void add_op(OpType type, std::int32_t client, std::int64_t time_ns, std::uint32_t index,
               std::size_t first_mop, std::string_view f = "txn", std::string_view rest = {});
   // Forgets all micro-operations but the first `count`; they belong to no operation yet.
   void drop_mops(std::size_t count);

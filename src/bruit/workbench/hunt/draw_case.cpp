@@ -36,7 +36,7 @@ constexpr std::array large_loads{Load{10, seconds(3)}, Load{50, seconds(2)}, Loa
 constexpr Load load_with_kill{5, seconds(3)};
 constexpr std::uint32_t clients_with_kill = 4;
 // Times of schedules are read by people.
-constexpr Duration tick = milliseconds(10);
+constexpr Duration time_step = milliseconds(10);
 
 class Drawing {
  public:
@@ -97,7 +97,7 @@ class Drawing {
 
   // A moment of the load.
   Duration draw_time() {
-    return tick * random_.below(static_cast<std::uint64_t>(test_.time_limit / tick));
+    return time_step * random_.below(static_cast<std::uint64_t>(test_.time_limit / time_step));
   }
   void add(Duration at, Fault fault) {
     if (at < test_.time_limit) test_.scenario.faults.push_back({at, std::move(fault)});
@@ -145,7 +145,7 @@ class Drawing {
     }
     add({}, HoldMessage{message});
     // Or until all faults are over.
-    if (random_.chance(0.5)) add(std::max(draw_time(), tick), ReleaseMessage{message});
+    if (random_.chance(0.5)) add(std::max(draw_time(), time_step), ReleaseMessage{message});
   }
 
   // A node from all others, both ways or one; or one link.
@@ -158,7 +158,7 @@ class Drawing {
     const Links links{.sources = {node}, .destinations = others, .both_ways = random_.chance(0.75)};
     const Duration at = draw_time();
     add(at, CutLinks{links});
-    if (random_.chance(0.5)) add(at + std::max(draw_time(), tick), MendLinks{links});
+    if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), MendLinks{links});
   }
 
   // Longer than a peer waits for an answer, or not.
