@@ -51,7 +51,7 @@ check_echo("${WORK}/package/echo")
 test_echo("${WORK}/package/echo")
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/examples/tested_node" -B "${WORK}/tested_node"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
+    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain} -DCMAKE_CXX_FLAGS_DEBUG=-Og)  # it runs 1,000 seeds
 run("${CMAKE_COMMAND}" --build "${WORK}/tested_node")
 run("${CMAKE_CTEST_COMMAND}" --test-dir "${WORK}/tested_node" --output-on-failure)
 
