@@ -102,8 +102,7 @@ class Snapshots {
 // Adya's definition of PL-2, for one choice of what was committed.
 class CommittedReads {
  public:
-  CommittedReads(const SmallHistory& history, unsigned committed)
-      : history_(history), committed_(committed) {
+  CommittedReads(const SmallHistory& history, unsigned committed) : history_(history) {
     for (std::size_t i = 0; i < history.txns.size(); ++i) {
       if ((committed >> i & 1U) == 0) continue;
       for (const SmallMop& mop : history.txns[i].mops) {
@@ -220,7 +219,6 @@ class CommittedReads {
   }
 
   const SmallHistory& history_;
-  unsigned committed_;
   std::array<std::vector<Version>, small_keys> versions_;
 };
 
