@@ -17,7 +17,8 @@ for faults in '--nemesis kill --nemesis-interval 1' '--nemesis partition,kill,pa
   for rate in '' '--rate 1' '--rate 0.2'; do
     for challenge in 3b 3d 3e; do
       # shellcheck disable=SC2086  # several words each
-      result=$("$bin/bruit" sim --challenge "$challenge" $faults $rate --seeds "0..$((seeds - 1))" "$@" 2> /dev/null) || code=1
+      result=$("$bin/bruit" sim --challenge "$challenge" $faults $rate --seeds "0..$((seeds - 1))" "$@" 2> /dev/null) ||
+        [[ $? == 2 ]] || code=1  # 2: some runs had too little in them to tell
       printf '%-50s %s\n' "$challenge $faults $rate" "$(grep 'runs passed' <<< "$result")"
     done
   done
