@@ -218,6 +218,12 @@ if(Python3_FOUND)
     COMMAND "${Python3_EXECUTABLE}" "${PROJECT_SOURCE_DIR}/docs/architecture.py" "${PROJECT_SOURCE_DIR}/src/bruit" --check)
 endif()
 
+# Findings planted in a small project fail .ci/run. Skipped until scripts/lint has installed the linters.
+if(Python3_FOUND)
+  add_test(NAME structure.lint COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/structure/lint_test.py")
+  set_tests_properties(structure.lint PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 77)
+endif()
+
 # Pages in a real browser. The interpreter is the one that Debian's packages are made for.
 find_program(BRUIT_BROWSER_PYTHON NAMES python3 PATHS /usr/bin NO_DEFAULT_PATH DOC "A Python that has selenium")
 find_program(BRUIT_CHROMIUM NAMES chromium chromium-browser DOC "The browser of the tests of pages")

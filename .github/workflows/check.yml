@@ -51,18 +51,6 @@ jobs:
           name: fuzz
           path: build/fuzz/found
 
-  # The libraries that others build on, and whatever else a change touches.
-  lint:
-    runs-on: ubuntu-latest
-    container: debian:12
-    steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
-      - run: git config --global --add safe.directory "$PWD"
-      - run: scripts/lint --since "${{ github.event.pull_request.base.sha || 'HEAD~1' }}"
-
   coverage:
     runs-on: ubuntu-latest
     container: debian:12

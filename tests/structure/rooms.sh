@@ -7,11 +7,14 @@
 # "May use: core, workbench/basics." names the rooms that its files may include, "nothing" if none. No room may
 # use one that uses it, straight or through others. A line of EXCEPTIONS is an #include that breaks the rule
 # today: "FILE -> FILE"; one that is not needed any more is an error, so that the list only gets shorter.
-# Below SOURCE_FOLDER no folder has more than 25 sources side by side, a .h and its .cpp counted as one, and no source has
-# more than 400 lines.
+# Below SOURCE_FOLDER no folder has more than 25 sources side by side, a .h and its .cpp counted as one. scripts/lint limits
+# the complexity of functions.
+#
+# Rooms may be nested: core/anti_entropy is a room of its own if it has a README.md. Permission to use a room does not
+# include the rooms inside it.
 set -euo pipefail
 
-readonly most_side_by_side=25 most_lines=400
+readonly most_side_by_side=25
 readonly source=${1%/} exceptions=$2
 prefix=$(basename "$source")  # of every #include of ours
 readonly prefix
@@ -93,10 +96,6 @@ while read -r count folder; do
   ((count <= most_side_by_side)) ||
     fail "$folder: $count sources side by side; more than $most_side_by_side are not one room"
 done < <(find "$source" -name '*.h' -o -name '*.cpp' | sed 's/\.[a-z]*$//' | sort -u | xargs -n 1 dirname | sort | uniq -c)
-
-while read -r lines file; do
-  ((lines <= most_lines)) || fail "$file: $lines lines; more than $most_lines are not one idea"
-done < <(find "$source" \( -name '*.h' -o -name '*.cpp' \) -exec wc -l {} + | grep -v ' total$')
 
 if ((failures > 0)); then
   printf '%s: %d things are wrong\n' "$(basename "$0")" "$failures" >&2

@@ -1,0 +1,120 @@
+"""Runs clang-tidy on few large translation units, and caches the units that pass.
+
+Most of clang-tidy's time goes into library headers, so the files of one CMake target are included into one unit.
+"""
+
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+from collections import defaultdict
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from sources import ROOT
+from tools import WORK, Job, find, findings_of, set_up
+
+HEADER_SUFFIXES = (".h", ".hpp")
+
+
+@dataclass(frozen=True)
+class Unit:
+    """What the files of one translation unit have in common."""
+
+    target: str
+    compiler: str
+    flags: tuple[str, ...]
+    configuration_directory: Path
+    limit_complexity: bool
+
+
+def compile_commands() -> dict[str, list[str]]:
+    """Configures the project, and returns the compiler command of each source."""
+    build = WORK / "cmake"
+    set_up([find("cmake"), "-S", str(ROOT), "-B", str(build), "-G", "Ninja", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON",
+            "-DCMAKE_UNITY_BUILD=OFF", "-DBRUIT_FUZZ=ON"])
+    commands: dict[str, list[str]] = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        if not Path(entry["file"]).is_relative_to(build):
+            commands.setdefault(os.path.relpath(entry["file"], ROOT), shlex.split(entry["command"]))
+    return commands
+
+
+def unit_of(path: str, commands: dict[str, list[str]], limit_complexity: bool) -> Unit:
+    """A header joins the unit of the nearest source. A source outside the build borrows only that source's flags."""
+    nearest = path if path in commands else max(commands, key=lambda other: len(os.path.commonprefix([path, other])))
+    compiler, *arguments = commands[nearest]
+    flags = [argument for previous, argument in zip(["", *arguments], arguments)
+             if argument.startswith(("-I", "-D", "-std=", "-isystem")) or previous == "-isystem"]
+    flags += [f"-I{ROOT / directory}" for directory in ("src", "tests", ".")]
+    joins_target = path in commands or path.endswith(HEADER_SUFFIXES)
+    target = arguments[arguments.index("-o") + 1].partition(".dir/")[0] if joins_target else path
+    configured = next(directory for directory in Path(path).parents if (ROOT / directory / ".clang-tidy").exists())
+    return Unit(target, compiler, tuple(flags), configured, limit_complexity)
+
+
+def digest(*parts: object) -> str:
+    return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
+
+
+def write_unit(unit: Unit, paths: list[str]) -> Path:
+    """Writes the unit below copies of the .clang-tidy files that apply to its sources."""
+    file = WORK / "units" / unit.configuration_directory / f"{digest(unit, paths)}.cpp"
+    file.write_text("".join(f'#include "{ROOT / path}"  // NOLINT(bugprone-suspicious-include)\n' for path in paths))
+    return file
+
+
+def configurations(unit: Unit) -> list[Path]:
+    directories = [unit.configuration_directory, *unit.configuration_directory.parents]
+    return [directory / ".clang-tidy" for directory in directories if (ROOT / directory / ".clang-tidy").exists()]
+
+
+def cache_entry(unit: Unit, file: Path, command: list[str]) -> Path | None:
+    """Names the marker of a clean result, which depends on every file that the unit includes."""
+    result = subprocess.run([unit.compiler, *unit.flags, "-M", str(file)], capture_output=True, text=True)
+    if result.returncode != 0:
+        return None
+    inputs = shlex.split(result.stdout.replace("\\\n", " "))[1:] + [str(ROOT / path) for path in configurations(unit)]
+    contents = [hashlib.sha256(Path(path).read_bytes()).digest() for path in inputs]
+    return WORK / "passed" / digest(command, os.stat(command[0]).st_mtime, contents)
+
+
+def check(unit: Unit, paths: list[str]) -> str:
+    """Checks `paths` as one unit, and returns the findings that lie in these files."""
+    file = write_unit(unit, paths)
+    command = [find("clang-tidy-16", "clang-tidy"), "--quiet", "--warnings-as-errors=*", str(file)]
+    if not unit.limit_complexity:
+        command.append("--checks=-readability-function-cognitive-complexity")
+    command.append("--header-filter=^(" + "|".join(re.escape(str(ROOT / path)) for path in paths) + ")$")
+    command += ["--", *unit.flags, "-w"]
+    entry = cache_entry(unit, file, command)
+    if entry and entry.exists():
+        return ""
+    findings = findings_of(command)
+    if "[clang-diagnostic-error]" in findings and len(paths) > 1:
+        # The build may keep these files in separate units, in which case their private names can collide.
+        half = len(paths) // 2
+        findings = "\n".join(filter(None, [check(unit, part) for part in (paths[:half], paths[half:])]))
+    if entry and not findings:
+        entry.touch()
+    return re.sub(r"(?m)^\d+ warnings? generated\.\n", "", findings)
+
+
+def jobs(new: list[str], exempt: list[str]) -> list[Job]:
+    """Returns one job per unit, largest first. The `exempt` files are checked without the complexity limit."""
+    if not new and not exempt:
+        return []
+    commands = compile_commands()
+    units: dict[Unit, list[str]] = defaultdict(list)
+    for path in new + exempt:
+        units[unit_of(path, commands, limit_complexity=path in new)].append(path)
+    (WORK / "passed").mkdir(exist_ok=True)
+    for stale in (WORK / "units").rglob(".clang-tidy"):
+        stale.unlink()
+    for configuration in {path for unit in units for path in configurations(unit)}:
+        (WORK / "units" / configuration).parent.mkdir(parents=True, exist_ok=True)
+        (WORK / "units" / configuration).write_bytes((ROOT / configuration).read_bytes())
+    return [partial(check, unit, paths) for unit, paths in sorted(units.items(), key=lambda item: -len(item[1]))]
