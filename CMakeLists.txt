@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(bruit VERSION 0.2.0 LANGUAGES CXX
+project(bruit VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "Fault-tolerant broadcast, and a test bench for nodes in any language")
 
 option(BRUIT_WERROR "Treat compiler warnings as errors" OFF)
@@ -21,6 +21,9 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 add_subdirectory(src/bruit/core)
 add_subdirectory(src/bruit/maelstrom)
 include(BruitInstall)
+if(BRUIT_PROGRAMS OR BRUIT_JOURNAL OR BRUIT_SIMULATION)
+  add_subdirectory(src/bruit/platform)
+endif()
 if(BRUIT_PROGRAMS OR BRUIT_JOURNAL)
   add_subdirectory(src/bruit/journal)
   bruit_install_library(journal)

@@ -22,7 +22,7 @@ bruit_install_library(maelstrom)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/bruitConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/bruitConfig.cmake" INSTALL_DESTINATION "${package_folder}")
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/bruitConfigVersion.cmake"
-  COMPATIBILITY SameMinorVersion)
+  COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/bruitConfig.cmake" "${PROJECT_BINARY_DIR}/bruitConfigVersion.cmake"
   DESTINATION "${package_folder}" COMPONENT library)
 

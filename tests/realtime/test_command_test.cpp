@@ -8,6 +8,7 @@
 #include <regex>
 
 #include "bruit/workbench/history/edn.h"
+#include "bruit/platform/wait_state.h"
 #include "cli/bruit_command.h"
 #include "places.h"
 
@@ -26,6 +27,7 @@ std::size_t lines_with(const std::string& text, const std::string& part) {
 
 // A day of load, which no test would wait for.
 TEST(TestCommand, LeavesOutTheTimeInWhichNodesOnlyWait) {
+  if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   BruitCommand command("test", {"-w", "echo", "--bin", program("echo"), "--time-limit", "86400",
                                 "--rate", "0.002", "--skip-waiting"});
   const Finished finished = command.finish();
@@ -44,6 +46,7 @@ TEST(TestCommand, LeavesOutTheTimeInWhichNodesOnlyWait) {
 // Four nodes get a value at the same instant, and each passes it on at once: the seed says who
 // comes first, and not the machine.
 TEST(TestCommand, RepeatsEachMessageOfNodesThatOnlyReact) {
+  if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   const auto trace = [] {
     BruitCommand command("test", {"--bin", program("simple-broadcast-3b"), "--node-count", "5",
                                   "--topology", "total", "--latency", "10", "--rate", "50",
@@ -58,6 +61,7 @@ TEST(TestCommand, RepeatsEachMessageOfNodesThatOnlyReact) {
 
 // Whose end nobody but the workbench can notice.
 TEST(TestCommand, BuriesWhatNodesStartAndLeaveToItself) {
+  if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   BruitCommand command("test", {"--bin", bad_node("starts-others"), "--node-count", "1", "--rate",
                                 "0.5", "--time-limit", "200", "--no-report", "--skip-waiting"});
   const Finished finished = command.finish();

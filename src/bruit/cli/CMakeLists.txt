@@ -8,11 +8,17 @@ list(TRANSFORM shared PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
 
 # The subcommands, apart from main, so that tests can link them. First, since ninja keeps this order.
 file(GLOB_RECURSE commands CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-list(REMOVE_ITEM commands ${shared} "${CMAKE_CURRENT_SOURCE_DIR}/main.cpp" "${CMAKE_CURRENT_SOURCE_DIR}/output/build_name.cpp")
+list(REMOVE_ITEM commands ${shared} "${CMAKE_CURRENT_SOURCE_DIR}/main.cpp" "${CMAKE_CURRENT_SOURCE_DIR}/output/build_name.cpp"
+     "${CMAKE_CURRENT_SOURCE_DIR}/reference_nodes.cpp")
 add_library(bruit_commands STATIC ${commands})
 bruit_unite(bruit_commands)
 target_compile_options(bruit_commands PRIVATE $<$<CONFIG:Release>:-Og>)  # a quarter less again
-target_link_libraries(bruit_commands PUBLIC bruit_build_name bruit_cli_shared bruit_workbench bruit_serve CLI11::CLI11 fmt::fmt)
+target_link_libraries(bruit_commands PUBLIC bruit_build_name bruit_cli_shared bruit_workbench bruit_serve CLI11::CLI11 fmt::fmt
+                      PRIVATE bruit_reference_nodes)
+
+add_library(bruit_reference_nodes STATIC reference_nodes.cpp)
+target_include_directories(bruit_reference_nodes PRIVATE "${PROJECT_SOURCE_DIR}")
+target_link_libraries(bruit_reference_nodes PRIVATE bruit_maelstrom)
 
 add_library(bruit_cli_shared STATIC ${shared})
 target_link_libraries(bruit_cli_shared PUBLIC bruit_journal bruit_maelstrom bruit_core CLI11::CLI11 fmt::fmt)
@@ -29,6 +35,9 @@ bruit_optimised_first(bruit)
 
 # Its manual page and completions, from its own flags: a part of what is installed. `man bruit` finds the page if the
 # build's bin/ is in the PATH.
+if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
+  return()
+endif()
 set(reference "${CMAKE_BINARY_DIR}/share")
 file(MAKE_DIRECTORY "${reference}/man/man1")
 add_custom_command(TARGET bruit POST_BUILD

@@ -1,10 +1,7 @@
 // bruit challenge: Gossip Glomers 1 to 6c with their limits, and one table at the end.
 #include <fmt/format.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-#include <CLI/Validators.hpp>
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
@@ -31,6 +28,7 @@
 #include "bruit/cli/output/table.h"
 #include "bruit/cli/suggestion.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/platform/files.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/history/results_text.h"
@@ -127,11 +125,6 @@ void write_json(const std::vector<Outcome>& outcomes, const std::string& path) {
   write_text("--json", path, json::serialize(list) + "\n");
 }
 
-// The folder that this program lies in; the nodes lie beside it.
-std::filesystem::path own_folder() {
-  return std::filesystem::read_symlink("/proc/self/exe").parent_path();
-}
-
 struct ChallengeCommand {
   const CLI::App* command = nullptr;
   TestFlags flags;
@@ -182,9 +175,12 @@ struct ChallengeCommand {
     if (journal) {
       words.insert(words.begin(), {"--journal", std::string(workbench::Program::folder_word)});
     }
-    const auto path =
-        program.empty() ? own_folder() / challenge.program : std::filesystem::path(program);
-    return {path, std::move(words)};
+    if (!program.empty()) return {program, std::move(words)};
+    // Only the broadcast nodes take flags.
+    if (challenge.options.workload != workbench::Workload::broadcast) words.clear();
+    const std::string_view number = challenge.name.substr(0, challenge.name.find(' '));
+    words.insert(words.begin(), {"node", "--challenge", std::string(number)});
+    return {platform::executable_path(), std::move(words)};
   }
 
   void write_junit(const std::vector<Outcome>& outcomes) const {
@@ -264,7 +260,7 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   const auto state = std::make_shared<ChallengeCommand>();
   state->command = command;
   command
-      ->add_option("name", state->name,
+      ->add_option("challenge", state->name,
                    "1, 2, 3a to 3e, 4, 5a to 5c, 6a to 6c; all is 3a to 3e, and series "
                    "everything")
       ->check([](const std::string& word) {
@@ -275,8 +271,8 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   auto* program =
       command
           ->add_option("--bin", state->program,
-                       "The node program. Default: the one of ours, which lies beside bruit: "
-                       "broadcast-3a ... broadcast-3e, or an example")
+                       "Test this node program. Default: the built-in reference node, "
+                       "`bruit node --challenge NAME`")
           ->type_name("PROGRAM");
   command
       ->add_flag("--sim", state->simulate,

@@ -28,6 +28,7 @@
 #include "bruit/cli/output/help_formatter.h"
 #include "bruit/cli/output/terminal.h"
 #include "bruit/cli/suggestion.h"
+#include "bruit/platform/files.h"
 #include "bruit/workbench/basics/say.h"
 
 namespace bruit::cli {
@@ -159,6 +160,7 @@ int parse_and_run(int argc, char** argv) {
 }  // namespace
 
 int run_command_line(int argc, char** argv) {
+  platform::set_invocation_name(argv[0]);
   open_missing_streams();
   return after_printing(parse_and_run(argc, argv));
 }

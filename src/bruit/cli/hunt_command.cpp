@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Error.hpp>
-#include <CLI/Validators.hpp>
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <chrono>
@@ -33,6 +31,8 @@
 #include "bruit/cli/output/status_line.h"
 #include "bruit/cli/suggestion.h"
 #include "bruit/core/duration.h"
+#include "bruit/platform/files.h"
+#include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
@@ -120,7 +120,7 @@ struct HuntCommand {
   std::optional<std::uint64_t> seed;
   std::string models;
   bool strict = false;
-  bool real_time = false;
+  bool real_time = !platform::can_observe_waiting();
   std::chrono::nanoseconds shrinking_time = workbench::HuntLimits{}.shrinking_time;
   bool keep_going = false;
   std::string json_file;
@@ -133,6 +133,9 @@ struct HuntCommand {
     HuntFolder folder(store);
     const std::unique_ptr<workbench::TestJobs> running = make_jobs(folder.path());
     say("hunting for {}, seed {}\n", core::format_duration(time), plan.seed);
+    if (!hunts_strategy() && !platform::can_observe_waiting()) {
+      say("note: tests run in real time, because skipping idle time needs Linux\n");
+    }
     if (const auto shim = workbench::shim_before(program)) {
       say("note: {} is itself a script (a version manager's?), which takes long to start. With the "
           "interpreter's own folder first in PATH more is tried\n",
@@ -178,7 +181,7 @@ struct HuntCommand {
     strategy.expect_none();
     const workbench::Program checked(program, arguments);
     return std::make_unique<workbench::ProcessJobs>(
-        workbench::ProcessJobOptions{.bruit = fs::canonical("/proc/self/exe"),
+        workbench::ProcessJobOptions{.bruit = platform::executable_path(),
                                      .flags = common_flags(),
                                      .program = checked.path(),
                                      .arguments = arguments,

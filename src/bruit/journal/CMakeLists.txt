@@ -4,4 +4,5 @@ bruit_library(bruit_journal INSTALLED
   journal/journal_file.h
   journal/journal_folder.h
   journal/journal_writer.h)
+target_sources(bruit_journal PRIVATE $<TARGET_OBJECTS:bruit_platform>)
 target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads SQLite::SQLite3)

@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/value_stack.hpp>
+#include <boost/system/error_code.hpp>
 #include <charconv>
 #include <cmath>
 #include <system_error>
@@ -44,44 +45,44 @@ class Builder {
   // The first number that could not be held exactly; empty if there was none.
   const std::string& inexact() const { return inexact_; }
 
-  bool on_document_begin(json::error_code&) { return true; }
-  bool on_document_end(json::error_code&) { return true; }
-  bool on_array_begin(json::error_code&) { return true; }
-  bool on_array_end(std::size_t count, json::error_code&) {
+  bool on_document_begin(boost::system::error_code&) { return true; }
+  bool on_document_end(boost::system::error_code&) { return true; }
+  bool on_array_begin(boost::system::error_code&) { return true; }
+  bool on_array_end(std::size_t count, boost::system::error_code&) {
     stack_.push_array(count);
     return true;
   }
-  bool on_object_begin(json::error_code&) { return true; }
-  bool on_object_end(std::size_t count, json::error_code&) {
+  bool on_object_begin(boost::system::error_code&) { return true; }
+  bool on_object_end(std::size_t count, boost::system::error_code&) {
     stack_.push_object(count);
     return true;
   }
-  bool on_string_part(json::string_view part, std::size_t, json::error_code&) {
+  bool on_string_part(json::string_view part, std::size_t, boost::system::error_code&) {
     stack_.push_chars(part);
     return true;
   }
-  bool on_string(json::string_view rest, std::size_t, json::error_code&) {
+  bool on_string(json::string_view rest, std::size_t, boost::system::error_code&) {
     stack_.push_string(rest);
     return true;
   }
-  bool on_key_part(json::string_view part, std::size_t, json::error_code&) {
+  bool on_key_part(json::string_view part, std::size_t, boost::system::error_code&) {
     stack_.push_chars(part);
     return true;
   }
-  bool on_key(json::string_view rest, std::size_t, json::error_code&) {
+  bool on_key(json::string_view rest, std::size_t, boost::system::error_code&) {
     stack_.push_key(rest);
     return true;
   }
-  bool on_number_part(json::string_view, json::error_code&) { return true; }
-  bool on_int64(std::int64_t number, json::string_view, json::error_code&) {
+  bool on_number_part(json::string_view, boost::system::error_code&) { return true; }
+  bool on_int64(std::int64_t number, json::string_view, boost::system::error_code&) {
     stack_.push_int64(number);
     return true;
   }
-  bool on_uint64(std::uint64_t number, json::string_view, json::error_code&) {
+  bool on_uint64(std::uint64_t number, json::string_view, boost::system::error_code&) {
     stack_.push_uint64(number);
     return true;
   }
-  bool on_double(double, json::string_view text, json::error_code& error) {
+  bool on_double(double, json::string_view text, boost::system::error_code& error) {
     double nearest = 0;
     const auto [end, problem] = core::read_double(text.data(), text.data() + text.size(), nearest);
     const bool is_integer = text.find_first_of(".eE") == json::string_view::npos;
@@ -101,16 +102,16 @@ class Builder {
     stack_.push_string(scratch_);
     return true;
   }
-  bool on_bool(bool value, json::error_code&) {
+  bool on_bool(bool value, boost::system::error_code&) {
     stack_.push_bool(value);
     return true;
   }
-  bool on_null(json::error_code&) {
+  bool on_null(boost::system::error_code&) {
     stack_.push_null();
     return true;
   }
-  bool on_comment_part(json::string_view, json::error_code&) { return true; }
-  bool on_comment(json::string_view, json::error_code&) { return true; }
+  bool on_comment_part(json::string_view, boost::system::error_code&) { return true; }
+  bool on_comment(json::string_view, boost::system::error_code&) { return true; }
 
  private:
   json::value_stack stack_;
@@ -226,7 +227,8 @@ struct JsonReader::Implementation {
   explicit Implementation(InexactNumbers numbers) : parser(strict_options(), numbers) {}
 
   // Up to which byte the text was read; the value is then with the handler.
-  std::size_t read(std::string_view text, const LongExponents* exponents, json::error_code& error) {
+  std::size_t read(std::string_view text, const LongExponents* exponents,
+                   boost::system::error_code& error) {
     parser.reset();
     parser.handler().reset(exponents);
     const std::size_t used = parser.write_some(false, text.data(), text.size(), error);
@@ -249,7 +251,7 @@ JsonReader& JsonReader::operator=(JsonReader&&) noexcept = default;
 
 std::variant<json::value, JsonError> JsonReader::read(std::string_view text) {
   Builder& builder = implementation_->parser.handler();
-  json::error_code error;
+  boost::system::error_code error;
   std::size_t used = implementation_->read(text, nullptr, error);
   if (error == json::error::exponent_overflow) {
     const LongExponents exponents(text);

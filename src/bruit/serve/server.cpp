@@ -1,9 +1,7 @@
 #include "bruit/serve/server.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <boost/asio/as_tuple.hpp>
@@ -23,6 +21,8 @@
 #include <optional>
 #include <stdexcept>
 #include <utility>
+
+#include "bruit/platform/processes.h"
 
 namespace bruit::serve {
 namespace {
@@ -162,13 +162,6 @@ class Server::Implementation {
   }
 
  private:
-  // On Linux the nice value is a thread's.
-  static void give_way() {
-    constexpr int below_others = 10;
-    const auto thread = static_cast<id_t>(::syscall(SYS_gettid));
-    ::setpriority(PRIO_PROCESS, thread, below_others);
-  }
-
   asio::awaitable<void> accept() {
     asio::steady_timer pause(context_);
     for (;;) {
@@ -270,7 +263,7 @@ class Server::Implementation {
   }
 
   Response answer(const Request& request, bool takes_long, int client) const {
-    if (takes_long) give_way();
+    if (takes_long) platform::lower_thread_priority();
     char byte = 0;
     const bool has_left =
         takes_long && ::recv(client, &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0;

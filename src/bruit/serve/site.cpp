@@ -55,7 +55,7 @@ bool is(const json::value& value, Content content) {
 
 // The value at "/net/servers/msgs-per-op" and the like; null if there is no such content.
 json::value at(const json::value& results, std::string_view pointer, Content content) {
-  json::error_code error;
+  boost::system::error_code error;
   const auto* found = results.find_pointer(pointer, error);
   return found == nullptr || !is(*found, content) ? json::value() : *found;
 }

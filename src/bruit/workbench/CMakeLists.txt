@@ -13,6 +13,7 @@ bruit_hot(bruit_workbench
   hosts/in_process_host.cpp hosts/library_host.cpp
   network/network.cpp
   trace/trace_hash.cpp)
+target_sources(bruit_workbench PRIVATE $<TARGET_OBJECTS:bruit_platform>)
 
 # The report's page (report/report.cpp puts its parts together), and the library that draws its charts: Debian's libjs-chart.js.
 find_file(BRUIT_CHART_JS NAMES chart.min.js Chart.min.js chart.umd.js

@@ -1,6 +1,7 @@
 #include "core/transcript/journal.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <utility>
 

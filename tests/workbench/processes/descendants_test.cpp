@@ -1,6 +1,7 @@
 // What runs below a process is found, orphans too.
 #include "bruit/workbench/processes/descendants.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -8,6 +9,8 @@
 
 #include <algorithm>
 #include <array>
+
+#include "bruit/platform/processes.h"
 
 namespace bruit::workbench::descendants_test {
 namespace {
@@ -55,8 +58,9 @@ TEST(Descendants, AreChildrenAndTheirChildren) {
   const pid_t grandchild = pipe.heard();
   EXPECT_TRUE(is_found(child, child));
   EXPECT_TRUE(is_found(grandchild, child));
-  const auto all = descendants_of(::getpid());
-  EXPECT_NE(all.front().command.find("workbench_test"), std::string::npos) << all.front().command;
+  const auto all = lasting_descendants([&](const Descendant& each) { return each.pid == child; });
+  EXPECT_THAT(all, testing::ElementsAre(testing::Field(
+                       &Descendant::command, testing::HasSubstr("_test"))));
   ::kill(grandchild, SIGKILL);
   ::kill(child, SIGKILL);
   ::waitpid(child, nullptr, 0);
@@ -65,6 +69,7 @@ TEST(Descendants, AreChildrenAndTheirChildren) {
 
 TEST(Descendants, StayInSightWhenTheirParentEndsWhileOrphansAreAdopted) {
   const AdoptOrphans adopt;
+  if (!platform::adopt_orphans(true)) GTEST_SKIP() << "this platform adopts no orphans";
   const Grandchild pipe;
   const pid_t child = ::fork();
   if (child == 0) {
@@ -79,6 +84,23 @@ TEST(Descendants, StayInSightWhenTheirParentEndsWhileOrphansAreAdopted) {
   EXPECT_TRUE(is_found(orphan, orphan));
   ::kill(orphan, SIGKILL);
   EXPECT_EQ(::waitpid(orphan, nullptr, 0), orphan);
+}
+
+TEST(Descendants, IncludeAnOrphanInTheProcessGroupOfAChild) {
+  const Grandchild pipe;
+  const pid_t child = start([&] {
+    ::setpgid(0, 0);
+    if (::fork() != 0) return;
+    const pid_t parent = ::getpid();
+    start([&] {
+      while (::getppid() == parent) ::usleep(1000);
+      pipe.tell();
+    });
+    ::_exit(0);
+  });
+  EXPECT_TRUE(is_found(pipe.heard(), child));
+  ::kill(-child, SIGKILL);
+  ::waitpid(child, nullptr, 0);
 }
 
 TEST(Descendants, OfNobodyAreNone) { EXPECT_TRUE(descendants_of(-5).empty()); }

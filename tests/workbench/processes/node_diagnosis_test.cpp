@@ -11,7 +11,8 @@
 #include <string_view>
 #include <thread>
 
-#include "bruit/workbench/processes/what_it_awaits.h"
+#include "bruit/platform/wait_state.h"
+
 
 namespace bruit::workbench::node_diagnosis_test {
 namespace {
@@ -70,17 +71,19 @@ TEST(Silence, OfWhoHoldsAnAnswerBackIsNotExplainedByEarlierLines) {
 }
 
 TEST(Silence, OfWhoOnlySaysGoodbyeIsThatOfWhoPrintsNothing) {
+  if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   Node node("cat > /dev/null; echo bye");
-  node.wait_until([&] { return what_it_awaits(node.process.child().pid()) == Awaits::input; });
+  node.wait_until([&] { return platform::wait_state(node.process.child().pid()) == platform::WaitState::input; });
   EXPECT_THAT(explain_silence(node.process, node.reader), HasSubstr("and printed nothing"));
 }
 
 TEST(LateSilence, OfWhoPrintsWhenItsStdinEndsIsThatOfAStdoutNotFlushed) {
+  if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   Node node("read request; cat > /dev/null; echo " + message);
   node.hear("request\n");
   node.wait_until([&] {
     return node.process.unread_bytes() == 0 &&
-           what_it_awaits(node.process.child().pid()) == Awaits::input;
+           platform::wait_state(node.process.child().pid()) == platform::WaitState::input;
   });
   EXPECT_THAT(node.why_silent(), HasSubstr("Is stdout flushed after each message? It said then: "));
 }

@@ -1,12 +1,18 @@
 #include "bruit/cli/flags/every_option.h"
 
 #include <CLI/App.hpp>
+#include <algorithm>
 #include <string>
+#include <utility>
 
 namespace bruit::cli {
 
 void settle_options(CLI::App& app) {
+  // The non-const get_options() of newer CLI11 versions also returns the options of option groups.
+  const auto own = std::as_const(app).get_options();
   for (CLI::Option* option : app.get_options()) {
+    if (std::find(own.begin(), own.end(), option) == own.end()) continue;
+    if (option->get_group() == "OPTIONS") option->group("Options");  // CLI11 2.5 and later
     const std::string name = option->get_name();
     const bool takes_nothing = option->get_items_expected_max() == 0;
     if (takes_nothing) continue;
@@ -21,6 +27,7 @@ void settle_options(CLI::App& app) {
     });
   }
   for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) {
+    if (command->get_group() == "SUBCOMMANDS") command->group("Subcommands");
     settle_options(*command);
   }
 }

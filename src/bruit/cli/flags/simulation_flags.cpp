@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <CLI/Error.hpp>
-#include <CLI/Validators.hpp>
+#include <CLI/CLI.hpp>
 #include <string_view>
 #include <utility>
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace bruit::cli {
 namespace {
@@ -58,11 +59,61 @@ std::string HelpFormatter::make_subcommand(const CLI::App* command) const {
 }
 
 // An option group is a command without a name.
-std::string HelpFormatter::make_expanded(const CLI::App* group) const {
+std::string HelpFormatter::option_group(const CLI::App* group) const {
   std::string text = fmt::format("\n{}:\n", group->get_group());
   text += wrapped(group->get_description(), columns_, 2);
   for (const CLI::Option* option : group->get_options()) {
     if (option != group->get_help_ptr()) text += make_option(option, false);
+  }
+  return text;
+}
+
+std::string HelpFormatter::make_help(const CLI::App* app, std::string name,
+                                     CLI::AppFormatMode mode) const {
+  std::string text = make_description(app) + make_usage(app, std::move(name));
+  const auto positionals = app->get_options([](const CLI::Option* option) {
+    return option->get_positional() && !option->get_group().empty();
+  });
+  if (!positionals.empty()) text += make_group("Positionals", true, positionals);
+  for (const std::string& group : app->get_groups()) {
+    const auto options = app->get_options([&](const CLI::Option* option) {
+      return option->nonpositional() && option->get_group() == group;
+    });
+    if (!group.empty() && !options.empty()) text += make_group(group, false, options);
+  }
+  return text + make_subcommands(app, mode) + "\n" + make_footer(app);
+}
+
+std::string HelpFormatter::make_usage(const CLI::App* app, std::string name) const {
+  std::string text = fmt::format("Usage: {} [OPTIONS]", name);
+  for (const CLI::Option* option : app->get_options()) {
+    if (option->get_positional()) text += " " + make_option_usage(option);
+  }
+  if (!app->get_subcommands([](const CLI::App* one) { return !one->get_name().empty(); }).empty()) {
+    text += app->get_require_subcommand_min() == 0 ? " [SUBCOMMAND]" : " SUBCOMMAND";
+  }
+  return text + "\n";
+}
+
+std::string HelpFormatter::make_subcommands(const CLI::App* app, CLI::AppFormatMode) const {
+  std::string groups;
+  std::string commands;
+  for (const CLI::App* one : app->get_subcommands({})) {
+    if (one->get_group().empty()) continue;
+    if (one->get_name().empty()) {
+      groups += option_group(one);
+    } else {
+      commands += make_subcommand(one);
+    }
+  }
+  return commands.empty() ? groups : groups + "\nSubcommands:\n" + commands;
+}
+
+std::string HelpFormatter::make_option_opts(const CLI::Option* option) const {
+  std::string text = Formatter::make_option_opts(option);
+  const std::string bracketed = " [" + option->get_default_str() + "] ";
+  if (const std::size_t at = text.find(bracketed); at != std::string::npos) {
+    text.replace(at, bracketed.size(), "=" + option->get_default_str());
   }
   return text;
 }

@@ -17,11 +17,17 @@ class HelpFormatter final : public CLI::Formatter {
 
   std::string make_option(const CLI::Option* option, bool is_positional) const override;
   std::string make_subcommand(const CLI::App* command) const override;
-  std::string make_expanded(const CLI::App* group) const override;
+  // CLI11's own versions of these four differ between its releases.
+  std::string make_help(const CLI::App* app, std::string name,
+                        CLI::AppFormatMode mode) const override;
+  std::string make_usage(const CLI::App* app, std::string name) const override;
+  std::string make_subcommands(const CLI::App* app, CLI::AppFormatMode mode) const override;
+  std::string make_option_opts(const CLI::Option* option) const override;
   std::string make_description(const CLI::App* app) const override;
   std::string make_footer(const CLI::App* app) const override;
 
  private:
+  std::string option_group(const CLI::App* group) const;
   std::string entry(const std::string& name, const std::string& description) const;
 
   std::size_t columns_;

@@ -63,6 +63,7 @@ void print_verdict(const workbench::TestRun& run) {
   std::string seed = found == nullptr ? "-" : to_string(*found);
   // EDN's mark of large numbers, which --seed does not take.
   if (seed.ends_with('N')) seed.pop_back();
+  if (run.timing.skipping) say("{}\n", run.timing.skipping->describe());
   say("seed {}; files in {}\n", seed, run.folder.string());
   if (run.report) say("report: {}\n", workbench::report::file_url(*run.report));
   say("\n");

@@ -1,6 +1,7 @@
 #include "bruit/workbench/checkers/lin_kv.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

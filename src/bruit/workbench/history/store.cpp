@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/platform/files.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
 
@@ -51,9 +52,6 @@ void replace_link(const fs::path& link, const fs::path& target) {
   if (error) fail("make the link", link, error.message());
   rename_over(temporary, link, "make the link");
 }
-
-// What an open file can be opened and linked by, also if it has no name.
-fs::path name_of(int descriptor) { return fmt::format("/proc/self/fd/{}", descriptor); }
 
 void make_folder(const fs::path& folder) {
   std::error_code error;
@@ -112,9 +110,10 @@ StoreFile::StoreFile(const fs::path& path)
     : path_(path), temporary_(temporary_name(path, std::to_string(::getpid()))), buffer_(1 << 18) {
   out_.rdbuf()->pubsetbuf(buffer_.data(), static_cast<std::streamsize>(buffer_.size()));
   const fs::path folder = path_.parent_path().empty() ? "." : path_.parent_path();
-  nameless_ = ::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
+  nameless_ = platform::open_unnamed_file(folder);
   errno = 0;
-  out_.open(nameless_ < 0 ? temporary_ : name_of(nameless_), std::ios::binary | std::ios::trunc);
+  out_.open(nameless_ < 0 ? temporary_ : platform::path_of_descriptor(nameless_),
+            std::ios::binary | std::ios::trunc);
   if (!out_) fail("write", path_, std::generic_category().message(errno));
 }
 
@@ -141,8 +140,8 @@ void StoreFile::commit() {
   if (!out_) fail("write", path_, std::generic_category().message(errno));
   std::error_code ignored;  // what a process of the same number may have left
   if (nameless_ >= 0) fs::remove(temporary_, ignored);
-  if (nameless_ >= 0 && ::linkat(AT_FDCWD, name_of(nameless_).c_str(), AT_FDCWD, temporary_.c_str(),
-                                 AT_SYMLINK_FOLLOW) != 0) {
+  if (nameless_ >= 0 && ::linkat(AT_FDCWD, platform::path_of_descriptor(nameless_).c_str(),
+                                 AT_FDCWD, temporary_.c_str(), AT_SYMLINK_FOLLOW) != 0) {
     fail("write", path_, std::generic_category().message(errno));
   }
   rename_over(temporary_, path_, "write");

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,16 +11,15 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
-#include <ctime>
 #include <fstream>
 #include <stdexcept>
 #include <system_error>
 #include <thread>
 #include <utility>
 
+#include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/processes/descendants.h"
-#include "bruit/workbench/processes/proc_file.h"
 
 namespace bruit::workbench {
 namespace {
@@ -30,7 +28,7 @@ namespace {
 class Pipe {
  public:
   Pipe() {
-    if (::pipe2(ends_.data(), O_CLOEXEC) != 0) {
+    if (!platform::open_pipe(ends_)) {
       throw std::system_error(errno, std::generic_category(), "cannot make a pipe for a node");
     }
   }
@@ -50,15 +48,11 @@ class Pipe {
   std::array<int, 2> ends_{-1, -1};
 };
 
-char state_of(pid_t process) {
-  return state_in(read_proc_file("/proc/" + std::to_string(process) + "/stat"));
-}
-
 // In the child, between fork and exec: only async-signal-safe calls. Never returns.
 [[noreturn]] void become(const char* path, char* const* arguments, const char* folder,
                          pid_t workbench, int in, int out, int err, int failure) {
   ::setpgid(0, 0);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  platform::die_with_parent();
   if (::getppid() != workbench) ::_exit(127);  // it died before the line above
   ::dup2(in, STDIN_FILENO);
   ::dup2(out, STDOUT_FILENO);
@@ -66,10 +60,10 @@ char state_of(pid_t process) {
   // What the workbench ignores or blocks, a node must not inherit.
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
-  ::sigemptyset(&none);
+  sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   // What else it has open, the trace of the run for example, closes with exec.
-  ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+  platform::close_descriptors_on_exec_from(STDERR_FILENO + 1);
   if (::chdir(folder) == 0) ::execv(path, arguments);
   const int error = errno;
   [[maybe_unused]] const auto written = ::write(failure, &error, sizeof error);
@@ -235,21 +229,16 @@ bool ChildProcess::is_computing() const {
   constexpr int looks = 5;
   constexpr auto between = std::chrono::milliseconds(10);
   constexpr auto busy = std::chrono::milliseconds(3);
-  clockid_t clock{};
-  timespec before{};
-  timespec after{};
-  if (pid_ < 0 || ::clock_getcpuclockid(pid_, &clock) != 0) return false;
-  if (::clock_gettime(clock, &before) != 0) return false;
+  if (pid_ < 0) return false;
+  const auto before = platform::cpu_time_of(pid_);
   // On a machine with much other work a busy process may get no time at all, but asks for it.
   bool always_runnable = true;
   for (int look = 0; look < looks; ++look) {
     std::this_thread::sleep_for(between);
-    always_runnable = always_runnable && state_of(pid_) == 'R';
+    always_runnable = always_runnable && platform::is_runnable(pid_);
   }
-  if (::clock_gettime(clock, &after) != 0) return false;
-  const auto used = std::chrono::seconds(after.tv_sec - before.tv_sec) +
-                    std::chrono::nanoseconds(after.tv_nsec - before.tv_nsec);
-  return always_runnable || used >= busy;
+  const auto after = platform::cpu_time_of(pid_);
+  return always_runnable || (before && after && *after - *before >= busy);
 }
 
 std::string ChildProcess::how_it_ended() const {

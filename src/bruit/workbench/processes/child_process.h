@@ -1,7 +1,7 @@
 // ChildProcess: one node's process, its three pipes, and its end.
 //
 // A child never outlives the workbench: it is in a process group of its own, which kill() ends, and
-// the kernel kills it when the workbench dies without getting there (PR_SET_PDEATHSIG).
+// if the workbench dies first, Linux kills the child. On other systems a Guardian must do that.
 #pragma once
 
 #include <sys/types.h>

@@ -1,7 +1,7 @@
 // Descendants: the processes that a process has started, and those that they have started.
 //
-// Linux only, from /proc. A process whose parent has ended becomes the child of the nearest
-// subreaper above; with AdoptOrphans that is this process, and so nothing is lost from sight.
+// On Linux, AdoptOrphans makes this process the parent of a descendant whose parent has ended.
+// Elsewhere such an orphan is found only while it stays in the process group of another descendant.
 #pragma once
 
 #include <sys/types.h>
@@ -15,16 +15,12 @@ namespace bruit::workbench {
 struct Descendant {
   pid_t pid = 0;
   pid_t ancestor = 0;   // the child of the process that was asked for, through which it descends
-  std::string command;  // as in ps: "python3 node.py", at most 200 bytes; its name if it hides it
+  std::string command;  // as in ps: "python3 node.py". Only lasting_descendants() sets it
 };
 
-// Of `process`, its children included; what has ended and waits for its parent is left out. Reads
-// /proc once: some 10 microseconds for each process of the machine. Empty where there is no /proc.
+// Of `process`, its children included; what has ended and waits for its parent is left out. Lists
+// all processes of the machine once.
 std::vector<Descendant> descendants_of(pid_t process);
-
-// The children of `process` alone, from the kernel's own lists: without a look at all processes.
-// Empty where it keeps none.
-std::vector<pid_t> children_of(pid_t process);
 
 // Those of this process that `counts` and that are no command of a script which is just passing by:
 // they are there now and 50 ms later. By process id.
@@ -43,7 +39,7 @@ class AdoptOrphans {
   AdoptOrphans& operator=(const AdoptOrphans&) = delete;
 
  private:
-  int before_ = 0;
+  bool before_;
 };
 
 }  // namespace bruit::workbench

@@ -1,6 +1,5 @@
 #include "bruit/workbench/processes/guardian.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -9,6 +8,7 @@
 #include <system_error>
 #include <vector>
 
+#include "bruit/platform/processes.h"
 #include "bruit/workbench/processes/descendants.h"
 
 namespace bruit::workbench {
@@ -31,7 +31,7 @@ bool whole(Operation operation) {
 [[noreturn]] void guard(int pipe) {
   // Nothing of the workbench's may be held open, or its reader would wait for the guardian.
   ::dup2(pipe, STDIN_FILENO);
-  ::close_range(STDOUT_FILENO, ~0U, 0);
+  platform::close_descriptors_from(STDOUT_FILENO);
   ::setpgid(0, 0);
   std::vector<pid_t> groups;
   pid_t group = 0;
@@ -51,14 +51,14 @@ bool whole(Operation operation) {
 
 Guardian::Guardian() {
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+  if (!platform::open_pipe(ends)) {
     throw std::system_error(errno, std::generic_category(), "cannot make a pipe for the guardian");
   }
   // The guardian keeps all signals blocked: it ends when the pipe says so, and must not run the
   // workbench's handlers.
   sigset_t all;
   sigset_t before;
-  ::sigfillset(&all);
+  sigfillset(&all);
   ::sigprocmask(SIG_BLOCK, &all, &before);
   pid_ = ::fork();
   const int error = errno;

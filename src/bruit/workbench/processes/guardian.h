@@ -1,6 +1,6 @@
 // Guardian: a small process that kills what the workbench leaves behind if it dies without notice.
 //
-// The kernel kills a node's own process when the workbench dies (PR_SET_PDEATHSIG), but not what a
+// Only Linux kills a node's own process when the workbench dies, and no kernel kills what a
 // wrapper script has started. The guardian knows the process groups of all nodes and holds one end
 // of a pipe; when the other end closes without a word, the workbench is gone (SIGKILL, a crash) and
 // the groups are killed. A process that leaves its group (setsid) escapes.

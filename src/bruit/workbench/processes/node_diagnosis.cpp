@@ -5,9 +5,9 @@
 #include <optional>
 #include <variant>
 
+#include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/processes/what_it_awaits.h"
 
 namespace bruit::workbench {
 namespace {
@@ -22,7 +22,7 @@ struct HeldBack {
 std::optional<HeldBack> take_held_back(NodeProcess& node, maelstrom::MessageReader& reader) {
   // Who waits for its stdin has done all that it will do. Of any other nobody knows whether the end
   // of its stdin made it print.
-  const bool rested = what_it_awaits(node.child().pid()) == Awaits::input;
+  const bool rested = platform::wait_state(node.child().pid()) == platform::WaitState::input;
   const std::string text = node.output_without_stdin();
   const std::string line = text.substr(0, text.find('\n'));
   if (!std::holds_alternative<maelstrom::Message>(reader.read(line))) return std::nullopt;

@@ -206,7 +206,8 @@ std::size_t NodeProcess::unread_bytes() {
 }
 
 bool NodeProcess::has_unread_output() {
-  return bytes_in(out_.native_handle()) > 0 || bytes_in(err_.native_handle()) > 0;
+  pollfd out{.fd = out_.native_handle(), .events = POLLIN, .revents = 0};
+  return ::poll(&out, 1, 0) > 0 || bytes_in(err_.native_handle()) > 0;
 }
 
 std::string NodeProcess::output_without_stdin() {

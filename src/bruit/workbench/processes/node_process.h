@@ -80,7 +80,7 @@ class NodeProcess {
   std::uint64_t line_count() const { return lines_; }
   std::string_view begun_line() const { return out_pending_; }
   std::size_t unread_bytes();
-  // Whether it has printed something that no callback has seen.
+  // Whether it has printed something that no callback has seen, or has closed its stdout.
   bool has_unread_output();
   // It was found out when something was written to it.
   bool stdin_is_closed() const { return stdin_is_closed_; }

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/processes/node_diagnosis.h"
@@ -21,6 +22,7 @@ namespace bruit::workbench {
 namespace {
 
 namespace asio = boost::asio;
+using platform::WaitState;
 
 // A node that leaves this much of its stdin unread is stuck.
 constexpr std::size_t unread_limit = 256 * 1024 * 1024;
@@ -36,6 +38,15 @@ void allow_open_files(rlim_t count) {
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= count) return;
   limit.rlim_cur = std::min(count, limit.rlim_max);
   ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+WaitState wait_state_of(NodeProcess& process) {
+  if (process.unread_bytes() > 0) return WaitState::busy;
+  const WaitState state = platform::wait_state(process.child().pid());
+  // The node may have written or ended just before it was inspected, so these checks come second.
+  // The clock must not advance before the event loop has reported either.
+  if (state == WaitState::input && process.has_unread_output()) return WaitState::busy;
+  return process.child().has_ended() ? WaitState::busy : state;
 }
 
 std::set<pid_t> children_of_this_process() {
@@ -132,8 +143,8 @@ void ProcessHost::look_for_ends() {
     if (stopped_) return;
     if (node->killed || node->frozen) continue;
     ChildProcess& child = node->process.child();
-    while (!child.has_ended() && what_it_awaits(child.pid()) == Awaits::nothing &&
-           std::chrono::steady_clock::now() < deadline) {
+    while (!child.has_ended() && std::chrono::steady_clock::now() < deadline &&
+           platform::wait_state(child.pid()) == WaitState::busy) {
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
     if (child.has_ended()) report_end(*node);
@@ -224,22 +235,20 @@ void ProcessHost::flush() {
   }
 }
 
-Awaits ProcessHost::what_nodes_await() {
-  Awaits whole = Awaits::input;
+ClusterWaitState ProcessHost::wait_state() {
+  ClusterWaitState cluster;
   for (const auto& node : nodes_) {
     if (node->killed || node->frozen || node->waits) continue;
-    NodeProcess& process = node->process;
-    Awaits awaits =
-        process.unread_bytes() > 0 ? Awaits::nothing : what_it_awaits(process.child().pid());
-    // It may have written just before it began to wait, so this comes second.
-    if (awaits == Awaits::input && process.has_unread_output()) awaits = Awaits::nothing;
-    node->waits = awaits == Awaits::input;
-    whole = std::max(whole, awaits);
+    const WaitState state = wait_state_of(node->process);
+    node->waits = state == WaitState::input;
+    cluster.add({.node = node->index, .state = state});
   }
-  if (whole != Awaits::input) return whole;
+  if (cluster.overall != WaitState::input) return cluster;
   // What a node has left to itself may keep the time for it.
-  for (const pid_t pid : living_orphans()) whole = std::max(whole, what_it_awaits(pid));
-  return whole;
+  for (const pid_t pid : living_orphans()) {
+    cluster.add({.node = std::nullopt, .state = platform::wait_state(pid)});
+  }
+  return cluster;
 }
 
 bool ProcessHost::all_rest() const {
@@ -248,7 +257,7 @@ bool ProcessHost::all_rest() const {
 }
 
 std::vector<pid_t> ProcessHost::living_orphans() {
-  std::vector<pid_t> living = children_of(::getpid());
+  std::vector<pid_t> living = platform::children_of(::getpid());
   std::erase_if(living, [this](pid_t pid) {
     const bool is_node = std::any_of(nodes_.begin(), nodes_.end(), [pid](const auto& node) {
       return node->process.child().pid() == pid;

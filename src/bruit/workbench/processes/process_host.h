@@ -21,11 +21,11 @@
 #include "bruit/workbench/hosts/host.h"
 #include "bruit/workbench/hosts/lines.h"
 #include "bruit/workbench/processes/child_process.h"
+#include "bruit/workbench/processes/cluster_wait_state.h"
 #include "bruit/workbench/processes/descendants.h"
 #include "bruit/workbench/processes/guardian.h"
 #include "bruit/workbench/processes/node_log.h"
 #include "bruit/workbench/processes/node_process.h"
-#include "bruit/workbench/processes/what_it_awaits.h"
 
 namespace bruit::workbench {
 
@@ -64,9 +64,9 @@ class ProcessHost : public Host {
   std::string last_words(std::uint32_t node) const override;
   std::string explain_silence(std::uint32_t node) override;
 
-  // What the nodes wait for that are neither dead nor frozen: for time, if one does; else nothing,
-  // if one has something to do; else input. After flush().
-  Awaits what_nodes_await();
+  // Returns what the nodes that are neither killed nor paused are waiting for. Call it after
+  // flush().
+  ClusterWaitState wait_state();
   // Whether all of them were seen waiting for input, and none has got any or begun since.
   bool all_rest() const;
   // Writes what deliver() collected. To be called after a batch of deliveries.

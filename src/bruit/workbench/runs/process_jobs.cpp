@@ -11,6 +11,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/platform/processes.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/runs/test_outcome.h"
 
@@ -42,7 +43,7 @@ std::string last_line(std::string_view text) {
 
 ProcessJobs::ProcessJobs(ProcessJobOptions options)
     : options_(std::move(options)), pace_(options_.width) {
-  for (const pid_t child : children_of(::getpid())) not_ours_.insert(child);
+  for (const pid_t child : platform::children_of(::getpid())) not_ours_.insert(child);
 }
 
 ProcessJobs::~ProcessJobs() { cancel(); }
@@ -56,10 +57,10 @@ std::size_t ProcessJobs::undisturbed_width() const {
 // A test that is killed cannot end what its nodes have left to itself. Each that is ended here may
 // leave others.
 void ProcessJobs::cancel() {
-  running_.clear();
+  while (!running_.empty()) end_job(running_.begin()->first);
   for (bool any = true; any;) {
     any = false;
-    for (const pid_t child : children_of(::getpid())) {
+    for (const pid_t child : platform::children_of(::getpid())) {
       if (not_ours_.contains(child)) continue;
       ::kill(child, SIGKILL);
       wait_for_end(child);
@@ -100,6 +101,13 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
                                JobPace::Clock::now(),
                                test.time_limit + test.recovery + timeout,
                                {}});
+  guardian_.watch(running_.at(ticket).process.pid());
+}
+
+void ProcessJobs::end_job(std::uint64_t ticket) {
+  const pid_t group = running_.at(ticket).process.pid();
+  running_.erase(ticket);
+  guardian_.forget(group);
 }
 
 std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeout) {
@@ -117,7 +125,7 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
           options_.skips_waiting ? done.outcome.waited_for_timers : job.planned);
       last_waited_ = waited;
       pace_.ended(job.began, now, now - job.began - waited);
-      running_.erase(ticket);
+      end_job(ticket);
       return done;
     }
     if (std::chrono::steady_clock::now() >= until) return std::nullopt;

@@ -12,6 +12,7 @@
 #include "bruit/workbench/hunt/test_jobs.h"
 #include "bruit/workbench/processes/child_process.h"
 #include "bruit/workbench/processes/descendants.h"
+#include "bruit/workbench/processes/guardian.h"
 #include "bruit/workbench/runs/job_pace.h"
 
 namespace bruit::workbench {
@@ -52,9 +53,11 @@ class ProcessJobs final : public TestJobs {
     std::string said;  // on stderr
   };
   TestOutcome outcome_of(Job& job);
+  void end_job(std::uint64_t ticket);
 
   ProcessJobOptions options_;
   AdoptOrphans adopt_orphans_;  // of tests that are killed
+  Guardian guardian_;           // kills the tests if this process dies
   std::set<pid_t> not_ours_;    // children that this process had before
   JobPace pace_;
   std::map<std::uint64_t, Job> running_;  // by ticket

@@ -17,6 +17,7 @@ namespace bruit::workbench {
 namespace {
 
 namespace asio = boost::asio;
+using platform::WaitState;
 using std::chrono::steady_clock;
 
 constexpr auto progress_interval = std::chrono::milliseconds(200);
@@ -58,8 +59,8 @@ class FormerSignals {
   void hold_back() {
     if (mask_) return;
     sigset_t set{};
-    ::sigemptyset(&set);
-    for (const int signal : signals) ::sigaddset(&set, signal);
+    sigemptyset(&set);
+    for (const int signal : signals) sigaddset(&set, signal);
     ::pthread_sigmask(SIG_BLOCK, &set, &mask_.emplace());
   }
   ~FormerSignals() {
@@ -116,21 +117,22 @@ class RealTimeRun {
       io_.poll();
       return !engine_.finished();
     });
-    if (engine_.options().skip_waiting) hold_clock(Time{});
+    if (skips_) hold_clock(Time{});
     engine_.start(host_, now());
     proceed();
     if (on_progress_) show_progress();
     io_.run();
     if (on_progress_) on_progress_(engine_.progress(now()));
-    RunTiming timing{
-        .launched = wall_time(Time{}), .first_operation = {}, .last_operation = {}, .ended = {}};
+    RunTiming timing;
+    timing.launched = wall_time(Time{});
     const auto& operations = engine_.history().ops;
     if (first_operation_ && !operations.empty()) {
       timing.first_operation = wall_time(*first_operation_);
       timing.last_operation = wall_time(*first_operation_ + operations.back().time);
     }
     timing.ended = wall_time(now());
-    timing.waited_for_timers = waited_for_timers_;
+    account_real_time();
+    if (engine_.options().skip_waiting) timing.skipping = skip_report_;
     return timing;
   }
 
@@ -168,7 +170,7 @@ class RealTimeRun {
       time = now();
     } while (time - begun < longest_turn && is_due_before(time + shortest_sleep));
     if (!conclude()) return;
-    if (engine_.options().skip_waiting) look_after(short_look_interval);
+    if (skips_) look_after(short_look_interval);
     sleep();
   }
 
@@ -222,26 +224,41 @@ class RealTimeRun {
     });
   }
   void look() {
-    const Awaits awaits = host_.what_nodes_await();
+    const Time time = account_real_time();
+    seen_ = host_.wait_state();
+    const WaitState state = seen_.overall;
+    const bool needs_real_time = state >= WaitState::timer;
     const auto due = engine_.next_due();
-    const bool is_over = awaits == Awaits::input && due && *due > now();
-    if (is_over || awaits == Awaits::time) went_on_at_ = steady_clock::now();
+    const bool is_over = state == WaitState::input && due && *due > time;
+    if (is_over || needs_real_time) went_on_at_ = steady_clock::now();
     const bool may_never_end = steady_clock::now() - went_on_at_ >
                                (engine_.phase() < Phase::load ? longest_start : longest_hold);
-    if (awaits == Awaits::time) waited_for_timers_ += long_look_interval;
-    if (awaits == Awaits::time || may_never_end || !due) {
+    if (needs_real_time || may_never_end || !due) {
       let_clock_go();
       sleep();
       look_after(long_look_interval);
-    } else if (awaits == Awaits::nothing) {
+    } else if (state == WaitState::busy) {
       if (!held_) hold_clock(now());
       look_after(look_interval_);
       look_interval_ = std::min<steady_clock::duration>(2 * look_interval_, middle_look_interval);
     } else {
       look_interval_ = short_look_interval;
-      hold_clock(std::max(*due, now()));
+      if (!held_) hold_clock(now());
+      skip_to(std::max(*due, account_real_time()));
       proceed_by_one();
     }
+  }
+
+  // Attributes the time since the last call to the state in which the nodes were last seen.
+  Time account_real_time() {
+    const Time time = now();
+    const Duration elapsed = time - std::exchange(accounted_until_, time);
+    if (elapsed > Duration::zero()) skip_report_.add_real_time(elapsed, seen_);
+    return time;
+  }
+  void skip_to(Time time) {
+    skip_report_.add_skipped(time - std::exchange(accounted_until_, time));
+    hold_clock(time);
   }
 
   bool is_due_before(Time time) const {
@@ -286,7 +303,10 @@ class RealTimeRun {
   std::optional<steady_clock::time_point> looks_at_;
   steady_clock::duration look_interval_ = short_look_interval;
   Duration skipped_{};
-  Duration waited_for_timers_{};
+  const bool skips_ = engine_.options().skip_waiting && platform::can_observe_waiting();
+  SkipReport skip_report_{engine_.options().nodes, skips_};
+  ClusterWaitState seen_;
+  Time accounted_until_{};
   std::optional<Time> first_operation_;
 };
 

@@ -11,6 +11,7 @@
 #include "bruit/workbench/checkers/conduct_log.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/processes/child_process.h"
+#include "bruit/workbench/runs/skip_report.h"
 
 namespace bruit::workbench {
 
@@ -21,9 +22,7 @@ struct RunTiming {
   std::optional<WallTime> first_operation;  // time zero of the history
   std::optional<WallTime> last_operation;   // its completion
   WallTime ended;                           // all processes have gone
-  // With TestOptions::skip_waiting: how long some node waited for a moment of its own, so that
-  // the order of events also depends on the machine.
-  Duration waited_for_timers{};
+  std::optional<SkipReport> skipping;       // with TestOptions::skip_waiting
 };
 
 // Runs the engine to its end with node processes. SIGINT, SIGTERM and SIGHUP end the load early;

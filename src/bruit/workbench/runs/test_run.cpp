@@ -237,10 +237,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
     extra.set("answer-times", std::move(times));
   }
   if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
-  if (options.skip_waiting) {
-    extra.set("waited-for-timers",
-              std::chrono::duration<double>(run.timing.waited_for_timers).count());
-  }
+  if (run.timing.skipping) run.timing.skipping->add_to(extra);
   Conclusion(engine, conduct, store, recording).draw(run, std::move(extra), std::nullopt, trace);
   return run;
 }

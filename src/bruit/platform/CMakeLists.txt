@@ -1,0 +1,15 @@
+# An object library: its objects become part of each archive that uses it, so users have no further library to link.
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  set(native linux)
+else()
+  set(native posix)
+endif()
+set(BRUIT_PLATFORM ${native} CACHE STRING "Implementation of src/bruit/platform: linux or posix")
+if(NOT BRUIT_PLATFORM MATCHES "^(${native}|posix)$")
+  message(FATAL_ERROR "BRUIT_PLATFORM is \"${BRUIT_PLATFORM}\". Use posix or, on Linux, linux.")
+endif()
+
+file(GLOB sources CONFIGURE_DEPENDS *.cpp ${BRUIT_PLATFORM}/*.cpp)
+add_library(bruit_platform OBJECT ${sources})
+target_include_directories(bruit_platform PRIVATE "${PROJECT_SOURCE_DIR}/src")
+bruit_unite(bruit_platform)
