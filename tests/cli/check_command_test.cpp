@@ -160,19 +160,19 @@ TEST(CheckCommand, BadArgumentsAreErrors) {
   const std::string file = recorded("txn-list-append-correct");
   const Finished workload = check({"-w", "txn", file});
   EXPECT_EQ(workload.code, 254);
-  EXPECT_THAT(workload.err, HasSubstr("txn is not a workload whose histories can be judged"));
+  EXPECT_THAT(workload.err, HasSubstr("txn is not a workload"));
   const Finished model =
       check({"-w", "txn-list-append", file, "--consistency-models", "serialisable"});
   EXPECT_EQ(model.code, 254);
   EXPECT_THAT(model.err, HasSubstr("serialisable is not a consistency model; expected "));
   EXPECT_EQ(check({"-w", "echo", file, "--complete"}).code, 254);
-  EXPECT_EQ(check({file}).code, 254);
+  EXPECT_EQ(check({file}).code, 0);
 }
 
 TEST(CheckCommand, AHistoryOfAnotherWorkloadIsAnError) {
   const Finished finished = check({"-w", "echo", recorded("g-counter-lost")});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("is in this history; it is of another workload than echo"));
+  EXPECT_THAT(finished.err, HasSubstr("is of another workload than echo"));
 }
 
 TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {

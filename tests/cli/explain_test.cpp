@@ -113,7 +113,7 @@ TEST_F(Explain, ReadsATraceThatWasBrokenOff) {
   std::ofstream(folder.path() / "trace.jsonl") << trace.substr(0, trace.size() / 2);
   const Finished finished = explain({folder.path().string(), "0"}, store());
   EXPECT_EQ(finished.code, 0);
-  EXPECT_THAT(finished.err, HasSubstr("the trace has no last line; the run was broken off"));
+  EXPECT_THAT(finished.err, HasSubstr("the trace has no last line: the run was interrupted"));
   EXPECT_THAT(finished.out, StartsWith("value 0: "));
 }
 
@@ -147,7 +147,7 @@ TEST(ExplainInWords, ALogThatLostAMessage) {
       HasSubstr("put message 1 of key \"k\" at offset 0."));
   EXPECT_EQ(explained(sent + "{:index 5, :time 5, :type :ok, :process 0, :f :poll, :value [[:poll "
                              "{\"k\" [[0 1] [1 2]]}]]}\n"),
-            "Nothing is wrong with this history.\n");
+            "The checkers found no anomaly in the history.\n");
 }
 
 TEST(ExplainInWords, AnAbortedRead) {

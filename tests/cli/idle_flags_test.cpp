@@ -40,7 +40,7 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
       {{"explore", "--retry-first", "9ms"}, "expected --strategy reliable-flood or tree"},
       {{"explore", "--list", "--json", "x"}, "--list"},
       {{"hunt", "--strategy", "rounds", "--strict"}, "it is for programs; expected --bin"},
-      {{"report", "--trace", program("bruit"), "other"}, "--trace: takes the place of RUN"},
+      {{"report", "--trace", program("bruit"), "other"}, "--trace: replaces RUN"},
       {{"sweep", "--csv", "x", "merge", "y"}, "--csv: stands before merge"},
   };
   for (const auto& [words, said] : commands) {

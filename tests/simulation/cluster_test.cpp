@@ -405,11 +405,13 @@ TEST_F(ServiceTest, SeqKvRemembersThirtyTwoStates) {
   EXPECT_GE(std::stoll(run("n1", "seq-kv", "read")), 69);
 }
 
-TEST_F(ServiceTest, LwwKvKeepsOneOfTwoWritesInTheEnd) {
-  for (int value = 1; value <= 8; ++value) run("n0", "lww-kv", "write", 0, value);
+TEST_F(ServiceTest, LwwKvNeverMergesItsReplicas) {
+  run("n0", "lww-kv", "write", 0, 7);
   for (int i = 0; i < 50; ++i) run("n0", "lww-kv", "read_or");
-  const std::string last = run("n0", "lww-kv", "read");
-  for (int i = 0; i < 20; ++i) EXPECT_EQ(run("n1", "lww-kv", "read"), last);
+  int found = 0;
+  for (int i = 0; i < 40; ++i) found += run("n1", "lww-kv", "read") == "7" ? 1 : 0;
+  EXPECT_GT(found, 0);
+  EXPECT_LT(found, 40);
   EXPECT_EQ(run("n0", "lww-kv", "create", 9, 6), "false");
 }
 

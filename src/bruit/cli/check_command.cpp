@@ -6,16 +6,21 @@
 #include <CLI/Error.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <string>
+#include <system_error>
 
 #include "bruit/cli/commands.h"
+#include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/run_folder.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
+#include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/verdict/model_remark.h"
@@ -26,20 +31,35 @@ namespace {
 std::string check_recorded_workload(const std::string& name) {
   const auto names = workbench::workload_list();
   if (std::find(names.begin(), names.end(), name) != names.end()) return {};
-  return fmt::format("{} is not a workload whose histories can be judged; expected {}", name,
-                     fmt::join(names, ", "));
+  return fmt::format("{} is not a workload; expected {}", name, fmt::join(names, ", "));
 }
 
 struct CheckCommand {
   workbench::JudgeOptions options;
   std::string file;
+  std::string store = "store";
   std::string availability;
   bool as_json = false;
 
+  // If `file` names a run, replaces it with the run's history, and takes the settings that no flag
+  // gives from the run.
+  void resolve_run() {
+    namespace fs = std::filesystem;
+    std::error_code ignored;
+    const fs::path directory = fs::exists(file, ignored) ? fs::path(file) : fs::path(store) / file;
+    if (!fs::is_directory(directory, ignored)) return;
+    const RunCheck check =
+        plan_check(directory, workbench::read_stored_results(directory), options);
+    file = check.history.string();
+    options = check.options;
+    if (!check.note.empty()) workbench::say("note: {}\n", check.note);
+  }
+
   int run() {
-    if (!availability.empty()) options.availability = parse_availability(availability);
     const workbench::Judgement judgement = [&] {
       try {
+        resolve_run();
+        if (!availability.empty()) options.availability = parse_availability(availability);
         return workbench::judge_history_file(file, options);
       } catch (const workbench::HistoryError& error) {
         throw CLI::ValidationError("HISTORY", error.what());
@@ -49,6 +69,7 @@ struct CheckCommand {
     fmt::print("{}", as_json ? workbench::results_json(results) : workbench::results_edn(results));
     std::fflush(stdout);
     if (!judgement.words.empty()) workbench::say("{}", judgement.words);
+    for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
     const std::string remark =
         options.models ? workbench::remark_on_models(*options.models) : std::string();
     if (!remark.empty()) workbench::say("note: {}\n", remark);
@@ -67,30 +88,40 @@ struct CheckCommand {
 }  // namespace
 
 void add_check_command(CLI::App& app, int& exit_code) {
-  auto* command = app.add_subcommand("check", "Judge a recorded history, and say why it is wrong");
+  auto* command =
+      app.add_subcommand("check", "Check a recorded history, and explain what is wrong with it");
   const auto state = std::make_shared<CheckCommand>();
   command
-      ->add_option(
-          "-w,--workload", state->options.workload,
-          fmt::format("What the history is of: {}", fmt::join(workbench::workload_list(), ", ")))
-      ->check(check_recorded_workload, "")
-      ->required();
-  command->add_option("history", state->file, "history.edn, which may be compressed by gzip")
+      ->add_option("-w,--workload", state->options.workload,
+                   fmt::format("Use the checker of this workload: {}. Default: the run's workload, "
+                               "or the one that the operations identify",
+                               fmt::join(workbench::workload_list(), ", ")))
+      ->check(check_recorded_workload, "");
+  command
+      ->add_option("history", state->file,
+                   "Check this history (EDN, JSON or JSON Lines, plain or gzip) or this run (a "
+                   "directory, or a name in the store such as `latest`)")
       ->type_name("HISTORY")
       ->required();
   command->add_option("--consistency-models", state->options.models,
-                      "What transactions are held against, with commas between them. "
-                      "Default: strict-serializable");
+                      "Check transactions against these models, separated by commas. Default: the "
+                      "run's models, or strict-serializable");
   command->add_flag("--complete", state->options.complete,
-                    "Also tell the kinds of cycles that the original does not come upon");
-  command->add_option("--availability", state->availability,
-                      "Share of operations that must succeed: total, or a fraction from 0 to 1");
+                    "Also check what Maelstrom ignores, such as stale register reads and counter "
+                    "reads out of bounds. A check that compared nothing is then unknown");
+  command->add_flag(
+      "--workload-only", state->options.workload_only,
+      "Let the workload's checker alone decide, as Knossos and Elle do: ignore :stats "
+      "and :availability");
+  command->add_option(
+      "--availability", state->availability,
+      "Require this share of operations to succeed: total, or a fraction from 0 to 1");
   command->add_flag("--json", state->as_json, "Print JSON instead of EDN");
+  add_store_option(*command, state->store);
   command->footer(
-      "Reads histories of Maelstrom and Jepsen, and those of `bruit test`. Prints the part of "
-      "results.edn that the history decides, and on stderr, in words, what is wrong. Exit codes: 0 "
-      "valid, 1 invalid, 2 unknown, 254 bad arguments, or a history that cannot be read or is of "
-      "another workload.");
+      "Reads histories of Maelstrom, Jepsen and `bruit test`. Prints the results on stdout and the "
+      "explanation on stderr. Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, or a "
+      "history that cannot be read or is of another workload.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

@@ -26,6 +26,7 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
+#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/verdict/verdict.h"
@@ -49,6 +50,7 @@ constexpr report::Bounds bounds{.messages = 20'000'000,
 struct ExplainCommand {
   RunArgument run;
   std::string value;
+  std::optional<std::string> models;
   bool as_json = false;
 
   static report::RunRecord read(const fs::path& folder) {
@@ -58,8 +60,6 @@ struct ExplainCommand {
     } catch (const report::RunError& error) {
       throw CLI::ValidationError("RUN", error.what());
     } catch (const workbench::TraceError& error) {
-      throw CLI::ValidationError("RUN", error.what());
-    } catch (const workbench::HistoryError& error) {
       throw CLI::ValidationError("RUN", error.what());
     }
   }
@@ -110,69 +110,51 @@ struct ExplainCommand {
     return best ? fmt::format("; the nearest is {}", *best) : "";
   }
 
-  // Of runs without a trace the folder tells, store/<workload>/<time>, and if not that, the
-  // history.
-  static std::optional<workbench::Workload> workload_of(const report::RunRecord& record,
-                                                        const fs::path& folder) {
-    if (const auto known = workbench::parse_workload(record.workload)) return known;
-    std::error_code ignored;
-    const fs::path real = fs::weakly_canonical(folder, ignored);
-    if (const auto known = workbench::parse_workload(real.parent_path().filename().string())) {
-      return known;
-    }
-    for (const auto& op : record.history.ops) {
-      if (op.f == "broadcast") return workbench::Workload::broadcast;
-      if (op.f == "send" || op.f == "poll") return workbench::Workload::kafka;
-      if (op.f == "generate") return workbench::Workload::unique_ids;
-      if (op.f == "echo") return workbench::Workload::echo;
-      if (op.f == "cas" || op.f == "write") return workbench::Workload::lin_kv;
-      const auto* const value = std::get_if<workbench::Edn>(&op.value);
-      if (op.f != "txn" || value == nullptr) continue;
-      const std::string text = to_string(*value);
-      if (text.find("[:append ") != std::string::npos) return workbench::Workload::txn_list_append;
-      if (text.find("[:w ") != std::string::npos) return workbench::Workload::txn_rw_register;
-    }
-    return std::nullopt;
-  }
-
-  // The verdict as it was given when the run had ended; nothing of runs that others recorded.
+  // The verdict that the run stored. Maelstrom stores only :valid?, without reasons.
   static std::string verdict_text(const report::RunRecord& record) {
-    const auto verdict = workbench::stored_verdict(record.results);
-    if (!verdict) return {};
-    const bool is_unknown = verdict->validity == workbench::Validity::unknown;
-    return fmt::format("{} {}.\n{}", is_unknown ? "Validity is" : "The test is", verdict->line(),
-                       verdict->details());
+    if (const auto verdict = workbench::stored_verdict(record.results)) {
+      const bool is_unknown = verdict->validity == workbench::Validity::unknown;
+      return fmt::format("{} {}.\n{}", is_unknown ? "Validity is" : "The test is", verdict->line(),
+                         verdict->details());
+    }
+    const workbench::Edn* const valid = record.results.at("valid?");
+    if (valid == nullptr) return record.passed == false ? "The test failed.\n" : "";
+    if (*valid == workbench::Edn(true)) return "The stored verdict is valid.\n";
+    std::vector<std::string> failed;
+    for (const auto& [name, section] : record.results.get_if<workbench::EdnMap>()->entries) {
+      const workbench::Edn* const part = section.at("valid?");
+      if (part != nullptr && *part != workbench::Edn(true)) failed.push_back(to_string(name));
+    }
+    return fmt::format("The stored verdict is {}{}.\n",
+                       *valid == workbench::Edn(false) ? "INVALID" : "unknown",
+                       failed.empty() ? "" : ", because of " + workbench::enumerate(failed));
   }
 
-  // What the run was held against, as its results say it.
-  static std::optional<std::string> models_of(const report::RunRecord& record) {
-    const workbench::Edn* const models = record.results.at("consistency-models");
-    const auto* text = models == nullptr ? nullptr : models->get_if<std::string>();
-    return text == nullptr ? std::nullopt : std::optional(*text);
+  // Checks the history of the run again, with the run's own settings.
+  std::string check_again(const report::RunRecord& record, const fs::path& folder) const {
+    const RunCheck check =
+        plan_check(folder, record.results, {.workload = record.workload, .models = models});
+    const auto judgement = workbench::judge_history_file(check.history.string(), check.options);
+    std::string text = check.note.empty() ? "" : check.note + "\n";
+    text += judgement.words.empty() ? "The checkers found no anomaly in the history.\n"
+                                    : judgement.words;
+    for (const std::string& note : judgement.notes) text += fmt::format("note: {}\n", note);
+    return text;
   }
 
   // Runs whose values are not followed from node to node.
   int explain_as_a_whole(const report::RunRecord& record, const fs::path& folder,
                          workbench::Workload workload) const {
-    const std::string name(to_string(workload));
     if (!value.empty()) {
-      throw CLI::ValidationError("VALUE", "runs of " + name + " are explained as a whole");
+      throw CLI::ValidationError(
+          "VALUE",
+          fmt::format("runs of {} are explained as a whole; omit the value", to_string(workload)));
     }
-    const std::string verdict = verdict_text(record);
-    const bool is_of_txn = has_transactions(workload);
-    std::string words;
     // Of transactions and logs there is more to say than the verdict's few lines.
-    if (verdict.empty() || is_of_txn || workload == workbench::Workload::kafka) {
-      workbench::JudgeOptions options{.workload = name};
-      if (is_of_txn) options.models = models_of(record);
-      try {
-        words = workbench::judge_history_file((folder / "history.edn").string(), options).words;
-      } catch (const workbench::HistoryError& error) {
-        throw CLI::ValidationError("RUN", error.what());
-      }
-      if (words.empty()) words = "Nothing is wrong with this history.\n";
-    }
-    print(folder, verdict, words);
+    const bool needs_check = !workbench::stored_verdict(record.results) ||
+                             has_transactions(workload) || workload == workbench::Workload::kafka;
+    const std::string words = needs_check ? check_again(record, folder) : "";
+    print(folder, verdict_text(record), words + report::stale_reply_reason(record));
     return exit_valid;
   }
 
@@ -186,20 +168,33 @@ struct ExplainCommand {
   }
 
   int run_command() {
+    try {
+      return explain_run();
+    } catch (const workbench::HistoryError& error) {
+      throw CLI::ValidationError("RUN", error.what());
+    }
+  }
+
+  int explain_run() {
     // After --trace FILE the only argument left is a value.
     if (!run.trace.empty() && value.empty() && run.run != RunArgument().run) {
       value = std::exchange(run.run, RunArgument().run);
     }
     const fs::path folder = run.folder();
-    const report::RunRecord record = read(folder);
-    const auto workload = workload_of(record, folder);
+    report::RunRecord record = read(folder);
+    if (record.workload.empty() && !record.history.ops.empty() && fs::is_directory(folder) &&
+        broadcast_values(record).empty()) {
+      record.workload = plan_check(folder, record.results, {}).options.workload;
+    }
+    const auto workload = workbench::parse_workload(record.workload);
     if (workload && *workload != workbench::Workload::broadcast) {
       return explain_as_a_whole(record, folder, *workload);
     }
     if (record.history.ops.empty()) {
       const std::string verdict = verdict_text(record);
       if (verdict.empty()) {
-        throw CLI::ValidationError("RUN", "its clients did nothing: there is nothing to explain");
+        throw CLI::ValidationError(
+            "RUN", "the run has no client operations, so there is nothing to explain");
       }
       print(folder, verdict, {});
       return exit_valid;
@@ -213,15 +208,15 @@ struct ExplainCommand {
     }
     if (record.has_trace && !record.complete) {
       workbench::say(
-          "note: the trace has no last line; the run was broken off, and what "
-          "came after is not known\n");
+          "note: the trace has no last line: the run was interrupted, so later events are "
+          "missing\n");
     }
     if (record.left_out > 0) {
       workbench::say("note: the trace reached its limit; {} later events are not in it\n",
                      record.left_out);
     }
     if (record.messages.size() < record.message_count) {
-      workbench::say("note: only the first {} of {} messages are looked at\n",
+      workbench::say("note: only the first {} of {} messages are analysed\n",
                      record.messages.size(), record.message_count);
     }
     if (as_json) {
@@ -229,14 +224,19 @@ struct ExplainCommand {
       return exit_valid;
     }
     if (value.empty()) {
-      const std::string verdict = verdict_text(record);
+      std::string verdict = verdict_text(record);
+      if (!record.has_trace && !workbench::stored_verdict(record.results)) {
+        verdict += check_again(record, folder);
+      }
       fmt::print("{}{}", verdict, verdict.empty() ? "" : "\n");
     }
     if (values.empty()) {
       fmt::print("Nothing was broadcast in this run.\n");
       return exit_valid;
     }
-    if (chosen.empty()) {
+    if (chosen.empty() && record.has_trace && !record.complete) {
+      fmt::print("The trace ends early. No read missed a known value until then.\n");
+    } else if (chosen.empty()) {
       fmt::print(
           "{} was in time: no read that began after it was known missed it.\n",
           values.size() == 1 ? "The only value" : fmt::format("Each of {} values", values.size()));
@@ -263,22 +263,23 @@ struct ExplainCommand {
 }  // namespace
 
 void add_explain_command(CLI::App& app, int& exit_code) {
-  auto* command = app.add_subcommand("explain",
-                                     "Say why a run is not valid, and of broadcasts why a value "
-                                     "was late or lost, with the messages");
+  auto* command = app.add_subcommand(
+      "explain", "Explain why a run is invalid, or why a broadcast value was late or lost");
   const auto state = std::make_shared<ExplainCommand>();
   add_run_argument(*command, state->run)->capture_default_str();
   command
       ->add_option("value", state->value,
-                   "A value that was broadcast. Without it, the three that were worst")
+                   "Explain this broadcast value. Default: the three worst values")
       ->type_name("VALUE");
-  command->add_flag("--json", state->as_json, "As JSON, times in milliseconds");
+  command->add_option("--consistency-models", state->models,
+                      "Check transactions against these models, separated by commas. Default: the "
+                      "run's models");
+  command->add_flag("--json", state->as_json, "Print JSON, with times in milliseconds");
   command->footer(
-      "Of other workloads than broadcast it says what is wrong with the run as a whole.\n"
-      "RUN may also be a trace alone, as `bruit sim --trace` writes it. Reads the run's trace, or "
-      "history.edn where there is none, as in runs of Maelstrom.\n"
-      "Exit codes: 0 explained, 254 bad arguments, no such run or value, or files that cannot be "
-      "read.");
+      "For workloads other than broadcast, it explains the run as a whole.\n"
+      "It reads the run's trace, or history.edn if there is no trace, as in Maelstrom's runs. RUN "
+      "may also be a trace written by `bruit sim --trace`.\n"
+      "Exit status: 0 explained, 254 bad arguments, no such run or value, or unreadable files.");
   command->callback([state, &exit_code] { exit_code = state->run_command(); });
 }
 

@@ -5,8 +5,13 @@
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
 #include <system_error>
+#include <utility>
 
 #include "bruit/cli/flags/recording_flags.h"
+#include "bruit/cli/flags/test_flags.h"
+#include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/run_settings.h"
+#include "bruit/workbench/history/workload_inference.h"
 
 namespace bruit::cli {
 
@@ -15,29 +20,59 @@ namespace fs = std::filesystem;
 fs::path RunArgument::folder() const {
   std::error_code ignored;
   if (!trace.empty() && run != RunArgument().run) {
-    throw CLI::ValidationError("--trace", "takes the place of RUN; give one of them");
+    throw CLI::ValidationError("--trace", "replaces RUN; give only one of them");
   }
   if (!trace.empty()) return trace;
   if (fs::is_directory(run, ignored) || fs::is_regular_file(run, ignored)) return run;
   const fs::path below = fs::path(store) / run;
   if (fs::is_directory(below, ignored)) return below;
   throw CLI::ValidationError(
-      "RUN", fmt::format("there is no run {}: neither a folder of this name nor {}; expected a "
-                         "run's folder, `latest`, or a trace",
+      "RUN", fmt::format("there is no run {}: neither that directory nor {} exists; expected a "
+                         "run's directory, `latest`, or a trace",
                          run, below.string()));
 }
 
 CLI::Option* add_run_argument(CLI::App& app, RunArgument& argument) {
-  auto* option =
-      app.add_option("run", argument.run,
-                     "A run's folder, a name below the store (`latest`), or a trace of `bruit sim`")
-          ->type_name("RUN");
+  auto* option = app.add_option("run", argument.run,
+                                "Read this run: a directory, a name in the store (`latest`), or a "
+                                "trace of `bruit sim`")
+                     ->type_name("RUN");
   app.add_option("--trace", argument.trace,
-                 "Instead of RUN: a trace, as `bruit sim --trace` writes it")
+                 "Read this trace, written by `bruit sim --trace`, instead of RUN")
       ->type_name("FILE")
       ->check(CLI::ExistingFile);
   add_store_option(app, argument.store);
   return option;
+}
+
+RunCheck plan_check(const fs::path& directory, const workbench::Edn& results,
+                    workbench::JudgeOptions options) {
+  const auto history = workbench::find_history(directory);
+  if (!history) {
+    throw workbench::HistoryError(directory.string(), 0,
+                                  "the directory has no history.edn; expected the directory of one "
+                                  "run, such as store/latest");
+  }
+  const workbench::RunSettings settings = workbench::read_run_settings(directory, results);
+  if (options.workload.empty()) {
+    options.workload = to_string(settings.workload ? *settings.workload
+                                                   : workbench::infer_workload(history->string()));
+  }
+  if (settings.availability) options.availability = parse_availability(*settings.availability);
+  const auto workload = workbench::parse_workload(options.workload);
+  std::string note;
+  if (workload && has_transactions(*workload)) {
+    const char* source = "as --consistency-models asks";
+    if (!options.models) {
+      options.models = settings.models.value_or("strict-serializable");
+      source = settings.models || settings.has_command_line
+                   ? "as in the run"
+                   : "the default, because the run does not record its model; choose another with "
+                     "--consistency-models";
+    }
+    note = fmt::format("Transactions are checked against {}, {}.", *options.models, source);
+  }
+  return {.history = *history, .options = std::move(options), .note = std::move(note)};
 }
 
 }  // namespace bruit::cli

@@ -5,6 +5,9 @@
 #include <filesystem>
 #include <string>
 
+#include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/runs/recorded_history.h"
+
 namespace bruit::cli {
 
 struct RunArgument {
@@ -19,5 +22,18 @@ struct RunArgument {
 
 // The argument `run` and the option --store. `argument` outlives the parsing.
 CLI::Option* add_run_argument(CLI::App& app, RunArgument& argument);
+
+// How to check a stored run again.
+struct RunCheck {
+  std::filesystem::path history;
+  workbench::JudgeOptions options;
+  std::string note;  // names the consistency models and their source; empty without transactions
+};
+
+// Completes `options` with the workload, the models and the availability goal that the run in
+// `directory` used. `results` are its stored results, or nil. Throws workbench::HistoryError if the
+// directory has no history, or if the workload is neither recorded nor evident.
+RunCheck plan_check(const std::filesystem::path& directory, const workbench::Edn& results,
+                    workbench::JudgeOptions options);
 
 }  // namespace bruit::cli

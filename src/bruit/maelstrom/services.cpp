@@ -117,28 +117,13 @@ json::object SequentialStore::answer(const Message& request) {
   return std::move(change.answer);
 }
 
-void LastWriteWinsStore::merge(const Replica& from, Replica& to) {
-  to.clock = std::max(to.clock, from.clock);
-  for (const auto& [key, entry] : from.entries) {
-    const auto [mine, is_new] = to.entries.try_emplace(key, entry);
-    if (!is_new && entry.time >= mine->second.time) mine->second = entry;
-  }
-}
-
 json::object LastWriteWinsStore::answer(const Message& request) {
   const std::string key = key_of(request.body);
-  const std::uint64_t source = random_.below(replicas_.size());
-  const std::uint64_t destination = random_.below(replicas_.size());
-  if (source != destination) merge(replicas_[source], replicas_[destination]);
-
-  Replica& replica = replicas_[random_.below(replicas_.size())];
-  const auto found = replica.entries.find(key);
+  auto& replica = replicas_[random_.below(replicas_.size())];
+  const auto found = replica.find(key);
   Change change =
-      execute(request.body, found == replica.entries.end() ? nullptr : &found->second.value,
-              Creation::ignored);
-  if (change.written) {
-    replica.entries.insert_or_assign(key, Entry{replica.clock++, *std::move(change.written)});
-  }
+      execute(request.body, found == replica.end() ? nullptr : &found->second, Creation::ignored);
+  if (change.written) replica.insert_or_assign(key, *std::move(change.written));
   return std::move(change.answer);
 }
 

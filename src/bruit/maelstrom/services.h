@@ -69,28 +69,17 @@ class SequentialStore : public Service {
   std::map<std::string, std::uint64_t> seen_;  // state seen last, by caller
 };
 
-// lww-kv: two replicas, each with a Lamport clock. Before each operation a random one takes over
-// what is newer at a random one; then a random one answers. Of two writes the one with the higher
-// timestamp stays, which need not be the later one, and the other is lost. There is no
-// create_if_not_exists.
+// lww-kv: two replicas, of which a random one executes each operation. They never exchange writes:
+// Maelstrom computes a merge before each operation but discards it. A value written once is
+// therefore missing from half of all reads, forever. There is no create_if_not_exists.
 class LastWriteWinsStore : public Service {
  public:
   explicit LastWriteWinsStore(std::uint64_t seed) : random_(seed) {}
   json::object answer(const Message& request) override;
 
  private:
-  struct Entry {
-    std::uint64_t time = 0;
-    json::value value;
-  };
-  struct Replica {
-    std::uint64_t clock = 0;
-    std::map<std::string, Entry> entries;
-  };
-  static void merge(const Replica& from, Replica& to);
-
   Random random_;
-  std::array<Replica, 2> replicas_;
+  std::array<std::map<std::string, json::value>, 2> replicas_;
 };
 
 // lin-tso: 0, 1, 2, ...

@@ -98,7 +98,8 @@ TEST_F(LinKvChecker, AReadOfNilFitsAnyStateAsInKnossos) {
   EXPECT_EQ(verdict(), Validity::valid);
 }
 
-TEST_F(LinKvChecker, ThrowsForAValueWithoutAKey) {
+TEST_F(LinKvChecker, ThrowsIfOnlySomeValuesHaveAKey) {
+  done("write", "[0 3]", "[0 3]");
   done("write", "3", "3");
   EXPECT_THROW(check_lin_kv(builder.history()), std::invalid_argument);
 }

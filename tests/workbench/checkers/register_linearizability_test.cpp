@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/checkers/register_depth_first.h"
 
 namespace bruit::workbench::register_linearizability_test {
 namespace {
@@ -133,6 +134,7 @@ TEST(RegisterLinearizability, AgreesWithTryingEveryOrder) {
     const bool expected = TriesEverything(history).linearizable();
     (expected ? valid : invalid) += 1;
     ASSERT_EQ(verdict(history), expected ? Validity::valid : Validity::invalid) << "seed " << seed;
+    ASSERT_EQ(search_depth_first(history, 1'000'000).validity, verdict(history)) << "seed " << seed;
     if (shape.lies == 0) {
       ASSERT_TRUE(expected) << "seed " << seed;
     }
@@ -245,16 +247,18 @@ TEST(RegisterLinearizability, IsUnknownWhereItsLimitsEnd) {
   for (std::uint32_t i = 0; i < 12; ++i) history.push_back(cas(i % 3, (i + 1) % 3, i, 100 + i));
   EXPECT_EQ(verdict(history), Validity::valid);
   using Limit = LinearizabilityResult::Limit;
-  const auto few = check_register(history, {.configurations = 20});
+  const auto few = check_register(history, {.configurations = 20, .depth_first_work = 0});
   EXPECT_EQ(few.validity, Validity::unknown);
   EXPECT_EQ(few.limit, Limit::configurations);
-  const auto hasty = check_register(history, {.comparisons = 20});
+  const auto hasty = check_register(history, {.comparisons = 20, .depth_first_work = 0});
   EXPECT_EQ(hasty.validity, Validity::unknown);
   EXPECT_EQ(hasty.limit, Limit::comparisons);
 
   history.clear();
   for (std::uint32_t i = 0; i < 300; ++i) history.push_back(write(1, i, never));
-  const auto crowded = check_register(history);
+  history.push_back(read(1, 300, 301));
+  EXPECT_EQ(verdict(history), Validity::valid);
+  const auto crowded = check_register(history, {.depth_first_work = 0});
   EXPECT_EQ(crowded.validity, Validity::unknown);
   EXPECT_EQ(crowded.limit, Limit::open_operations);
 }
@@ -264,6 +268,14 @@ TEST(RegisterLinearizability, ThousandsOfOperationsByTwentyBusyClientsStayCheap)
   const auto result = check_register(random_history({20, 10'000, 5, 0, 0}, random));
   EXPECT_EQ(result.validity, Validity::valid);
   EXPECT_LT(result.configurations_most, 5'000U);
+}
+
+TEST(RegisterLinearizability, DecidesValidHistoriesWithManyTimeouts) {
+  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    Random random(seed, 3);
+    const auto history = random_history({5, 1'000, 5, 0.15, 0}, random);
+    EXPECT_EQ(check_register(history, {.comparisons = 10'000}).validity, Validity::valid) << seed;
+  }
 }
 
 TEST(RegisterLinearizability, SoDoTenUnknownOutcomes) {

@@ -80,8 +80,8 @@ TEST(EdnParser, SaysWhereAnErrorIsAndWhatWasExpected) {
             "2:3: expected ')' that closes the '(' here, found the end of the text");
   EXPECT_EQ(error_of("\n\"abc"),
             "2:1: expected '\"' that closes the string here, found the end of the text");
-  EXPECT_EQ(error_of("{:a 1 :a 2}"), "1:1: the key ':a' is there twice");
-  EXPECT_EQ(error_of("#{[1] [1]}"), "1:1: the set item '[1]' is there twice");
+  EXPECT_EQ(error_of("{:a 1 :a 2}"), "1:1: the key ':a' is given twice");
+  EXPECT_EQ(error_of("#{[1] [1]}"), "1:1: the set item '[1]' is given twice");
   EXPECT_EQ(error_of("[#_]"), "1:4: expected a value, found ']'");
   EXPECT_EQ(error_of("#tag"),
             "1:1: expected a value after the tag #tag, found the end of the text");
@@ -104,7 +104,7 @@ TEST(EdnParser, HasALimitOnNesting) {
     return std::string(depth, '[') + std::string(depth, ']');
   };
   EXPECT_NO_THROW(parse_edn(nested(edn_depth_max)));
-  EXPECT_EQ(error_of(nested(edn_depth_max + 2)), "1:258: nested deeper than 256 levels");
+  EXPECT_EQ(error_of(nested(edn_depth_max + 2)), "1:1102: nested deeper than the limit of 1100 levels");
   for (const std::string_view part : {"(", "[", "{1 ", "#{", "#a ", "#_", "#_ #_ "}) {
     std::string text;
     for (int i = 0; i < 100'000; ++i) text += part;

@@ -180,23 +180,19 @@ TEST(HistoryReader, SaysWhichLineIsWrongAndWhatWasExpected) {
             "history.edn:2: column 1: expected an operation {:index .. :time .. :type .. ..}, "
             "found '['");
   const std::string start = "{:type :ok :process 3 :f :read :value nil ";
-  EXPECT_EQ(second_line(start + "}"),
-            "history.edn:2: column 1: expected :index to be a position, at least 0, found nothing");
-  EXPECT_EQ(second_line(start + ":index 1}"),
-            "history.edn:2: column 1: expected :time to be nanoseconds, found nothing");
   EXPECT_EQ(second_line(start + ":index 0 :time 6}"),
             "history.edn:2: column 1: expected :index to be above 0, that of the operation before, "
             "found 0");
-  EXPECT_EQ(second_line("{:index 1 :time -1}"),
-            "history.edn:2: column 17: expected :time to be nanoseconds, at least 0, found '-1'");
+  EXPECT_EQ(second_line("{:index 1 :time -2}"),
+            "history.edn:2: column 17: expected :time to be nanoseconds, at least 0, found '-2'");
   EXPECT_EQ(second_line("{:index 1 :time 1.5}"),
             "history.edn:2: column 17: expected :time to be nanoseconds, at least 0, found '1.5'");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :oops}"),
             "history.edn:2: column 25: expected :type to be :invoke, :ok, :fail or :info, found "
             "':oops'");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process -3}"),
-            "history.edn:2: column 38: expected :process to be a number below 2147483648, or the "
-            "name of a nemesis, found '-3'");
+            "history.edn:2: column 38: expected :process to be a number below 2147483648, or a "
+            "name, found '-3'");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f 5}"),
             "history.edn:2: column 43: expected :f to be a keyword such as :read, found '5'");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f :read}"),

@@ -137,7 +137,7 @@ TEST(RunRecord, SaysThatAFolderIsNoRun) {
     FAIL();
   } catch (const RunError& error) {
     EXPECT_STREQ(error.what(),
-                 "/nowhere: there is no such folder; expected that of a run, "
+                 "/nowhere: no such directory; expected the directory of a run, "
                  "store/<workload>/<time>");
   }
 }

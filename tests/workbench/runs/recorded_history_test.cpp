@@ -162,8 +162,8 @@ TEST_F(JudgedText, WhereNothingIsToBeJudgedThereIsNoVerdict) {
   const std::string nemesis =
       "{:index 0, :time 1, :type :info, :process :nemesis, :f :start, :value nil}\n";
   for (const std::string& workload : workload_list()) {
-    EXPECT_THAT(error_of(workload, ""), HasSubstr("there is nothing to judge")) << workload;
-    EXPECT_THAT(error_of(workload, nemesis), HasSubstr("there is nothing to judge")) << workload;
+    EXPECT_THAT(error_of(workload, ""), HasSubstr("there is nothing to check")) << workload;
+    EXPECT_THAT(error_of(workload, nemesis), HasSubstr("there is nothing to check")) << workload;
   }
   const std::string generate =
       "{:index 0, :time 1, :type :invoke, :process 0, :f :generate, :value nil}\n"

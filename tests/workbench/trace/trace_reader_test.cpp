@@ -169,7 +169,7 @@ TEST(TraceReader, DoesNotExcuseABrokenLineInTheMiddle) {
 }
 
 TEST(TraceReader, SaysWhatIsWrongWithALine) {
-  EXPECT_EQ(error_of("[1]\n"), "trace.jsonl:1: [1] is no event; expected a JSON object");
+  EXPECT_EQ(error_of("[1]\n"), "trace.jsonl:1: [1] is not an event; expected a JSON object");
   EXPECT_EQ(error_of("{\"at\":1}"),
             "trace.jsonl:1: there is no field \"event\"; expected a string");
   EXPECT_EQ(error_of(R"({"at":1,"event":"sned"})"),

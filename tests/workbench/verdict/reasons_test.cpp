@@ -205,7 +205,7 @@ Sentences of_last_reads(std::int64_t added, std::int64_t n0, std::int64_t n1,
 
 TEST(Reasons, ACounterThatIsRightAtOneNodeIsNotWrongBeforeItIsPassedOn) {
   const char* disagree =
-      "The nodes disagree: additions do not reach all of them, or not once each.";
+      "The nodes disagree about the sum.";
   EXPECT_THAT(
       of_last_reads(3, 3, 0),
       ElementsAre("1 of 2 last reads is wrong: all additions come to 3, and n1 read 0.", disagree));

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench {
@@ -40,9 +41,34 @@ struct KeyInProgress {
   Numbers numbers;
 };
 
+// The second item of a list or vector of two; otherwise nullptr.
+const Edn* second_of_pair(const Edn& value) {
+  const auto* items = items_of(value);
+  return items != nullptr && items->size() == 2 ? &items->back() : nullptr;
+}
+
+// Whether any invocation has the form [key value], or [key [from to]] for a cas.
+bool has_register_keys(const History& history) {
+  return std::any_of(history.ops.begin(), history.ops.end(), [&](const Op& op) {
+    if (op.type != OpType::invoke || op.process.is_nemesis()) return false;
+    const Edn value = value_edn(op, history.elements);
+    const Edn* const second = second_of_pair(value);
+    if (second == nullptr) return false;
+    return op.f == "cas" ? second_of_pair(*second) != nullptr : op.f == "read" || op.f == "write";
+  });
+}
+
+bool reports_missing_key(const Op& completion) {
+  const auto* parts = items_of(completion.error);
+  const Edn& name = parts == nullptr || parts->empty() ? completion.error : parts->front();
+  return completion.type == OpType::fail &&
+         (name.is_keyword("key-does-not-exist") || name == Edn("key-does-not-exist"));
+}
+
 class Collector {
  public:
-  explicit Collector(const History& history) : history_(history) {}
+  Collector(const History& history, NilReads nil_reads)
+      : history_(history), nil_reads_(nil_reads), has_keys_(has_register_keys(history)) {}
 
   std::vector<std::pair<Edn, KeyInProgress>> run() {
     for (std::size_t i = 0; i < history_.ops.size(); ++i) {
@@ -64,20 +90,22 @@ class Collector {
   }
 
  private:
-  [[noreturn]] static void fail(const Op& op) {
-    throw std::invalid_argument(
-        fmt::format("operation {}: expected the value of :{} to be [key {}]", op.index, op.f,
-                    op.f == "cas" ? "[from to]" : "value"));
+  [[noreturn]] void fail(const Op& op) const {
+    const std::string value = op.f == "cas" ? "[from to]" : "value";
+    throw std::invalid_argument(fmt::format(
+        "operation {}: expected the value of :{} to be {}", op.index, op.f,
+        has_keys_ ? fmt::format("[key {}], because other operations have keys", value) : value));
   }
 
+  // The value without its key.
   const Edn& second(const Edn& pair, const Op& op) const {
-    const auto* vector = pair.get_if<EdnVector>();
-    if (vector == nullptr || vector->items.size() != 2) fail(op);
-    return vector->items[1];
+    const Edn* const value = has_keys_ ? second_of_pair(pair) : &pair;
+    if (value == nullptr) fail(op);
+    return *value;
   }
 
   KeyInProgress& key(const Edn& pair) {
-    const Edn& name = pair.get_if<EdnVector>()->items[0];
+    const Edn name = has_keys_ ? items_of(pair)->front() : Edn();
     const auto [place, is_new] = places_.try_emplace(name, keys_.size());
     if (is_new) keys_.emplace_back(name, KeyInProgress{});
     return keys_[place->second].second;
@@ -88,7 +116,13 @@ class Collector {
     const Edn asked = value_edn(op, history_.elements);
     const Edn& value = second(asked, op);
     KeyInProgress& at = key(asked);
-    if (outcome == OpType::fail) return;
+    if (outcome == OpType::fail) {
+      if (op.f == "read" && nil_reads_ == NilReads::are_checked &&
+          reports_missing_key(history_.ops[completed])) {
+        at.operations.push_back({.kind = Kind::read, .invoked = invoked, .completed = completed});
+      }
+      return;
+    }
     RegisterOperation next{
         .kind = Kind::write,
         .invoked = invoked,
@@ -97,22 +131,24 @@ class Collector {
       if (outcome != OpType::ok) return;
       const Edn got = value_edn(history_.ops[completed], history_.elements);
       const Edn& read = second(got, history_.ops[completed]);
-      if (read.is_nil()) return;
+      if (read.is_nil() && nil_reads_ == NilReads::fit_any_state) return;
       next.kind = Kind::read;
       next.expected = at.numbers.of(read);
     } else if (op.f == "write") {
       next.written = at.numbers.of(value);
     } else {
-      const auto* swap = value.get_if<EdnVector>();
-      if (swap == nullptr || swap->items.size() != 2) fail(op);
+      const auto* swap = items_of(value);
+      if (swap == nullptr || swap->size() != 2) fail(op);
       next.kind = Kind::cas;
-      next.expected = at.numbers.of(swap->items[0]);
-      next.written = at.numbers.of(swap->items[1]);
+      next.expected = at.numbers.of(swap->front());
+      next.written = at.numbers.of(swap->back());
     }
     at.operations.push_back(next);
   }
 
   const History& history_;
+  NilReads nil_reads_;
+  bool has_keys_;
   std::unordered_map<std::int64_t, std::size_t> open_;  // positions of invocations, by process
   std::vector<std::pair<Edn, KeyInProgress>> keys_;
   std::map<Edn, std::size_t> places_;
@@ -178,8 +214,9 @@ std::string objection_to(const RegisterOperation& failed, const KeyResult& key,
 void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample& found,
                         const History& history) {
   const RegisterOperation& failed = key.operations[found.operation];
-  map.set("why", fmt::format("key {}: {}, but {}", to_string(key.key), describe(key, failed),
-                             objection_to(failed, key, found)));
+  map.set("why",
+          fmt::format("{}{}, but {}", key.key.is_nil() ? "" : "key " + to_string(key.key) + ": ",
+                      describe(key, failed), objection_to(failed, key, found)));
   map.set("op", to_edn(history.ops[failed.completed], history.elements));
   std::optional<std::size_t> previous;
   for (const auto& operation : key.operations) {
@@ -218,7 +255,7 @@ Edn linearizable_edn(const KeyResult& key, const History& history) {
   const LinearizabilityResult& result = key.result;
   EdnMap map;
   map.set("valid?", to_edn(result.validity));
-  map.set("analyzer", Edn::keyword("just-in-time"));
+  map.set("analyzer", Edn::keyword(result.is_depth_first ? "depth-first" : "just-in-time"));
   map.set("op-count", key.operations.size());
   map.set("configs-most", result.configurations_most);
   if (result.counterexample) add_counterexample(map, key, *result.counterexample, history);
@@ -237,9 +274,23 @@ Validity LinKvResult::validity() const {
   return validity;
 }
 
-LinKvResult check_lin_kv(const History& history) {
+NilReadCounts count_nil_reads(const History& history) {
+  const bool has_keys = has_register_keys(history);
+  NilReadCounts counts;
+  for (const Op& op : history.ops) {
+    if (op.f != "read" || op.process.is_nemesis()) continue;
+    if (reports_missing_key(op)) ++counts.failed;
+    if (op.type != OpType::ok) continue;
+    const Edn value = value_edn(op, history.elements);
+    const Edn* const read = has_keys ? second_of_pair(value) : &value;
+    if (read != nullptr && read->is_nil()) ++counts.ok;
+  }
+  return counts;
+}
+
+LinKvResult check_lin_kv(const History& history, NilReads nil_reads) {
   LinKvResult result;
-  for (auto& [key, collected] : Collector(history).run()) {
+  for (auto& [key, collected] : Collector(history, nil_reads).run()) {
     LinearizabilityResult found = check_register(collected.operations);
     result.keys.push_back({.key = key,
                            .operations = std::move(collected.operations),

@@ -7,6 +7,7 @@
 // told of a failure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -19,7 +20,7 @@ namespace bruit::workbench {
 
 // What was found of one key.
 struct KeyResult {
-  Edn key;
+  Edn key;  // nil for a single register
   // The operations that were checked, and for each the position of its invocation in History::ops
   // (which is also RegisterOperation::invoked).
   std::vector<RegisterOperation> operations;
@@ -33,9 +34,22 @@ struct LinKvResult {
   Validity validity() const;
 };
 
-// Looks at the operations :read, :write and :cas, whose values are [key ..]. Throws
-// std::invalid_argument if one has another value.
-LinKvResult check_lin_kv(const History& history);
+// What a read of an empty register means: a successful read of nil, or a read that failed with
+// :key-does-not-exist.
+enum class NilReads : std::uint8_t {
+  fit_any_state,  // as in Knossos
+  are_checked,
+};
+
+// Looks at the operations :read, :write and :cas. Their values are [key ..], or else no value has a
+// key and the history is of a single register. Throws std::invalid_argument for any other value.
+LinKvResult check_lin_kv(const History& history, NilReads nil_reads = NilReads::fit_any_state);
+
+struct NilReadCounts {
+  std::uint64_t ok = 0;
+  std::uint64_t failed = 0;
+};
+NilReadCounts count_nil_reads(const History& history);
 
 // {:valid? .. :results {key {:linearizable {..} :valid? ..}} :failures [key ..]}
 Edn to_edn(const LinKvResult& result, const History& history);

@@ -5,6 +5,8 @@
 #include <set>
 #include <unordered_map>
 
+#include "bruit/workbench/checkers/register_depth_first.h"
+
 namespace bruit::workbench {
 namespace {
 
@@ -367,7 +369,25 @@ class Search {
 
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits) {
-  return Search(operations, limits).run();
+  // Most histories need only a small part of the limit.
+  LinearizabilityLimits first_try = limits;
+  first_try.comparisons = std::min<std::uint64_t>(limits.comparisons, 5'000'000);
+  LinearizabilityResult result = Search(operations, first_try).run();
+  if (result.validity == Validity::valid) return result;
+  // The explanation of a failure runs further searches, which deserve the full limit.
+  if (result.validity == Validity::invalid) return Search(operations, limits).run();
+
+  LinearizabilityResult depth_first = search_depth_first(operations, limits.depth_first_work);
+  depth_first.is_depth_first = true;
+  depth_first.configurations_most = result.configurations_most;
+  if (depth_first.validity == Validity::valid) return depth_first;
+  // The breadth-first search explains a failure better.
+  if (result.limit == LinearizabilityResult::Limit::comparisons) {
+    result = Search(operations, limits).run();
+  }
+  const bool only_depth_first_knows =
+      result.validity == Validity::unknown && depth_first.validity == Validity::invalid;
+  return only_depth_first_knows ? depth_first : result;
 }
 
 }  // namespace bruit::workbench

@@ -17,7 +17,8 @@
 //  * a configuration that is worth less than another is dropped.
 //
 // What remains can still be exponential in the swaps that are open at one moment, and in the
-// operations with unknown outcome. Limits turn that into the verdict "unknown".
+// operations with unknown outcome. If the search gets expensive, a depth-first search is tried
+// (register_depth_first.h). The verdict is "unknown" only if both reach their limits.
 #pragma once
 
 #include <cstddef>
@@ -49,6 +50,8 @@ struct LinearizabilityLimits {
   std::size_t configurations = 500'000;
   // Comparisons of configurations in all: some seconds.
   std::uint64_t comparisons = 1'000'000'000;
+  // Steps of the depth-first search: about a second and 200 MB at most.
+  std::uint64_t depth_first_work = 50'000'000;
   // Operations open at one moment. Fixed by the size of a configuration.
   static constexpr std::size_t open_operations = 256;
 };
@@ -82,6 +85,7 @@ struct LinearizabilityResult {
   enum class Limit : std::uint8_t { none, configurations, comparisons, open_operations };
   Limit limit = Limit::none;
   std::size_t limit_at = 0;
+  bool is_depth_first = false;  // the depth-first search gave the verdict
 };
 
 // The register holds 0 at first. Cost: linear in the operations times the configurations,

@@ -2,11 +2,15 @@
 
 #include <zlib.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <streambuf>
 #include <system_error>
 #include <vector>
+
+#include "bruit/workbench/history/text_decoder.h"
 
 namespace bruit::workbench {
 namespace {
@@ -16,7 +20,8 @@ std::string reason(int error) { return std::generic_category().message(error); }
 // zlib's own reading passes plain files through.
 class ZlibBuffer final : public std::streambuf {
  public:
-  explicit ZlibBuffer(const std::string& path) : buffer_(std::size_t{1} << 18U) {
+  ZlibBuffer(const std::string& path, std::uint64_t size_max)
+      : buffer_(std::size_t{1} << 18U), size_max_(size_max) {
     errno = 0;
     std::error_code ignored;
     if (std::filesystem::is_directory(path, ignored)) {
@@ -31,6 +36,24 @@ class ZlibBuffer final : public std::streambuf {
   ~ZlibBuffer() override { gzclose(file_); }
   ZlibBuffer(const ZlibBuffer&) = delete;
   ZlibBuffer& operator=(const ZlibBuffer&) = delete;
+
+  // Throws InputError if `path`, the file that is open, is a regular file and too large. Compressed
+  // data are decompressed once for this, unless they are too short to exceed the limit.
+  void check_size(const std::string& path) {
+    constexpr std::uint64_t deflate_ratio_max = 1032;
+    std::error_code error;
+    const std::uint64_t size = std::filesystem::file_size(path, error);
+    if (error) return;
+    if (size > size_max_) fail_too_large();
+    if (size <= size_max_ / deflate_ratio_max || gzdirect(file_) != 0) return;
+    try {
+      while (read_raw(buffer_.data(), buffer_.size()) > 0) continue;
+    } catch (const InputCutShort&) {
+      gzclearerr(file_);  // The reader reports it when it gets there.
+    }
+    if (gzrewind(file_) != 0) throw InputError("cannot be read: " + reason(errno));
+    size_ = 0;
+  }
 
  protected:
   int_type underflow() override {
@@ -60,28 +83,65 @@ class ZlibBuffer final : public std::streambuf {
   }
 
  private:
+  [[noreturn]] void fail_too_large() const {
+    const bool is_gib = size_max_ >= (std::uint64_t{1} << 30U);
+    throw InputError("the file exceeds the size limit of " +
+                     std::to_string(size_max_ >> (is_gib ? 30U : 20U)) +
+                     (is_gib ? " GiB" : " MiB") + " (after decompression); use a shorter test");
+  }
+
+  // Copies up to `size` bytes of UTF-8. Returns 0 at the end of the file.
   std::size_t fill(char* to, std::size_t size) {
+    if (!is_started_) {
+      is_started_ = true;
+      std::array<char, 4> head{};
+      const std::size_t count = read_raw(head.data(), head.size());
+      decoder_.start({head.data(), count}, decoded_);
+    }
+    while (taken_ == decoded_.size()) {
+      const std::size_t count = read_raw(to, size);
+      if (count == 0 || decoder_.is_utf8()) return count;
+      decoded_.clear();
+      taken_ = 0;
+      decoder_.decode({to, count}, decoded_);
+    }
+    const std::size_t count = decoded_.copy(to, size, taken_);
+    taken_ += count;
+    return count;
+  }
+
+  std::size_t read_raw(char* to, std::size_t size) {
     constexpr std::size_t most = std::size_t{1} << 30U;
     const int count = gzread(file_, to, static_cast<unsigned>(std::min(size, most)));
     int error = Z_OK;
     const char* const message = gzerror(file_, &error);
     // A file that ends too early is told of only after what there is has been read.
     if (count < 0 || (count == 0 && error == Z_BUF_ERROR)) {
-      if (error == Z_ERRNO) throw InputError("cannot read on: " + reason(errno));
+      if (error == Z_ERRNO) throw InputError("cannot be read: " + reason(errno));
       if (error == Z_BUF_ERROR) throw InputCutShort("the gzip data end too early");
       throw InputError(std::string("the gzip data are damaged: ") + message);
     }
+    size_ += static_cast<std::uint64_t>(count);
+    if (size_ > size_max_) fail_too_large();
     return static_cast<std::size_t>(count);
   }
 
   gzFile file_ = nullptr;
   std::vector<char> buffer_;
+  std::uint64_t size_max_;
+  std::uint64_t size_ = 0;  // bytes read so far, after decompression
+  bool is_started_ = false;
+  TextDecoder decoder_;
+  std::string decoded_;
+  std::size_t taken_ = 0;  // bytes of decoded_ that have been handed out
 };
 
 // An istream that owns its buffer, and lets the buffer's exceptions through.
 class ZlibStream final : public std::istream {
  public:
-  explicit ZlibStream(const std::string& path) : std::istream(nullptr), own_(path) {
+  ZlibStream(const std::string& path, std::uint64_t size_max)
+      : std::istream(nullptr), own_(path, size_max) {
+    own_.check_size(path);
     rdbuf(&own_);
     exceptions(std::ios::badbit);
   }
@@ -92,8 +152,19 @@ class ZlibStream final : public std::istream {
 
 }  // namespace
 
-std::unique_ptr<std::istream> open_input(const std::string& path) {
-  return std::make_unique<ZlibStream>(path);
+std::unique_ptr<std::istream> open_input(const std::string& path, std::uint64_t size_max) {
+  return std::make_unique<ZlibStream>(path, size_max);
+}
+
+std::string read_input(const std::string& path, std::uint64_t size_max) {
+  const auto in = open_input(path, size_max);
+  std::string text;
+  std::vector<char> piece(std::size_t{1} << 16U);
+  while (*in) {
+    in->read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    text.append(piece.data(), static_cast<std::size_t>(in->gcount()));
+  }
+  return text;
 }
 
 }  // namespace bruit::workbench

@@ -1,10 +1,13 @@
-// Files that may be compressed: plain ones and gzip (RFC 1952) read alike.
+// Text files that may be compressed with gzip (RFC 1952), have a byte order mark, or be in UTF-16.
 #pragma once
 
+#include <cstdint>
 #include <istream>
 #include <memory>
 #include <stdexcept>
 #include <string>
+
+#include "bruit/workbench/history/input_limits.h"
 
 namespace bruit::workbench {
 
@@ -22,8 +25,13 @@ class InputCutShort : public InputError {
   using InputError::InputError;
 };
 
-// The unpacked content of the file. Throws InputError here and, from the stream's operations, where
-// the compressed data turn out to be damaged.
-std::unique_ptr<std::istream> open_input(const std::string& path);
+// The content of the file as UTF-8. Throws InputError here, or later from the stream's operations,
+// if the file is damaged or has more than `size_max` bytes after decompression. A regular file that
+// is too large is refused here, before any of it is parsed.
+std::unique_ptr<std::istream> open_input(const std::string& path,
+                                         std::uint64_t size_max = input_size_max);
+
+// The same content as one string.
+std::string read_input(const std::string& path, std::uint64_t size_max);
 
 }  // namespace bruit::workbench

@@ -174,8 +174,9 @@ class EdnError : public std::runtime_error {
   std::string problem_;
 };
 
-// The deepest nesting that the parser accepts. Jepsen's own files stay below 10.
-inline constexpr std::size_t edn_depth_max = 256;
+// The deepest nesting that the parser accepts. A node's message may be 1,000 levels deep, and
+// histories and results wrap its values in a few more.
+inline constexpr std::size_t edn_depth_max = 1100;
 
 // Parses a text that holds exactly one value, with whitespace, commas, comments and discarded forms
 // (`#_`) around it. Throws EdnError for everything else: syntax, bytes that are not UTF-8, a key or

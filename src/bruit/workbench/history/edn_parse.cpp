@@ -96,7 +96,7 @@ class EdnParser {
       if (is_space(c)) {
         ++position_;
       } else if (c == ';') {
-        const std::size_t line_feed = text_.find('\n', position_);
+        const std::size_t line_feed = text_.find_first_of("\r\n", position_);
         position_ = line_feed == std::string_view::npos ? text_.size() : line_feed;
       } else if (text_.substr(position_).starts_with("#_")) {
         const std::size_t start = position_;
@@ -117,7 +117,7 @@ class EdnParser {
   }
 
   [[noreturn]] void fail_too_deep(std::size_t at) const {
-    fail(at, fmt::format("nested deeper than {} levels", edn_depth_max));
+    fail(at, fmt::format("nested deeper than the limit of {} levels", edn_depth_max));
   }
 
   Edn parse_value(std::size_t depth) {
@@ -201,7 +201,7 @@ class EdnParser {
                                           [](const Edn* a, const Edn* b) { return *a == *b; });
     if (twice == sorted.end()) return;
     const std::string text = to_string(**twice);
-    fail(start, fmt::format("the {} {} is there twice", what, shown(std::string_view(text))));
+    fail(start, fmt::format("the {} {} is given twice", what, shown(std::string_view(text))));
   }
 
   Edn parse_dispatch(std::size_t depth) {

@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/input_limits.h"
+#include "bruit/workbench/history/json_entry.h"
 
 namespace bruit::workbench {
 
@@ -19,13 +21,21 @@ EdnScanner::EdnScanner(std::istream& in, std::string_view file) : in_(in), file_
 void EdnScanner::read_more() {
   count_lines(mark_);
   const std::size_t kept = mark_ == nullptr ? 0 : static_cast<std::size_t>(end() - mark_);
+  if (kept > entry_size_max) {
+    throw HistoryError(file_, line_,
+                       fmt::format("an entry exceeds the size limit of {} MiB; check that the file "
+                                   "is a history and that its brackets and quotes are closed",
+                                   entry_size_max >> 20U));
+  }
   if (kept > 0) std::memmove(buffer_.data(), mark_, kept);
   size_ = kept;
   constexpr std::size_t chunk = std::size_t{1} << 20U;
-  if (buffer_.size() < size_ + chunk) buffer_.resize(std::max(2 * buffer_.size(), size_ + chunk));
+  if (buffer_.size() < size_ + chunk) {
+    buffer_.resize(std::max(std::min(2 * buffer_.size(), entry_size_max), size_ + chunk));
+  }
   in_.read(buffer_.data() + size_, static_cast<std::streamsize>(buffer_.size() - size_));
   size_ += static_cast<std::size_t>(in_.gcount());
-  if (in_.bad()) throw HistoryError(file_, 0, "cannot read on");
+  if (in_.bad()) throw HistoryError(file_, 0, "cannot be read to its end");
   if (!in_) is_whole_ = true;
   mark_ = position_ = buffer_.data();
   discards_ = 0;
@@ -33,8 +43,9 @@ void EdnScanner::read_more() {
 
 // Takes line and column from the buffer's beginning to a place in it.
 void EdnScanner::count_lines(const char* position) {
+  const char* const buffer_end = end();
   for (const char* c = buffer_.data(); c < position; ++c) {
-    if (*c == '\n') {
+    if (*c == '\n' || (*c == '\r' && c + 1 < buffer_end && c[1] != '\n')) {
       ++line_;
       column_ = 1;
     } else {
@@ -54,6 +65,11 @@ void EdnScanner::expected(const char* what, const char* at) {
 
 std::string EdnScanner::shown(const char* at) const {
   if (at == end()) return "the end of the file";
+  const std::string_view rest(at, static_cast<std::size_t>(end() - at));
+  if (rest.starts_with("\xc2\xa0")) return "a non-breaking space (U+00A0)";
+  if (rest.starts_with("\xe2\x80\x9c")) return "a typographic quotation mark (U+201C)";
+  if (rest.starts_with("\xef\xbb\xbf")) return "a byte order mark inside the file";
+  if (rest.front() == '\0') return "a zero byte";
   constexpr std::size_t shown_max = 40;
   const char* last = at;
   while (last < end() && !ends_token(*last)) ++last;
@@ -69,7 +85,7 @@ std::string EdnScanner::shown(const char* at) const {
 // Whether there was a comment here, or a discarded form.
 bool EdnScanner::skip_comment() {
   if (*position_ == ';') {
-    while (!at_end() && *position_ != '\n') ++position_;
+    while (!at_end() && *position_ != '\n' && *position_ != '\r') ++position_;
     return true;
   }
   if (*position_ != '#') return false;
@@ -82,7 +98,7 @@ bool EdnScanner::skip_comment() {
 // "#_" and the form behind it, which may begin with another one.
 void EdnScanner::discard() {
   if (++discards_ > edn_depth_max) {
-    fail(position_, fmt::format("nested deeper than {} levels", edn_depth_max));
+    fail(position_, fmt::format("nested deeper than the limit of {} levels", edn_depth_max));
   }
   position_ += 2;
   skip_space();
@@ -100,7 +116,9 @@ std::string_view EdnScanner::take_form() {
       case '(':
       case '[':
       case '{':
-        ++depth;
+        if (++depth > edn_depth_max + 1) {
+          fail(position_, fmt::format("nested deeper than the limit of {} levels", edn_depth_max));
+        }
         ++position_;
         break;
       case ')':
@@ -164,6 +182,19 @@ Edn EdnScanner::take_value() {
     }
     fail(at + error.column() - 1, error.problem());
   }
+}
+
+void EdnScanner::convert_json_object() {
+  const char* const begin = position_;
+  ++position_;
+  skip_space();
+  const bool is_json = peek() == '"';
+  position_ = begin;
+  if (!is_json) return;
+  const std::size_t size = take_form().size();
+  position_ = begin;
+  const char* const wrong = rewrite_json_entry({buffer_.data() + (begin - buffer_.data()), size});
+  if (wrong != nullptr) expected("a JSON value", wrong);
 }
 
 std::int64_t EdnScanner::take_integer(const char* what, std::int64_t most) {

@@ -100,6 +100,9 @@ class EdnScanner {
   std::string_view take_form();
   // The value that begins here.
   Edn take_value();
+  // If a JSON object begins here, rewrites it to EDN (json_entry.h). The position does not change.
+  // The object is then in memory to its end, so reading it does not throw NeedMore.
+  void convert_json_object();
 
   // Errors with line and column: of a problem, or of what should be here, or at an earlier place,
   // instead of what is. Throw HistoryError.

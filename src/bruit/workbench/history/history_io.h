@@ -14,6 +14,7 @@
 
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/read_summary.h"
 
 namespace bruit::workbench {
 
@@ -41,10 +42,10 @@ class HistoryError : public std::runtime_error {
 // Throws HistoryError, with line and column, for text that is not EDN, a field that is missing or
 // of the wrong kind, an index that is not above the one before, a client that invokes while an
 // operation of its own is open, and a completion without an invocation of the same :f.
-History read_history_edn(std::istream& in, std::string_view file);
+History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary = nullptr);
 
 // The same, of a file, which may be compressed. Throws HistoryError also if it cannot be opened or
 // read.
-History read_history_file(const std::string& path);
+History read_history_file(const std::string& path, ReadSummary* summary = nullptr);
 
 }  // namespace bruit::workbench

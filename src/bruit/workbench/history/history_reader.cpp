@@ -1,7 +1,11 @@
 // Histories whose values are elements and lists of them, or anything else, from EDN.
 #include <limits>
+#include <new>
+#include <string>
 #include <unordered_map>
 #include <vector>
+
+#include <fmt/format.h>
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
@@ -12,10 +16,12 @@ namespace {
 
 class HistoryReader final : public OpReader {
  public:
-  HistoryReader(std::istream& in, std::string_view file) : OpReader(in, file, Form::whole) {}
+  HistoryReader(std::istream& in, std::string_view file)
+      : OpReader(in, file, Form::whole, history_entries_max) {}
 
-  History run() {
+  History run(ReadSummary* read_summary) {
     read_all();
+    if (read_summary != nullptr) *read_summary = summary();
     return std::move(history_);
   }
 
@@ -62,11 +68,37 @@ class HistoryReader final : public OpReader {
     op_.process = entry.process;
     op_.f = entry.f;
     if (!prints_all_of(op_.f)) op_.more = {};
+    if (entry.type == OpType::invoke) invocations_[op_.process.id] = history_.ops.size();
+    if (!entry.has_value && entry.invocation) {
+      op_.value = history_.ops[invocations_[op_.process.id]].value;
+    }
+    if (auto* const value = std::get_if<Edn>(&op_.value)) restore_keywords(op_.f, *value);
     if (auto* const list = std::get_if<ElementList>(&op_.value)) {
       ElementList& last = last_reads_[op_.process.id];
       last = *list = ElementList::continuing(last, *list);
     }
     history_.ops.push_back(std::move(op_));
+  }
+
+  // JSON has strings where the checkers expect keywords: the names of micro-operations, and the
+  // keys of an echo reply.
+  static void restore_keywords(std::string_view f, Edn& value) {
+    const auto restore = [](Edn& name) {
+      if (const auto* text = name.get_if<std::string>()) name = Edn::keyword(*text);
+    };
+    if (auto* const reply = value.get_if<EdnMap>(); reply != nullptr && f == "echo") {
+      for (EdnEntry& entry : reply->entries) {
+        if (entry.key == Edn("echo") && reply->find("echo") == nullptr) restore(entry.key);
+      }
+    }
+    auto* const mops = value.get_if<EdnVector>();
+    if (mops == nullptr || (f != "send" && f != "poll" && f != "txn")) return;
+    for (Edn& mop : mops->items) {
+      auto* const parts = mop.get_if<EdnVector>();
+      if (parts == nullptr || parts->items.empty()) continue;
+      Edn& name = parts->items.front();
+      if (name == Edn("send") || name == Edn("poll")) restore(name);
+    }
   }
 
   static bool is_addition(const Fields& fields) {
@@ -126,23 +158,29 @@ class HistoryReader final : public OpReader {
 
   History history_;
   Op op_;
+  std::unordered_map<std::int64_t, std::size_t> invocations_;  // latest position, by process
   std::vector<ElementId> small_ones_;  // elements that are small integers, by these
   std::unordered_map<std::int64_t, ElementList> last_reads_;  // by process
 };
 
 }  // namespace
 
-History read_history_edn(std::istream& in, std::string_view file) {
+History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary) {
   try {
-    return HistoryReader(in, file).run();
+    return HistoryReader(in, file).run(summary);
+  } catch (const std::bad_alloc&) {
+    throw HistoryError(file, 0,
+                       fmt::format("the history does not fit in memory (the limit is {} entries); "
+                                   "use a shorter test",
+                                   history_entries_max));
   } catch (const InputError& error) {
     throw HistoryError(file, 0, error.what());
   }
 }
 
-History read_history_file(const std::string& path) {
+History read_history_file(const std::string& path, ReadSummary* summary) {
   try {
-    return read_history_edn(*open_input(path), path);
+    return read_history_edn(*open_input(path), path, summary);
   } catch (const InputError& error) {
     throw HistoryError(path, 0, error.what());
   }

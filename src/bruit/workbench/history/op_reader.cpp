@@ -23,6 +23,7 @@ void OpReader::read_all() {
 // Reads one operation. False at the end of the history.
 bool OpReader::read_op() {
   if (!find_op()) return false;
+  text_.convert_json_object();
   const char* const begin = text_.position();
   text_.skip();
   Fields fields;
@@ -34,18 +35,23 @@ bool OpReader::read_op() {
     take_field(fields);
   }
   text_.skip();
+  if (!fields.name.empty()) fields.process = resolve_process(fields);
   check_fields(begin, fields);
-  if (!fields.value_is_taken) {
+  if (fields.value != nullptr && !fields.value_is_taken) {
     const char* const end = text_.position();
     text_.go_to(fields.value);
     take_value(fields);
     text_.go_to(end);
   }
   Entry entry{.index = fields.index.value_or(last_index_ + 1),
-              .time = fields.time.value_or(0),
+              .time = fields.time.value_or(last_time_),
               .type = fields.type.value_or(OpType::invoke),
               .process = fields.process.value_or(Process::nemesis()),
-              .f = fields.f};
+              .f = fields.f,
+              .has_value = fields.value != nullptr};
+  last_time_ = entry.time;
+  summary_.has_times = summary_.has_times || fields.time.has_value();
+  count(begin, entry);
   check_index(begin, entry.index);
   if (!entry.process.is_nemesis()) entry.invocation = find_invocation(begin, entry);
   add_op(entry);
@@ -57,12 +63,51 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
     if (!is_there) text_.fail(begin, fmt::format("expected {}, found nothing", what));
   };
   expect(fields.type.has_value(), ":type to be :invoke, :ok, :fail or :info");
-  expect(fields.process.has_value(), ":process to be a number or the name of a nemesis");
-  expect(fields.value != nullptr, ":value to be there (nil for none)");
-  if (form_ == Form::sparse) return;
-  expect(fields.index.has_value(), ":index to be a position, at least 0");
-  expect(fields.time.has_value(), ":time to be nanoseconds");
-  expect(!fields.f.empty(), ":f to be a keyword");
+  expect(fields.process.has_value(), ":process to be a number or a name");
+  if (form_ == Form::whole) expect(!fields.f.empty(), ":f to be a keyword");
+  if (fields.process == Process::nemesis()) return;
+  // Jepsen omits :value where it carries no information: a read has none until it succeeds, and an
+  // operation that failed or timed out keeps the value of its invocation.
+  const bool has_no_argument = fields.f == "read" || fields.f == "generate" || fields.f == "crash";
+  const bool may_omit_value = form_ == Form::whole && fields.type != OpType::ok &&
+                              (fields.type != OpType::invoke || has_no_argument);
+  expect(fields.value != nullptr || may_omit_value, ":value to be there (nil for none)");
+}
+
+void OpReader::count(const char* begin, const Entry& entry) {
+  if (++summary_.entries > entries_max_) {
+    text_.fail(begin, fmt::format("the history exceeds the limit of {} entries; use a shorter test",
+                                  entries_max_));
+  }
+  if (entry.process.is_nemesis() && entry.type == OpType::ok) {
+    ++summary_.nemesis_successes[std::string(entry.f.empty() ? "txn" : entry.f)];
+  }
+}
+
+// A named process is a client unless it only reports events, as a nemesis does: with :info entries
+// that complete no invocation.
+Process OpReader::resolve_process(const Fields& fields) {
+  const std::string name(fields.name);
+  const auto known = named_.find(name);
+  const bool is_open = known != named_.end() && open_.contains(known->second);
+  if (fields.type == OpType::info && !is_open) return Process::nemesis();
+  if (known != named_.end()) return {known->second};
+  const std::int64_t number =
+      ReadSummary::first_named_process + static_cast<std::int64_t>(named_.size());
+  named_.emplace(name, number);
+  summary_.named_processes.push_back(name);
+  return {number};
+}
+
+// Jepsen writes nil or -1 for an index or a time that it does not know.
+std::optional<std::int64_t> OpReader::take_optional_integer(const char* what, std::int64_t max) {
+  const char* const begin = text_.position();
+  if (!text_.is_number() || text_.peek() == '-') {
+    const std::string_view token = text_.take_token();
+    if (token == "nil" || token == "-1") return std::nullopt;
+    text_.go_to(begin);
+  }
+  return text_.take_integer(what, max);
 }
 
 void OpReader::check_index(const char* begin, std::int64_t index) {
@@ -142,17 +187,17 @@ void OpReader::take_field(Fields& fields) {
   if (key == ":index") {
     is_new = !fields.index;
     constexpr std::int64_t most = std::numeric_limits<std::uint32_t>::max() - 1;
-    fields.index = text_.take_integer(":index to be a position, at least 0", most);
+    fields.index = take_optional_integer(":index to be a position, at least 0", most);
   } else if (key == ":time") {
     is_new = !fields.time;
     constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
-    fields.time = text_.take_integer(":time to be nanoseconds, at least 0", most);
+    fields.time = take_optional_integer(":time to be nanoseconds, at least 0", most);
   } else if (key == ":type") {
     is_new = !fields.type;
     fields.type = take_type();
   } else if (key == ":process") {
-    is_new = !fields.process;
-    fields.process = take_process();
+    is_new = !fields.process && fields.name.empty();
+    take_process(fields);
   } else if (key == ":f") {
     is_new = fields.f.empty();
     fields.f = take_f();
@@ -170,7 +215,7 @@ void OpReader::take_field(Fields& fields) {
     others_.push_back(key);
     take_other(key, fields);
   }
-  if (!is_new) text_.fail(begin, fmt::format("the key {} is there twice", key));
+  if (!is_new) text_.fail(begin, fmt::format("the key {} is given twice", key));
 }
 
 std::string_view OpReader::take_key() {
@@ -210,14 +255,23 @@ OpType OpReader::take_type() {
   text_.expected(":type to be :invoke, :ok, :fail or :info", begin);
 }
 
-Process OpReader::take_process() {
-  constexpr const char* what = ":process to be a number below 2147483648, or the name of a nemesis";
-  if (text_.peek() != ':') {
-    return {text_.take_integer(what, std::numeric_limits<std::int32_t>::max())};
-  }
+void OpReader::take_process(Fields& fields) {
+  constexpr const char* what = ":process to be a number below 2147483648, or a name";
   const char* const begin = text_.position();
-  check_keyword(begin, text_.take_token(), what);
-  return Process::nemesis();
+  if (text_.peek() == '"') {
+    text_.take_string();
+  } else if (text_.peek() == ':') {
+    check_keyword(begin, text_.take_token(), what);
+  } else {
+    fields.process = Process{text_.take_integer(what, std::numeric_limits<std::int32_t>::max())};
+    return;
+  }
+  const std::string_view name(begin, static_cast<std::size_t>(text_.position() - begin));
+  if (name.find("nemesis") != std::string_view::npos) {
+    fields.process = Process::nemesis();
+  } else {
+    fields.name = name;
+  }
 }
 
 }  // namespace bruit::workbench

@@ -1,7 +1,8 @@
 // OpReader: goes through a history in EDN, operation by operation.
 //
 // The format is that of Maelstrom's and Jepsen's history.edn: one map for each operation, with or
-// without the tag #jepsen.history.Op, one after the other or in one vector. Operations are held
+// without the tag #jepsen.history.Op, one after the other or in one vector. An operation may also
+// be a JSON object, which covers JSON arrays and JSON Lines. Operations are checked
 // against those before: indices ascend, and a client does one thing at a time. What a :value is,
 // and what becomes of an operation, say those who derive from this.
 #pragma once
@@ -16,6 +17,7 @@
 
 #include "bruit/workbench/history/edn_scanner.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/read_summary.h"
 
 namespace bruit::workbench {
 
@@ -25,11 +27,13 @@ class OpReader {
   OpReader(const OpReader&) = delete;
   OpReader& operator=(const OpReader&) = delete;
 
+  const ReadSummary& summary() const { return summary_; }
+
  protected:
-  // What operations have to say of themselves, beside :type, :process and :value.
+  // What operations have to say of themselves, beside :type and :process.
   enum class Form : std::uint8_t {
-    whole,   // :index, :time and :f, and no completion is without its invocation
-    sparse,  // none of that
+    whole,   // :f, and no completion is without its invocation
+    sparse,  // :value
   };
 
   // What an operation says of itself, in whatever order. Nothing for what it does not say.
@@ -38,13 +42,14 @@ class OpReader {
     std::optional<std::int64_t> time{};
     std::optional<OpType> type{};
     std::optional<Process> process{};
+    std::string_view name{};      // of a process that is not a number, until it is resolved
     std::string_view f{};         // without its colon
     const char* value = nullptr;  // where it begins
     bool value_is_taken = false;
   };
 
-  // An operation that is complete and in its place. Of a sparse history the index is a position if
-  // it does not say one, and the time may be 0, the :f empty.
+  // An operation that is complete and in its place. A missing index continues the previous one,
+  // and a missing time is the previous time. In a sparse history :f may be empty.
   struct Entry {
     std::int64_t index = 0;
     std::int64_t time = 0;
@@ -53,10 +58,12 @@ class OpReader {
     std::string_view f{};
     // Of a completion: which of the clients' operations invoked it, counted from 0.
     std::optional<std::uint32_t> invocation{};
+    bool has_value = true;
   };
 
   // `file` is what errors call the history.
-  OpReader(std::istream& in, std::string_view file, Form form) : text_(in, file), form_(form) {}
+  OpReader(std::istream& in, std::string_view file, Form form, std::uint64_t entries_max)
+      : text_(in, file), form_(form), entries_max_(entries_max) {}
 
   // Reads all of it. Throws HistoryError, with line and column, for text that is not EDN, a field
   // that is missing, of the wrong kind or there twice, an index that is not above the one before,
@@ -84,7 +91,10 @@ class OpReader {
   std::string_view take_key();
   std::string_view take_f();
   OpType take_type();
-  Process take_process();
+  void take_process(Fields& fields);
+  Process resolve_process(const Fields& fields);
+  std::optional<std::int64_t> take_optional_integer(const char* what, std::int64_t max);
+  void count(const char* begin, const Entry& entry);
   void check_keyword(const char* begin, std::string_view token, const char* what);
   void check_fields(const char* begin, const Fields& fields);
   void check_index(const char* begin, std::int64_t index);
@@ -97,6 +107,10 @@ class OpReader {
   };
 
   Form form_;
+  std::uint64_t entries_max_;
+  ReadSummary summary_;
+  std::unordered_map<std::string, std::int64_t> named_;  // numbers of named clients
+  std::int64_t last_time_ = 0;
   bool began_ = false;
   bool in_vector_ = false;
   char close_ = '\0';

@@ -1,6 +1,9 @@
 #include "bruit/workbench/history/txn_history_reader.h"
 
+#include <new>
 #include <stdexcept>
+
+#include <fmt/format.h>
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/edn.h"
@@ -17,10 +20,11 @@ using txn::Values;
 class TxnReader final : public OpReader {
  public:
   TxnReader(std::istream& in, std::string_view file, Values values)
-      : OpReader(in, file, Form::sparse), history_(values) {}
+      : OpReader(in, file, Form::sparse, txn_history_entries_max), history_(values) {}
 
-  TxnHistory run() {
+  TxnHistory run(ReadSummary* read_summary) {
     read_all();
+    if (read_summary != nullptr) *read_summary = summary();
     history_.end_open_ops();
     return std::move(history_);
   }
@@ -84,7 +88,9 @@ class TxnReader final : public OpReader {
     if (!is_read) {
       history_.add_write(key, take_atom());
     } else if (history_.values() == Values::registers) {
-      history_.add_read(key, take_atom());
+      history_.add_read(key, text_.peek() == close ? Atom::nil() : take_atom());
+    } else if (text_.peek() == close) {
+      history_.add_nil_read(key);
     } else {
       take_list_read(key);
     }
@@ -95,7 +101,10 @@ class TxnReader final : public OpReader {
 
   // :r, or "r" as a node has it. `begin`: behind the bracket.
   std::string_view take_name(const char* begin) {
-    if (text_.peek() == '"') return text_.take_string();
+    if (text_.peek() == '"') {
+      const std::string_view quoted = text_.take_string();
+      return quoted.substr(quoted.starts_with(':') ? 1 : 0);
+    }
     const std::string_view name = text_.take_token();
     if (!name.starts_with(':')) {
       text_.expected("the name of a micro-operation, such as :r", begin);
@@ -146,9 +155,15 @@ class TxnReader final : public OpReader {
 
 }  // namespace
 
-txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, Values values) {
+txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, Values values,
+                                 ReadSummary* summary) {
   try {
-    return TxnReader(in, file, values).run();
+    return TxnReader(in, file, values).run(summary);
+  } catch (const std::bad_alloc&) {
+    throw HistoryError(file, 0,
+                       fmt::format("the history does not fit in memory (the limit is {} entries); "
+                                   "use a shorter test",
+                                   txn_history_entries_max));
   } catch (const InputError& error) {
     throw HistoryError(file, 0, error.what());
   } catch (const std::length_error& error) {
@@ -156,10 +171,11 @@ txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, Values
   }
 }
 
-txn::TxnHistory read_txn_history_file(const std::string& path, Values values) {
+txn::TxnHistory read_txn_history_file(const std::string& path, Values values,
+                                      ReadSummary* summary) {
   try {
     const auto in = open_input(path);
-    return read_txn_history(*in, path, values);
+    return read_txn_history(*in, path, values, summary);
   } catch (const InputError& error) {
     throw HistoryError(path, 0, error.what());
   }

@@ -14,18 +14,20 @@
 
 namespace bruit::workbench {
 
-// Reads a history; `file` is what errors call it. Operations whose :process is not an integer (the
-// nemesis) are passed over. :index and :time may be missing, and so may the invocation of a
+// Reads a history; `file` is what errors call it. Operations of the nemesis are
+// skipped. :index and :time may be missing, and so may the invocation of a
 // completion. What never ended may have happened (TxnHistory::end_open_ops()).
 //
 // Throws HistoryError, with line and column, for text that is not EDN, a field of the wrong kind,
 // an index that is not above the one before, a client that invokes while an operation of its own is
 // open, and a value that is no list of micro-operations [f key value]. A read of a list is nil or a
-// vector.
-txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, txn::Values values);
+// vector. [:r key] means [:r key nil].
+txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, txn::Values values,
+                                 ReadSummary* summary = nullptr);
 
 // The same, of a file, which may be compressed. Throws HistoryError also if it cannot be opened or
 // read.
-txn::TxnHistory read_txn_history_file(const std::string& path, txn::Values values);
+txn::TxnHistory read_txn_history_file(const std::string& path, txn::Values values,
+                                      ReadSummary* summary = nullptr);
 
 }  // namespace bruit::workbench

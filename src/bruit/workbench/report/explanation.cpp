@@ -1,28 +1,14 @@
 #include "bruit/workbench/report/explanation.h"
 
 #include <algorithm>
-#include <limits>
 #include <unordered_map>
 
 #include "bruit/workbench/checkers/set_full.h"
-#include "bruit/workbench/history/cluster.h"
 
 namespace bruit::workbench::report {
 namespace {
 
 using std::chrono::milliseconds;
-
-// Traces say how many clients there are.
-std::optional<std::uint32_t> node_of(const RunRecord& record, std::int64_t process) {
-  const auto* concurrency = record.options.if_contains("concurrency");
-  if (concurrency == nullptr || record.node_count() == 0 || process < 0) return std::nullopt;
-  boost::system::error_code error;
-  const auto workers = concurrency->to_number<std::int64_t>(error);
-  if (error || workers < 1 || workers > std::numeric_limits<std::uint32_t>::max()) return {};
-  const Cluster cluster{.nodes = record.node_count(),
-                        .concurrency = static_cast<std::uint32_t>(workers)};
-  return cluster.node_of({process});
-}
 
 bool lists(const Op& op, ElementId element) {
   const auto* list = std::get_if<ElementList>(&op.value);
@@ -69,7 +55,7 @@ class ClientsView {
             .ended = ended ? std::optional(ops[*ended].time) : std::nullopt,
             .outcome = ended ? ops[*ended].type : OpType::invoke,
             .process = ops[begun].process.id,
-            .node = node_of(record_, ops[begun].process.id),
+            .node = node_of_process(record_, ops[begun].process.id),
             .is_final = ops[begun].final};
   }
   void on_broadcast_ended(std::size_t begun, std::size_t ended) {
@@ -191,10 +177,22 @@ Explanation explain(const RunRecord& record, ElementId element) {
 }
 
 std::vector<ElementId> worst_values(const RunRecord& record, std::size_t most) {
-  if (record.workload != "broadcast") return {};
+  // A run without a trace does not name its workload.
+  const auto& ops = record.history.ops;
+  if (std::none_of(ops.begin(), ops.end(), [](const Op& op) { return op.f == "broadcast"; })) {
+    return {};
+  }
   const SetFullResult checked = check_set_full(record.history);
   std::vector<ElementId> worst = checked.lost;
   for (const StaleElement& stale : checked.worst_stale) worst.push_back(stale.element);
+  // Values that were stale for less than a millisecond have a stable latency of 0.
+  for (const ElementOutcome& outcome : element_outcomes(record.history)) {
+    if (worst.size() >= most) break;
+    if (outcome.kind == ElementOutcome::Kind::stable && outcome.stable_latency.count() == 0 &&
+        outcome.last_absent > outcome.known) {
+      worst.push_back(outcome.element);
+    }
+  }
   worst.insert(worst.end(), checked.never_read.begin(), checked.never_read.end());
   if (worst.size() > most) worst.resize(most);
   return worst;

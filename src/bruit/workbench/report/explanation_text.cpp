@@ -77,6 +77,8 @@ class Text {
           line("value {}: MISSING in the last read of {}", value, asked(*told_.last_missed));
           line("Maelstrom calls it only late, by {} ms: a read that began after that one lists it.",
                told_.stable_latency->count());
+        } else if (told_.stable_latency->count() == 0 && told_.last_missed) {
+          line("value {}: late by less than 1 ms", value);
         } else if (told_.stable_latency->count() == 0) {
           line("value {}: in time; no read that began after it was known missed it", value);
         } else {

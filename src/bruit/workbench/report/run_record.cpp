@@ -4,19 +4,21 @@
 
 #include <algorithm>
 #include <boost/json/array.hpp>
-#include <fstream>
-#include <iterator>
+#include <limits>
 #include <unordered_map>
 #include <utility>
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/utf8.h"
 #include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/report/body_values.h"
 #include "bruit/workbench/report/known_values.h"
+#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
 
 namespace bruit::workbench::report {
@@ -66,7 +68,11 @@ Edn error_of(const std::string& text) {
 class Recorder {
  public:
   Recorder(const Bounds& bounds, RunRecord& record)
-      : bounds_(bounds), record_(record), ends_(record), values_(record.history.elements) {}
+      : bounds_(bounds),
+        record_(record),
+        ends_(record),
+        values_(record.history.elements),
+        stale_(record) {}
 
   void take(trace::Event&& event) {
     now_ = event.at;
@@ -114,6 +120,7 @@ class Recorder {
     under_way_[sent.id] = index;
     record_.messages.push_back(message);
     keep_body(message, sent.body);
+    stale_.on_sent(sent.body);
     found_.clear();
     collect_values(sent.body, found_);
     if (message.from != a_client && message.to == a_client) {
@@ -281,6 +288,7 @@ class Recorder {
   RunRecord& record_;
   Ends ends_;
   KnownValues values_;
+  StaleReplyFinder stale_;
   Duration now_{};
   std::optional<Duration> zero_;
   std::unordered_map<std::int64_t, ElementList> last_reads_;  // by process
@@ -297,10 +305,11 @@ class Recorder {
 std::optional<std::string> read_text(const fs::path& path) {
   std::error_code ignored;
   if (!fs::exists(path, ignored)) return std::nullopt;
-  std::ifstream in(path, std::ios::binary);
-  std::string text(std::istreambuf_iterator<char>(in), {});
-  if (!in) throw RunError(path.string() + ": cannot be read");
-  return text;
+  try {
+    return read_input(path.string(), results_size_max);
+  } catch (const InputError& error) {
+    throw RunError(path.string() + ": " + error.what());
+  }
 }
 
 // Maelstrom's own files: the operations, and what its nemesis did.
@@ -338,6 +347,18 @@ void find_dead(RunRecord& record) {
 
 }  // namespace
 
+// Traces say how many clients there are.
+std::optional<std::uint32_t> node_of_process(const RunRecord& record, std::int64_t process) {
+  const auto* concurrency = record.options.if_contains("concurrency");
+  if (concurrency == nullptr || record.node_count() == 0 || process < 0) return std::nullopt;
+  boost::system::error_code error;
+  const auto workers = concurrency->to_number<std::int64_t>(error);
+  if (error || workers < 1 || workers > std::numeric_limits<std::uint32_t>::max()) return {};
+  const Cluster cluster{.nodes = record.node_count(),
+                        .concurrency = static_cast<std::uint32_t>(workers)};
+  return cluster.node_of({process});
+}
+
 void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, RunRecord& record) {
   TraceReader reader(in, file);
   Recorder recorder(bounds, record);
@@ -361,15 +382,12 @@ RunRecord read_run(const fs::path& run, const Bounds& bounds) {
   }
   if (!fs::is_directory(run, ignored)) {
     throw RunError(run.string() +
-                   ": there is no such folder; expected that of a run, store/<workload>/<time>");
+                   ": no such directory; expected the directory of a run, store/<workload>/<time>");
   }
-  const fs::path results = run / "results.edn";
-  if (const auto text = read_text(results)) {
-    try {
-      record.results = parse_edn(*text);
-    } catch (const EdnError& error) {
-      throw RunError(fmt::format("{}:{}", results.string(), error.what()));
-    }
+  try {
+    record.results = read_stored_results(run);
+  } catch (const HistoryError& error) {
+    throw RunError(error.what());
   }
   record.why = read_text(run / "why.txt").value_or("");
   for (const char* name : {"trace.jsonl.gz", "trace.jsonl"}) {
@@ -378,12 +396,12 @@ RunRecord read_run(const fs::path& run, const Bounds& bounds) {
     find_dead(record);
     return record;
   }
-  const fs::path history = run / "history.edn";
-  if (!fs::exists(history, ignored)) {
+  const auto history = find_history(run);
+  if (!history) {
     throw RunError(run.string() +
-                   ": has neither trace.jsonl nor history.edn; expected the folder of a run");
+                   ": has neither trace.jsonl nor history.edn; expected the directory of a run");
   }
-  read_history(history, record);
+  read_history(*history, record);
   find_dead(record);
   return record;
 }

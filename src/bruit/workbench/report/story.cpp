@@ -16,6 +16,7 @@
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/report/explanation.h"
+#include "bruit/workbench/report/stale_replies.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -74,7 +75,8 @@ std::string_view fate_of(const Message& message) {
 
 Line line_of(const RunRecord& record, std::size_t index) {
   const Message& message = record.messages[index];
-  const std::string_view fate = fate_of(message);
+  const bool is_stale = message.fate == Message::Fate::received && is_stale_reply(record, index);
+  const std::string_view fate = is_stale ? "STALE" : fate_of(message);
   const std::string said = in_words(record.types[message.type].name, body_of(record, index));
   std::string text =
       fmt::format("{} -> {}", end_name(record, message.from), end_name(record, message.to));
@@ -82,7 +84,7 @@ Line line_of(const RunRecord& record, std::size_t index) {
                       : fmt::format("{:<14}  {:<40}  {}", text, said, fate);
   return {.at = message.sent,
           .text = std::move(text),
-          .is_routine = message.between_nodes() && message.fate == Message::Fate::received};
+          .is_routine = message.between_nodes() && fate.empty()};
 }
 
 // What starts the nodes up, at first or again, says nothing about a mistake.

@@ -1,7 +1,8 @@
 // A recorded history judged: one of Maelstrom, of Jepsen or our own, from its file.
 //
 // The verdict is the part of Maelstrom's results.edn that a history alone decides: :stats,
-// :availability, :workload and the :valid? that they come to. What is wrong is also told in words.
+// :availability, :workload and the :valid? that they come to. :coverage accounts for every
+// operation. What is wrong is also told in words.
 #pragma once
 
 #include <optional>
@@ -14,18 +15,23 @@
 namespace bruit::workbench {
 
 struct JudgeOptions {
-  std::string workload;
+  std::string workload;  // inferred from the operations if empty
   // Of transactions: names of consistency models with commas between them; strict-serializable
   // unless given.
   std::optional<std::string> models{};
-  // Of transactions: tell also the kinds of cycles that the original does not come upon.
+  // Also check what Maelstrom's checkers ignore (checkers/coverage.h), and search for every kind of
+  // cycle. A check that compared nothing is then unknown.
   bool complete = false;
   AvailabilityGoal availability = NoAvailabilityGoal{};
+  // :stats and :availability do not affect the verdict.
+  bool workload_only = false;
 };
 
 struct Judgement {
   Edn results;
   std::string words;  // empty if there is nothing to say
+  // What the reader should know even if the history is valid, one sentence each.
+  std::vector<std::string> notes{};
 };
 
 // Throws std::invalid_argument for options that do not fit, and HistoryError (history_io.h) for a

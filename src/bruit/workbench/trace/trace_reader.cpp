@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/array.hpp>
 #include <cmath>
 #include <utility>
@@ -143,7 +144,22 @@ void TraceReader::fail(std::string_view problem) const { throw TraceError(file_,
 bool TraceReader::read_line() {
   if (cut_short_) return false;
   try {
-    return static_cast<bool>(std::getline(in_, text_));
+    text_.clear();
+    // A bounded piece at a time, so that an endless line cannot exhaust the memory.
+    while (true) {
+      in_.getline(piece_.data(), static_cast<std::streamsize>(piece_.size()));
+      const auto count = static_cast<std::size_t>(in_.gcount());
+      text_.append(piece_.data(), in_.good() ? count - 1 : count);
+      if (text_.size() > entry_size_max) {
+        throw TraceError(file_, line_ + 1,
+                         fmt::format("the line exceeds the size limit of {} MiB; expected a trace "
+                                     "with one event per line",
+                                     entry_size_max >> 20U));
+      }
+      if (in_.good()) return true;
+      if (in_.eof() || in_.bad() || count == 0) return !in_.bad() && !text_.empty();
+      in_.clear();
+    }
   } catch (const InputCutShort&) {
     cut_short_ = true;
     return false;
@@ -157,14 +173,20 @@ std::optional<trace::Event> TraceReader::next() {
     if (text_.find_first_not_of(" \t\r") == std::string::npos) continue;
     auto read_line = json_.read(text_);
     if (const auto* error = std::get_if<maelstrom::JsonError>(&read_line)) {
-      if (!has_line_end) {  // the writer did not come to its end
+      // The writer did not come to its end, unless the line is too deep to be any writer's.
+      const auto head = std::string_view(text_).substr(0, error->offset + 1);
+      const auto opened =
+          std::count_if(head.begin(), head.end(), [](char c) { return c == '[' || c == '{'; });
+      const bool is_too_deep = error->offset + 1 < text_.size() &&
+                               static_cast<std::size_t>(opened) > maelstrom::json_depth_limit;
+      if (!has_line_end && !is_too_deep) {
         cut_short_ = true;
         return std::nullopt;
       }
       fail(fmt::format("column {}: {}; expected a line of JSON", error->offset + 1, error->text));
     }
     json::value& value = std::get<json::value>(read_line);
-    if (!value.is_object()) fail(text_of(value) + " is no event; expected a JSON object");
+    if (!value.is_object()) fail(text_of(value) + " is not an event; expected a JSON object");
     return read(value.get_object());
   }
   if (in_.bad() && !cut_short_) throw TraceError(file_, 0, "cannot be read to its end");

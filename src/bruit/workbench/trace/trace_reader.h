@@ -127,6 +127,7 @@ class TraceReader {
   // What nodes sent each other is shown to the digit.
   maelstrom::JsonReader json_{maelstrom::InexactNumbers::kept_as_written};
   std::string text_;
+  std::vector<char> piece_ = std::vector<char>(std::size_t{1} << 16U);
   std::size_t line_ = 0;
   Duration last_{};
   bool complete_ = false;

@@ -188,8 +188,7 @@ std::vector<std::string> counter_reasons(const History& history, const Speakers&
       sentences.push_back(*std::move(first));
     }
   } else if (values.size() > 1) {
-    sentences.emplace_back(
-        "The nodes disagree: additions do not reach all of them, or not once each.");
+    sentences.emplace_back("The nodes disagree about the sum.");
   } else if (readers.size() == speaker_count) {  // who did not answer may know better
     sentences.emplace_back(
         "All last reads agree: additions were lost, or counted twice, before they were passed on.");

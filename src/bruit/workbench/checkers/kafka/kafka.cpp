@@ -272,6 +272,35 @@ std::vector<Edn> info_causes(const History& history) {
   return causes;
 }
 
+// Whether the history has a final phase that could not record messages, whatever the nodes did. In
+// Maelstrom 0.2.3 that phase assigns integer keys, while messages are sent to string keys, and its
+// successful polls have no result. An empty result for the right keys, [[:poll {}]], is a real one.
+bool has_blind_final_polls(const MessageHistory& messages, const History& history) {
+  const bool has_string_keys =
+      !messages.messages().empty() &&
+      messages.key_edn(messages.messages()[0].key).get_if<std::string>() != nullptr;
+  const Edn poll_without_result = parse_edn("[[:poll]]");
+  bool is_final = false;
+  bool is_blind = false;
+  for (OpId id = 0; id < messages.ops().size(); ++id) {
+    const Op& op = history.ops[messages.ops()[id].place];
+    if (op.more.at("seek-to-beginning?") != nullptr) {
+      is_final = true;
+      const auto keys = messages.assigned(id);
+      is_blind =
+          is_blind || (has_string_keys && !keys.empty() && messages.key(keys[0]).is_integer());
+    }
+    if (!is_final || op.type != OpType::ok) continue;
+    const auto polled = messages.polled(id);
+    if (std::any_of(polled.begin(), polled.end(),
+                    [](const Record& record) { return record.message != no_message; })) {
+      return false;
+    }
+    is_blind = is_blind || op.edn() == poll_without_result;
+  }
+  return is_blind;
+}
+
 }  // namespace
 
 std::vector<std::string> KafkaResult::error_types() const {
@@ -319,6 +348,9 @@ KafkaCheck check_kafka(const History& history) {
   KafkaResult result;
   Checker(messages, logs, facts, std::move(keys), result).run();
   result.sent_twice = facts.sent_twice;
+  if (!result.unseen.empty() && has_blind_final_polls(messages, history)) {
+    result.unverifiable = std::exchange(result.unseen, {}).size();
+  }
   result.anybody_subscribes = std::any_of(history.ops.begin(), history.ops.end(),
                                           [](const Op& op) { return op.f == "subscribe"; });
   if (result.invented || result.always_empty || result.sent_twice) {

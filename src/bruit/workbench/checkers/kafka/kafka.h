@@ -7,6 +7,7 @@
 // the history, but for sorting.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -72,6 +73,9 @@ struct KafkaResult {
   // Acknowledged messages that nobody had polled when the last operation ended.
   std::vector<MessageId> unseen;
   std::int64_t unseen_time_ns = 0;
+  // The number of such messages if the final polls recorded none, as in histories of Maelstrom
+  // 0.2.3. They are then no error, and `unseen` is empty.
+  std::size_t unverifiable = 0;
   // Cycles of what was polled and of real time, as :G1c-realtime [{:cycle .. :steps ..}].
   EdnMap cycles;
 

@@ -34,6 +34,7 @@ class Printer {
     map.set("bad-error-types", names(result_.bad_error_types()));
     map.set("error-types", names(result_.error_types()));
     map.set("info-txn-causes", Edn::list(result_.info_causes));
+    if (result_.unverifiable > 0) map.set("unverifiable-count", result_.unverifiable);
     for (const std::string& type : result_.error_types()) map.set(type, errors_edn(type));
     sort_as_map(map);
     return map;

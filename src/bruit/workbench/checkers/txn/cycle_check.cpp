@@ -28,6 +28,10 @@ struct KeyFacts {
   std::map<Atom, OpPlace> writers;
   // Registers: values that a transaction read first and overwrote last.
   std::set<std::pair<Atom, Atom>> overwrites;
+  // Registers, by value: the earliest completion and the latest invocation of the ok transactions
+  // that read it first or wrote it last.
+  std::map<Atom, OpPlace> first_ends;
+  std::map<Atom, OpPlace> last_begins;
 };
 
 class Verifier {
@@ -94,6 +98,14 @@ class Verifier {
       touched.insert(mop.key);
     }
     if (history_.values() == Values::lists || type != OpType::ok) return;
+    const OpPlace begin = history_.ops()[op].partner;
+    for (const auto* externals : {&first_reads, &last_writes}) {
+      for (const auto& [key, value] : *externals) {
+        facts_[key].first_ends.try_emplace(value, op);
+        OpPlace& last_begin = facts_[key].last_begins[value];
+        if (begin != no_op) last_begin = std::max(last_begin, begin);
+      }
+    }
     for (const auto& [key, read] : first_reads) {
       const auto written = last_writes.find(key);
       if (written != last_writes.end()) facts_[key].overwrites.emplace(read, written->second);
@@ -211,6 +223,10 @@ class Verifier {
       return external_read(second, step.key) == step.value ? "" : "the second did not read it";
     }
     if (external_write(second, step.key) != step.new_value) return "the second did not write";
+    if (step.is_ordered_by_time) {
+      const bool holds = facts.first_ends.at(step.value) < facts.last_begins.at(step.new_value);
+      return holds ? "" : "real time does not order the two values";
+    }
     const bool known = step.value.is_nil() || facts.overwrites.contains({step.value, step.new_value});
     return known ? "" : "nothing says that its write came later";
   }

@@ -72,6 +72,10 @@ struct LostUpdate {
 struct CyclicVersions {
   Atom key;
   std::vector<Atom> values;
+  // If real time orders the two values both ways: four completions. The first, which has values[0]
+  // (no_op for nil), ended before the second, which has values[1], began. The third, which has
+  // values[1], ended before the fourth, which has values[0], began.
+  std::vector<OpPlace> witnesses{};
 };
 
 // Why one transaction comes before another.
@@ -85,6 +89,8 @@ struct Step {
   // Of lists: the longest read does not have what the second wrote, so that counts as later than
   // all that it has.
   bool is_unplaced = false;
+  // Of registers: only real time puts `value` before `new_value` (realtime_versions.h).
+  bool is_ordered_by_time = false;
 };
 
 // A cycle: steps[i] leads from ops[i] to the one after it, the last to the first.

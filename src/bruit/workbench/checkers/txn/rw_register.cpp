@@ -198,9 +198,10 @@ void sort_findings(Findings& findings, const AtomTable& atoms) {
   sort_by(findings.cyclic_versions, std::identity(), by_key_and_least);
 }
 
-}  // namespace
+enum class RegisterOrder : std::uint8_t { as_elle, also_realtime };
 
-TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models, CycleSearch search) {
+TxnResult check_registers(const TxnHistory& history, const ModelSet& models, CycleSearch search,
+                          RegisterOrder order) {
   if (auto failure = find_neither_read_nor_write(history)) {
     return unjudged(Values::registers, *std::move(failure));
   }
@@ -218,6 +219,7 @@ TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models, C
   if (auto failure = find_repeated_writes(records)) {
     return unjudged(Values::registers, *std::move(failure));
   }
+  if (order == RegisterOrder::also_realtime) dependencies.add_realtime_edges(findings);
   findings.aborted_reads = find_reads_of(
       records, [&](std::uint32_t key) { return records.failed(key); }, false);
   findings.intermediate_reads = find_reads_of(
@@ -232,6 +234,27 @@ TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models, C
       },
       findings);
   return judge(Values::registers, std::move(findings), models, search);
+}
+
+}  // namespace
+
+TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models, CycleSearch search) {
+  TxnResult result = check_registers(history, models, search, RegisterOrder::as_elle);
+  const bool forbids_stale_reads = prohibited_by(models).contains(Anomaly::G_single_item_realtime);
+  if (search != CycleSearch::complete || !forbids_stale_reads || result.failure ||
+      result.validity == Validity::invalid) {
+    return result;
+  }
+  TxnResult timed = check_registers(history, models, search, RegisterOrder::also_realtime);
+  if (timed.validity != Validity::invalid)
+    return timed.validity == Validity::valid ? result : timed;
+  // These anomalies rest on real time, whatever their names, so they rule out only real-time
+  // models.
+  const AnomalySet below_serializable = prohibited_by({Model::strong_snapshot_isolation});
+  timed.ruled_out =
+      boundary({(timed.told & below_serializable).empty() ? Anomaly::G2_item_realtime
+                                                          : Anomaly::G_nonadjacent_item_realtime});
+  return timed;
 }
 
 }  // namespace bruit::workbench::txn

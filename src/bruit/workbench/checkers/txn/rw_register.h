@@ -20,6 +20,9 @@ namespace bruit::workbench::txn {
 // Holds a history of registers against models. Linear in operations and micro-operations, but for
 // the search for cycles in what is not without any (cycle_search.h).
 //
+// With CycleSearch::complete and a model that forbids stale reads, real time also orders the values
+// of each key (realtime_versions.h).
+//
 // A history in which somebody reads a value that several transactions were to write (nil is one of
 // these), that has other micro-operations, or whose keys are of different types cannot be judged.
 TxnResult check_rw_register(const TxnHistory& history, const ModelSet& models = default_models,

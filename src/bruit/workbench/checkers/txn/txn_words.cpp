@@ -233,6 +233,7 @@ class Writer {
       }
       case Anomaly::cyclic_versions: {
         const CyclicVersions& versions = findings_.cyclic_versions.front();
+        if (!versions.witnesses.empty()) return stale_read(versions);
         line("  Key {}: by who read what and then wrote what, {} are each older than the next.",
              atom(versions.key), short_list(versions.values, history_.atoms()));
         return;
@@ -262,6 +263,23 @@ class Writer {
            fmt::join(indices, ", "), all ? "" : ", …");
       return;
     }
+  }
+
+  void stale_read(const CyclicVersions& versions) {
+    const auto index = [&](std::size_t i) { return history_.ops()[versions.witnesses[i]].index; };
+    const std::string older = atom(versions.values[0]);
+    const std::string newer = atom(versions.values[1]);
+    if (versions.witnesses[0] != no_op) {
+      line(
+          "  In key {}, {} precedes {}: a transaction with {} (index {}) completed before one with "
+          "{} "
+          "(index {}) began.",
+          atom(versions.key), older, newer, older, index(0), newer, index(1));
+    }
+    txn("T1", versions.witnesses[2]);
+    txn("T2", versions.witnesses[3]);
+    line("  T2 is stale: it has {} in key {}, although it began after T1 had completed with {}.",
+         older, atom(versions.key), newer);
   }
 
   void dirty_read(const DirtyRead& read, bool aborted) {
@@ -318,6 +336,11 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
                    std::string_view second_name, const TxnHistory& history) {
   const auto text = [&](Atom atom) { return history.atoms().text(atom); };
   const bool lists = history.values() == Values::lists;
+  if (step.is_ordered_by_time) {
+    return fmt::format("{} {} {} in key {}, and {} wrote {}, which is newer in real time",
+                       first_name, step.relation == Relation::rw ? "read" : "wrote",
+                       text(step.value), text(step.key), second_name, text(step.new_value));
+  }
   switch (step.relation) {
     case Relation::ww:
       if (step.is_unplaced) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "bruit/workbench/checkers/txn/original_order.h"
+#include "bruit/workbench/checkers/txn/registers/realtime_versions.h"
 #include "bruit/workbench/checkers/txn/subgraph_components.h"
 
 namespace bruit::workbench::txn {
@@ -46,6 +47,23 @@ void RegisterDependencies::add_edges(Findings& findings) {
   if (!findings.cyclic_versions.empty()) return;
   for (std::uint32_t key = 0; key < keys; ++key) {
     if (!records_.overwrites(key).empty()) add_overwrites(key);
+  }
+}
+
+void RegisterDependencies::add_realtime_edges(Findings& findings) {
+  has_realtime_edges_ = true;
+  for (std::uint32_t key = 0; key < records_.keys().size(); ++key) {
+    const RealtimeVersions versions(records_, key);
+    if (auto contradiction = versions.find_contradiction()) {
+      findings.cyclic_versions.push_back(*std::move(contradiction));
+      continue;
+    }
+    take_key(key);
+    pairs_.clear();
+    for (const auto& [before, after] : versions.successions()) {
+      pairs_.emplace_back(index_.find(before), index_.find(after));
+    }
+    add_pairs();
   }
 }
 
@@ -101,6 +119,11 @@ void RegisterDependencies::add_overwrites(std::uint32_t key) {
   for (const Overwrite& overwrite : records_.overwrites(key)) {
     pairs_.emplace_back(index_.find(overwrite.before), index_.find(overwrite.after));
   }
+  add_pairs();
+}
+
+// Adds the edges for pairs_, in each of which the first value precedes the second.
+void RegisterDependencies::add_pairs() {
   std::sort(pairs_.begin(), pairs_.end());
   pairs_.erase(std::unique(pairs_.begin(), pairs_.end()), pairs_.end());
   for (std::size_t i = 0; i < pairs_.size();) {
@@ -207,7 +230,10 @@ Step RegisterDependencies::explain(Relation relation, OpPlace first, OpPlace sec
       if (a.key != b.key) continue;
       const bool holds =
           is_read_second ? a.atom() == b.atom() : is_version_edge(a.key, a.atom(), b.atom());
-      if (!holds) continue;
+      step.is_ordered_by_time =
+          !holds && !is_read_second && has_realtime_edges_ &&
+          RealtimeVersions(records_, records_.keys().find(a.key)).precedes(a.atom(), b.atom());
+      if (!holds && !step.is_ordered_by_time) continue;
       step.key = a.key;
       step.value = a.atom();
       step.new_value = b.atom();

@@ -27,6 +27,10 @@ class RegisterDependencies {
   // Adds the edges of all keys, and cyclic versions to the findings.
   void add_edges(Findings& findings);
 
+  // Adds the edges that follow from the real-time order of each key's values, or a contradiction in
+  // that order to the findings. Call it after add_edges().
+  void add_realtime_edges(Findings& findings);
+
   // Why the history cannot be judged: a value that was read had been written to its key by two ok
   // transactions.
   std::optional<Unjudgeable> failure() const;
@@ -40,12 +44,14 @@ class RegisterDependencies {
   void add_reads_and_first_writes(std::uint32_t key);
   void add_later(std::uint32_t value, std::span<const TxnId> later);
   void add_overwrites(std::uint32_t key);
+  void add_pairs();
   void find_cyclic_versions(std::uint32_t key, Findings& findings) const;
   void note_written_twice(std::uint32_t key, Atom value, std::span<const TxnId> writers);
   bool is_version_edge(Atom key, Atom before, Atom after) const;
 
   const RegisterRecords& records_;
   DependencyGraph& graph_;
+  bool has_realtime_edges_ = false;
 
   struct WrittenTwice {
     Atom key;

@@ -1,0 +1,234 @@
+#include "bruit/workbench/checkers/coverage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/checkers/counter_bounds.h"
+#include "bruit/workbench/checkers/lin_kv.h"
+#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/history/workload_inference.h"
+
+namespace bruit::workbench {
+namespace {
+
+bool is_operation_of(Workload workload, std::string_view f) {
+  const auto own = operations_of(workload);
+  return std::find(own.begin(), own.end(), f) != own.end();
+}
+
+bool is_client_success(const Op& op, std::string_view f) {
+  return op.type == OpType::ok && op.f == f && !op.process.is_nemesis();
+}
+
+std::uint64_t count_successes(const History& history, std::string_view f) {
+  return static_cast<std::uint64_t>(
+      std::count_if(history.ops.begin(), history.ops.end(),
+                    [f](const Op& op) { return is_client_success(op, f); }));
+}
+
+bool casts_doubt(const Coverage::Unchecked& group, Rigor rigor) {
+  return group.doubt == Coverage::Doubt::always ||
+         (group.doubt == Coverage::Doubt::if_complete && rigor == Rigor::complete);
+}
+
+std::string describe_unchecked(const Coverage::Unchecked& group) {
+  return fit_to_show(fmt::format("{} not checked: {}.",
+                                 count_of(group.count, fmt::format("`{}` operation was", group.f),
+                                          fmt::format("`{}` operations were", group.f)),
+                                 group.reason));
+}
+
+void cover_counter(const History& history, Coverage& coverage) {
+  const auto finals = static_cast<std::uint64_t>(
+      std::count_if(history.ops.begin(), history.ops.end(),
+                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
+  const std::uint64_t others = count_successes(history, "read") - finals;
+  if (coverage.rigor == Rigor::as_maelstrom) {
+    coverage.add_unchecked("read",
+                           "only final reads are compared with the sum, unless --complete is given",
+                           Coverage::Doubt::never, others);
+  } else {
+    for (std::string& error : check_counter_bounds(history)) coverage.add_error(std::move(error));
+  }
+  const bool is_compared_to_bounds =
+      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
+  if (finals == 0 && !is_compared_to_bounds) {
+    coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
+  }
+}
+
+// set-full ignores a value that a read returns although it was not added.
+void cover_set_reads(const History& history, Coverage& coverage) {
+  std::vector<std::uint32_t> attempts(history.elements.size());  // that have not failed
+  for (const Op& op : history.ops) {
+    if (op.process.is_nemesis()) continue;
+    if (const auto* element = std::get_if<ElementId>(&op.value); element != nullptr) {
+      if (op.type == OpType::invoke) ++attempts[*element];
+      if (op.type == OpType::fail && attempts[*element] > 0) --attempts[*element];
+    }
+    const auto* list = std::get_if<ElementList>(&op.value);
+    if (list == nullptr || !is_client_success(op, "read")) continue;
+    const auto* unexpected =
+        std::find_if(list->begin(), list->end(), [&](ElementId id) { return attempts[id] == 0; });
+    if (unexpected == list->end()) continue;
+    if (coverage.rigor == Rigor::complete) {
+      coverage.add_error(fmt::format(
+          "A read returned a value that had not been added: process {} read {} (index {}).",
+          op.process.id, history.elements.text(*unexpected), op.index));
+    } else {
+      coverage.add_unchecked(
+          "read", "values that were read but never added are ignored, unless --complete is given",
+          Coverage::Doubt::never);
+    }
+  }
+}
+
+void cover_set(const History& history, Coverage& coverage) {
+  cover_set_reads(history, coverage);
+  const auto outcomes = element_outcomes(history);
+  const auto unread = std::count_if(outcomes.begin(), outcomes.end(), [](const auto& outcome) {
+    return outcome.kind == ElementOutcome::Kind::never_read && outcome.known.has_value();
+  });
+  const bool broadcasts = count_successes(history, "broadcast") > 0;
+  coverage.add_unchecked(broadcasts ? "broadcast" : "add",
+                         "no read began after the value was acknowledged",
+                         Coverage::Doubt::if_complete, static_cast<std::uint64_t>(unread));
+}
+
+void cover_registers(const History& history, Coverage& coverage) {
+  const NilReadCounts nil_reads = count_nil_reads(history);
+  std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
+  if (coverage.rigor == Rigor::complete) {
+    compared += nil_reads.failed;
+  } else {
+    compared -= nil_reads.ok;
+    coverage.add_unchecked("read",
+                           "a read of an empty register fits any state, unless --complete is given",
+                           Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
+  }
+  if (compared == 0) {
+    coverage.nothing_compared =
+        "No read returned a value and no cas succeeded, so no value was compared";
+  }
+}
+
+}  // namespace
+
+void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
+                             std::uint64_t operations) {
+  if (operations == 0) return;
+  constexpr std::size_t groups_max = 20;
+  const auto find = [&](std::string_view name) {
+    return std::find_if(unchecked.begin(), unchecked.end(), [&](const Unchecked& group) {
+      return group.f == name && group.reason == reason;
+    });
+  };
+  if (find(f) == unchecked.end() && unchecked.size() >= groups_max) f = "other";
+  if (find(f) == unchecked.end()) unchecked.push_back({std::string(f), std::string(reason), doubt});
+  find(f)->count += operations;
+}
+
+void Coverage::add_error(std::string sentence) {
+  constexpr std::size_t errors_max = 3;
+  if (++error_count <= errors_max) errors.push_back(std::move(sentence));
+}
+
+void Coverage::add_nemesis_operations(Workload workload, const ReadSummary& summary) {
+  for (const auto& [f, successes] : summary.nemesis_successes) {
+    if (!is_operation_of(workload, f)) continue;
+    count += successes;
+    add_unchecked(f, "the process is the nemesis; give clients a number as their :process",
+                  Doubt::always, successes);
+  }
+}
+
+Validity Coverage::validity() const {
+  if (error_count > 0) return Validity::invalid;
+  const bool is_in_doubt =
+      (rigor == Rigor::complete && !nothing_compared.empty()) ||
+      std::any_of(unchecked.begin(), unchecked.end(),
+                  [this](const auto& each) { return casts_doubt(each, rigor); });
+  return is_in_doubt ? Validity::unknown : Validity::valid;
+}
+
+Coverage find_coverage(Workload workload, const History& history, Rigor rigor) {
+  Coverage coverage{.rigor = rigor};
+  std::vector<std::string> own;
+  for (const std::string_view f : operations_of(workload)) own.push_back(fmt::format("`{}`", f));
+  const std::string unknown =
+      fmt::format("the {} checker knows only {}; rename or remove the others", to_string(workload),
+                  enumerate(own, own.size()));
+  for (const Op& op : history.ops) {
+    if (op.type != OpType::invoke || op.process.is_nemesis()) continue;
+    ++coverage.count;
+    if (!is_operation_of(workload, op.f)) {
+      coverage.add_unchecked(op.f, unknown, Coverage::Doubt::always);
+    }
+  }
+  if (workload == Workload::g_counter || workload == Workload::pn_counter) {
+    cover_counter(history, coverage);
+  } else if (workload == Workload::broadcast || workload == Workload::g_set) {
+    cover_set(history, coverage);
+  } else if (workload == Workload::lin_kv) {
+    cover_registers(history, coverage);
+  } else if (workload == Workload::unique_ids && count_successes(history, "generate") < 2) {
+    coverage.nothing_compared = "Fewer than two IDs were generated, so none were compared";
+  } else if (workload == Workload::kafka &&
+             count_successes(history, "poll") + count_successes(history, "txn") == 0) {
+    coverage.nothing_compared = "No poll succeeded, so no message was compared";
+  }
+  if (coverage.count == 0) {
+    coverage.nothing_compared = "The history has no client operations, so nothing was compared";
+  }
+  return coverage;
+}
+
+Edn to_edn(const Coverage& coverage) {
+  EdnVector groups;
+  std::uint64_t unchecked = 0;
+  for (const Coverage::Unchecked& group : coverage.unchecked) {
+    unchecked += group.count;
+    groups.items.push_back(
+        Edn::map({{"f", Edn::keyword(group.f)}, {"count", group.count}, {"reason", group.reason}}));
+  }
+  EdnMap map;
+  map.set("valid?", to_edn(coverage.validity()));
+  map.set("count", coverage.count);
+  map.set("checked-count", coverage.count - std::min(coverage.count, unchecked));
+  map.set("unchecked-count", unchecked);
+  map.set("unchecked", std::move(groups));
+  if (!coverage.nothing_compared.empty()) map.set("nothing-compared", coverage.nothing_compared);
+  if (coverage.error_count > 0) {
+    map.set("error-count", coverage.error_count);
+    map.set("errors", EdnVector{{coverage.errors.begin(), coverage.errors.end()}});
+  }
+  return map;
+}
+
+std::string describe_problems(const Coverage& coverage) {
+  std::string text;
+  for (const std::string& error : coverage.errors) text += fit_to_show(error) + "\n";
+  if (coverage.error_count > coverage.errors.size()) {
+    text += fmt::format("The history has {} such errors in total.\n", coverage.error_count);
+  }
+  for (const Coverage::Unchecked& group : coverage.unchecked) {
+    if (casts_doubt(group, coverage.rigor)) text += describe_unchecked(group) + "\n";
+  }
+  if (!coverage.nothing_compared.empty()) text += coverage.nothing_compared + ".\n";
+  return text;
+}
+
+std::vector<std::string> describe_gaps(const Coverage& coverage) {
+  std::vector<std::string> sentences;
+  for (const Coverage::Unchecked& group : coverage.unchecked) {
+    if (!casts_doubt(group, coverage.rigor)) sentences.push_back(describe_unchecked(group));
+  }
+  return sentences;
+}
+
+}  // namespace bruit::workbench

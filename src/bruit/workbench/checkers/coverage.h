@@ -1,0 +1,64 @@
+// Coverage: which client operations a workload's checker checked, and which it did not.
+//
+// Maelstrom's checkers ignore some results, such as every counter read but the final ones. With
+// Rigor::complete those results are checked here; otherwise they are counted as unchecked.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/read_summary.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+enum class Rigor : std::uint8_t { as_maelstrom, complete };
+
+struct Coverage {
+  // When unchecked operations make a verdict unknown.
+  enum class Doubt : std::uint8_t { never, if_complete, always };
+
+  struct Unchecked {
+    std::string f;
+    std::string reason;
+    Doubt doubt = Doubt::never;
+    std::uint64_t count = 0;
+  };
+
+  Rigor rigor = Rigor::as_maelstrom;
+  std::uint64_t count = 0;  // operations; an invocation and its completion are one
+  std::vector<Unchecked> unchecked{};
+  // Why the checker compared no result with an expected one. Empty if it compared any.
+  std::string nothing_compared{};
+  // What the further checks of Rigor::complete found: the total, and sentences on the first few.
+  std::uint64_t error_count = 0;
+  std::vector<std::string> errors{};
+
+  void add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
+                     std::uint64_t operations = 1);
+  void add_error(std::string sentence);
+  // Counts the successful operations of `workload` that the file attributes to the nemesis.
+  void add_nemesis_operations(Workload workload, const ReadSummary& summary);
+
+  Validity validity() const;
+};
+
+// For workloads without transactions. `history` has passed the workload's checker without an
+// exception. Linear in the history.
+Coverage find_coverage(Workload workload, const History& history, Rigor rigor);
+
+// {:valid? .. :count .. :checked-count .. :unchecked-count .. :unchecked [{:f :count :reason}]},
+// with :nothing-compared, :error-count and :errors where they apply.
+Edn to_edn(const Coverage& coverage);
+
+// The errors, and the reasons for an unknown verdict, one line each.
+std::string describe_problems(const Coverage& coverage);
+// What was not checked but does not affect the verdict, one sentence each.
+std::vector<std::string> describe_gaps(const Coverage& coverage);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,22 @@
+// A depth-first search for a linearization of one register: the algorithm of Wing and Gong, with
+// Lowe's cache of visited states.
+//
+// The breadth-first search of register_linearizability.h keeps every possible configuration, and
+// operations with an unknown outcome multiply those. This search follows one order at a time and
+// uses such an operation only where a read or a cas observes it. It is therefore fast on valid
+// histories with many timeouts, and slow on invalid ones.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "bruit/workbench/checkers/register_linearizability.h"
+
+namespace bruit::workbench {
+
+// The verdict is unknown if the search needs more than `work_max` steps. A step compares or stores
+// about four bytes. A counterexample has no prefixes.
+LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
+                                         std::uint64_t work_max);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,35 @@
+// RunSettings: how a stored run of bruit or Maelstrom was checked, as its directory records it.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+// A member is empty if the run does not record it.
+struct RunSettings {
+  std::optional<Workload> workload{};
+  std::optional<std::string> models{};        // the value of --consistency-models
+  std::optional<std::string> availability{};  // the value of --availability
+  // jepsen.log has the command line, so a flag that is absent had its default value.
+  bool has_command_line = false;
+};
+
+// Returns results.edn of the run, or nil if there is none. Throws HistoryError if the file is
+// unreadable, too large or not EDN.
+Edn read_stored_results(const std::filesystem::path& directory);
+
+// Takes the settings from `results`, from the command line in jepsen.log, and from the path
+// store/<workload>/<time>, in this order of preference. Throws HistoryError if the log is
+// unreadable.
+RunSettings read_run_settings(const std::filesystem::path& directory, const Edn& results);
+
+// Returns the history in the directory: history.edn, history.json or history.jsonl, each possibly
+// with the suffix .gz.
+std::optional<std::filesystem::path> find_history(const std::filesystem::path& directory);
+
+}  // namespace bruit::workbench
