@@ -1,5 +1,5 @@
 // Limits on the stored files that the workbench reads. Sizes count the bytes after decompression.
-// docs/transactions.md lists them for users; edn.h and maelstrom/json.h limit the nesting.
+// docs/histories.md lists them for users; edn.h and maelstrom/json.h limit the nesting.
 #pragma once
 
 #include <cstddef>
