@@ -1,0 +1,192 @@
+// Mesh: one member of a cluster in which every member gets every value, or is told that it missed
+// something.
+//
+// Threads. Mesh(options) runs on a thread of its own, and all its calls are thread-safe. A member
+// from start_on() (executor.h) runs on the caller's single-threaded executor and takes no locks:
+// all calls, and the destructors of Mesh and Subscription, must then be made on that executor's
+// thread, or while the executor is not running. No callback may throw or destroy the Mesh.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/mesh/options.h"  // IWYU pragma: export
+#include "bruit/mesh/status.h"   // IWYU pragma: export
+
+namespace bruit::mesh {
+
+// A place in one member's sequence of values and gaps. The cursors that a member hands out rise
+// strictly, across all topics, and stay valid across restarts. A cursor that is too old, from
+// another member, or from an earlier run without a data directory yields a gap first.
+struct Cursor {
+  std::uint64_t run = 0;
+  std::uint64_t position = 0;
+
+  // Before the oldest retained value. What was dropped earlier is not reported as a gap.
+  static constexpr Cursor oldest() { return {}; }
+  // After everything that the member holds at the time of the call. It also leaves out history.
+  static constexpr Cursor now() {
+    return {std::numeric_limits<std::uint64_t>::max(), std::numeric_limits<std::uint64_t>::max()};
+  }
+  friend auto operator<=>(const Cursor&, const Cursor&) = default;
+};
+
+// The text form is `run-position`, in decimal.
+std::string to_string(Cursor cursor);
+std::optional<Cursor> parse_cursor(std::string_view text);
+
+// The views are valid during the callback that receives the value.
+struct Value {
+  Cursor cursor{};  // resume from here to get what follows this value
+  std::string_view topic{};
+  std::string_view bytes{};
+  // These three identify the value on every member. After a crash a reader may see it again.
+  MemberId publisher = 0;
+  std::uint64_t incarnation = 0;
+  std::uint64_t sequence = 0;
+  bool is_history = false;  // published before this member joined
+};
+
+enum class GapReason {
+  missed,          // the peers dropped values before this member received them
+  cursor_expired,  // this member dropped values before the reader read them
+  cursor_unknown,  // the cursor is from another member, or from a run that left no journal
+};
+
+// Values of any topic may be missing at this place.
+struct Gap {
+  Cursor cursor{};  // resume from here to get what follows this gap
+  GapReason reason = GapReason::missed;
+  std::optional<std::uint64_t> count{};  // of missing values in all topics, if it is known
+};
+
+std::string_view to_string(GapReason reason);
+
+using OnValue = std::function<void(const Value&)>;
+using OnGap = std::function<void(const Gap&)>;
+
+// Selects every topic in read(), length() and subscribe(). A real topic is never empty.
+inline constexpr std::string_view all_topics{};
+
+struct ReadOptions {
+  Cursor after = Cursor::oldest();
+  std::size_t limit = std::numeric_limits<std::size_t>::max();  // of values and gaps together
+  // Leaves out the history that a new member fetches, and its gaps. A reader that began at
+  // Mesh::end() sets this.
+  bool skip_history = false;
+};
+
+enum class PublishError {
+  none,
+  invalid_topic,  // empty, or longer than topic_size_max
+  too_large,      // above Options::value_size_max
+  refused,        // not published: back-pressure, a full disk, or a member that is leaving
+  unknown,        // a write failed midway, and the value may still be delivered after a restart
+};
+
+struct PublishResult {
+  PublishError error = PublishError::none;
+  Cursor cursor{};       // of the value on this member, if it was published
+  std::string reason{};  // the cause and the remedy, if it was not
+  explicit operator bool() const { return error == PublishError::none; }
+};
+
+namespace detail {
+class Driver;
+class Reader;
+}  // namespace detail
+
+// Ends its subscription when it is destroyed. It may outlive its Mesh.
+class [[nodiscard]] Subscription {
+ public:
+  Subscription() = default;
+  explicit Subscription(std::shared_ptr<detail::Reader> reader) : reader_(std::move(reader)) {}
+  Subscription(Subscription&&) noexcept = default;
+  Subscription& operator=(Subscription&& other) noexcept;
+  ~Subscription() { cancel(); }
+
+  // No callback starts after this call. It waits for a callback that runs on another thread.
+  void cancel();
+
+ private:
+  std::shared_ptr<detail::Reader> reader_;
+};
+
+class Mesh {
+ public:
+  // Opens the data directory, listens, and joins in the background. Throws Error.
+  explicit Mesh(Options options);
+  explicit Mesh(std::shared_ptr<detail::Driver> driver);  // for start_on()
+  Mesh(Mesh&&) noexcept = default;
+  Mesh& operator=(Mesh&&) = delete;
+  // Writes the journal, completes every pending call, and closes the connections. The member stays
+  // in the roster: use leave() first if it will not return.
+  ~Mesh();
+
+  // Publishes a value and waits until it is durable, or without a data directory until it is
+  // accepted. Equal payloads are separate values. Throws std::logic_error on the member's thread.
+  [[nodiscard]] PublishResult publish(std::string_view topic, std::string_view bytes);
+
+  // Copies the value and returns. `done` is called once, on the member's thread, never within this
+  // call, and in the order of the calls; it may be empty. Back-pressure delays `done`, so a caller
+  // should limit its pending calls (Options::publish_timeout, publish_queue_bytes_max).
+  void async_publish(std::string_view topic, std::string_view bytes,
+                     std::function<void(const PublishResult&)> done);
+
+  // Calls `on_value` for each value of `topic` after `cursor`, in order per publisher, and `on_gap`
+  // where values may be missing. The callbacks may call the Mesh.
+  //
+  // If the member has its own thread, so has each subscription, and a callback may block: it falls
+  // behind and at worst gets a gap. On an executor the callbacks run there, never within this call,
+  // and must not block; a slow consumer uses read() instead.
+  Subscription subscribe(std::string_view topic, Cursor cursor, OnValue on_value, OnGap on_gap);
+
+  // Passes what the member holds of `topic` to the callbacks, without copying, and returns the
+  // cursor to continue from. That cursor also moves past other topics, so it expires later than
+  // that of the last value. The callbacks run on the member's thread before the call returns, and
+  // must not call the Mesh. The cost does not depend on other topics.
+  Cursor read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
+              const OnGap& on_gap) const;
+  // The number of retained values of `topic`.
+  std::size_t length(std::string_view topic) const;
+  // The cursor after everything that the member holds.
+  Cursor end() const;
+
+  // The roster: members by rank, oldest first, and then those that are gone.
+  std::vector<Member> members() const;
+  // Marks another member as gone. If it is still running, it returns by itself. Returns false if
+  // the id is this member's, unknown, or already gone.
+  bool remove(MemberId id);
+
+  // Refuses further values, waits until another member holds this member's values, and tells the
+  // cluster that it is gone. Returns false if that did not happen within `timeout`; the member then
+  // keeps trying. Reading remains possible. Throws std::logic_error on the member's thread.
+  bool leave(Duration timeout = std::chrono::seconds(30));
+  // Like leave(), but calls `done` on the member's thread, never within this call.
+  void async_leave(Duration timeout, std::function<void(bool)> done);
+
+  // Reads the key file again, closes the connections whose key was removed, and returns the number
+  // of keys. Throws Error and keeps the previous keys if the file is unusable.
+  std::size_t reload_keys();
+
+  // The address that other members dial, with the real port.
+  std::string address() const;
+  // Linear in the number of members.
+  Status status() const;
+
+ private:
+  std::shared_ptr<detail::Driver> driver_;
+};
+
+// Returns a new random key as one line of a key file, without the line break. Throws Error.
+std::string generate_key();
+
+}  // namespace bruit::mesh

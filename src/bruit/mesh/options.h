@@ -1,0 +1,88 @@
+// The options of a mesh member, with their defaults and limits.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bruit::mesh {
+
+using Duration = std::chrono::nanoseconds;
+
+// Reports invalid options, an unusable key file or data directory, or an address that is in use.
+// The message names the cause and the remedy.
+class Error : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+enum class LogLevel { info, warning, error };
+
+inline constexpr std::size_t name_size_max = 128;   // bytes of a member's or a cluster's name
+inline constexpr std::size_t topic_size_max = 255;  // bytes; a topic may hold any byte
+inline constexpr std::size_t value_size_limit = 1 << 20;
+
+// An address is `host:port`, where the host is a name, an IPv4 address, or an IPv6 address in
+// brackets.
+struct Options {
+  // Labels the member in lists and logs. It is not the member's identity. Empty: the host name.
+  std::string name{};
+  // Port 0 selects a free port; see Mesh::address().
+  std::string listen = "0.0.0.0:7400";
+  // Addresses of members to join through. They are resolved again and retried for as long as the
+  // member runs, and may include the member itself.
+  std::vector<std::string> seeds{};
+  // Required. Holds one key from generate_key() per line. The first key is used to dial, and all
+  // are accepted.
+  std::filesystem::path key_file{};
+  // Holds the member's id, its journal and its roster, and is created if necessary. Empty: the
+  // member runs in memory and has a new id at each start.
+  std::filesystem::path data_dir{};
+  // The address that other members dial; port 0 stands for the listening port. Empty: `listen`, or
+  // if that is a wildcard, the local address of the first connection with a peer.
+  std::string advertise{};
+  // Members with different cluster names refuse each other, even if they share a key.
+  std::string cluster = "bruit";
+
+  // The latency budget, from 1 ms to 1 hour. A higher budget needs fewer messages. If the network
+  // cannot keep it, the members use the fastest plan.
+  Duration max_latency = std::chrono::milliseconds(100);
+  // The log drops its oldest values beyond either limit. Each value counts with its topic and 65
+  // more bytes. `retain_for` is above zero and is capped by `horizon`; `retain_bytes` is at least
+  // 64 KiB and at least twice `value_size_max`.
+  Duration retain_for = std::chrono::hours(24);
+  std::size_t retain_bytes = 64 << 20;
+  // No value outlives the horizon, and a member that was away for longer gets a gap of unknown
+  // size. From 1 second to 10 years. Members with different horizons refuse each other.
+  Duration horizon = std::chrono::hours(24 * 7);
+  // The largest value that this member publishes, up to value_size_limit.
+  std::size_t value_size_max = 64 << 10;
+
+  // Publishing waits while this many bytes of the member's own values are held by no other member.
+  // At least 64 KiB. `retain_bytes` caps it.
+  std::size_t unreplicated_bytes_max = 32 << 20;
+  // A value that has waited this long is refused. Up to 1 hour.
+  Duration publish_timeout = std::chrono::seconds(10);
+  // async_publish() refuses a value at once while this many bytes await completion.
+  std::size_t publish_queue_bytes_max = 16 << 20;
+
+  // A member that has not renewed its record for this long is removed from the roster. It returns
+  // by itself. From 1 second to 1 year.
+  Duration remove_after = std::chrono::hours(1);
+  // Limits the connections that have not authenticated yet. At the limit, the oldest one is closed.
+  std::size_t handshakes_max = 128;
+  // Limits the time to connect and authenticate. From 10 ms to 1 minute.
+  Duration handshake_timeout = std::chrono::seconds(5);
+
+  // Receives one line per event, on the member's thread. It must not block or call the Mesh.
+  // Empty: warnings and errors go to stderr.
+  std::function<void(LogLevel, std::string_view)> log{};
+};
+
+}  // namespace bruit::mesh

@@ -1,0 +1,98 @@
+// What a mesh member reports about itself and the cluster.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "bruit/mesh/options.h"
+
+namespace bruit::mesh {
+
+// Identifies a member for as long as its data directory exists.
+using MemberId = std::uint64_t;
+
+// Returns 16 hexadecimal digits.
+std::string format_member_id(MemberId id);
+
+enum class MemberState {
+  alive,
+  suspected,  // this member or its hub could not reach it at the latest attempt
+  gone,       // it has left or was removed
+};
+
+struct Member {
+  MemberId id = 0;
+  std::string name{};
+  std::string address{};
+  MemberState state = MemberState::alive;
+  std::chrono::system_clock::time_point joined{};  // on that member's clock
+  bool is_self = false;
+  bool is_hub = false;
+};
+
+// The upper bounds of Counters::latency_buckets.
+inline constexpr std::array<std::chrono::milliseconds, 12> latency_bounds = [] {
+  using Ms = std::chrono::milliseconds;
+  return std::array{Ms(1),   Ms(2),   Ms(5),   Ms(10),   Ms(25),   Ms(50),
+                    Ms(100), Ms(250), Ms(600), Ms(1000), Ms(5000), Ms(30000)};
+}();
+
+// Counted since the member started.
+struct Counters {
+  std::uint64_t published = 0;
+  std::uint64_t publishes_failed = 0;
+  std::uint64_t delivered = 0;  // values of all members, including this one
+  std::uint64_t gaps = 0;
+  std::uint64_t values_missed = 0;  // in gaps of known size
+
+  // The latency of values from peers, without fetched history. It is an estimate that needs no
+  // common clock: the time that members held the value, plus half the RTT of the last connection.
+  // Bucket i counts latencies above bound i - 1 and up to bound i; the last one counts the rest.
+  std::array<std::uint64_t, latency_bounds.size() + 1> latency_buckets{};
+  Duration latency_sum{};
+  std::uint64_t late = 0;  // values whose latency exceeded Options::max_latency
+
+  std::uint64_t messages_sent = 0;
+  std::uint64_t messages_received = 0;
+  std::uint64_t messages_dropped = 0;  // at a full send queue; the protocol repairs the loss
+  std::uint64_t bytes_sent = 0;        // without the overhead of TLS
+  std::uint64_t bytes_received = 0;
+  std::uint64_t dials_failed = 0;
+
+  // Connections that were refused or closed, by cause.
+  std::uint64_t wrong_key = 0;  // any failed TLS handshake: another key, a certificate, garbage
+  std::uint64_t foreign_cluster = 0;  // another cluster name or horizon
+  std::uint64_t duplicate_id = 0;
+  std::uint64_t unknown_version = 0;
+  std::uint64_t malformed = 0;             // an invalid frame from an authenticated peer
+  std::uint64_t handshakes_abandoned = 0;  // at Options::handshake_timeout or handshakes_max
+};
+
+struct Status {
+  MemberId id = 0;
+  std::string name{};
+  std::string cluster{};
+  std::string address{};
+  MemberId hub = 0;
+  bool is_durable = false;  // the member has a data directory
+  // The member knows another member, or has no seed other than itself.
+  bool has_joined = false;
+  bool is_leaving = false;  // also true after it has left
+  bool budget_met = true;
+  std::string journal_error{};  // why the latest write failed; empty if it succeeded
+
+  std::size_t members = 0;  // including this one, without those that are gone
+  std::size_t suspected = 0;
+  std::size_t connections = 0;
+  std::size_t retained_values = 0;
+  std::size_t retained_bytes = 0;  // counted as in Options::retain_bytes
+  Duration oldest_age{};           // of the oldest retained value
+  std::size_t unreplicated_bytes = 0;
+  std::size_t publish_queue_bytes = 0;
+  Counters counters{};
+};
+
+}  // namespace bruit::mesh
