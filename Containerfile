@@ -1,4 +1,4 @@
-# An image with the command and what it needs to run: podman build --tag bruit . (docs/packages.md)
+# An image with the command and what it needs to run: podman build --tag bruit . (docs/building.md)
 FROM debian:12 AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends git
 COPY . /bruit

@@ -15,7 +15,7 @@ foreach(minimum "GNU 12" "Clang 16" "AppleClang 16")
   endif()
 endforeach()
 
-if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)
 endif()
 
@@ -26,6 +26,8 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast
                     -Woverloaded-virtual -Wconversion -Wno-sign-conversion)
+# Fused multiply-add rounds differently, so a seed would give another simulation on arm64.
+add_compile_options(-ffp-contract=off)
 if(BRUIT_WERROR)
   add_compile_options(-Werror)
 endif()

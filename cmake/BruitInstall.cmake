@@ -5,22 +5,47 @@ include(CMakePackageConfigHelpers)
 
 set(package_folder "${CMAKE_INSTALL_LIBDIR}/cmake/bruit")
 
-# Installs bruit_LIBRARY as bruit::LIBRARY.
+# The target that ./run builds: everything that `cmake --install` installs.
+if(BRUIT_PROGRAMS)
+  add_custom_target(programs)
+endif()
+
+# bruit_install_programs(TARGET...): installs the programs, and adds them to the target `programs`.
+function(bruit_install_programs)
+  add_dependencies(programs ${ARGN})
+  install(TARGETS ${ARGN} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT programs)
+endfunction()
+
+# bruit_install_library(NAME [USES COMPONENT...] [PACKAGES "ARGUMENTS"...])
+#
+# Installs the target bruit_NAME as bruit::NAME, the component NAME of the CMake package. USES lists the components that
+# it links. Each item of PACKAGES holds the arguments of a find_package() call that its users need.
 function(bruit_install_library library)
+  cmake_parse_arguments(PARSE_ARGV 1 argument "" "" "USES;PACKAGES")
   add_library(bruit::${library} ALIAS bruit_${library})
   set_target_properties(bruit_${library} PROPERTIES EXPORT_NAME ${library})
+  if(BRUIT_PROGRAMS)
+    add_dependencies(programs bruit_${library})
+  endif()
   install(TARGETS bruit_${library}
     EXPORT bruit-${library}
     ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT library
     FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library)
   install(EXPORT bruit-${library} FILE bruit-${library}-targets.cmake NAMESPACE bruit::
     DESTINATION "${package_folder}" COMPONENT library)
+
+  # bruitConfig.cmake includes this file if the component is requested.
+  list(TRANSFORM argument_USES REPLACE "(.+)" "include(\"\${CMAKE_CURRENT_LIST_DIR}/bruit-\\1.cmake\")\n")
+  list(TRANSFORM argument_PACKAGES REPLACE "(.+)" "find_dependency(\\1)\n")
+  string(JOIN "" prerequisites ${argument_USES} ${argument_PACKAGES})
+  set(loader "${PROJECT_BINARY_DIR}/bruit-${library}.cmake")
+  configure_file("${CMAKE_CURRENT_FUNCTION_LIST_DIR}/bruit-component.cmake.in" "${loader}" @ONLY)
+  install(FILES "${loader}" DESTINATION "${package_folder}" COMPONENT library)
 endfunction()
-bruit_install_library(core)
-bruit_install_library(maelstrom)
 
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/bruitConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/bruitConfig.cmake" INSTALL_DESTINATION "${package_folder}")
+# A program written for one release works with every later one.
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/bruitConfigVersion.cmake"
   COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/bruitConfig.cmake" "${PROJECT_BINARY_DIR}/bruitConfigVersion.cmake"

@@ -58,12 +58,15 @@ logged_step() {
 # elsewhere (a CI log) a line is printed at the start and then every half minute.
 show_progress() {
   local doing=$1 log=$2
-  local started=$SECONDS said=-1 line='' rest='' step='' read_status
+  local started=$SECONDS said=-1 line='' rest='' step='' read_status read_options=(-r)
+  # Bash 3, which macOS ships, cannot tell a timeout from the end of the input.
+  if ((BASH_VERSINFO[0] >= 4)); then read_options+=(-t 1); fi
   mkdir -p "${log%/*}"
   : > "$log"
   while true; do
     read_status=0
-    IFS= read -r -t 1 rest || read_status=$?
+    # shellcheck disable=SC2162  # -r is among the options
+    IFS= read "${read_options[@]}" rest || read_status=$?
     line+=$rest
     if ((read_status == 0)); then
       printf '%s\n' "$line" >> "$log"
@@ -118,7 +121,9 @@ missing_packages() {
   done
 }
 
+# An active conda environment made from environment.yml takes precedence over the system's packages.
 has_debian_packages() {
+  [[ -n ${CONDA_PREFIX:-} && -d $CONDA_PREFIX/include/boost && -d $CONDA_PREFIX/include/CLI ]] && return 1
   command -v dpkg-query > /dev/null && command -v apt-get > /dev/null
 }
 
@@ -167,6 +172,7 @@ install_packages() {
   [[ ${BRUIT_INSTALL:-yes} == no ]] && return
   if ! has_debian_packages; then
     look_for_tools "$@"
+    install_chart_js
     return
   fi
   local missing=()
@@ -188,8 +194,7 @@ install_packages() {
   for names in "${missing[@]}"; do
     name=$(offered_package "$names")
     if [[ -z $name ]]; then
-      fail "no package source of this system offers ${names//\// or }. bruit is built on Debian 12;" \
-        "elsewhere install the following by hand and set BRUIT_INSTALL=no:$(needed_things "$@")"
+      fail "no package source of this system offers ${names//\// or }. $(how_to_get "$@")"
     fi
     packages+=("$name")
   done
@@ -219,6 +224,22 @@ needed_things() {
   done < <(package_lines "$@")
 }
 
+# how_to_get PURPOSE...: the two ways to set up a system that apt cannot serve.
+how_to_get() {
+  printf '%s\n' 'conda-forge has everything that bruit needs. With micromamba, mamba or conda:' \
+    "    micromamba create --file '$root/environment.yml'" '    micromamba activate bruit'
+  printf 'Or install the following yourself and set BRUIT_INSTALL=no:%s\n' "$(needed_things "$@")"
+}
+
+# conda-forge has no Chart.js, so it comes from npm. src/bruit/workbench/CMakeLists.txt knows this directory.
+install_chart_js() {
+  local prefix=$root/build/npm
+  [[ -d $prefix/node_modules/chart.js ]] && return
+  command -v npm > /dev/null || return 0  # CMake finds another copy, or reports that there is none.
+  logged_step 'installing Chart.js' 'Chart.js installed' "$root/build/npm.log" \
+    npm install --prefix "$prefix" --no-audit --no-fund --ignore-scripts chart.js@3.9.1 || true
+}
+
 # look_for_tools PURPOSE...: without Debian's package manager: checks for the tools; the libraries are
 # looked for by cmake.
 look_for_tools() {
@@ -229,7 +250,7 @@ look_for_tools() {
   if ((${#missing[@]} > 0)); then
     local list
     list=$(printf ', %s' "${missing[@]}")
-    fail "not found: ${list#, }. This system has no Debian packages, so please install by hand:$(needed_things "$@")"
+    fail "not found: ${list#, }. $(how_to_get "$@")"
   fi
 }
 
@@ -260,7 +281,7 @@ configure() {
   # Presets are looked up in the current directory.
   if ! (cd "$root" && logged_step 'configuring' 'configured' "$build/configure.log" cmake --preset "$preset" "$@"); then
     if ! has_debian_packages || [[ ${BRUIT_INSTALL:-yes} == no ]]; then
-      say "bruit needs:$(needed_things build test)"
+      say "$(how_to_get build test)"
     fi
     exit "$exit_not_started"
   fi

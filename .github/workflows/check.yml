@@ -36,6 +36,46 @@ jobs:
       - run: cmake --build --preset ${{ matrix.preset }} --target benchmarks
         if: matrix.preset == 'release'
 
+  # ./run and ./check set themselves up on these systems too.
+  systems:
+    name: ${{ matrix.image }}
+    runs-on: ubuntu-latest
+    container: ${{ matrix.image }}
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ["debian:13", "ubuntu:24.04"]
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: ./run
+      - run: ./check --quick
+
+  # The newest compilers and libraries, and the POSIX platform module.
+  conda:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+      - run: scripts/check-portability --dir "$RUNNER_TEMP/portability" conda libcxx posix
+
+  # The test suite inspects /proc, so this job runs the product instead.
+  macos:
+    runs-on: macos-latest
+    defaults:
+      run:
+        shell: bash -el {0}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-file: environment.yml
+      - run: ./run 3a
+      - run: build/release/bin/bruit challenge series
+      - run: build/release/bin/bruit sim --seeds 1..100 --faults chaos
+      - run: scripts/portability/hunt-finds-bug.sh build/release/bin/bruit
+
   # A minute for each target. What is found is kept.
   fuzz:
     runs-on: ubuntu-latest

@@ -50,6 +50,21 @@ run("${CMAKE_COMMAND}" --build "${WORK}/package")
 check_echo("${WORK}/package/echo")
 test_echo("${WORK}/package/echo")
 
+# Every earlier release is accepted, and no later one.
+foreach(version 0.1 0.3)
+  run("${CMAKE_COMMAND}" "-DBRUIT_REQUESTED_VERSION=${version}" "${WORK}/package")
+  run("${CMAKE_COMMAND}" --build "${WORK}/package")
+  check_echo("${WORK}/package/echo")
+endforeach()
+execute_process(COMMAND "${CMAKE_COMMAND}" -DBRUIT_REQUESTED_VERSION=99 "${WORK}/package" OUTPUT_QUIET ERROR_VARIABLE error)
+if(NOT error MATCHES "requested[ \n]+version[ \n]+\"99\"")
+  message(FATAL_ERROR "find_package(bruit 99) was not refused for its version:\n${error}")
+endif()
+
+# The installed command has its reference nodes with it.
+run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component programs)
+run("${CMAKE_COMMAND}" -E chdir "${WORK}" "${prefix}/bin/bruit" challenge 1)
+
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/examples/tested_node" -B "${WORK}/tested_node"
     "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain} -DCMAKE_CXX_FLAGS_DEBUG=-Og)  # it runs 1,000 seeds
 run("${CMAKE_COMMAND}" --build "${WORK}/tested_node")
@@ -100,3 +115,22 @@ run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${consumer}" -B "${WORK}/source" "-
     "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
 run("${CMAKE_COMMAND}" --build "${WORK}/source" --target echo)
 check_echo("${WORK}/source/echo")
+
+# From a git URL, bruit::core needs only a compiler. The repository holds the working tree, with uncommitted changes.
+find_program(GIT git)
+if(GIT)
+  set(repository "${WORK}/repository")
+  file(COPY "${SOURCE}/CMakeLists.txt" "${SOURCE}/cmake" "${SOURCE}/src" DESTINATION "${repository}")
+  run("${GIT}" init --quiet --initial-branch=main "${repository}")
+  run("${GIT}" -C "${repository}" add .)
+  run("${GIT}" -C "${repository}" -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false
+      commit --quiet --message=test)
+  set(disabled Boost fmt ZLIB SQLite3 OpenSSL CLI11 Threads)
+  list(TRANSFORM disabled REPLACE "(.+)" "-DCMAKE_DISABLE_FIND_PACKAGE_\\1=ON")
+  run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/fetched_core" -B "${WORK}/fetched_core"
+      "-DBRUIT_URL=file://${repository}" "-DCMAKE_CXX_COMPILER=${CXX}" ${disabled})
+  run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core")
+  run("${WORK}/fetched_core/core-alone")
+else()
+  message(STATUS "git was not found, so FetchContent from a URL was not tested")
+endif()

@@ -5,4 +5,9 @@ bruit_library(bruit_journal INSTALLED
   journal/journal_folder.h
   journal/journal_writer.h)
 target_sources(bruit_journal PRIVATE $<TARGET_OBJECTS:bruit_platform>)
-target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads SQLite::SQLite3)
+# Recent versions of CMake deprecate the old name of the target, but users of the package may know only that one.
+set(sqlite SQLite::SQLite3)
+if(TARGET SQLite3::SQLite3)
+  set(sqlite $<BUILD_INTERFACE:SQLite3::SQLite3> $<INSTALL_INTERFACE:SQLite::SQLite3>)
+endif()
+target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads ${sqlite})

@@ -268,7 +268,7 @@ Findings KafkaRules::findings() const {
   for (std::uint32_t worker = 0; worker < targets_.size(); ++worker) {
     const auto node = static_cast<std::uint32_t>(worker % acknowledged_.size());
     for (const auto& [key, target] : targets_[worker]) {
-      all.add(Conduct::unread_tail, node, [&, &key = key, &target = target] {
+      all.add(Conduct::unread_tail, node, [&] {
         return fmt::format("key {}, where offset {} is known to be", key, target);
       });
     }

@@ -1,0 +1,25 @@
+# The tools and libraries of bruit from conda-forge, for macOS and for any Linux. See docs/building.md.
+# scripts/packages lists the same for Debian and Ubuntu. Chart.js comes from npm.
+name: bruit
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  # To build
+  - cxx-compiler
+  - cmake>=3.25
+  - ninja
+  - libboost-devel>=1.81
+  - cli11>=2.1
+  - fmt>=9
+  - libsqlite>=3.37
+  - openssl>=3
+  - tomlplusplus
+  - zlib
+  - nodejs
+  # To test
+  - gtest
+  - gmock
+  - rapidcheck
+  - benchmark
+  - pkg-config
