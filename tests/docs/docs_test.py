@@ -42,6 +42,8 @@ MARK = re.compile(r"^\s*<!-- test: (.*) -->$")
 LINK = re.compile(r"\]\(([^)\s]+)\)|(?:src|srcset)=\"([^\"]+)\"")
 FUNCTION = re.compile(r"\]\(([^)#\s]+)\) `([\w:]+)\(\)`")
 OURS = re.compile(r"^\s*(\$ )?(bruit [a-z]|\./run|\./check|build/\S+/bin/|cmake |ctest )")
+# The pages show what a terminal shows. Through a pipe, `bruit test` adds Maelstrom's result map and closing line.
+FOR_SCRIPTS = re.compile(r"^\n\{:.*?\n\n(?:Everything looks good|Analysis invalid|Errors occurred)[^\n]*\n", re.MULTILINE | re.DOTALL)
 TIMEOUT = 600  # seconds, of one command
 PAGES_AT_ONCE = 4
 
@@ -190,7 +192,7 @@ class Tester:
             return self.fail(page, line, f"did not end within {TIMEOUT} s: {command}")
         self.commands += 1
         print(f"{page}:{line}: {time.monotonic() - started:.1f} s  {command}", flush=True)
-        printed = ended.stdout.splitlines()
+        printed = FOR_SCRIPTS.sub("", ended.stdout).splitlines()
         if ended.returncode != wanted:
             end = "\n".join([*printed, *ended.stderr.splitlines()][-20:])
             return self.fail(page, line, f"ended with {ended.returncode}, expected {wanted}: {command}\n{end}")

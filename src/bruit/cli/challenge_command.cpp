@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
+#include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/idle_test_flags.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
@@ -145,6 +146,7 @@ struct ChallengeCommand {
     CLI::App app;
     SimulatedStrategy nodes;
     nodes.add_to(app);
+    settle_options(app);
     std::vector<std::string> words = arguments;
     if (!strategy.empty()) words.insert(words.begin(), {"--strategy", strategy});
     if (journal) words.insert(words.begin(), "--journal");

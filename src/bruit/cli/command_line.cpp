@@ -20,9 +20,12 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/cli/argument_check.h"
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/every_option.h"
+#include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/output/build_name.h"
+#include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/command_reference.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/help_formatter.h"
@@ -34,17 +37,6 @@
 namespace bruit::cli {
 namespace {
 
-// Also those of its option groups, which are commands without a name.
-void append_flags(const CLI::App& command, std::vector<std::string>& names) {
-  for (const auto* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
-  }
-  for (const auto* group :
-       command.get_subcommands([](const CLI::App* one) { return one->get_name().empty(); })) {
-    append_flags(*group, names);
-  }
-}
-
 // CLI11 would only say of a misspelt command that one is required.
 void check_command(const CLI::App& app, const std::string& word) {
   if (app.get_option_no_throw(word) != nullptr) return;
@@ -53,8 +45,8 @@ void check_command(const CLI::App& app, const std::string& word) {
     if (command->get_name() == word) return;
     names.push_back(command->get_name());
   }
-  std::vector<std::string> known = names;
-  append_flags(app, known);
+  std::vector<std::string> known = long_flags_of(app);
+  known.insert(known.begin(), names.begin(), names.end());
   const std::string meant = nearest_name(word, known);
   throw std::invalid_argument(fmt::format("there is no command \"{}\"; {}expected one of {}", word,
                                           meant.empty() ? "" : "did you mean " + meant + "? Else ",
@@ -78,7 +70,7 @@ std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
   }
   const std::string_view written = text.substr(begin, text.find_first_of(" =,", begin) - begin);
   std::vector<std::string> names;
-  for (const auto* command : app.get_subcommands()) append_flags(*command, names);
+  for (const auto* command : app.get_subcommands()) names = long_flags_of(*command);
   const std::string meant = nearest_name(written, names);
   return meant.empty() ? meant : "Did you mean " + meant + "?\n";
 }
@@ -107,7 +99,22 @@ int after_printing(int exit_code) {
   return exit_crash;
 }
 
+std::string loggable_command_line(std::vector<std::string> words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (words[i].starts_with("--password=")) words[i] = "--password=hidden";
+    if (i > 0 && words[i - 1] == "--password") words[i] = "hidden";
+  }
+  return "bruit " + shell_line(words);
+}
+
+int reject_arguments(const std::vector<std::string>& words) {
+  for (const std::string& note : describe_odd_characters(words)) workbench::say("note: {}\n", note);
+  return exit_bad_arguments;
+}
+
 int parse_and_run(int argc, char** argv) {
+  const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+  set_recorded_command_line(loggable_command_line(words));
   CLI::App app{
       "bruit tests nodes of distributed systems, in any language, as Maelstrom does. It simulates "
       "whole clusters, and has broadcast nodes of its own.",
@@ -140,16 +147,19 @@ int parse_and_run(int argc, char** argv) {
 
   try {
     check_command(app, argv[1]);
+    for (const std::string& warning : check_arguments(app, words)) {
+      workbench::say("warning: {}\n", warning);
+    }
     app.parse(argc, argv);
   } catch (const CLI::ExtrasError& error) {
     app.exit(error);
     std::fputs(suggestion_for(error, app).c_str(), stderr);
-    return exit_bad_arguments;
+    return reject_arguments(words);
   } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? exit_valid : exit_bad_arguments;
+    return app.exit(error) == 0 ? exit_valid : reject_arguments(words);
   } catch (const std::invalid_argument& error) {
     std::fprintf(stderr, "bruit: %s\n", error.what());
-    return exit_bad_arguments;
+    return reject_arguments(words);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "bruit: %s\n", error.what());
     return exit_crash;

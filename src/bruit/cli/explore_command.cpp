@@ -67,6 +67,7 @@ struct ExploreCommand {
         ->check(whole_number(2, nodes_most))
         ->capture_default_str();
     app.add_option("--latency", latency_ms, "One-way latency between nodes, milliseconds")
+        ->transform(optional_unit(std::chrono::milliseconds(1)))
         ->check(decimal_number(Bound::above, 0, longest_explored_latency_ms))
         ->default_str("100");
     app.add_option("--seed", seed, "Decides what the nodes' clocks show, and what --sample draws")

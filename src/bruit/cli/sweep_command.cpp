@@ -30,6 +30,7 @@
 #include "bruit/cli/output/sweep_plot.h"
 #include "bruit/cli/output/sweep_report.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/sweep/sweep.h"
 #include "bruit/workbench/sweep/sweep_part.h"
@@ -116,6 +117,17 @@ void leave_whole_points(std::vector<workbench::NumberedRun>& runs, std::uint64_t
   std::erase_if(runs, [&](const auto& run) { return done[run.number / seeds] < seeds; });
 }
 
+// A part that was copied through Windows has other line ends than its checksum covers.
+std::string read_part(const std::string& name) {
+  std::string bytes = read_text(name, sweep_part_limit);
+  if (bytes.starts_with("{\"") && bytes.ends_with("}\n")) return bytes;
+  try {
+    return workbench::to_plain_text(bytes);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(fmt::format("{}: {}", name, error.what()));
+  }
+}
+
 struct MergeCommand {
   explicit MergeCommand(CLI::App& command) : report(command) {
     command.add_option("parts", files, "The files that the shards wrote, all of them")
@@ -129,7 +141,7 @@ struct MergeCommand {
   int run() const {
     std::vector<SweepPart> parts;
     for (const std::string& name : files) {
-      parts.push_back(workbench::parse_part(read_text(name), name));
+      parts.push_back(workbench::parse_part(read_part(name), name));
       if (parts.back().build != build_name()) {
         throw std::invalid_argument(fmt::format(
             "{}: written by bruit {}; this is bruit {}, and figures of different builds do not mix",

@@ -1,6 +1,7 @@
 // bruit test: Maelstrom's `test`, with the same flags, results and exit codes.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <CLI/App.hpp>
 #include <CLI/Error.hpp>
@@ -31,6 +32,8 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
+#include "bruit/workbench/runs/jepsen_log.h"
+#include "bruit/workbench/runs/store_estimate.h"
 #include "bruit/workbench/runs/test_run.h"
 
 namespace bruit::cli {
@@ -91,6 +94,21 @@ struct TestCommand {
     }
   }
 
+  void note_large_store(const workbench::TestOptions& test) const {
+    constexpr double large_megabytes = 100;
+    const workbench::StoreEstimate estimate = workbench::estimate_store_size(test);
+    const double trace = recording.trace ? test_count * estimate.trace_bytes / 1e6 : 0;
+    const double total = test_count * estimate.history_bytes / 1e6 + trace;
+    if (total <= large_megabytes) return;
+    say("note: this command will write about {:.0f} MB to {}{}. To write less, lower --time-limit "
+        "or --rate{}.\n",
+        total, store,
+        estimate.is_quadratic ? ". Each read returns the whole set, so twice the operations take "
+                                "four times the space"
+                              : "",
+        recording.trace ? fmt::format(", or add --no-trace, which saves {:.0f} MB", trace) : "");
+  }
+
   workbench::TestRun run_program(const workbench::TestOptions& test) const {
     const workbench::Program checked(program, arguments);
     say("seed {}\n", test.seed);
@@ -118,6 +136,7 @@ struct TestCommand {
     workbench::SimulationOptions chosen = options();
     const workbench::TestOptions& test = chosen.test;
     look_for_idle_flags(test);
+    note_large_store(test);
     std::vector<JunitCase> cases;
     workbench::Edn results;  // of the last one
     int code = exit_valid;
@@ -141,9 +160,13 @@ struct TestCommand {
   workbench::TestRun run_one(const workbench::SimulationOptions& options, std::FILE* out) const {
     workbench::TestRun run = program.empty() ? run_strategy(options) : run_program(options.test);
     say_to(out, "{}", summary(run));
-    if (verbose) say_to(out, "\n{}\n", workbench::results_edn(run.results));
+    // Scripts written for Maelstrom search stdout for the result map and the closing line.
+    const bool is_for_script = out == stdout && ::isatty(STDOUT_FILENO) == 0;
+    if (verbose || is_for_script) say_to(out, "\n{}\n", workbench::results_edn(run.results));
     std::fflush(out);
     print_verdict(run);
+    if (is_for_script) say_to(out, "{}\n", workbench::closing_line(run.headline.validity));
+    std::fflush(out);
     return run;
   }
 };
@@ -190,7 +213,8 @@ void add_test_command(CLI::App& app, int& exit_code) {
   command->add_option("arguments", state->arguments, "After `--`: arguments for the program");
   command->footer(
       "Results go to store/<workload>/<time>/: results.edn, results.json, history.edn, "
-      "history.txt, trace.jsonl.gz, report.html, node-logs/. Exit codes: 0 valid, 1 invalid, 2 "
+      "history.txt, jepsen.log, trace.jsonl.gz, report.html, node-logs/. Exit codes: 0 valid, 1 "
+      "invalid, 2 "
       "unknown or interrupted, 254 bad arguments, 255 the test could not be run to its end.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }

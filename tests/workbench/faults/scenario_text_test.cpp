@@ -159,7 +159,7 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
       {"1s", "a time alone"},
       {"20s heal", "20s is not before the end of the load, 20s"},
       {"-1s heal", "-1s"},
-      {"1s heal n1", "expected `heal`"},
+      {"1s heal n1", "expected `heal` or `heal NODES -> NODES`"},
       {"1s partition", "expected `partition SHAPE NODES drop NODES"},
       {"1s partition halves n0 drop n1", "\"halves\" is not a shape"},
       {"1s partition one n0 drops n1", "expected `partition SHAPE"},

@@ -1,8 +1,11 @@
 #include "bruit/cli/flags/duration_option.h"
 
+#include <fmt/format.h>
+
 #include <stdexcept>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -11,7 +14,7 @@ std::chrono::nanoseconds parse(const std::string& name, const std::string& text,
                                std::chrono::nanoseconds least) {
   std::chrono::nanoseconds duration{};
   try {
-    duration = core::parse_duration(text);
+    duration = workbench::parse_typed_duration(text, "ms");
   } catch (const std::invalid_argument& error) {
     throw CLI::ValidationError(name, error.what());
   }
@@ -23,6 +26,22 @@ std::chrono::nanoseconds parse(const std::string& name, const std::string& text,
 }
 
 }  // namespace
+
+CLI::Validator optional_unit(std::chrono::nanoseconds bare_unit) {
+  const auto convert = [bare_unit](std::string& text) -> std::string {
+    // The option's own check reports what is wrong with a number.
+    if (text.find_first_not_of("0123456789.eE+-") == std::string::npos) return {};
+    try {
+      const std::chrono::duration<double, std::nano> duration =
+          workbench::parse_typed_duration(text);
+      text = fmt::format("{}", duration / bare_unit);
+    } catch (const std::invalid_argument& error) {
+      return error.what();
+    }
+    return {};
+  };
+  return {convert, ""};
+}
 
 CLI::Option* add_duration_option(CLI::App& app, const std::string& name,
                                  std::chrono::nanoseconds& target, const std::string& description,

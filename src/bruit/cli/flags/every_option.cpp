@@ -5,7 +5,28 @@
 #include <string>
 #include <utility>
 
+#include "bruit/workbench/basics/typed_text.h"
+
 namespace bruit::cli {
+namespace {
+
+// CLI11 would read a number with a leading zero as octal.
+std::string without_leading_zeros(std::string text) {
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) return text;
+  return text.erase(0, std::min(text.find_first_not_of('0'), text.size() - 1));
+}
+
+void normalise_values(CLI::Option& option) {
+  const std::string type = option.get_type_name();
+  if (type.starts_with("UINT") || type.starts_with("INT") || type == "N") {
+    option.transform(without_leading_zeros);
+  }
+  if (option.get_delimiter() == ',') {
+    option.transform([](const std::string& item) { return std::string(workbench::trim(item)); });
+  }
+}
+
+}  // namespace
 
 void settle_options(CLI::App& app) {
   // The non-const get_options() of newer CLI11 versions also returns the options of option groups.
@@ -16,6 +37,7 @@ void settle_options(CLI::App& app) {
     const std::string name = option->get_name();
     const bool takes_nothing = option->get_items_expected_max() == 0;
     if (takes_nothing) continue;
+    normalise_values(*option);
     const bool is_one = option->get_items_expected_max() == 1;
     if (is_one && option->get_multi_option_policy() == CLI::MultiOptionPolicy::Throw) {
       option->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);

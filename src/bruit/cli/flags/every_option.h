@@ -15,6 +15,8 @@ namespace bruit::cli {
 // test of one's own node one of ours. Those for which nothing is a value too are let through:
 // `--name`, `--marks`, and what is for another program.
 //
+// Integers are decimal even with leading zeros, and list items may have blanks around them.
+//
 // Of an option that is given twice the last one counts, as for Maelstrom: scripts that start a test
 // add theirs to those of others.
 void settle_options(CLI::App& app);

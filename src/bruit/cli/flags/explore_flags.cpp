@@ -4,9 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <CLI/Error.hpp>
+#include <optional>
 #include <string_view>
 
 #include "bruit/cli/flags/read_number.h"
+#include "bruit/workbench/faults/fault_words.h"
 
 namespace bruit::cli {
 namespace {
@@ -16,12 +18,23 @@ using workbench::KindSet;
 
 [[noreturn]] void fail(const std::string& what) { throw CLI::ValidationError("--kinds", what); }
 
+std::optional<workbench::DeviationKind> find_deviation_kind(std::string_view word) {
+  const std::string name = workbench::standard_fault_word(word);
+  // A held message is overtaken by later ones.
+  if (name == "reorder") return workbench::DeviationKind::hold;
+  if (name == "partition") return workbench::DeviationKind::cut;
+  for (const auto kind : workbench::fault_kinds) {
+    if (workbench::standard_fault_word(to_string(kind)) == name) return kind;
+  }
+  return std::nullopt;
+}
+
 KindSet parse_group(std::string_view names) {
   KindSet kinds = 0;
   while (true) {
     const std::size_t plus = names.find('+');
     const std::string_view name = names.substr(0, plus);
-    const auto kind = workbench::parse_deviation_kind(name);
+    const auto kind = find_deviation_kind(name);
     if (!kind) {
       std::vector<std::string_view> known;
       for (const auto one : workbench::fault_kinds) known.push_back(workbench::to_string(one));
@@ -36,7 +49,7 @@ KindSet parse_group(std::string_view names) {
 }
 
 unsigned parse_most(std::string_view text) {
-  const unsigned most = read_number<unsigned>(text).value_or(0);
+  const unsigned most = read_number<unsigned>(workbench::trim(text)).value_or(0);
   if (most == 0) {
     fail(
         fmt::format("\"{}\" is not a number of deviations; expected a whole number from 1 on, as "
@@ -66,7 +79,7 @@ std::vector<KindLimit> parse_kinds(const std::vector<std::string>& groups, unsig
 std::vector<workbench::Placement> parse_placements(const std::vector<std::string>& names) {
   std::vector<workbench::Placement> placements;
   for (const auto& name : names) {
-    const auto placement = workbench::parse_placement(name);
+    const auto placement = workbench::parse_placement(workbench::ascii_lower(name));
     if (!placement) {
       throw CLI::ValidationError(
           "--values", fmt::format("\"{}\" is no placement of values; expected one, three, apart "

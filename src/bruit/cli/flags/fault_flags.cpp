@@ -18,6 +18,7 @@
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
@@ -26,7 +27,7 @@ namespace bruit::cli {
 namespace {
 
 double parse_probability(const std::string& fault, std::string_view text) {
-  const auto probability = read_number<double>(text);
+  const auto probability = read_number<double>(workbench::trim(text));
   if (!probability || !(*probability >= 0 && *probability <= 1)) {
     throw CLI::ValidationError("--faults",
                                fmt::format("{}: expected a probability from 0 to 1", fault));
@@ -36,7 +37,7 @@ double parse_probability(const std::string& fault, std::string_view text) {
 
 workbench::Duration parse_length(const std::string& fault, std::string_view text) {
   try {
-    const workbench::Duration length = core::parse_duration(text);
+    const workbench::Duration length = workbench::parse_typed_duration(text, "ms");
     if (length > workbench::Duration::zero()) return length;
   } catch (const std::invalid_argument&) {
   }
@@ -44,12 +45,22 @@ workbench::Duration parse_length(const std::string& fault, std::string_view text
                              fmt::format("{}: expected a duration such as 300ms or 1s", fault));
 }
 
-std::string read_file(const std::string& flag, const std::string& path) {
+std::string read_file(const std::string& flag, const std::string& path, const InputLimit& limit) {
   try {
-    return read_text(path);
+    return read_text(path, limit);
   } catch (const std::invalid_argument& error) {
     throw CLI::ValidationError(flag, error.what());
   }
+}
+
+// Spells the name in "Double = 0.1" as parse_fault() expects it. The words of --kinds stand for the
+// nearest equivalent.
+std::string with_standard_fault_name(const std::string& text) {
+  const std::size_t equals = std::min(text.find('='), text.size());
+  std::string name = workbench::standard_fault_word(std::string_view(text).substr(0, equals));
+  if (name == "hold") name = "reorder";
+  if (name == "cut") name = "partition";
+  return name + text.substr(equals);
 }
 
 // "oneway", "loss=0.05", ...; "chaos" is none of them. Adds to `options`; throws
@@ -130,6 +141,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
                  "start-noise: for two seconds one in 50 up to 300 ms, then jitter\n"
                  "stall=TIME: once, nothing arrives anywhere for this long (1s)\n"
                  "stall-node=TIME: once, a node freezes for this long (1s)")
+      ->transform(with_standard_fault_name)
       ->delimiter(',');
   app.add_option("--schedule", schedule_,
                  "Do what this file says instead of drawing faults (- for stdin); see "
@@ -140,6 +152,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
       ->capture_default_str();
   app.add_option("--region-latency", region_latency_ms_,
                  "Milliseconds that a message between regions takes longer")
+      ->transform(optional_unit(std::chrono::milliseconds(1)))
       ->check(decimal_number(Bound::from, 0, 3'600'000))
       ->capture_default_str();
   app.add_option("--latency-matrix", latency_matrix_,
@@ -194,7 +207,14 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
     if (!named.insert(name).second) {
       throw CLI::ValidationError("--faults", fmt::format("{} stands twice", name));
     }
-    if (fault != "chaos") parse_fault(fault, options.faults);
+    if (fault == "none" && faults_.size() > 1) {
+      throw CLI::ValidationError("--faults", "none excludes the others");
+    }
+    if (fault == "partition") {
+      options.partition = true;
+    } else if (fault != "chaos" && fault != "none") {
+      parse_fault(fault, options.faults);
+    }
   }
   if (regions_ > options.nodes.size()) {
     throw CLI::ValidationError(
@@ -238,10 +258,10 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
   }
   try {
     options.scenario = std::make_shared<const workbench::Scenario>(workbench::parse_scenario(
-        read_file("--schedule", schedule_), {.nodes = options.nodes,
-                                             .clients = options.concurrency,
-                                             .time_limit = options.time_limit,
-                                             .workload = options.workload}));
+        read_file("--schedule", schedule_, schedule_limit), {.nodes = options.nodes,
+                                                             .clients = options.concurrency,
+                                                             .time_limit = options.time_limit,
+                                                             .workload = options.workload}));
   } catch (const workbench::ScenarioError& error) {
     throw CLI::ValidationError("--schedule", schedule_ + ": " + error.what());
   }
@@ -253,7 +273,8 @@ void FaultFlags::read_latency_matrix(workbench::TestOptions& options) const {
                                "takes the place of --regions; give one of them");
   }
   try {
-    auto matrix = workbench::parse_latency_matrix(read_file("--latency-matrix", latency_matrix_));
+    auto matrix = workbench::parse_latency_matrix(
+        read_file("--latency-matrix", latency_matrix_, latency_matrix_limit));
     if (matrix.regions.size() > options.nodes.size()) {
       throw workbench::LatencyMatrixError(
           fmt::format("{} regions for {} nodes", matrix.regions.size(), options.nodes.size()));

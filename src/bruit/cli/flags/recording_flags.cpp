@@ -1,8 +1,21 @@
 #include "bruit/cli/flags/recording_flags.h"
 
+#include <utility>
+
 namespace bruit::cli {
+namespace {
+
+std::string& recorded_command_line() {
+  static std::string line;
+  return line;
+}
+
+}  // namespace
+
+void set_recorded_command_line(std::string line) { recorded_command_line() = std::move(line); }
 
 void add_recording_flags(CLI::App& app, workbench::Recording& recording) {
+  recording.command_line = recorded_command_line();
   app.add_flag_callback(
       "--no-trace", [&recording] { recording.trace = false; },
       "Write no trace.jsonl.gz, which has every message; the report then tells of none");

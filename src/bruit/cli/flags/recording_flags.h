@@ -8,6 +8,9 @@
 
 namespace bruit::cli {
 
+// Sets the command line that add_recording_flags() puts into a Recording. Call it first.
+void set_recorded_command_line(std::string line);
+
 // --no-trace, --no-report and --name. Both arguments outlive the parse.
 void add_recording_flags(CLI::App& app, workbench::Recording& recording);
 

@@ -12,11 +12,13 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/simulation_flags.h"
 #include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -50,7 +52,15 @@ std::string description_of(const CLI::Option& option) {
 
 std::vector<std::string> values_of(const std::string& flag, const std::string& text) {
   try {
-    return expand_list(text);
+    std::vector<std::string> values = expand_list(text);
+    // All values of an axis must be on one scale.
+    if (std::none_of(values.begin(), values.end(), is_duration)) return values;
+    const bool is_in_seconds =
+        flag == "--time-limit" || flag == "--nemesis-interval" || flag == "--recovery";
+    for (std::string& value : values) {
+      if (workbench::is_bare_number(value) && value != "0") value += is_in_seconds ? "s" : "ms";
+    }
+    return values;
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(fmt::format("{}: {}", flag, error.what()));
   }
@@ -66,6 +76,7 @@ void append_word(std::vector<std::string>& words, const std::string& flag, std::
 workbench::SimulationOptions parse_words(std::vector<std::string> words) {
   CLI::App app;
   SimulationFlags flags(app);
+  settle_options(app);
   words.emplace_back("--seed=0");            // a point has none; so that none is drawn
   std::reverse(words.begin(), words.end());  // as CLI11 wants it
   app.parse(words);

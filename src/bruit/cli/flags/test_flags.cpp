@@ -8,21 +8,25 @@
 #include <cctype>
 #include <charconv>
 #include <chrono>
-#include <fstream>
 #include <random>
 #include <set>
 #include <stdexcept>
 
+#include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/read_number.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/checkers/txn/consistency_model.h"
+#include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/options/node_list.h"
 
 namespace bruit::cli {
 namespace {
 
 using workbench::Duration;
 
-constexpr std::uint32_t most_nodes = 1'000'000;
 // Far beyond any use, and far from where nanoseconds overflow.
 constexpr double longest_seconds = 1e7;
 constexpr double highest_rate = 1e9;
@@ -73,24 +77,46 @@ void check_lin_kv_clients(const workbench::TestOptions& options) {
 }
 
 // Lists may have spaces around their commas: "n1, n2".
-std::string trimmed(const std::string& word) {
-  const auto begin = word.find_first_not_of(' ');
-  if (begin == std::string::npos) return {};
-  return word.substr(begin, word.find_last_not_of(' ') + 1 - begin);
+std::string trimmed(const std::string& word) { return std::string(workbench::trim(word)); }
+
+std::string nemesis_name(const std::string& word) {
+  const std::string name = workbench::standard_fault_word(word);
+  return name == "cut" ? "partition" : name;
 }
 
 std::vector<std::string> names_in(const std::string& path) {
-  std::vector<std::string> names;
-  std::ifstream file(path);
-  for (std::string line; std::getline(file, line);) {
-    const auto end = line.find_last_not_of(" \t\r");
-    if (end != std::string::npos) names.push_back(line.substr(0, end + 1));
+  std::string source;
+  try {
+    const std::string bytes = read_text(path, node_list_limit);
+    source = path + ": ";  // read_text() names the file itself
+    return workbench::parse_node_list(bytes);
+  } catch (const std::invalid_argument& error) {
+    throw CLI::ValidationError("--nodes-file", source + error.what());
   }
-  return names;
+}
+
+// These names are valid, but they rarely mean what the user intended.
+void warn_of_unlikely_names(const std::vector<std::string>& names) {
+  const std::string first = workbench::ascii_lower(names.front());
+  if (names.size() == 1 && workbench::is_bare_number(first)) {
+    workbench::say(
+        "warning: the cluster has one node, named \"{0}\". For {0} nodes, use "
+        "--node-count {0}\n",
+        first);
+  }
+  const std::set<std::string_view> headings{"node", "nodes", "name",  "names",   "node_id",
+                                            "id",   "host",  "hosts", "hostname"};
+  if (names.size() > 1 && headings.contains(first)) {
+    workbench::say(
+        "warning: the first node is named \"{}\". If that is a column heading, remove "
+        "it from the list\n",
+        names.front());
+  }
 }
 
 // A client's name is c and a number, and a service has its own: a node's is none of these.
-std::vector<std::string> checked_names(const std::vector<std::string>& names, const char* flag) {
+std::vector<std::string> checked_names(const std::vector<std::string>& names,
+                                       const std::string& flag) {
   if (names.empty()) throw CLI::ValidationError(flag, "no names; expected at least one");
   std::set<std::string> seen;
   for (const std::string& name : names) {
@@ -107,7 +133,12 @@ std::vector<std::string> checked_names(const std::vector<std::string>& names, co
           flag,
           fmt::format("\"{}\" is no name of a node; expected letters, digits, -, _ and ., and "
                       "neither c1, c2, ... nor the name of a service, nor . or ..",
-                      name));
+                      workbench::excerpt(name)));
+    }
+    constexpr std::size_t name_size_max = 255;  // of a file name
+    if (name.size() > name_size_max) {
+      throw CLI::ValidationError(flag, fmt::format("the name \"{}\" exceeds the limit of {} bytes",
+                                                   workbench::excerpt(name), name_size_max));
     }
     if (!seen.insert(name).second) {
       throw CLI::ValidationError(flag, fmt::format("\"{}\" twice; expected different names", name));
@@ -175,8 +206,9 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
   app.add_option("--node-count", node_count_,
                  "Nodes, named n0, n1, ..., instead of --nodes. Default: five, named n1 to n5, as "
                  "Maelstrom has it")
-      ->check(whole_number(1, most_nodes));
+      ->check(whole_number(1, workbench::node_count_max));
   app.add_option("--time-limit", time_limit_seconds_, "Seconds of load")
+      ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::above, 0, longest_seconds))
       ->default_str("60");
   app.add_option("--rate", rate_, "Operations a second, over all clients; 0: none")
@@ -188,6 +220,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
          "default, or a multiple of it")
       ->default_str(default_concurrency);
   app.add_option("--latency", latency_ms_, "Mean one-way latency between nodes, milliseconds")
+      ->transform(optional_unit(std::chrono::milliseconds(1)))
       ->check(decimal_number(Bound::from, 0, longest_latency_ms))
       ->default_str("0");
   app.add_option("--latency-dist", latency_distribution_, "Its distribution")
@@ -198,7 +231,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
                  "restart with nothing), pause (nodes freeze), or none")
       ->delimiter(',')
       ->check(CLI::IsMember({"none", "partition", "kill", "pause"}))
-      ->transform(trimmed, "")
+      ->transform(nemesis_name, "")
       ->default_str("none");
   app.add_option(
          "--nemesis-shape", nemesis_shape_,
@@ -207,12 +240,14 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->check(CLI::IsMember({"one", "minority-third", "majority", "majorities-ring"}));
   app.add_option("--nemesis-interval", nemesis_interval_seconds_,
                  "Mean seconds between the nemesis's operations")
+      ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0.001, longest_seconds))
       ->default_str("10");
   app.add_option(
          "--recovery", recovery_seconds_,
          "Seconds from the last fault to the last reads; with Maelstrom always 10. Strategies "
          "whose values may take long have more")
+      ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0, longest_seconds))
       ->default_str("10");
   app.add_option("--availability", availability_,
@@ -281,12 +316,16 @@ std::vector<std::string> TestFlags::without_effect() const {
 // (jepsen/cli.clj, parse-nodes; maelstrom/core.clj, parse-node-count).
 std::vector<std::string> TestFlags::nodes() const {
   std::vector<std::string> names;
-  if (!nodes_file_.empty()) names = checked_names(names_in(nodes_file_), "--nodes-file");
+  if (!nodes_file_.empty())
+    names = checked_names(names_in(nodes_file_), "--nodes-file: " + nodes_file_);
   const auto numbered = node_count_ ? workbench::numbered_nodes(*node_count_) : node_list_;
   names.insert(names.end(), numbered.begin(), numbered.end());
   names.insert(names.end(), node_names_.begin(), node_names_.end());
   const bool only_numbered = node_count_ && names.size() == *node_count_;
-  return names.empty() || only_numbered ? names : checked_names(names, "--node");
+  if (names.empty() || only_numbered) return names;
+  names = checked_names(names, "--node");
+  warn_of_unlikely_names(names);
+  return names;
 }
 
 workbench::TestOptions TestFlags::options(workbench::TestOptions options) const {

@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -46,7 +47,7 @@ std::optional<std::int64_t> parse_billionths(std::string_view text) {
 std::optional<Quantity> parse_quantity(std::string_view text) {
   if (const auto units = parse_billionths(text)) return Quantity{*units, false};
   try {
-    const auto duration = core::parse_duration(text);
+    const auto duration = workbench::parse_typed_duration(text);
     if (duration.count() > most_units) return std::nullopt;
     return Quantity{duration.count(), true};
   } catch (const std::invalid_argument&) {
@@ -115,7 +116,7 @@ std::vector<std::string> expand_list(std::string_view text) {
   bool dots = false;  // were the last item
   for (bool more = true; more;) {
     const std::size_t comma = text.find(',');
-    const std::string_view item = text.substr(0, comma);
+    const std::string_view item = workbench::trim(text.substr(0, comma));
     more = comma != std::string_view::npos;
     if (more) text.remove_prefix(comma + 1);
     if (item.empty()) throw std::invalid_argument("a value is empty");

@@ -9,13 +9,27 @@
 
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/run_report.h"
+#include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::cli {
 namespace {
 
+// XML 1.0 allows neither invalid UTF-8 nor U+FFFE and U+FFFF, even as character references.
+std::string with_xml_characters_only(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const std::string_view character = text.substr(0, workbench::utf8_length(text.front()));
+    const bool is_utf8 = !workbench::find_invalid_utf8(character);
+    const bool is_allowed = is_utf8 && character != "\xEF\xBF\xBE" && character != "\xEF\xBF\xBF";
+    result += is_allowed ? character : "?";
+    text.remove_prefix(is_utf8 ? character.size() : 1);
+  }
+  return result;
+}
+
 std::string escaped(std::string_view text) {
   std::string xml;
-  for (const char letter : text) {
+  for (const char letter : with_xml_characters_only(text)) {
     switch (letter) {
       case '&':
         xml += "&amp;";

@@ -10,24 +10,16 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/core/read_double.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/faults/schedule_words.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
 namespace {
 
 using Words = std::span<const std::string_view>;
-
-// Words are separated by blanks; a semicolon is a word of its own; a # ends the line.
-std::vector<std::string_view> tokens_of(std::string_view line) {
-  line = line.substr(0, line.find('#'));
-  std::vector<std::string_view> words;
-  for (std::size_t at = 0; (at = line.find_first_not_of(" \t\r", at)) != std::string_view::npos;) {
-    const std::size_t end = line[at] == ';' ? at + 1 : line.find_first_of(" \t\r;", at);
-    words.push_back(line.substr(at, end - at));
-    at = end;
-  }
-  return words;
-}
 
 class ScenarioParser {
  public:
@@ -45,20 +37,21 @@ class ScenarioParser {
   }
 
   // `begun`: the text has no header.
-  Scenario parse(std::string_view text, bool begun) {
-    while (!text.empty()) {
-      const std::size_t end = std::min(text.find('\n'), text.size());
-      const std::string_view line = text.substr(0, end);
-      text.remove_prefix(std::min(end + 1, text.size()));
+  Scenario parse(std::string_view bytes, bool begun) {
+    const std::string decoded = decode(bytes);
+    for (std::string_view text = decoded; !text.empty();) {
+      const std::string_view line = take_line(text);
       ++line_;
+      if (line.empty()) continue;
       const auto words = tokens_of(line);
       if (words.empty()) continue;
       if (!begun) {
-        if (words.size() != 2 || fmt::format("{} {}", words[0], words[1]) != scenario_header) {
-          fail(fmt::format("expected \"{}\", which every scenario begins with", scenario_header));
-        }
+        check_header(words, line);
         begun = true;
         continue;
+      }
+      if (++entries_ > schedule_entries_max) {
+        fail(fmt::format("the schedule exceeds the limit of {} entries", schedule_entries_max));
       }
       parse_line(words);
     }
@@ -68,7 +61,33 @@ class ScenarioParser {
 
  private:
   [[noreturn]] void fail(const std::string& what) const {
-    throw ScenarioError(line_ == 0 ? what : fmt::format("line {}: {}", line_, what));
+    throw ScenarioError(fit_to_show(line_ == 0 ? what : fmt::format("line {}: {}", line_, what)));
+  }
+
+  std::string decode(std::string_view bytes) const {
+    try {
+      return to_plain_text(bytes);
+    } catch (const std::invalid_argument& error) {
+      fail(error.what());
+    }
+  }
+
+  // The result is valid until the next call.
+  std::vector<std::string_view> tokens_of(std::string_view line) {
+    if (line.size() > schedule_line_bytes_max) {
+      fail(fmt::format("the line exceeds the limit of {} MiB", schedule_line_bytes_max >> 20U));
+    }
+    words_ =
+        schedule_words(line, [this](std::string_view name) { return numbers_.contains(name); });
+    return {words_.begin(), words_.end()};
+  }
+
+  void check_header(Words words, std::string_view line) const {
+    if (words.size() == 2 && fmt::format("{} {}", words[0], words[1]) == scenario_header) return;
+    const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
+    fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
+                     scenario_header, excerpt(line),
+                     is_csv ? ". The file looks like CSV; save it as plain text" : ""));
   }
 
   void parse_line(Words words) {
@@ -111,29 +130,31 @@ class ScenarioParser {
   }
 
   Fault fault(std::string_view what, Words words) {
-    if (what == "partition") return partition(words);
-    if (what == "heal") {
-      expect(words.empty(), "heal");
-      return StopPartition{};
+    const std::string name = standard_fault_word(what);
+    if (name == "partition") return partition(words);
+    if (name == "heal") {
+      if (words.empty()) return StopPartition{};
+      expect(words.size() == 3, fmt::format("{0}` or `{0} NODES -> NODES", what));
+      return MendLinks{links(words, Who::services_too)};
     }
     if (what == "cut") {
       expect(words.size() == 3, "cut NODES -> NODES");
       return CutLinks{links(words, Who::services_too)};
     }
-    if (what == "mend") {
-      expect(words.size() == 3, "mend NODES -> NODES");
-      return MendLinks{links(words, Who::services_too)};
-    }
     if (what == "latency") return latency(words);
-    if (what == "loss") {
+    // A probability affects all messages, and a link names a single message.
+    const bool is_single = words.size() > 1 || (words.empty() && name != what);
+    if (name == "loss") {
+      if (is_single) return LoseMessage{message(what, words)};
       expect(words.size() == 1, "loss PROBABILITY");
       return SetLoss{probability(words[0])};
     }
-    if (what == "duplicate") {
+    if (name == "duplicate") {
+      if (is_single) return doubling(words);
       expect(words.size() == 1, "duplicate PROBABILITY");
       return SetDuplication{probability(words[0])};
     }
-    if (what == "reorder") {
+    if (name == "reorder") {
       const bool range = words.size() == 5 && words[3] == "to";
       expect((words.size() == 3 || range) && words[1] == "by",
              "reorder PROBABILITY by DURATION [to DURATION]");
@@ -145,19 +166,17 @@ class ScenarioParser {
     }
     if (what == "clock") return clock(words);
     if (what == "stall") return stall(words);
-    if (what == "lose") return LoseMessage{message(what, words)};
     if (what == "hold") return HoldMessage{message(what, words)};
     if (what == "release") return ReleaseMessage{message(what, words)};
-    if (what == "double") return doubling(words);
-    if (what == "kill") return kill(words);
+    if (name == "kill") return kill(words);
     if (what == "disk") return disk(words);
     constexpr std::string_view of_one_node = "restart, pause, resume or wipe NODE";
-    if (what == "restart" || what == "pause" || what == "resume" || what == "wipe") {
+    if (what == "restart" || name == "pause" || name == "resume" || what == "wipe") {
       expect(words.size() == 1, of_one_node);
       const std::uint32_t on = node(words[0]);
       if (what == "wipe") return WipeDisk{on};
       if (what == "restart") return Restart{on};
-      if (what == "pause") return Pause{on};
+      if (name == "pause") return Pause{on};
       return Resume{on};
     }
     fail(
@@ -181,6 +200,7 @@ class ScenarioParser {
                       "majorities-ring",
                       words[0]));
     }
+    count_partition_size(bounds_.nodes.size() * sizeof(Grudge::value_type));
     StartPartition partition{*shape, Grudge(bounds_.nodes.size())};
     for (words = words.subspan(1); !words.empty();) {
       expect(words.size() >= 3 && words[1] == "drop", form);
@@ -189,6 +209,7 @@ class ScenarioParser {
         if (!partition.grudge[on].empty()) {
           fail(fmt::format("{} stands twice on the left", bounds_.nodes[on]));
         }
+        count_partition_size(dropped.size() * sizeof(std::uint32_t));
         partition.grudge[on] = dropped;
       }
       words = words.subspan(3);
@@ -197,6 +218,14 @@ class ScenarioParser {
       words = words.subspan(1);
     }
     return partition;
+  }
+
+  // A short line can describe a number of links that is quadratic in the nodes.
+  void count_partition_size(std::size_t bytes) {
+    partition_bytes_ += bytes;
+    if (partition_bytes_ <= schedule_partition_bytes_max) return;
+    fail(fmt::format("the partitions exceed the limit of {} MiB of memory; use fewer or `cut`",
+                     schedule_partition_bytes_max >> 20U));
   }
 
   Fault latency(Words words) {
@@ -328,7 +357,7 @@ class ScenarioParser {
 
   Duration duration(std::string_view text) const {
     try {
-      return core::parse_duration(text);
+      return parse_typed_duration(text);
     } catch (const std::invalid_argument& error) {
       fail(error.what());
     }
@@ -367,7 +396,10 @@ class ScenarioParser {
   const ScenarioBounds& bounds_;
   std::unordered_map<std::string_view, std::uint32_t> numbers_;
   Scenario scenario_;
+  std::vector<std::string> words_;  // of the current line
   std::size_t line_ = 0;
+  std::size_t entries_ = 0;
+  std::size_t partition_bytes_ = 0;
 };
 
 }  // namespace

@@ -35,8 +35,11 @@
 //     0s      client none              # alone: neither operations nor a random load
 //
 // Times are durations as in duration.h and do not descend, apart for faults and for operations.
+// Keywords may be in any letter case and have the synonyms of fault_words.h. The text may be in
+// any encoding of plain_text.h.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <stdexcept>
@@ -49,6 +52,10 @@
 namespace bruit::workbench {
 
 inline constexpr std::string_view scenario_header = "scenario 1";
+
+inline constexpr std::size_t schedule_entries_max = 2'000'000;
+inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;
+inline constexpr std::size_t schedule_partition_bytes_max = std::size_t{512} << 20U;
 
 // What is wrong with a scenario file: "line 3: ...; expected ...". One without a line has no
 // number.

@@ -3,40 +3,77 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <system_error>
 #include <utility>
 
 #include "bruit/core/duration.h"
+#include "bruit/core/read_double.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/network/latency_table.h"
 
 namespace bruit::workbench {
 namespace {
 
 constexpr std::string_view header = "regions";
 
-// Separated by blanks; a # ends the line.
-std::vector<std::string_view> cells_of(std::string_view line) {
-  constexpr std::string_view blanks = " \t\r";
-  line = line.substr(0, line.find('#'));
-  std::vector<std::string_view> words;
-  for (std::size_t at = line.find_first_not_of(blanks); at < line.size();
-       at = line.find_first_not_of(blanks, at)) {
-    const std::size_t end = std::min(line.find_first_of(blanks, at), line.size());
-    words.push_back(line.substr(at, end - at));
-    at = end;
+// Returns the unit that a corner cell such as "latency (s)" or "RTT in us" names, or else "ms".
+std::string_view unit_of_corner(std::string_view corner) {
+  corner = corner.substr(0, corner.find_last_not_of(")]") + 1);
+  const std::size_t before = corner.find_last_of("([ _/");
+  const std::string_view unit =
+      before == std::string_view::npos ? "" : standard_time_unit(corner.substr(before + 1));
+  return unit.empty() ? "ms" : unit;
+}
+
+// Returns true if `separator` in "1,250 ms" could be a decimal mark or a thousands separator.
+bool may_group_thousands(std::string_view text, char separator) {
+  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789.,"));
+  const std::size_t at = number.find(separator);
+  return at >= 1 && at <= 3 && number.size() == at + 4 && number.front() != '0';
+}
+
+// Rewrites a number in scientific notation, such as "7.55E+01", and leaves other text unchanged.
+std::string without_exponent(std::string text) {
+  if (text.find_first_of("eE") == std::string::npos) return text;
+  double number = 0;
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = core::read_double(text.data(), end, number);
+  return error == std::errc{} && rest == end ? fmt::format("{:.6f}", number) : text;
+}
+
+// A region's name has no blanks, so that to_text() can be read back.
+std::string region_name(std::string cell) {
+  std::replace_if(
+      cell.begin(), cell.end(), [](char c) { return c == ' ' || c == '\t' || c == '#'; }, '-');
+  return cell;
+}
+
+// Returns true if the first row is "regions a b", without any delimiter of CSV.
+bool has_blank_separated_header(std::string_view text) {
+  while (!text.empty()) {
+    std::string_view line = take_line(text);
+    line = trim(line.substr(0, line.find('#')));
+    if (line.empty()) continue;
+    return line.starts_with(header) && line.find_first_of(",;\t|") == std::string_view::npos;
   }
-  return words;
+  return false;
 }
 
 class MatrixParser {
  public:
+  // `delimiter` is nothing if blanks separate the cells.
+  explicit MatrixParser(std::optional<char> delimiter) : delimiter_(delimiter) {}
+
   LatencyMatrix parse(std::string_view text) {
-    while (!text.empty()) {
-      const std::size_t end = std::min(text.find('\n'), text.size());
-      const auto words = cells_of(text.substr(0, end));
-      text.remove_prefix(std::min(end + 1, text.size()));
-      ++line_;
-      if (words.empty()) continue;
-      matrix_.regions.empty() ? add_header(words) : add_row(words);
+    for (const LatencyRow& row :
+         delimiter_ ? csv_latency_rows(text, *delimiter_) : blank_separated_rows(text)) {
+      line_ = row.line;
+      matrix_.regions.empty() ? add_header(row.cells) : add_row(row.cells);
     }
+    if (line_ == 0) line_ = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
     if (matrix_.regions.empty()) fail("the file is empty; expected `regions NAME NAME ...`");
     if (rows_ < matrix_.regions.size()) {
       fail(fmt::format("the file ends; expected the latencies from {}", matrix_.regions[rows_]));
@@ -46,30 +83,35 @@ class MatrixParser {
 
  private:
   [[noreturn]] void fail(const std::string& what) const {
-    throw LatencyMatrixError(line_ == 0 ? what : fmt::format("line {}: {}", line_, what));
+    throw LatencyMatrixError(
+        fit_to_show(line_ == 0 ? what : fmt::format("line {}: {}", line_, what)));
   }
 
-  void add_header(const std::vector<std::string_view>& words) {
-    if (words[0] != header || words.size() < 2) {
+  void add_header(const std::vector<std::string>& words) {
+    if ((!delimiter_ && ascii_lower(words[0]) != header) || words.size() < 2) {
       fail(fmt::format("expected `{} NAME NAME ...`, with which the file begins", header));
     }
     if (words.size() - 1 > latency_regions_most) {
       fail(fmt::format("{} regions; expected at most {}", words.size() - 1, latency_regions_most));
     }
-    matrix_.regions.assign(words.begin() + 1, words.end());
+    bare_unit_ = unit_of_corner(words[0]);
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      if (words[i].empty()) fail(fmt::format("column {} has no region name", i + 1));
+      matrix_.regions.push_back(region_name(words[i]));
+    }
     auto sorted = matrix_.regions;
     std::sort(sorted.begin(), sorted.end());
     const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
     if (twice != sorted.end()) fail(fmt::format("the region {} stands there twice", *twice));
   }
 
-  void add_row(const std::vector<std::string_view>& words) {
+  void add_row(const std::vector<std::string>& words) {
     const std::size_t count = matrix_.regions.size();
     if (rows_ == count) {
       fail(fmt::format("\"{}\" is after the last row; expected {} rows", words[0], count));
     }
     const std::string& name = matrix_.regions[rows_];
-    if (words[0] != name) {
+    if (ascii_lower(region_name(words[0])) != ascii_lower(name)) {
       fail(fmt::format("\"{}\" begins the row; expected {}: rows stand in the order of the columns",
                        words[0], name));
     }
@@ -82,10 +124,14 @@ class MatrixParser {
   }
 
   LatencyModel model(std::string_view word) const {
+    if (word.empty() || word == "-") {
+      fail("a cell has no latency; expected one for every pair of regions, 0 if it is negligible");
+    }
     LatencyModel model;
     std::string_view duration = word;
     if (const std::size_t colon = word.find(':'); colon != std::string_view::npos) {
-      const auto distribution = parse_latency_distribution(word.substr(0, colon));
+      const auto distribution =
+          parse_latency_distribution(ascii_lower(trim(word.substr(0, colon))));
       if (!distribution) {
         fail(
             fmt::format("\"{}\" is not a latency; expected constant, uniform or exponential "
@@ -96,7 +142,7 @@ class MatrixParser {
       duration = word.substr(colon + 1);
     }
     try {
-      model.mean = core::parse_duration(duration);
+      model.mean = parse_typed_duration(with_decimal_point(trim(duration)), bare_unit_);
     } catch (const std::invalid_argument& error) {
       fail(error.what());
     }
@@ -107,6 +153,26 @@ class MatrixParser {
     return model;
   }
 
+  // Spreadsheets that separate cells with semicolons write 1,5 for 1.5 and 1.500 for 1500.
+  std::string with_decimal_point(std::string_view text) const {
+    if (may_group_thousands(text, ',') ||
+        (delimiter_ == ';' && is_bare_number(text) && may_group_thousands(text, '.'))) {
+      fail(fmt::format(
+          "\"{}\" is ambiguous: it may have a decimal mark or a thousands separator; write it like "
+          "1250ms or 1.25ms",
+          text));
+    }
+    std::string result(text);
+    std::replace(result.begin(), result.end(), ',', '.');
+    const std::size_t blank = result.find_first_of(" '");
+    if (blank != std::string::npos && is_bare_number(result.substr(blank + 1, 1))) {
+      fail(fmt::format("\"{}\" has a thousands separator; remove it", text));
+    }
+    return without_exponent(std::move(result));
+  }
+
+  std::optional<char> delimiter_;
+  std::string_view bare_unit_;
   LatencyMatrix matrix_;
   std::size_t rows_ = 0;
   std::size_t line_ = 0;
@@ -114,7 +180,21 @@ class MatrixParser {
 
 }  // namespace
 
-LatencyMatrix parse_latency_matrix(std::string_view text) { return MatrixParser().parse(text); }
+LatencyMatrix parse_latency_matrix(std::string_view bytes) {
+  std::string text;
+  try {
+    text = to_plain_text(bytes);
+  } catch (const std::invalid_argument& error) {
+    throw LatencyMatrixError(error.what());
+  }
+  try {
+    return MatrixParser(std::nullopt).parse(text);
+  } catch (const LatencyMatrixError&) {
+    const std::optional<char> delimiter = guess_latency_delimiter(text);
+    if (!delimiter || has_blank_separated_header(text)) throw;
+    return MatrixParser(delimiter).parse(text);
+  }
+}
 
 std::string to_text(const LatencyMatrix& matrix) {
   std::string text(header);

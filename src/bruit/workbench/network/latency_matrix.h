@@ -9,6 +9,9 @@
 // A row is where a message comes from. A latency is a duration (core/duration.h), the mean of the
 // distribution before it: constant (also without a word), uniform or exponential. With as many
 // regions as nodes every link is told by itself.
+//
+// The file may also be CSV with any label in its corner. A number without a unit is in
+// milliseconds, unless the corner names a unit, as in "latency (s)".
 #pragma once
 
 #include <cstdint>
@@ -46,7 +49,7 @@ class LatencyMatrixError : public std::runtime_error {
 };
 
 // Throws LatencyMatrixError.
-LatencyMatrix parse_latency_matrix(std::string_view text);
+LatencyMatrix parse_latency_matrix(std::string_view bytes);
 
 // The text that parse_latency_matrix() reads back.
 std::string to_text(const LatencyMatrix& matrix);

@@ -19,6 +19,7 @@
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/report/report.h"
+#include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
@@ -171,6 +172,9 @@ class Conclusion {
   void write(TestRun& run, const std::optional<Simulated>& simulated,
              std::optional<TraceFile>& trace) const {
     store_.write_results(run.results);  // the smallest first
+    store_.write_file("jepsen.log",
+                      jepsen_log(recording_.command_line, run.results, run.headline.validity,
+                                 run.timing.launched, run.timing.ended));
     store_.write_history(engine_.history());
     if (!run.words.empty()) store_.write_file("why.txt", run.words);
     store_.mark_latest();

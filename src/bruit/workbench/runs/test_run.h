@@ -40,6 +40,8 @@ struct Recording {
   std::string_view challenge{};
   // What people call the run, for the list of runs; may be empty.
   std::string name{};
+  // The command that started the run, for jepsen.log. May be empty.
+  std::string command_line{};
 };
 
 // Runs node processes in real time and writes everything below `store`. A test that ends early is

@@ -1,0 +1,213 @@
+#include "bruit/cli/argument_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <stdexcept>
+#include <string_view>
+#include <utility>
+
+#include "bruit/cli/suggestion.h"
+#include "bruit/workbench/basics/excerpt.h"
+
+namespace bruit::cli {
+namespace {
+
+struct OddCharacter {
+  std::string_view bytes;
+  std::string_view name;
+};
+constexpr std::array<OddCharacter, 19> odd_characters{{
+    {"\xE2\x80\x90", "a typographic dash (U+2010)"},
+    {"\xE2\x80\x91", "a typographic dash (U+2011)"},
+    {"\xE2\x80\x92", "a typographic dash (U+2012)"},
+    {"\xE2\x80\x93", "a typographic dash (U+2013)"},
+    {"\xE2\x80\x94", "a typographic dash (U+2014)"},
+    {"\xE2\x80\x95", "a typographic dash (U+2015)"},
+    {"\xE2\x88\x92", "a typographic dash (U+2212)"},
+    {"\xEF\xB9\x98", "a typographic dash (U+FE58)"},
+    {"\xEF\xB9\xA3", "a typographic dash (U+FE63)"},
+    {"\xEF\xBC\x8D", "a typographic dash (U+FF0D)"},
+    {"\xC2\xAD", "a soft hyphen (U+00AD), which is an invisible dash"},
+    {"\xC2\xA0", "a no-break space (U+00A0)"},
+    {"\xE2\x80\xAF", "a no-break space (U+202F)"},
+    {"\xE2\x80\x8B", "a zero-width space (U+200B)"},
+    {"\xE2\x80\x98", "a curly quote (U+2018)"},
+    {"\xE2\x80\x99", "a curly quote (U+2019)"},
+    {"\xE2\x80\x9C", "a curly quote (U+201C)"},
+    {"\xE2\x80\x9D", "a curly quote (U+201D)"},
+    {"\r", "a carriage return, as in a script with Windows line ends"},
+}};
+
+// Returns null if `word` has none.
+const OddCharacter* find_odd_character(std::string_view word) {
+  for (const OddCharacter& odd : odd_characters) {
+    if (word.find(odd.bytes) != std::string_view::npos) return &odd;
+  }
+  return nullptr;
+}
+
+bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+
+// Returns `word` with ASCII dashes and spaces in place of their look-alikes.
+std::string with_ascii_punctuation(std::string word) {
+  for (const OddCharacter& odd : odd_characters) {
+    const char* const plain = odd.name.find("dash (") == std::string_view::npos ? " " : "-";
+    for (std::size_t at = 0; (at = word.find(odd.bytes, at)) != std::string::npos;) {
+      word.replace(at, odd.bytes.size(), plain);
+    }
+  }
+  return word;
+}
+
+// Returns the long flag that `word` spells, whatever dashes or blanks it starts with.
+std::string spelled_flag(const std::string& word) {
+  const std::string plain = with_ascii_punctuation(word);
+  const std::size_t begin = std::min(plain.find_first_not_of("- "), plain.size());
+  return "--" + plain.substr(begin, plain.find_first_of("= ", begin) - begin);
+}
+
+class ArgumentChecker {
+ public:
+  explicit ArgumentChecker(const CLI::App& app) { enter(app); }
+
+  std::vector<std::string> check(std::span<const std::string> words) {
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      const std::string& word = words[i];
+      if (word == "--") {
+        for (const std::string& argument : words.subspan(i + 1)) check_node_argument(argument);
+        break;
+      }
+      if (const CLI::App* command = find_subcommand(word)) {
+        enter(*command);
+      } else if (!is_flag_syntax(word)) {
+        check_positional(word);
+      } else if (const CLI::Option* option = command_->get_option_no_throw(word)) {
+        const bool takes_value = option->get_items_expected_max() > 0;
+        if (takes_value && i + 1 < words.size()) check_value(word, words[++i]);
+      } else if (word[1] != '-') {
+        check_single_dash(word);
+      }
+    }
+    return std::move(warnings_);
+  }
+
+ private:
+  static bool is_flag_syntax(std::string_view word) {
+    const std::size_t dashes = word.find_first_not_of('-');
+    return (dashes == 1 || dashes == 2) && is_ascii_letter(word[dashes]);
+  }
+
+  void enter(const CLI::App& command) {
+    command_ = &command;
+    flags_ = long_flags_of(command);
+  }
+
+  const CLI::App* find_subcommand(const std::string& word) const {
+    const auto found = command_->get_subcommands(
+        [&](const CLI::App* one) { return !word.empty() && one->get_name() == word; });
+    return found.empty() ? nullptr : found.front();
+  }
+
+  bool is_long_flag(const std::string& name) const {
+    return std::find(flags_.begin(), flags_.end(), name) != flags_.end();
+  }
+
+  // "-wecho" and "-nnode1" are short flags with values. "-nemesis" and "-nemsis" are not.
+  void check_single_dash(const std::string& word) const {
+    const std::string flag = spelled_flag(word);
+    if (flag == "--help" || flag.size() < 4) return;  // -help prints the help already
+    const std::string meant = is_long_flag(flag) ? flag : nearest_name(flag, flags_);
+    const bool may_be_short_flag = command_->get_option_no_throw(word.substr(0, 2)) != nullptr;
+    const bool has_digit = flag.find_first_of("0123456789") != std::string::npos;
+    constexpr std::size_t telling_size = 8;
+    const bool is_typo = !meant.empty() && meant[2] == flag[2] && !has_digit &&
+                         flag.size() >= telling_size && meant.size() >= telling_size;
+    if (meant.empty() || (may_be_short_flag && meant != flag && !is_typo)) return;
+    throw std::invalid_argument(fmt::format(
+        "{} is not a valid flag, because a long flag needs two dashes. Did you mean {}?",
+        workbench::excerpt(word), meant));
+  }
+
+  void check_value(const std::string& flag, const std::string& value) {
+    if (value.ends_with('\r')) {
+      warn_of(value, *find_odd_character("\r"), "Save the script with LF line ends");
+    } else if (with_ascii_punctuation(value).starts_with("--") &&
+               is_long_flag(spelled_flag(value))) {
+      warnings_.push_back(
+          fmt::format("{0} is taken as the value of {1}, not as a flag. Give {1} a value",
+                      workbench::excerpt(value), flag));
+    }
+  }
+
+  void check_positional(const std::string& word) {
+    // Other commands reject a stray word.
+    if (command_->get_option_no_throw("arguments") == nullptr) return;
+    const std::string flag = spelled_flag(word);
+    const std::string shown = workbench::excerpt(word);
+    const OddCharacter* const odd = find_odd_character(word);
+    if (odd != nullptr && is_long_flag(flag)) {
+      warnings_.push_back(fmt::format(
+          "{0} has no effect: \"{1}\" contains {2}, so it is an argument for the node. Retype it "
+          "as {0}",
+          flag, shown, odd->name));
+    } else if (is_long_flag(flag) && word != "node") {  // as in --bin /usr/bin/env node
+      warnings_.push_back(fmt::format(
+          "{0} has no effect: \"{1}\" is an argument for the node. Retype it as {0}, or put -- "
+          "before the node's arguments",
+          flag, shown));
+    } else {
+      check_node_argument(word);
+    }
+  }
+
+  void check_node_argument(const std::string& word) {
+    const OddCharacter* const odd = find_odd_character(word);
+    if (odd == nullptr) return;
+    const std::size_t prefix = with_ascii_punctuation(word).find_first_not_of("- ");
+    if (prefix > 0 || word.ends_with('\r')) warn_of(word, *odd, "Retype it with ASCII characters");
+  }
+
+  void warn_of(const std::string& word, const OddCharacter& odd, std::string_view remedy) {
+    warnings_.push_back(fmt::format("the argument \"{}\" contains {}. {}", workbench::excerpt(word),
+                                    odd.name, remedy));
+  }
+
+  const CLI::App* command_ = nullptr;
+  std::vector<std::string> flags_;
+  std::vector<std::string> warnings_;
+};
+
+}  // namespace
+
+std::vector<std::string> long_flags_of(const CLI::App& command) {
+  // An option group is a command without a name.
+  std::vector<const CLI::App*> groups =
+      command.get_subcommands([](const CLI::App* one) { return one->get_name().empty(); });
+  groups.insert(groups.begin(), &command);
+  std::vector<std::string> names;
+  for (const CLI::App* group : groups) {
+    for (const CLI::Option* option : group->get_options()) {
+      for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+    }
+  }
+  return names;
+}
+
+std::vector<std::string> check_arguments(const CLI::App& app, std::span<const std::string> words) {
+  return ArgumentChecker(app).check(words);
+}
+
+std::vector<std::string> describe_odd_characters(std::span<const std::string> words) {
+  std::vector<std::string> notes;
+  for (const std::string& word : words) {
+    if (const OddCharacter* odd = find_odd_character(word)) {
+      notes.push_back(fmt::format("\"{}\" contains {}", workbench::excerpt(word), odd->name));
+    }
+  }
+  return notes;
+}
+
+}  // namespace bruit::cli

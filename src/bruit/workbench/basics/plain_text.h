@@ -1,0 +1,31 @@
+// Reads text files as editors and spreadsheets save them.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bruit::workbench {
+
+// Converts the bytes of a text file to UTF-8 with LF line ends, in linear time.
+//
+// Decodes UTF-8, UTF-16 and UTF-32; other bytes are read as Windows-1252. Removes byte order marks
+// and zero-width characters, and replaces no-break spaces, typographic dashes and curly quotes with
+// their ASCII equivalents. Throws std::invalid_argument, which names the format where it is known,
+// if the file is not plain text.
+std::string to_plain_text(std::string_view bytes);
+
+// Removes the first line from `text` and returns it without its line feed.
+std::string_view take_line(std::string_view& text);
+
+// Splits one line of CSV (RFC 4180) into trimmed cells. An unquoted # starts a comment. Empty cells
+// at the end are dropped. Throws std::invalid_argument for an unclosed quote or for more than
+// `cells_max` cells.
+std::vector<std::string> split_csv_line(std::string_view line, char delimiter,
+                                        std::size_t cells_max);
+
+// Returns true for the line "sep=;" with which a file tells Excel its delimiter.
+bool is_csv_delimiter_hint(std::string_view line);
+
+}  // namespace bruit::workbench

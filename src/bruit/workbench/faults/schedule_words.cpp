@@ -1,0 +1,44 @@
+#include "bruit/workbench/faults/schedule_words.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "bruit/workbench/basics/typed_text.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Word processors replace arrows as they are typed.
+std::string standard_schedule_word(std::string_view word) {
+  if (word == "\xE2\x86\x92") return "->";
+  if (word == "\xE2\x86\x94") return "<->";
+  return ascii_lower(word);
+}
+
+}  // namespace
+
+std::vector<std::string> schedule_words(std::string_view line,
+                                        const std::function<bool(std::string_view)>& is_node) {
+  line = trim(line.substr(0, line.find('#')));
+  std::vector<std::string> words;
+  while (!line.empty()) {
+    const std::size_t size = std::max<std::size_t>(line.find_first_of(" \t\r;,"), 1);
+    const std::string_view part = line.substr(0, line[0] == ';' || line[0] == ',' ? 1 : size);
+    line = trim(line.substr(part.size()));
+    const bool is_name = is_node(part);
+    std::string word = is_name ? std::string(part) : standard_schedule_word(part);
+    const bool continues =
+        !words.empty() &&
+        (word == "," || words.back().ends_with(',') ||
+         (!is_name && is_bare_number(words.back()) && !standard_time_unit(word).empty()));
+    if (continues) {
+      words.back() += word;
+    } else {
+      words.push_back(std::move(word));
+    }
+  }
+  return words;
+}
+
+}  // namespace bruit::workbench
