@@ -133,6 +133,19 @@ class LivePageTests:
                                            ".dispatchEvent(new MouseEvent('click', { bubbles: true }))"))
         self.assertGreater(float(self.figure("Messages/op", 0)), 200)
 
+    def test_keeps_rounds_on_the_plot_of_a_fast_network_and_labels_apart(self):
+        self.start("#nodes=30&latency_ms=1")
+        wait_for(self.driver, "document.documentElement.dataset.frontier === 'complete'", 120)
+        boxes = "[...document.querySelectorAll('#frontier {}')].map((shape) => shape.getBoundingClientRect().toJSON())"
+        ring = self.js(boxes.format(".here"))[1]
+        points = self.js(boxes.format("[data-strategy=rounds] .point"))
+        self.assertLess(ring["x"], max(point["x"] for point in points), "the curve reaches the run that is shown")
+        labels = self.js(boxes.format("text"))
+        for index, a in enumerate(labels):
+            for b in labels[:index]:
+                apart = a["right"] <= b["left"] or b["right"] <= a["left"] or a["bottom"] <= b["top"] or b["bottom"] <= a["top"]
+                self.assertTrue(apart, (a, b))
+
     def test_follows_a_value(self):
         self.start()
         Select(self.driver.find_element(By.ID, "value")).select_by_value("40")

@@ -34,6 +34,12 @@ TEST(Frontier, RoundsCostsLessTheMoreTimeItHas) {
   }
 }
 
+TEST(Frontier, ReachesTheUsualDeadlineOnAFastNetwork) {
+  const auto result = frontier(R"({"nodes": 5, "rate": 100, "latency_ms": 1})");
+  EXPECT_GE(result.at("points").as_array().back().at("setting_ms").to_number<double>(), 600);
+  EXPECT_GE(latency(result.at("bound").as_array().back()), 600);
+}
+
 TEST(Frontier, HasTheLeastThatAnyProtocolNeeds) {
   const auto result = frontier(R"({"nodes": 25, "rate": 100, "latency_ms": 100})");
   const auto& bound = result.at("bound").as_array();

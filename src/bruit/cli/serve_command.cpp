@@ -32,6 +32,7 @@ struct ServeCommand {
       throw std::invalid_argument(
           fmt::format("--store {}: is a file; expected the folder of runs", store));
     }
+    if (server.address == "localhost") server.address = "127.0.0.1";
     const bool on_loopback = server.address.starts_with("127.") || server.address == "::1";
     std::set<std::string> allowed(hosts.begin(), hosts.end());
     if (on_loopback || !hosts.empty()) {
@@ -71,11 +72,11 @@ void add_serve_command(CLI::App& app, int& exit_code) {
   command->add_option("--store", state->store, "The folder where `bruit test` leaves its runs")
       ->type_name("DIR")
       ->capture_default_str();
-  command->add_option("--port", state->server.port, "Listen on this port (0: one that is free)")
+  command->add_option("-p,--port", state->server.port, "Listen on this port (0: one that is free)")
       ->check(whole_number(0, 65535))
       ->capture_default_str();
   command
-      ->add_option("--listen", state->server.address,
+      ->add_option("-b,--listen", state->server.address,
                    "Listen on this address. Others than loopback can be reached from other "
                    "machines, without a password")
       ->type_name("ADDRESS")

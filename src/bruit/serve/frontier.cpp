@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cmath>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "bruit/core/make_strategy.h"
@@ -28,7 +29,6 @@ using Milliseconds = std::chrono::duration<double, std::milli>;
 constexpr std::array budgets_in_hops = {1.05, 2.2, 3.0, 4.0, 6.0, 10.0, 20.0};
 constexpr std::array batch_timeouts_in_hops = {0.25, 0.5, 1.0, 2.0, 3.5};
 constexpr double bound_from_hops = 1;
-constexpr double bound_to_hops = 25;
 constexpr int bound_points = 80;
 
 Duration hop_of(const TestOptions& test) {
@@ -37,6 +37,20 @@ Duration hop_of(const TestOptions& test) {
 
 Duration times(Duration duration, double factor) {
   return std::chrono::duration_cast<Duration>(duration * factor);
+}
+
+// Returns the multiples `hops` of one hop. On a fast network the series continues up to `reach`, so
+// that the curves cover the deadlines that the page offers.
+std::vector<Duration> series_of_settings(const TestOptions& test, std::span<const double> hops,
+                                         Duration reach) {
+  std::vector<Duration> values;
+  for (const double count : hops) values.push_back(times(hop_of(test), count));
+  while (values.back() < reach) values.push_back(times(values.back(), 2.5));
+  return values;
+}
+
+std::vector<Duration> budgets_of(const TestOptions& test) {
+  return series_of_settings(test, budgets_in_hops, std::chrono::milliseconds(700));
 }
 
 // Messages an operation, about: half of the operations are broadcasts.
@@ -74,18 +88,17 @@ std::vector<Setting> settings_of(SimulationOptions options) {
   options.test.faults = {};
   options.test.scenario = std::make_shared<const Scenario>();
   options.test.time_limit = load_for(options);
-  const Duration hop = hop_of(options.test);
   std::vector<Setting> settings;
   const auto add = [&](std::optional<Duration> value) { settings.push_back({options, value}); };
   if (options.strategy.kind == StrategyKind::rounds) {
-    for (const double hops : budgets_in_hops) {
-      const Duration worst = times(hop, hops);
+    for (const Duration worst : budgets_of(options.test)) {
       options.strategy.rounds.budget = {.worst = worst, .median = worst};
       add(worst);
     }
   } else if (options.strategy.kind == StrategyKind::batched_tree) {
-    for (const double hops : batch_timeouts_in_hops) {
-      options.strategy.flush_interval = times(hop, hops);
+    for (const Duration timeout :
+         series_of_settings(options.test, batch_timeouts_in_hops, std::chrono::milliseconds(100))) {
+      options.strategy.flush_interval = timeout;
       add(options.strategy.flush_interval);
     }
   } else {
@@ -100,6 +113,7 @@ json::array bound_of(const TestOptions& test) {
   const BroadcastLoad load{.nodes = static_cast<std::uint32_t>(test.nodes.size()),
                            .operations_per_second = test.rate,
                            .latency = test.latency};
+  const double bound_to_hops = 1.25 * Milliseconds(budgets_of(test).back()) / hop_of(test);
   json::array points;
   for (int i = 0; i <= bound_points; ++i) {
     const double part = static_cast<double>(i) / bound_points;

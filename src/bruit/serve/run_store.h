@@ -25,6 +25,9 @@ class RunStore {
   const std::filesystem::path& root() const { return root_; }
   // Newest first. Empty if there is no store yet.
   std::vector<RunName> runs() const;
+  // Returns the path, inside the directory of a finished hunt, of the failing test that it kept:
+  // {..., workload, time}. Returns an empty path for any other run.
+  std::vector<std::string> test_directory(const RunName& run) const;
   // The files of a run, by their path inside its folder, in order. Nothing if there is no such run.
   struct File {
     std::string name;  // "results.edn", "node-logs/n0.log"

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
-#include <fstream>
-#include <iterator>
-#include <variant>
+#include <optional>
 
-#include "bruit/maelstrom/json.h"
 #include "bruit/serve/frontier.h"
 #include "bruit/serve/live_request.h"
 #include "bruit/serve/live_run.h"
+#include "bruit/serve/run_results.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit_serve/embedded.h"
 
@@ -18,21 +16,6 @@ namespace bruit::serve {
 namespace {
 
 namespace json = boost::json;
-
-// results.json as it is. Nothing if it is not there or no JSON object: a run may be going on.
-std::optional<json::value> read_results(const RunStore& store, const RunName& run) {
-  // Far more than any results take; a list of a million lost values would not be looked at.
-  constexpr std::uintmax_t size_max = 16 * 1024 * 1024;
-  const auto path = store.file(run, {"results.json"});
-  std::error_code error;
-  if (!path || std::filesystem::file_size(*path, error) > size_max || error) return std::nullopt;
-  std::ifstream in(*path, std::ios::binary);
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  auto parsed = maelstrom::read_json(text);
-  auto* value = std::get_if<json::value>(&parsed);
-  if (value == nullptr || !value->is_object()) return std::nullopt;
-  return std::move(*value);
-}
 
 // What pages can show of a result. Results may be of any program, and of any age.
 enum class Content { number, text, texts, verdict };
@@ -84,9 +67,13 @@ constexpr Line headlines[] = {{"valid", "/valid", Content::verdict},
                               {"warnings", "/verdict/warnings", Content::texts},
                               {"early_end", "/early-end/reason", Content::text}};
 
-json::object headline(const RunName& run, const std::optional<json::value>& results) {
+json::object headline(const RunStore& store, const RunName& run,
+                      const std::optional<json::value>& results) {
   json::object line{{"workload", run.workload}, {"time", run.time}};
   if (!results) return line;
+  if (const auto test = store.test_directory(run); test.size() > 1) {
+    line["hunted"] = test[test.size() - 2];
+  }
   for (const auto& [name, pointer, content] : headlines) {
     line[name] = at(*results, pointer, content);
   }
@@ -234,7 +221,7 @@ Response Site::list_runs() const {
   const std::size_t all = runs.size();
   if (all > listed_max) runs.resize(listed_max);
   json::array lines;
-  for (const auto& run : runs) lines.push_back(headline(run, read_results(store_, run)));
+  for (const auto& run : runs) lines.push_back(headline(store_, run, read_results(store_, run)));
   return script_response(
       {{"store", options_.store.string()}, {"count", all}, {"runs", std::move(lines)}});
 }
@@ -243,7 +230,7 @@ Response Site::describe_run(const RunName& run) const {
   const auto files = store_.files(run);
   if (!files) return error_response(404, "there is no such run");
   auto results = read_results(store_, run);
-  json::object whole = headline(run, results);
+  json::object whole = headline(store_, run, results);
   whole["results"] = results ? std::move(*results) : json::value();
   json::array list;
   for (const auto& file : *files) {

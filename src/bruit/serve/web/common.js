@@ -57,12 +57,12 @@ export function count(value) {
 
 // "20261121T044930.123Z" as people write it.
 export function readableTime(time) {
-  const match = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d(?:\.\d+)?)Z$/.exec(time);
-  return match ? `${match[1]}-${match[2]}-${match[3]} ${match[4]}:${match[5]}:${match[6]} UTC` : time;
+  const match = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d(?:\.\d+)?)(?:Z|([+-]\d{4}))$/.exec(time);
+  return match ? `${match[1]}-${match[2]}-${match[3]} ${match[4]}:${match[5]}:${match[6]} UTC${match[7] ?? ""}` : time;
 }
 
 // The same to the second, where there are many.
-export const shortTime = (time) => readableTime(time).replace(/\.\d+ UTC$/, "");
+export const shortTime = (time) => readableTime(time).replace(/\.\d+ UTC$|\.\d+(?= UTC)/, "");
 
 export const runName = (run) => `${run.workload}/${run.time}`;
 // Its page. A folder may be called anything.

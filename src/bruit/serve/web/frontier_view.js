@@ -21,11 +21,12 @@ function ticks(least, most, steps) {
   return found;
 }
 
-// What is drawn of `curves` ([{strategy, points: [{latency_ms, msgs_per_op}]}]) and the `bound`.
-function scales(svg, curves, bound) {
+// What is drawn of `curves` ([{strategy, points: [{latency_ms, msgs_per_op}]}]), the `bound` and the
+// runs that are shown.
+function scales(svg, curves, bound, here) {
   const width = svg.clientWidth;
   const height = svg.clientHeight;
-  const points = [...curves.flatMap((curve) => curve.points), ...bound];
+  const points = [...curves.flatMap((curve) => curve.points), ...bound, ...here];
   const times = points.map((point) => point.latency_ms).filter((time) => time > 0);
   const costs = points.map((point) => point.msgs_per_op).filter((cost) => cost > 0);
   if (times.length === 0 || costs.length === 0) return null; // one node, or no latency at all
@@ -49,7 +50,7 @@ function axes({ width, height, x, y }) {
   }
   let free = 0; // right of the last label
   for (const time of ticks(x.least, x.most, [1, 2, 5])) {
-    if (x.at(time) < free) continue;
+    if (x.at(time) < free || x.at(time) > width - 16) continue;
     free = x.at(time) + 44;
     parts.push(shape("text", { class: "tick", x: x.at(time), y: height - MARGIN.bottom + 15, "text-anchor": "middle" }, duration(time)));
   }
@@ -60,11 +61,28 @@ function axes({ width, height, x, y }) {
 
 const path = (points, x, y) => points.map((point, i) => `${i ? "L" : "M"}${x.at(point.latency_ms).toFixed(1)},${y.at(point.msgs_per_op).toFixed(1)}`).join("");
 
+const overlaps = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+
+// Moves each label up or down by the shortest distance that keeps it in the plot and clear of the others.
+function separateLabels(svg, floor) {
+  const movable = [...svg.querySelectorAll("text.name, text.note, text.deadline")];
+  const taken = [...svg.querySelectorAll("text")].filter((text) => !movable.includes(text)).map((text) => text.getBBox());
+  const shifts = Array.from({ length: 120 }, (_, i) => (i % 2 ? -3 : 3) * Math.ceil(i / 2));
+  for (const label of movable) {
+    const { x, y, width, height } = label.getBBox();
+    const moved = (shift) => ({ x, y: y + shift, width, height });
+    const isFree = (box) => box.y >= 0 && box.y + height <= floor && !taken.some((other) => overlaps(box, other));
+    const shift = shifts.find((each) => isFree(moved(each))) ?? 0;
+    label.setAttribute("y", Number(label.getAttribute("y")) + shift);
+    taken.push(moved(shift));
+  }
+}
+
 // `here`: [{strategy, latency_ms, msgs_per_op}], the runs that are shown. `names`: of strategies.
 // Returns the horizontal scale: value(x) is the latency at a place.
 export function drawFrontier(svg, { curves, bound, deadline_ms, here, names }) {
   if (curves.length === 0 || svg.clientWidth === 0) return null;
-  const scale = scales(svg, curves, bound);
+  const scale = scales(svg, curves, bound, here);
   svg.replaceChildren();
   if (scale === null) return null;
   const { width, height, x, y } = scale;
@@ -106,5 +124,6 @@ export function drawFrontier(svg, { curves, bound, deadline_ms, here, names }) {
     parts.push(ring);
   }
   svg.replaceChildren(...parts);
+  separateLabels(svg, floor);
   return x;
 }

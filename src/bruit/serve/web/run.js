@@ -14,11 +14,11 @@ try {
   const link = (name) => `/store/${[workload, time, ...name.split("/")].map(encodeURIComponent).join("/")}`;
   // What a run does not have, such as the latency of a counter, has no line.
   const line = (name, value, show = String) => ((value ?? null) === null ? null : element("tr", {}, element("th", {}, name), element("td", {}, show(value))));
-  const hasReport = run.files.some((file) => file.name === "report.html");
+  const report = run.files.find((file) => file.name.split("/").at(-1) === "report.html");
   place.replaceChildren(...[
     element("p", { className: "outcome" }, verdict(run)),
     reasons(run),
-    hasReport ? element("p", {}, element("a", { href: link("report.html"), className: "button" }, "The report"), element("span", { className: "faint" }, " charts, and every message")) : null,
+    report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "The report"), element("span", { className: "faint" }, " charts, and every message")) : null,
     scroller(element("table", { className: "figures" }, element("tbody", {},
       line("Name", run.name),
       line("Program", run.program),

@@ -11,11 +11,11 @@ const program = (run) => run.strategy ?? (run.program ?? "").split(" ")[0].split
 
 // A column: its head, what is shown, what it is sorted by. `wide` ones are left out on a phone.
 const COLUMNS = [
-  { head: "Run", key: (run) => run.time, cell: (run) => [
+  { head: "Run", key: (run) => -runs.indexOf(run), cell: (run) => [
     element("a", { href: runAddress(run), className: run.name ? "name" : "", title: readableTime(run.time) }, run.name ?? shortTime(run.time)),
     run.name ? element("div", { className: "faint" }, shortTime(run.time)) : null] },
-  { head: "Verdict", key: (run) => run.verdict ?? "", cell: verdictCell },
-  { head: "Workload", key: (run) => run.challenge ?? run.workload, cell: (run) => [run.challenge ? `${run.workload} ${run.challenge}` : run.workload] },
+  { head: "Verdict", key: (run) => verdict(run).textContent, cell: verdictCell },
+  { head: "Workload", key: (run) => run.challenge ?? run.workload, cell: (run) => [[run.workload, run.hunted, run.challenge].filter(Boolean).join(" ")] },
   { head: "Program", key: program, cell: (run) => [element("span", { title: run.program ?? "" }, program(run))] },
   { head: "Nodes", number: true, key: (run) => run.nodes, cell: (run) => [count(run.nodes)] },
   { head: "Rate", number: true, wide: true, key: (run) => run.rate, cell: (run) => [count(run.rate)] },
@@ -80,8 +80,8 @@ function order(a, b) {
 
 // Every word of the filter is somewhere in what the row says.
 function matches(run) {
-  const text = JSON.stringify([run.workload, run.challenge, run.name, run.time, readableTime(run.time), program(run), run.program,
-    run.verdict, run.why, run.warnings, `seed ${run.seed}`, `${run.nodes} nodes`]).toLowerCase();
+  const text = JSON.stringify([run.workload, run.hunted, run.challenge, run.name, run.time, readableTime(run.time), program(run), run.program,
+    verdict(run).textContent, run.why, run.warnings, `seed ${run.seed}`, `${run.nodes} nodes`]).toLowerCase();
   return filter.value.toLowerCase().split(/\s+/).every((word) => text.includes(word));
 }
 

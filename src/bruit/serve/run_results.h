@@ -1,0 +1,16 @@
+// Reads the results of a stored run, whether bruit or Maelstrom wrote them.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+
+#include "bruit/serve/run_store.h"
+
+namespace bruit::serve {
+
+// Returns the results as a JSON object: results.json, or else results.edn converted. For a hunt it
+// returns those of the failing test. If the results are too large or cannot be parsed, the object
+// has only "valid". Returns nothing if the run has no results yet.
+std::optional<boost::json::value> read_results(const RunStore& store, const RunName& run);
+
+}  // namespace bruit::serve
