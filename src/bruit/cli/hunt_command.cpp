@@ -13,6 +13,7 @@
 #include <random>
 #include <string>
 #include <thread>
+#include <variant>
 #include <vector>
 
 #include "bruit/cli/commands.h"
@@ -35,10 +36,13 @@
 #include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/hunt/hunt.h"
+#include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/report.h"
+#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
@@ -77,6 +81,24 @@ std::vector<std::string> usual_kinds() {
   return names;
 }
 
+std::vector<std::string> single_challenges() {
+  std::vector<std::string> names = workbench::series_names();
+  std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
+  return names;
+}
+
+// A stale reply that explains the failure replaces the verdict's guess, which follows its first
+// line.
+void add_stale_reason(workbench::TestOutcome& outcome) {
+  const workbench::report::RunRecord record = workbench::report::read_run(outcome.folder);
+  const std::string reason = workbench::report::stale_reply_reason(record);
+  if (reason.empty()) return;
+  if (workbench::report::find_stale_cause(record) != nullptr) {
+    outcome.why = outcome.why.substr(0, outcome.why.find('\n'));
+  }
+  outcome.why += "\n" + std::string(workbench::trim(reason));
+}
+
 // store/hunt/<time>. It goes again, with the folders above that were made for it, unless it is to
 // be kept.
 class HuntFolder {
@@ -111,6 +133,7 @@ struct HuntCommand {
   CLI::Option_group* strategy_flags = nullptr;
   SimulatedStrategy strategy;
   std::string workload = "broadcast";
+  std::string challenge;
   std::string program;
   std::vector<std::string> arguments;
   std::chrono::nanoseconds time = std::chrono::seconds(60);
@@ -131,10 +154,14 @@ struct HuntCommand {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
     const workbench::HuntPlan plan = make_plan();
     HuntFolder folder(store);
-    const std::unique_ptr<workbench::TestJobs> running = make_jobs(folder.path());
+    const std::unique_ptr<workbench::TestJobs> running = make_jobs(plan, folder.path());
     say("hunting for {}, seed {}\n", core::format_duration(time), plan.seed);
     if (!hunts_strategy() && !platform::can_observe_waiting()) {
       say("note: tests run in real time, because skipping idle time needs Linux\n");
+    }
+    if (app->count("--for") > 0 &&
+        workbench::is_bare_number(app->get_option("--for")->results().back())) {
+      say("note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
     }
     if (const auto shim = workbench::shim_before(program)) {
       say("note: {} is itself a script (a version manager's?), which takes long to start. With the "
@@ -142,14 +169,17 @@ struct HuntCommand {
           shim->string());
     }
     const auto began = steady_clock::now();
-    const HuntResult result = search(plan, *running);
-    if (result.find) folder.keep();
+    HuntResult result = search(plan, *running);
+    if (result.find) {
+      folder.keep();
+      add_stale_reason(result.find->outcome);
+    }
     const std::chrono::duration<double> took = steady_clock::now() - began;
     const int code = tell(result, plan, *running, folder.path(), out);
     if (!json_file.empty()) {
       write_text("--json", json_file, boost::json::serialize(hunt_json(result, plan)) + "\n");
     }
-    if (!junit_file.empty()) write_junit(result, took.count());
+    if (!junit_file.empty()) write_junit(result, plan, took.count());
     return code;
   }
 
@@ -157,12 +187,13 @@ struct HuntCommand {
   // A program, or a strategy in virtual time.
   bool hunts_strategy() const { return program.empty(); }
 
-  std::unique_ptr<workbench::TestJobs> make_jobs(const fs::path& folder) const {
+  std::unique_ptr<workbench::TestJobs> make_jobs(const workbench::HuntPlan& plan,
+                                                 const fs::path& folder) const {
     if (hunts_strategy()) {
       if (strategy_flags->get_option("--strategy")->count() == 0) {
         throw CLI::RequiredError("--bin PROGRAM or --strategy");
       }
-      if (workload != "broadcast") {
+      if (plan.workload != workbench::Workload::broadcast) {
         throw CLI::ValidationError("--workload", "strategies only know broadcast");
       }
       for (const char* flag : {"--consistency-models", "--strict", "--real-time"}) {
@@ -182,7 +213,7 @@ struct HuntCommand {
     const workbench::Program checked(program, arguments);
     return std::make_unique<workbench::ProcessJobs>(
         workbench::ProcessJobOptions{.bruit = platform::executable_path(),
-                                     .flags = common_flags(),
+                                     .flags = common_flags(plan),
                                      .program = checked.path(),
                                      .arguments = arguments,
                                      .folder = folder,
@@ -196,7 +227,15 @@ struct HuntCommand {
                              .nodes_most = nodes_most,
                              // Short enough to be read aloud and typed again.
                              .seed = seed ? *seed : std::random_device{}() % 1'000'000};
-    for (const std::string& kind : kinds) {
+    if (!challenge.empty()) {
+      plan = workbench::plan_for_challenge(challenge, plan.seed);
+      if (app->count("--workload") == 0 || workload == to_string(plan.workload)) return plan;
+      throw CLI::ValidationError("--workload",
+                                 fmt::format("challenge {} uses {}, not {}; omit -w", challenge,
+                                             to_string(plan.workload), workload));
+    }
+    for (const std::string& written : kinds) {
+      const std::string kind = workbench::ascii_lower(written);
       if (kind == "none" && kinds.size() > 1) {
         throw CLI::ValidationError("--kinds", "none excludes the others");
       }
@@ -211,8 +250,15 @@ struct HuntCommand {
     return plan;
   }
 
-  std::vector<std::string> common_flags() const {
+  std::vector<std::string> common_flags(const workbench::HuntPlan& plan) const {
     std::vector<std::string> flags;
+    if (plan.challenge && has_transactions(plan.workload)) {
+      flags.insert(flags.end(), {"--consistency-models", plan.challenge->consistency_models});
+    }
+    if (plan.challenge &&
+        std::holds_alternative<workbench::TotalAvailability>(plan.challenge->availability)) {
+      flags.insert(flags.end(), {"--availability", "total"});
+    }
     if (!models.empty()) flags.insert(flags.end(), {"--consistency-models", models});
     if (strict) flags.emplace_back("--strict");
     if (!real_time) flags.emplace_back("--skip-waiting");
@@ -262,8 +308,9 @@ struct HuntCommand {
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
     say_to(out, "Broken, after {}: {}\n", workbench::count_of(find.found_after, "run"),
            find.outcome.why);
-    const std::string loss =
-        workload == "broadcast" ? workbench::report::loss_in_words(record) : "";
+    const std::string loss = plan.workload == workbench::Workload::broadcast
+                                 ? workbench::report::loss_in_words(record)
+                                 : "";
     say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
     const std::string often = find.repeated == 0
                                   ? "It was not run again"
@@ -273,8 +320,9 @@ struct HuntCommand {
         find.outcome.has_timers() && find.failed_again < find.repeated
             ? ", since its nodes have timers, and so no two runs are quite alike"
             : "";
-    say_to(out, "The smallest test that does it has {}. {}{}:\n\n  {}\n\n",
-           in_words(workbench::size_of(find.test)), often, why_not_always, shell_line(words));
+    say_to(out, "{}The smallest test that does it has {}. {}{}:\n\n  {}\n\n",
+           describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
+           often, why_not_always, shell_line(words));
     say_to(out, "What happened in one of them:\n\n{}\n",
            workbench::report::story_of(record, story_lines));
     say_to(out, "Why: {}\nReport: {}\n",
@@ -296,9 +344,10 @@ struct HuntCommand {
     }
   }
 
-  void write_junit(const HuntResult& result, double seconds) const {
+  void write_junit(const HuntResult& result, const workbench::HuntPlan& plan,
+                   double seconds) const {
     JunitCase test{.name = fmt::format(
-                       "{} of {}", workload,
+                       "{} of {}", to_string(plan.workload),
                        hunts_strategy() ? strategy_flags->get_option("--strategy")->results().back()
                                         : program),
                    .seconds = seconds,
@@ -306,7 +355,9 @@ struct HuntCommand {
                    .why = {}};
     if (result.find) {
       test.outcome = JunitCase::Outcome::failed;
-      test.why = result.find->outcome.why + "\n" + result.find->outcome.folder.string();
+      test.why = result.find->outcome.why + "\n" +
+                 describe_conditions(result.find->test, result.find->is_minimal) +
+                 result.find->outcome.folder.string();
     } else if (result.progress.runs <= result.progress.undecided) {
       test.outcome = JunitCase::Outcome::unknown;
       test.why = result.progress.runs == 0 ? "no test had ended" : "no run answered enough to tell";
@@ -357,6 +408,13 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->add_option("--consistency-models", state->models,
                    "txn-*: what transactions are held against")
       ->check(check_models, "");
+  command
+      ->add_option("--challenge", state->challenge,
+                   "Search only within this challenge: its workload, nodes, clients, latency, "
+                   "consistency model and faults")
+      ->type_name("NAME")
+      ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
+      ->excludes("--kinds", "--node-count", "--consistency-models");
   command->add_flag("--strict", state->strict, "Also find what is only a warning otherwise");
   command->add_flag(
       "--real-time", state->real_time,

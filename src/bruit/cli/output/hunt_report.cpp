@@ -8,14 +8,17 @@
 #include <vector>
 
 #include "bruit/cli/output/table.h"
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/hunt/conditions.h"
 
 namespace bruit::cli {
 namespace {
 
 using workbench::Fate;
 using workbench::FateCount;
+using workbench::HuntCondition;
 using workbench::HuntFault;
 using workbench::HuntProgress;
 using workbench::HuntSize;
@@ -69,6 +72,20 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   return text;
 }
 
+std::string describe_warnings(const HuntProgress& progress) {
+  if (progress.warnings.empty()) return {};
+  std::string text = "The tests had warnings. Add --strict to treat them as failures:\n";
+  for (const auto& entry : progress.warnings) {
+    text += fmt::format("  in {}: {}\n", workbench::count_of(entry.second.runs, "run"),
+                        workbench::fit_to_show(entry.second.example));
+  }
+  return text;
+}
+
+std::string enumerate_all(const std::vector<std::string>& items, std::string_view before_last) {
+  return workbench::enumerate(items, items.size(), before_last);
+}
+
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
   return std::chrono::duration<double>(progress.spent[static_cast<std::size_t>(phase)]).count();
 }
@@ -83,6 +100,14 @@ void add(const workbench::HuntFind& find, const HuntProgress& progress,
   whole["nodes"] = size.nodes;
   whole["operations"] = size.operations;
   whole["faults"] = size.faults;
+  boost::json::array needs;
+  for (const HuntCondition& condition : workbench::conditions_of(find.test)) {
+    needs.push_back(
+        boost::json::object{{"what", condition.what},
+                            {"in_maelstrom", condition.scope != HuntCondition::Scope::bruit},
+                            {"in_challenge", condition.scope == HuntCondition::Scope::challenge}});
+  }
+  whole["needs"] = std::move(needs);
   whole["repeated"] = find.repeated;
   whole["failed_again"] = find.failed_again;
   whole["has_timers"] = find.outcome.has_timers();
@@ -95,6 +120,34 @@ std::string in_words(const HuntSize& size) {
   return fmt::format("{}, {}, {}", workbench::count_of(size.nodes, "node"),
                      workbench::count_of(size.operations, "operation"),
                      workbench::count_of(size.faults, "fault"));
+}
+
+std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal) {
+  std::vector<std::string> all;
+  std::vector<std::string> beyond_maelstrom;
+  std::vector<std::string> beyond_challenges;
+  for (const auto& [what, scope] : workbench::conditions_of(test)) {
+    all.push_back(what);
+    if (scope == HuntCondition::Scope::bruit) beyond_maelstrom.push_back(what);
+    if (scope == HuntCondition::Scope::maelstrom) beyond_challenges.push_back(what);
+  }
+  if (all.empty()) return "The failure needs only one node and no fault.\n";
+  std::string text = fmt::format("The failure {} {}.\n",
+                                 test.has_fixed_cluster || !is_minimal ? "occurs with" : "needs",
+                                 enumerate_all(all, "and"));
+  if (!beyond_maelstrom.empty()) {
+    text += fmt::format("Maelstrom cannot produce {}.\n", enumerate_all(beyond_maelstrom, "or"));
+  }
+  const std::vector<std::string> challenges = workbench::challenges_of(test.workload);
+  if (challenges.empty() || (beyond_maelstrom.empty() && beyond_challenges.empty())) return text;
+  if (!beyond_challenges.empty()) {
+    text += fmt::format("No {} challenge has {}.\n", to_string(test.workload),
+                        enumerate_all(beyond_challenges, "or"));
+  }
+  return text + fmt::format(
+                    "The node may still pass its challenge. To search only within that, use "
+                    "--challenge {}.\n",
+                    enumerate_all(challenges, "or"));
 }
 
 std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
@@ -122,10 +175,10 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "{} failed, but only while nodes had less time to recover than Maelstrom gives them.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  if (!may_be_drawn(plan, to_string(HuntFault::kill))) {
+  if (!plan.challenge && !may_be_drawn(plan, to_string(HuntFault::kill))) {
     text += "No node was killed: --kinds kill does that, to programs that keep what they know.\n";
   }
-  return text;
+  return text + describe_warnings(progress);
 }
 
 boost::json::object hunt_json(const workbench::HuntResult& result,
@@ -152,6 +205,12 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"messages", std::move(messages)},
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
+  boost::json::object warnings;
+  for (const auto& entry : progress.warnings) {
+    warnings[entry.first] =
+        boost::json::object{{"runs", entry.second.runs}, {"example", entry.second.example}};
+  }
+  whole["warnings"] = std::move(warnings);
   if (result.find) add(*result.find, progress, whole);
   return whole;
 }

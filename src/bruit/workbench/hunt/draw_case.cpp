@@ -9,6 +9,8 @@
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
 namespace {
@@ -52,6 +54,7 @@ class Drawing {
     if (has_keys(plan_.workload)) test_.keys = pick<std::uint32_t>({1, 2, test_.keys});
     draw_load();
     test_.latency = pick<Duration>({Duration::zero(), milliseconds(5), milliseconds(50)});
+    if (plan_.challenge) use_cluster_of(*plan_.challenge);
     for (std::uint64_t left = draw_fault_count(); left > 0; --left) add_fault();
     auto& faults = test_.scenario.faults;
     sort_by(faults, &TimedFault::at);
@@ -66,6 +69,14 @@ class Drawing {
   template <typename Item>
   Item pick(std::initializer_list<Item> items) {
     return pick(std::span<const Item>(items.begin(), items.size()));
+  }
+
+  void use_cluster_of(const TestOptions& challenge) {
+    test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
+    test_.clients = challenge.concurrency;
+    test_.latency = challenge.latency;
+    test_.keys = challenge.key_count;
+    test_.has_fixed_cluster = true;
   }
 
   // Two or three for the most part, else any number that is allowed.
@@ -112,7 +123,7 @@ class Drawing {
     const bool has_links = test_.nodes > 1;
     if (kind == HuntFault::order && (!has_links || random_.chance(0.5))) return overtake();
     if (!has_links) return;  // which the others need
-    if (kind == HuntFault::cut) return cut();
+    if (kind == HuntFault::cut) return plan_.challenge ? partition() : cut();
     if (kind == HuntFault::order) return slow_link();
     befall_message(kind);
   }
@@ -161,6 +172,14 @@ class Drawing {
     if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), MendLinks{links});
   }
 
+  // A new partition replaces the previous one.
+  void partition() {
+    const PartitionShape shape = pick(std::span<const PartitionShape>(all_partition_shapes));
+    const Duration at = random_.chance(0.5) ? Duration::zero() : draw_time();
+    add(at, StartPartition{shape, draw_grudge(shape, test_.nodes, random_)});
+    if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), StopPartition{});
+  }
+
   // Longer than a peer waits for an answer, or not.
   void freeze() {
     const std::uint32_t node = draw_node();
@@ -199,9 +218,24 @@ std::string_view to_string(HuntFault fault) {
 }
 
 std::optional<HuntFault> parse_hunt_fault(std::string_view name) {
-  const auto found = std::find(hunt_fault_names.begin(), hunt_fault_names.end(), name);
-  if (found == hunt_fault_names.end()) return std::nullopt;
-  return all_hunt_faults[static_cast<std::size_t>(found - hunt_fault_names.begin())];
+  const std::string standard = standard_fault_word(name);
+  if (standard == "partition") return HuntFault::cut;
+  for (const HuntFault fault : all_hunt_faults) {
+    if (standard_fault_word(to_string(fault)) == standard) return fault;
+  }
+  return std::nullopt;
+}
+
+HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {
+  // Of the two runs of 6b, the second adds partitions.
+  const TestOptions& options = series_of(name).back()->options;
+  HuntPlan plan{.workload = options.workload,
+                .faults = {},
+                .nodes_most = static_cast<std::uint32_t>(options.nodes.size()),
+                .seed = seed,
+                .challenge = options};
+  if (options.partition) plan.faults.push_back(HuntFault::cut);
+  return plan;
 }
 
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {

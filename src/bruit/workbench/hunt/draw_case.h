@@ -29,6 +29,7 @@ inline constexpr std::array all_hunt_faults{HuntFault::loss, HuntFault::doubled,
 
 // "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order".
 std::string_view to_string(HuntFault fault);
+// Also accepts the synonyms of fault_words.h, and "partition" for "cut".
 std::optional<HuntFault> parse_hunt_fault(std::string_view name);
 
 struct HuntPlan {
@@ -36,7 +37,14 @@ struct HuntPlan {
   std::vector<HuntFault> faults;  // those that may be drawn
   std::uint32_t nodes_most = 3;   // at least 1
   std::uint64_t seed = 0;
+  // If set, every test has the nodes, clients and latency of these options, and a cut is one of
+  // Maelstrom's partitions.
+  std::optional<TestOptions> challenge{};
 };
+
+// Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The
+// name must be that of a single challenge.
+HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed);
 
 // Test number `number` of a hunt: a function of its arguments.
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number);

@@ -38,6 +38,7 @@ std::optional<HuntFault> kind_of(const Fault& fault) {
   if (std::holds_alternative<DoubleMessage>(fault)) return HuntFault::doubled;
   if (std::holds_alternative<HoldMessage>(fault)) return HuntFault::hold;
   if (std::holds_alternative<CutLinks>(fault)) return HuntFault::cut;
+  if (std::holds_alternative<StartPartition>(fault)) return HuntFault::cut;
   if (std::holds_alternative<Pause>(fault)) return HuntFault::freeze;
   if (std::holds_alternative<Kill>(fault)) return HuntFault::kill;
   if (const auto* late = std::get_if<SetReordering>(&fault)) {
@@ -106,6 +107,10 @@ class Hunt {
     ++progress_.runs;
     count_faults(test.mapped());
     add(progress_.fates, done->outcome.fates);
+    for (const auto& [kind, example] : done->outcome.warnings) {
+      HuntWarning& warning = progress_.warnings[kind];
+      if (warning.runs++ == 0) warning.example = example;
+    }
     if (done->outcome.kind == TestOutcome::Kind::undecided) {
       ++progress_.undecided;
       if (done->outcome.never_began) ++progress_.never_began;
@@ -222,6 +227,7 @@ class Hunt {
     begin(HuntProgress::Phase::shrink);
     const auto end = std::chrono::steady_clock::now() + limits_.shrinking_time;
     mistakes_ = found.outcome.mistakes;
+    is_exhausted_ = false;
     std::vector<Failure> failed{found};
     HuntCase best = found.listed();
     HuntCase guess = around_faults(best);  // tried beside what the queue has
@@ -231,6 +237,7 @@ class Hunt {
       if (std::chrono::steady_clock::now() >= end) break;
       std::vector<HuntCase> tests = queue.take(jobs_.width());
       if (guess != best) tests.push_back(std::exchange(guess, best));
+      is_exhausted_ = tests.empty();
       if (tests.empty() && size_of(best).operations <= few_operations) break;
       if (tests.empty()) tests = other_tests(best.recovery);
       sort_by(tests, weight_of);
@@ -276,6 +283,7 @@ class Hunt {
       weight = size.weight();
       progress_.smallest = size;
       HuntFind find = count(std::move(next));
+      find.is_minimal = is_exhausted_ && counted == 0;
       ++counted;
       if (!best || find.failed_again > best->failed_again) best = std::move(find);
     }
@@ -304,6 +312,7 @@ class Hunt {
   const std::function<void(const HuntProgress&)>& on_progress_;
   HuntProgress progress_;
   std::chrono::steady_clock::time_point noted_ = std::chrono::steady_clock::now();
+  bool is_exhausted_ = false;       // shrinking has tried every smaller test
   std::uint64_t drawn_ = 0;         // tests
   std::set<std::string> mistakes_;  // of the test that is made smaller; empty: not told apart
 };

@@ -18,7 +18,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
+#include <string>
 
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/draw_case.h"
@@ -54,6 +56,11 @@ struct HuntLimits {
   bool keep_going = false;  // search to the end, and go on with the smallest that failed
 };
 
+struct HuntWarning {
+  std::uint64_t runs = 0;  // that had a warning of this kind
+  std::string example;
+};
+
 struct HuntProgress {
   enum class Phase : std::uint8_t { search, shrink, count };
   Phase phase = Phase::search;
@@ -65,8 +72,9 @@ struct HuntProgress {
   std::string why_undecided;      // the first of them that gave a reason
   std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};  // of the search, by kind
   std::uint64_t without_faults = 0;
-  MessageFates fates;                // of the search: what its faults met
-  std::optional<HuntSize> smallest;  // that fails
+  MessageFates fates;                           // of the search: what its faults met
+  std::optional<HuntSize> smallest;             // that fails
+  std::map<std::string, HuntWarning> warnings;  // of the search, by kind
 };
 
 struct HuntFind {
@@ -75,6 +83,7 @@ struct HuntFind {
   std::uint64_t found_after = 0;  // runs
   std::uint32_t repeated = 0;
   std::uint32_t failed_again = 0;
+  bool is_minimal = false;  // shrinking ended by itself, and this is the smallest test it found
 };
 
 struct HuntResult {

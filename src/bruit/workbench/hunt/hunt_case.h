@@ -23,6 +23,8 @@ struct HuntCase {
   Duration recovery = quiet_period;              // from the last fault to the last reads
   std::uint64_t seed = 0;
   Scenario scenario{};  // if it lists no operations, `seed`, `rate` and `keys` draw them
+  // The node count and the latency are those of a challenge, so shrinking must keep them.
+  bool has_fixed_cluster = false;
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }

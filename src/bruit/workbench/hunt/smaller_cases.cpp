@@ -43,6 +43,9 @@ class Smaller {
   void add(HuntCase test) {
     if (test.scenario.operations->empty() && !operations_.empty())
       return;  // there is nothing to judge
+    if (from_.has_fixed_cluster && (test.nodes != from_.nodes || test.latency != from_.latency)) {
+      return;
+    }
     if (test != from_ && std::find(cases_.begin(), cases_.end(), test) == cases_.end()) {
       cases_.push_back(std::move(test));
     }

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -35,6 +36,8 @@ struct TestOutcome {
   MessageFates fates{};  // what nodes sent, and which faults it met
   // What clients asked, if it failed and its operations were drawn.
   std::vector<TimedOperation> load{};
+  // The protocol violations that --strict would fail: one example for each kind.
+  std::map<std::string, std::string> warnings{};
 };
 
 class TestJobs {

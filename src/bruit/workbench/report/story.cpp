@@ -6,7 +6,7 @@
 #include <boost/json/object.hpp>
 #include <chrono>
 #include <cstddef>
-#include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,8 +14,8 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/report/explanation.h"
+#include "bruit/workbench/report/failure_times.h"
 #include "bruit/workbench/report/stale_replies.h"
 
 namespace bruit::workbench::report {
@@ -68,7 +68,7 @@ std::string_view fate_of(const Message& message) {
     case Message::Fate::lost:
       return "LOST";
     case Message::Fate::under_way:
-      return "never arrives";
+      return "in flight at the end";
   }
   return "";
 }
@@ -97,7 +97,7 @@ bool is_start_up(const RunRecord& record, std::size_t index) {
 
 // Which lines are told, at most `most` and one for each gap. `mistake_at`: when it showed.
 std::vector<bool> choose(const std::vector<Line>& lines, std::size_t most,
-                         const std::optional<Duration>& mistake_at) {
+                         std::span<const Duration> mistake_at) {
   std::vector<bool> told(lines.size(), lines.size() <= most);
   if (lines.size() <= most) return told;
   const auto tell = [&](std::size_t begin, std::size_t end) {
@@ -112,18 +112,22 @@ std::vector<bool> choose(const std::vector<Line>& lines, std::size_t most,
     ++faults;
   }
   const std::size_t rest = most - 2 * faults;
-  if (!mistake_at) {
+  if (mistake_at.empty()) {
     // In the end there is little but last reads.
     const std::size_t first = (2 * rest + 2) / 3;
     tell(0, first);
     tell(lines.size() - (rest - first - (rest > first ? 1 : 0)), lines.size());
     return told;
   }
-  const auto after = std::upper_bound(lines.begin(), lines.end(), *mistake_at,
-                                      [](Duration at, const Line& line) { return at < line.at; });
-  const std::size_t window = rest > 2 ? rest - 2 : rest;
-  const auto end = std::max(static_cast<std::size_t>(after - lines.begin()), window);
-  tell(end - window, end);
+  // Each window may need a line for the gap before it, and the last one also for the gap after it.
+  const std::size_t window = std::max<std::size_t>((rest - 1) / mistake_at.size(), 2) - 1;
+  for (const Duration moment : mistake_at) {
+    const auto after = std::upper_bound(lines.begin(), lines.end(), moment,
+                                        [](Duration at, const Line& line) { return at < line.at; });
+    const auto end = std::clamp(static_cast<std::size_t>(after - lines.begin()) + window / 5,
+                                window, lines.size());
+    tell(end - window, end);
+  }
   return told;
 }
 
@@ -139,7 +143,7 @@ std::size_t line_count(const std::vector<bool>& told) {
 // The same, where nodes talk to each other all the time, as those do that elect a leader: first
 // what clients asked and what went wrong.
 std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::size_t most,
-                                         const std::optional<Duration>& mistake_at) {
+                                         std::span<const Duration> mistake_at) {
   std::vector<std::size_t> places;
   std::vector<Line> others;
   for (std::size_t i = 0; i < lines.size(); ++i) {
@@ -172,9 +176,7 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
   }
   sort_by(lines, &Line::at);
 
-  std::optional<Duration> mistake_at;
-  const Edn* const result = record.results.at("workload");
-  if (record.workload == "lin-kv" && result != nullptr) mistake_at = contradiction_at(*result);
+  const std::vector<Duration> mistake_at = failure_times(record, 3);
   const std::vector<bool> told = choose_without_routine(lines, lines_most, mistake_at);
 
   std::string story;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -95,6 +96,7 @@ std::set<std::string> all_mistakes_in(const Edn& results, bool is_wrong) {
     }
     if (mistakes.empty()) mistakes.insert("wrong history");
   }
+  if (is_invalid(results, "availability")) mistakes.insert("unavailable");
   if (!is_invalid(results, "warnings")) return mistakes;
   for (const Edn& warning : items_at(results, "warnings", "list")) {
     const Edn* const kind = warning.at("kind");
@@ -102,6 +104,22 @@ std::set<std::string> all_mistakes_in(const Edn& results, bool is_wrong) {
     if (name != nullptr) mistakes.insert(name->name);
   }
   return mistakes;
+}
+
+std::map<std::string, std::string> warnings_in(const Edn& results) {
+  std::map<std::string, std::string> warnings;
+  for (const Edn& warning : items_at(results, "warnings", "list")) {
+    const Edn* const kind = warning.at("kind");
+    const Edn* const what = warning.at("what");
+    const Edn* const is_breach = warning.at("breach?");
+    if (kind == nullptr || what == nullptr || is_breach == nullptr) continue;
+    const auto* const name = kind->get_if<EdnKeyword>();
+    const auto* const text = what->get_if<std::string>();
+    if (name != nullptr && text != nullptr && *is_breach == Edn(true)) {
+      warnings.emplace(name->name, *text);
+    }
+  }
+  return warnings;
 }
 
 // {"gossip" {:sent 24, :cut 2}, ..}
@@ -155,14 +173,18 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
       judged_nothing_in(results) || (test.workload == Workload::echo &&
                                      !test.scenario.faults.empty() && only_lacks_answers(results));
   const bool is_wrong = is_invalid(results, "workload") && !excused;
-  const bool failed = is_wrong || broke_off || breached;
+  // Only a hunt within a challenge asks for availability.
+  const bool unavailable =
+      is_invalid(results, "availability") && count_at(results.at("stats", "count")) > 0;
+  const bool failed = is_wrong || broke_off || breached || unavailable;
   const Edn* const valid = results.at("valid?");
   const bool is_valid =
       (valid != nullptr && *valid == Edn(true)) || (!failed && only_lacks_luck(results));
   TestOutcome outcome{.kind = is_valid ? TestOutcome::Kind::passed : TestOutcome::Kind::undecided,
                       .why = failed ? reason_in(results) : std::string(),
                       .folder = {},
-                      .fates = fates_in(results)};
+                      .fates = fates_in(results),
+                      .warnings = warnings_in(results)};
   // Nodes that did not get as far as the first operation may just be slow to start, so many at
   // once.
   outcome.never_began = broke_off && count_at(results.at("stats", "count")) == 0;

@@ -1,0 +1,100 @@
+#include "bruit/workbench/hunt/conditions.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "bruit/core/duration.h"
+#include "bruit/workbench/basics/match.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/options/challenge.h"
+
+namespace bruit::workbench {
+namespace {
+
+using ConditionScope = HuntCondition::Scope;
+
+template <typename Predicate>
+ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
+  const auto all = series();
+  const bool any = std::any_of(all.begin(), all.end(), [&](const SeriesChallenge& challenge) {
+    return challenge.options.workload == workload && has(challenge.options);
+  });
+  return any ? ConditionScope::challenge : ConditionScope::maelstrom;
+}
+
+std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& test) {
+  const auto beyond = [](std::string what) {
+    return HuntCondition{.what = std::move(what), .scope = ConditionScope::bruit};
+  };
+  const HuntCondition partition{
+      .what = "a partition",
+      .scope = scope_among_challenges(test.workload,
+                                      [](const TestOptions& each) { return each.partition; })};
+  const auto cut = [&](const CutLinks& cut_links) {
+    const Links& links = cut_links.links;
+    if (!links.both_ways) return beyond("a link that fails in one direction only");
+    const bool splits = links.sources.size() + links.destinations.size() == test.nodes;
+    return splits ? partition : beyond("the failure of one chosen link");
+  };
+  if (is_end(fault)) return std::nullopt;
+  return std::visit(
+      Match{[&](const StartPartition&) { return HuntCondition(partition); }, cut,
+            [&](const LoseMessage&) { return beyond("a message lost outside a partition"); },
+            [&](const DoubleMessage&) { return beyond("a duplicated message"); },
+            [&](const HoldMessage&) { return beyond("one message held back"); },
+            [&](const Pause&) { return beyond("a paused node"); },
+            [&](const Kill&) { return beyond("a node that crashes and restarts"); },
+            [&](const SetLatency&) { return beyond("one link that is slower than the others"); },
+            [&](const SetReordering& late) {
+              // Maelstrom has both with --latency-dist.
+              return HuntCondition{
+                  .what = late.probability < 1 ? "reordered messages" : "varying latency",
+                  .scope = ConditionScope::maelstrom};
+            },
+            [&](const auto&) { return beyond("an injected fault"); }},
+      fault);
+}
+
+}  // namespace
+
+std::vector<HuntCondition> conditions_of(const HuntCase& test) {
+  std::vector<HuntCondition> conditions;
+  const auto add = [&](std::string what, const auto& has) {
+    conditions.push_back({std::move(what), scope_among_challenges(test.workload, has)});
+  };
+  if (test.nodes > 1) {
+    add(count_of(test.nodes, "node"),
+        [&](const TestOptions& each) { return each.nodes.size() >= test.nodes; });
+  }
+  if (const std::uint32_t clients = test.clients / test.nodes;
+      clients > fewest_clients_per_node(test.workload)) {
+    add(count_of(clients, "client") + " per node",
+        [&](const TestOptions& each) { return each.concurrency / each.nodes.size() >= clients; });
+  }
+  if (test.latency > Duration::zero()) {
+    add("a latency of " + core::format_duration(test.latency),
+        [&](const TestOptions& each) { return each.latency >= test.latency; });
+  }
+  for (const TimedFault& timed : test.scenario.faults) {
+    auto condition = condition_of(timed.fault, test);
+    if (!condition) continue;
+    if (std::find(conditions.begin(), conditions.end(), *condition) != conditions.end()) continue;
+    conditions.push_back(*std::move(condition));
+  }
+  return conditions;
+}
+
+std::vector<std::string> challenges_of(Workload workload) {
+  std::vector<std::string> names;
+  for (const SeriesChallenge& challenge : series()) {
+    const bool is_second_run = challenge.name.find(' ') != std::string_view::npos;
+    if (challenge.options.workload == workload && !is_second_run) {
+      names.emplace_back(challenge.name);
+    }
+  }
+  return names;
+}
+
+}  // namespace bruit::workbench
