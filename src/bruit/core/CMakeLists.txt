@@ -1,11 +1,17 @@
 # The protocol. Nothing but the C++ standard library may be linked here.
 bruit_library(bruit_core INSTALLED
   core.h  # includes all others
+  core/anti_entropy/exchange.h
   core/check.h
+  core/checkpoint.h
+  core/deprecated_messages.h
+  core/entry.h
   core/journal_queue.h
   core/make_strategy.h
   core/member.h
+  core/member_ids.h
   core/message.h
+  core/retention.h
   core/shared.h
   core/strategies/rounds/messages.h
   core/strategy.h
@@ -16,4 +22,4 @@ bruit_library(bruit_core INSTALLED
   core/wire/pieces.h)
 
 # Tests replace this unit (tests/planted).
-bruit_unite(bruit_core rounds strategies/rounds)
+bruit_unite(bruit_core rounds anti_entropy strategies/rounds)

@@ -66,6 +66,10 @@ std::unique_ptr<Strategy> make_strategy(const StrategyOptions& options, const Me
     BRUIT_CHECK(budget > Duration::zero() && budget <= longest_option);
   }
   BRUIT_CHECK(rounds.fan_out >= 1 && rounds.message_size_max >= 1 && rounds.log_limit >= 1);
+  BRUIT_CHECK(rounds.latency_hint >= Duration::zero() && rounds.latency_hint <= longest_option);
+  BRUIT_CHECK(rounds.sweep_interval > Duration::zero() && rounds.sweep_interval <= longest_option);
+  BRUIT_CHECK(rounds.retention.is_valid());
+  BRUIT_CHECK(!members.is_open() || options.kind == StrategyKind::rounds);
   switch (options.kind) {
     case StrategyKind::flood:
       return std::make_unique<Flood>(members);
@@ -76,8 +80,7 @@ std::unique_ptr<Strategy> make_strategy(const StrategyOptions& options, const Me
     case StrategyKind::batched_tree:
       return std::make_unique<BatchedTree>(options, members, start);
     case StrategyKind::rounds:
-      return std::make_unique<Rounds>(options.rounds, options.incarnation, members, start,
-                                      options.journal);
+      return std::make_unique<rounds::Rounds>(options, members, start);
   }
   check_failed("a known strategy kind", __FILE__, __LINE__);
 }

@@ -39,12 +39,13 @@ struct Ack {
 
 // The messages of `rounds` are in strategies/rounds/messages.h.
 
-using Message = std::variant<Rumor, Batch, Ack, Gather, Scatter, Hello, Push, Seek>;
+using Message = std::variant<Rumor, Batch, Ack, rounds::Gather, rounds::Scatter, rounds::Push,
+                             rounds::Exchange>;
 
 template <typename Kind>
 inline constexpr bool is_rounds_message =
-    std::is_same_v<Kind, Gather> || std::is_same_v<Kind, Scatter> || std::is_same_v<Kind, Hello> ||
-    std::is_same_v<Kind, Push> || std::is_same_v<Kind, Seek>;
+    std::is_same_v<Kind, rounds::Gather> || std::is_same_v<Kind, rounds::Scatter> ||
+    std::is_same_v<Kind, rounds::Push> || std::is_same_v<Kind, rounds::Exchange>;
 
 // What is wrong with a message from `sender`; nothing if all is right. Of the baselines' any is
 // right. Who reads messages from outside calls it, to say what is wrong; strategies do it

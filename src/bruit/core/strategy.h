@@ -27,8 +27,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
+#include "bruit/core/checkpoint.h"
+#include "bruit/core/entry.h"
 #include "bruit/core/member.h"
 #include "bruit/core/message.h"
 #include "bruit/core/time.h"
@@ -45,24 +48,41 @@ struct Send {
 struct Outbox {
   std::vector<Send> sends;
   // Which node a value comes from, in which of its lives, and how many that life had published
-  // before. Only `rounds` knows; others leave the incarnation unknown.
+  // before. Only `rounds` knows; others leave the incarnation unknown. `rounds` delivers the values
+  // of each origin in order.
   std::vector<Entry> delivered;
   // With a journal only. Values of this node's clients, each to be confirmed or withdrawn; and what
   // came from peers, which should be durable within a second while nobody waits for it.
   std::vector<Entry> own;
   std::vector<Entry> learned;
 
+  // The remaining fields are filled by `rounds` only.
+  // Values that this node will never deliver, because a peer's log dropped them first. There are
+  // none unless some member limits its retention.
+  std::vector<Gap> gaps{};
+  // The age of each entry of `delivered` and of `learned`, by index (see AgedEntry).
+  std::vector<Duration> delivered_ages{};
+  std::vector<Duration> learned_ages{};
+  // With a journal: the checkpoint has changed by more than new entries, so the journal should
+  // write a transaction even if it has no entry to add.
+  bool checkpoint_due = false;
+
   void send(NodeId to, Message message) { sends.push_back({to, std::move(message)}); }
   void deliver(Entry entry) { delivered.push_back(std::move(entry)); }
   void deliver(Value value) { deliver(Entry{{}, 0, std::move(value)}); }
   bool empty() const {
-    return sends.empty() && delivered.empty() && own.empty() && learned.empty();
+    return sends.empty() && delivered.empty() && own.empty() && learned.empty() && gaps.empty() &&
+           !checkpoint_due;
   }
   void clear() {
     sends.clear();
     delivered.clear();
     own.clear();
     learned.clear();
+    gaps.clear();
+    delivered_ages.clear();
+    learned_ages.clear();
+    checkpoint_due = false;
   }
 };
 
@@ -82,6 +102,16 @@ struct Counters {
   std::uint64_t refused = 0;     // publishes refused at a limit
   // Messages left unacknowledged for now because a queue is at its limit; the sender repeats them.
   std::uint64_t pushed_back = 0;
+};
+
+// What a `rounds` node knows about itself and the cluster.
+struct Status {
+  NodeId hub;                       // the node that it follows, or itself
+  std::vector<NodeId> suspected{};  // members that this node or its hub cannot reach
+  std::size_t retained_entries = 0;
+  std::size_t retained_bytes = 0;  // counted as in Retention::bytes_max
+  Duration oldest_age{};           // of the entry that the log will drop next
+  std::size_t origins = 0;
 };
 
 class Strategy {
@@ -109,11 +139,34 @@ class Strategy {
   // of them.
   virtual void withdraw() {}
 
-  // Values queued or awaiting acknowledgement: 0 means that nothing more will be sent unasked.
+  // With StrategyOptions::journal_state: returns what the journal must store in the transaction
+  // that begins now. That transaction must also hold every learned entry that is not yet durable.
+  virtual Checkpoint begin_checkpoint(Time /*now*/) { return {}; }
+  // Reports that the transaction of the latest begin_checkpoint() is durable. From then on the node
+  // tells its peers that they may drop these entries.
+  virtual void confirm_checkpoint() {}
+
+  // Replaces the member list of a `rounds` node that was created with Members::open(). The list is
+  // ordered by rank, highest first, and names this node and every other member once. Members need
+  // not agree on it: a difference costs messages and time, but no value.
+  virtual void set_members(std::span<const NodeId> /*by_rank*/, Time /*now*/, Outbox& /*outbox*/) {
+    check_failed("a strategy whose members can change", __FILE__, __LINE__);
+  }
+  // Asks `rounds` to compare its log with that of `peer` now, for example after a reconnection.
+  virtual void synchronize(NodeId /*peer*/, Time /*now*/, Outbox& /*outbox*/) {}
+  // The size of this member's own values that no other member has confirmed, counted as in
+  // Retention::bytes_max. Peers confirm values only when logs are compared, so a member that wants
+  // to leave calls synchronize() until this is zero.
+  virtual std::size_t unreplicated_bytes() const { return 0; }
+  // Describes the node for status displays. Linear in the number of peers that it talks to.
+  virtual Status status(Time /*now*/) const { return {}; }
+
+  // Values queued or awaiting acknowledgement: 0 means that nothing more will be sent unasked,
+  // except for the periodic sweep of `rounds`.
   virtual std::size_t pending() const = 0;
 
-  // Whether a latency budget that was asked for can be kept, as latencies are now. True without a
-  // budget.
+  // False if the measured latencies leave no time for the latency budget, and while this node sees
+  // values that are late. True without a budget.
   virtual bool budget_met() const { return true; }
 
   virtual const Counters& counters() const = 0;

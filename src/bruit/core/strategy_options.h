@@ -9,6 +9,8 @@
 #include <optional>
 #include <span>
 
+#include "bruit/core/checkpoint.h"
+#include "bruit/core/retention.h"
 #include "bruit/core/strategies/rounds/messages.h"
 #include "bruit/core/time.h"
 
@@ -43,22 +45,43 @@ struct Budget {
 
 struct RoundsOptions {
   Budget budget;
-  // Most nodes that one sends to at once, at least 1: a hard limit, for those whose network has
-  // one. Without it the tree is a star, which is the fastest and needs no more messages than any
-  // other.
+  // The number of followers of one hub, at least 1. A hub exceeds it only while it replaces a hub
+  // that has failed. Without a limit the tree is a star, which is the fastest and needs no more
+  // messages than any other.
   std::uint32_t fan_out = std::numeric_limits<std::uint32_t>::max();
   // Most bytes of values in one message, at least 1. A larger value is refused, and who lacks more
   // gets it in several messages. Guess: a pipe or a stream takes a mebibyte without a pause.
   std::size_t message_size_max = 1 << 20;
   // Most values that a node holds before publish() refuses, at least 1. What a peer lacks is in the
-  // log anyway, so there is no queue that one which is away could fill. Nothing leaves the log yet.
+  // log anyway, so there is no queue that one which is away could fill.
   std::size_t log_limit = std::numeric_limits<std::size_t>::max();
   // Whether values with the same bytes are one, as in a set: then publishing one again is a
   // duplicate. (Not while the first is being written to a journal: then both are in the log, and
   // one is delivered.) Otherwise each publish() counts, and what is delivered differs by its origin
-  // and sequence number.
+  // and sequence number. Only retained values are compared.
   bool equal_values_are_one = true;
+  // When the log drops entries. By default it keeps everything.
+  Retention retention{};
+  // publish() refuses a value that would raise Strategy::unreplicated_bytes() above this limit or
+  // above retention.bytes_max. A node without unreplicated values accepts a value of any size.
+  std::size_t unreplicated_bytes_max = std::numeric_limits<std::size_t>::max();
+  // The one-way latency that a node assumes until it has measured one, up to longest_option. If the
+  // real latency is higher, the first values can miss the budget.
+  Duration latency_hint = std::chrono::milliseconds(100);
+  // How often a node compares its log with the next member, whatever else happens; above zero and
+  // up to longest_option. It sets the idle traffic, two messages per node and interval, and
+  // convergence_bound(). A horizon shortens it: see sweep_interval_of().
+  Duration sweep_interval = std::chrono::seconds(60);
 };
+
+// The sweep interval that a node uses: `sweep_interval`, but at most a 32nd of the horizon.
+Duration sweep_interval_of(const RoundsOptions& options);
+
+// How long after the last fault every value has reached every member, at worst, if the links that
+// work in both directions connect the `count` members by paths of at most `diameter` links. The
+// time to transfer the missing values comes on top. Saturates at Duration::max().
+Duration convergence_bound(const RoundsOptions& options, std::uint32_t count,
+                           std::uint32_t diameter);
 
 struct StrategyOptions {
   StrategyKind kind = StrategyKind::rounds;
@@ -77,6 +100,10 @@ struct StrategyOptions {
   // The reliable baselines: most values queued for one peer before publish() refuses; at least 1.
   // Guess: a minute of 1,000 values a second, some 10 MB; far above any challenge.
   std::size_t queue_limit = 65'536;
+  // With `journal`: what the journal stores beside its entries; an empty state for a new journal.
+  // Read at construction only. A shell that sets it must write checkpoints (Strategy::
+  // begin_checkpoint()), and a journal needs them to follow the retention of the log.
+  const JournalState* journal_state = nullptr;
 };
 
 }  // namespace bruit::core

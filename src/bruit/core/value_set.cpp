@@ -14,10 +14,14 @@ constexpr bool too_full(std::size_t size, std::size_t capacity) { return size * 
 
 }  // namespace
 
-std::size_t ValueSet::slot_of(const Value& value) const {
+std::size_t ValueSet::home_of(const Value& value) const {
   // Fibonacci hashing: the upper bits of the product depend on all bits of the hash.
   const int shift = 64 - std::countr_zero(capacity_);
-  std::size_t slot = (value.hash() * 0x9E3779B97F4A7C15) >> shift;
+  return static_cast<std::size_t>((value.hash() * 0x9E3779B97F4A7C15) >> shift);
+}
+
+std::size_t ValueSet::slot_of(const Value& value) const {
+  std::size_t slot = home_of(value);
   while (slots_[slot].block_ != nullptr && slots_[slot] != value) {
     slot = (slot + 1) & (capacity_ - 1);
   }
@@ -38,6 +42,22 @@ bool ValueSet::insert(const Value& value) {
   slots_[slot_of(value)] = value;
   ++size_;
   return true;
+}
+
+void ValueSet::erase_copy(const Value& value) {
+  if (capacity_ == 0) return;
+  std::size_t hole = slot_of(value);
+  if (slots_[hole].block_ != value.block_) return;
+  slots_[hole] = Value();
+  --size_;
+  // A later value of the probe sequence moves into the hole unless its home lies behind the hole.
+  const std::size_t mask = capacity_ - 1;
+  for (std::size_t slot = (hole + 1) & mask; slots_[slot].block_ != nullptr;
+       slot = (slot + 1) & mask) {
+    if (((slot - home_of(slots_[slot])) & mask) < ((slot - hole) & mask)) continue;
+    slots_[hole] = std::move(slots_[slot]);
+    hole = slot;
+  }
 }
 
 void ValueSet::grow() {

@@ -2,7 +2,7 @@
 //
 // A flat open-addressing table of Value (one pointer a slot), because a simulator holds a hundred
 // thousand of these sets at once: an empty set owns no memory, a set takes 10 to 20 bytes a value,
-// and a look-up usually touches one cache line. Grows only. It cannot be iterated, so that no
+// and a look-up usually touches one cache line. It never shrinks. It cannot be iterated, so that no
 // output of a strategy can depend on the order of a hash table.
 //
 // The hash is not keyed: a client that constructs colliding values can make look-ups linear.
@@ -20,6 +20,9 @@ class ValueSet {
   // True if `value` was not known before. Amortised constant time.
   bool insert(const Value& value);
 
+  // Removes `value` if the set holds this very copy, and not merely an equal one.
+  void erase_copy(const Value& value);
+
   bool contains(const Value& value) const {
     return capacity_ != 0 && slots_[slot_of(value)].block_ != nullptr;
   }
@@ -29,6 +32,7 @@ class ValueSet {
  private:
   // The slot that holds `value`, or the empty slot where it belongs. There is always an empty one.
   std::size_t slot_of(const Value& value) const;
+  std::size_t home_of(const Value& value) const;
   void grow();
 
   std::unique_ptr<Value[]> slots_;

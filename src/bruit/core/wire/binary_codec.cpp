@@ -46,13 +46,13 @@ struct KindList {
     reader.expect_end();
     if (!reader.wrong().empty()) return std::nullopt;
     if (const auto wrong = validate(message, from, members)) {
-      reader.fail("is a " + std::string(Kind::name) + " that makes no sense: " + *wrong);
+      reader.fail("is an invalid " + std::string(Kind::name) + ": " + *wrong);
       return std::nullopt;
     }
     return message;
   }
 };
-using Kinds = KindList<Gather, Scatter, Hello, Push, Seek>;
+using Kinds = KindList<rounds::Gather, rounds::Scatter, rounds::Push, rounds::Exchange>;
 
 }  // namespace
 
@@ -68,19 +68,22 @@ void write_checksum(std::string& message) {
 }
 
 BinaryCodec::BinaryCodec(const Members& members, std::span<const std::string> names)
-    : members_(members), fingerprint_(fold(fnv1a(names))) {
-  BRUIT_CHECK(names.size() == members.count());
+    : members_(members), ids_(names), fingerprint_(fold(fnv1a(names))) {
+  BRUIT_CHECK(!members.is_open() && names.size() == members.count());
 }
+
+BinaryCodec::BinaryCodec(NodeId self, std::string_view cluster)
+    : members_(Members::open(self)), fingerprint_(fold(fnv1a(cluster))) {}
 
 void BinaryCodec::encode(NodeId to, const Message& message, std::string& bytes) const {
   bytes.clear();
-  BinaryWriter writer(bytes);
+  BinaryWriter writer(bytes, ids_);
   bytes += magic;
   writer.byte(protocol_version);
   bytes.append(checksum_size, '\0');
-  for (std::size_t i = 0; i < fingerprint_size; ++i) writer.byte(fingerprint_ >> 8 * i);
-  writer.write(std::uint64_t{members_.self().index});
-  writer.write(std::uint64_t{to.index});
+  writer.fixed(fingerprint_, fingerprint_size);
+  writer.write(members_.self());
+  writer.write(to);
   std::visit(
       [&writer](const auto& sent) {
         using Kind = std::remove_cvref_t<decltype(sent)>;
@@ -92,12 +95,12 @@ void BinaryCodec::encode(NodeId to, const Message& message, std::string& bytes) 
         }
       },
       message);
-  write_checksum(bytes);
+  if (!members_.is_open()) write_checksum(bytes);
 }
 
 std::optional<BinaryCodec::Received> BinaryCodec::decode(std::string_view bytes,
                                                          std::string& refusal) const {
-  BinaryReader reader(bytes);
+  BinaryReader reader(bytes, ids_);
   const auto refuse = [&refusal](std::string text) {
     refusal = std::move(text);
     return std::nullopt;
@@ -107,21 +110,24 @@ std::optional<BinaryCodec::Received> BinaryCodec::decode(std::string_view bytes,
   const auto version = reader.byte();
   if (bytes.size() > 1 && version != protocol_version) {
     return refuse("speaks version " + std::to_string(version) +
-                  " of the protocol, and this node version " + std::to_string(protocol_version));
+                  " of the protocol, and this node version " + std::to_string(protocol_version) +
+                  "; run the same release on all nodes");
   }
   const std::uint64_t checksum = reader.fixed(checksum_size);
-  if (reader.wrong().empty() && checksum != checksum_of(bytes)) return refuse("is damaged");
+  const bool has_checksum = reader.wrong().empty() && !members_.is_open();
+  if (has_checksum && checksum != checksum_of(bytes)) return refuse("is damaged");
   const std::uint64_t fingerprint = reader.fixed(fingerprint_size);
   if (reader.wrong().empty() && fingerprint != fingerprint_) {
-    return refuse("comes from a node with another list of members");
+    return refuse(members_.is_open() ? "comes from another cluster"
+                                     : "comes from a node with another list of members");
   }
   NodeId from;
   NodeId to;
   reader.read(from);
   reader.read(to);
   if (reader.wrong().empty() && to != members_.self()) {
-    return refuse("is for member " + std::to_string(to.index) + ", and this is member " +
-                  std::to_string(members_.self().index));
+    return refuse("is for member " + std::to_string(to.bits()) + ", and this is member " +
+                  std::to_string(members_.self().bits()));
   }
   const std::uint8_t kind = reader.byte();
   std::optional<Message> message;

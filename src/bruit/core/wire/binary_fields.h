@@ -12,8 +12,9 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/core/described.h"
+#include "bruit/core/member_ids.h"
 #include "bruit/core/message.h"
-#include "bruit/core/strategies/rounds/described.h"
 
 namespace bruit::core {
 
@@ -34,7 +35,7 @@ std::size_t count_fields(const T& object) {
 
 class BinaryWriter {
  public:
-  explicit BinaryWriter(std::string& out) : out_(out) {}
+  BinaryWriter(std::string& out, const MemberIds& ids) : out_(out), ids_(ids) {}
 
   void byte(std::uint64_t byte) { out_ += static_cast<char>(byte); }
 
@@ -51,9 +52,13 @@ class BinaryWriter {
     for (unsigned i = 0; i < more; ++i, number >>= 8) byte(number);
   }
 
+  void fixed(std::uint64_t number, std::size_t size) {
+    for (std::size_t i = 0; i < size; ++i) byte(number >> 8 * i);
+  }
+  void write(NodeId node) { fixed(ids_.id_of(node), sizeof(MemberId)); }
+
   template <typename Message>
   void write_message(const Message& message) {
-    sender_ = message.envelope.sender;
     const std::size_t present = out_.size();
     out_.append((count_fields(message) + 7) / 8, '\0');
     std::size_t bit = 0;
@@ -63,7 +68,7 @@ class BinaryWriter {
  private:
   template <Described T>
   void write_fields(const T& part, std::size_t present, std::size_t& bit) {
-    for_each_field(part, [&](std::string_view name, const auto& field) {
+    for_each_field(part, [&](std::string_view, const auto& field) {
       if constexpr (Described<std::remove_cvref_t<decltype(field)>>) {
         write_fields(field, present, bit);
       } else {
@@ -71,12 +76,14 @@ class BinaryWriter {
         if (is_absent(field)) return;
         char& byte = out_[present + place / 8];
         byte = static_cast<char>(byte | 1 << place % 8);
-        write_named(name, field);
+        write(field);
       }
     });
   }
 
   static bool is_absent(std::integral auto number) { return number == 0; }
+  static bool is_absent(NodeId) { return false; }
+  static bool is_absent(const std::string& text) { return text.empty(); }
   static bool is_absent(Duration duration) { return duration == Duration::zero(); }
   static bool is_absent(Time time) { return time == Time{}; }
   template <typename T>
@@ -92,18 +99,8 @@ class BinaryWriter {
     return list.empty();
   }
 
-  template <typename T>
-  void write_named(std::string_view name, const T& field) {
-    if constexpr (std::same_as<T, Incarnation>) {
-      write(name == "incarnation" ? field ^ sender_ : field);
-    } else {
-      write(field);
-    }
-  }
-
   void write(bool) {}  // its bit says it
   void write(std::uint32_t number) { write(std::uint64_t{number}); }
-  void write(NodeId node) { write(std::uint64_t{node.index}); }
   void write_signed(std::uint64_t number) {
     write(number << 1 ^ (number >> 63 != 0 ? ~std::uint64_t{0} : 0));
   }
@@ -112,9 +109,9 @@ class BinaryWriter {
     const auto since = static_cast<std::uint64_t>(time.time_since_epoch().count());
     write_signed(since - std::exchange(time_, since));
   }
-  void write(const Value& value) {
-    write(std::uint64_t{value.bytes().size()});
-    out_ += value.bytes();
+  void write(std::string_view bytes) {
+    write(std::uint64_t{bytes.size()});
+    out_ += bytes;
   }
   template <typename T>
   void write(const std::optional<T>& optional) {
@@ -126,35 +123,37 @@ class BinaryWriter {
   }
   template <Described T>
   void write(const T& part) {
-    for_each_field(
-        part, [this](std::string_view name, const auto& field) { this->write_named(name, field); });
+    for_each_field(part, [this](std::string_view, const auto& field) { this->write(field); });
   }
   template <typename T>
   void write(const std::vector<T>& list) {
     write(std::uint64_t{list.size()});
     for (const T& item : list) write(item);
   }
-  void write(const std::vector<Entry>& entries) {
+  void write(const std::vector<AgedEntry>& entries) {
     std::uint64_t runs = 0;
     for_each_run(entries, [&runs](auto, auto) { ++runs; });
     write(runs);
     for_each_run(entries, [this](auto first, auto last) {
-      write(first->origin);
-      write(first->sequence);
+      write(first->entry.origin);
+      write(first->entry.sequence);
       write(static_cast<std::uint64_t>(last - first));
-      for (; first != last; ++first) write(first->value);
+      for (; first != last; ++first) {
+        write(first->age);
+        write(first->entry.value.bytes());
+      }
     });
   }
 
   std::string& out_;
-  Incarnation sender_ = unknown_incarnation;
+  const MemberIds& ids_;
   std::uint64_t time_ = 0;  // the latest that was written
 };
 
 // After the first thing that is wrong all numbers are zero and all lists empty.
 class BinaryReader {
  public:
-  explicit BinaryReader(std::string_view bytes) : rest_(bytes) {}
+  BinaryReader(std::string_view bytes, const MemberIds& ids) : rest_(bytes), ids_(ids) {}
 
   const std::string& wrong() const { return wrong_; }
   void fail(std::string text) {
@@ -194,7 +193,11 @@ class BinaryReader {
     number = fixed(more);
     if (more < 8) number = number << (7 - more) | first >> (more + 1);
   }
-  void read(NodeId& node) { read(node.index); }
+  void read(NodeId& node) {
+    const auto found = ids_.node_of(fixed(sizeof(MemberId)));
+    if (!found) fail("names a node that is not a member");
+    node = found.value_or(NodeId{});
+  }
 
   template <typename Message>
   Message message() {
@@ -208,23 +211,14 @@ class BinaryReader {
  private:
   template <Described T>
   void read_fields(T& part, std::string_view present, std::size_t& bit) {
-    for_each_field(part, [&](std::string_view name, auto& field) {
+    for_each_field(part, [&](std::string_view, auto& field) {
       if constexpr (Described<std::remove_cvref_t<decltype(field)>>) {
         read_fields(field, present, bit);
       } else {
         const std::size_t place = bit++;
-        if ((present[place / 8] >> place % 8 & 1) != 0) read_named(name, field);
+        if ((present[place / 8] >> place % 8 & 1) != 0) read(field);
       }
     });
-  }
-
-  template <typename T>
-  void read_named(std::string_view name, T& field) {
-    read(field);
-    if constexpr (std::same_as<T, Incarnation>) {
-      if (name == "incarnation") field ^= sender_;
-      if (name == "sender") sender_ = field;
-    }
   }
 
   void read(bool& flag) { flag = true; }
@@ -252,8 +246,7 @@ class BinaryReader {
   }
   template <Described T>
   void read(T& part) {
-    for_each_field(part,
-                   [this](std::string_view name, auto& field) { this->read_named(name, field); });
+    for_each_field(part, [this](std::string_view, auto& field) { this->read(field); });
   }
   // Of items that take a byte or more: so many cannot come.
   std::uint64_t read_count() {
@@ -263,22 +256,23 @@ class BinaryReader {
     fail("is cut short");
     return 0;
   }
+  void read(std::string& text) { text = take(read_count()); }
   template <typename T>
   void read(std::vector<T>& list) {
     for (std::uint64_t left = read_count(); left > 0 && wrong_.empty(); --left) {
       read(list.emplace_back());
     }
   }
-  void read(std::vector<Entry>& entries) {
+  void read(std::vector<AgedEntry>& entries) {
     for (std::uint64_t runs = read_count(); runs > 0 && wrong_.empty(); --runs) {
       Origin origin;
       read(origin);
       std::uint64_t sequence = 0;
       read(sequence);
       for (std::uint64_t left = read_count(); left > 0 && wrong_.empty(); --left) {
-        std::uint64_t size = 0;
-        read(size);
-        entries.push_back({origin, sequence++, Value(take(size))});
+        Duration age{};
+        read(age);
+        entries.push_back({{origin, sequence++, Value(take(read_count()))}, age});
       }
     }
   }
@@ -291,7 +285,7 @@ class BinaryReader {
 
   std::string_view rest_;
   std::string wrong_;
-  Incarnation sender_ = unknown_incarnation;
+  const MemberIds& ids_;
   std::uint64_t time_ = 0;  // the latest that was read
 };
 

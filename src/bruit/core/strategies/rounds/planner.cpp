@@ -1,10 +1,10 @@
 #include "bruit/core/strategies/rounds/planner.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "bruit/core/coverage_mark.h"
 #include "bruit/core/strategies/rounds/layout.h"
+#include "bruit/core/timing.h"
 
 namespace bruit::core {
 namespace {
@@ -12,8 +12,6 @@ namespace {
 // Room for what the arithmetic leaves out: timers and queues.
 constexpr std::int64_t worst_margin_permille = 30;
 constexpr std::int64_t median_margin_permille = 15;
-// Rounds shorter than this gather next to nothing.
-constexpr Duration shortest_period = std::chrono::milliseconds(10);
 
 Duration less(Duration duration, std::int64_t permille) {
   return duration - duration * permille / 1000;
@@ -28,11 +26,11 @@ Plan make_plan(const Budget& budget, std::uint32_t depth, const Hop& hop,
   const Duration by_median =
       2 * (less(budget.median, median_margin_permille) - hops * hop.mean) + median_correction;
   const Duration period = std::min(by_worst, by_median);
-  if (period >= shortest_period) return {Plan::Mode::rounds, period, true};
+  if (period >= timing::period_min) return {Plan::Mode::rounds, period, true};
   // Too late in any case: a message to everybody for each value would be spent for nothing. Short
   // rounds lose little time. (Somewhat beyond the budget, since latencies are only estimated.)
   if (hop.mean > budget.worst * 5 / 4) {
-    BRUIT_MARK("rounds.R1.too-late-in-any-case");
+    BRUIT_MARK("rounds.F1.late-with-any-plan");
     return {Plan::Mode::rounds, std::min(hop.mean / 8, budget.worst), false};
   }
   return {Plan::Mode::direct, Duration::zero(),

@@ -1,15 +1,12 @@
-// RoundTrips: how long a message to a peer and back takes, measured from echoed timestamps, and how
-// long an answer is waited for.
+// RoundTrip: the RTT estimator for one peer, fed by echoed timestamps.
 #pragma once
 
 #include <algorithm>
-#include <chrono>
-#include <map>
 #include <optional>
 #include <utility>
 
-#include "bruit/core/member.h"
 #include "bruit/core/time.h"
+#include "bruit/core/timing.h"
 
 namespace bruit::core {
 
@@ -19,6 +16,9 @@ namespace bruit::core {
 // risen will say so again.
 class RoundTrip {
  public:
+  // `assumed` is the estimate until the first sample.
+  explicit RoundTrip(Duration assumed = {}) : smoothed_(assumed) {}
+
   // A message left at `sent`, and its echo came at `arrived`; the peer held it for `held`. Both on
   // this node's clock.
   void add(Time sent, Time arrived, Duration held) {
@@ -26,13 +26,13 @@ class RoundTrip {
     if (samples_ < first_samples) {
       // Under way at the same time: one trouble delayed them both.
       if (sent < counted_at_) return;
-      begin(std::min(sample, longest_at_first));
+      begin(std::min(sample, timing::rtt_first_sample_max));
       counted_at_ = arrived;
       return;
     }
     if (is_steady(sample)) return;
     spread_ += (std::min(distance(sample, smoothed_), 2 * smoothed_) - spread_) / 4;
-    if (distance(sample, smoothed_) <= 4 * deviation_ + outlier_slack) {
+    if (distance(sample, smoothed_) <= 4 * deviation_ + timing::rtt_outlier_slack) {
       note_normal();
       deviation_ += (distance(sample, smoothed_) - deviation_) / 4;
       smoothed_ += (sample - smoothed_) / 4;
@@ -51,14 +51,10 @@ class RoundTrip {
     doubted_.reset();
   }
 
-  // Until there is a sample: a wide-area hop of 100 ms each way. Guess; too long costs a little
-  // time in the first round only, too short would make the first values late.
-  static constexpr Duration assumed = std::chrono::milliseconds(200);
-
   bool known() const { return samples_ > 0; }
   // By more than what may have been a single message that was held up.
   bool confirmed() const { return samples_ == first_samples; }
-  Duration smoothed() const { return known() ? smoothed_ : assumed; }
+  Duration smoothed() const { return smoothed_; }
   Duration one_way() const { return smoothed() / 2; }
   Duration deviation() const { return deviation_; }
   // The same of all samples: outliers change no plan, but one that happens has to be waited for.
@@ -71,15 +67,18 @@ class RoundTrip {
   // One way, what about one message in a hundred exceeds if latencies are uniform: of their sum the
   // mean deviation is a third of the mean, and three of them reach its end.
   Duration one_way_late() const { return (smoothed() + 3 * deviation_) / 2; }
+  // How long a reply may take: TCP's retransmission timeout (RFC 6298), with a limit on the
+  // variance term so that one jump of the latency does not delay failure detection for long.
+  Duration timeout() const {
+    if (!known()) return smoothed_ + timing::timeout_slack_unmeasured;
+    const Duration variance = std::min({4 * spread(), 2 * smoothed_, timing::timeout_variance_max});
+    return smoothed_ + variance + timing::timeout_slack;
+  }
 
  private:
-  // Beyond four deviations. Guess: timers of an ordinary machine; most deviations are next to none.
-  static constexpr Duration outlier_slack = std::chrono::milliseconds(10);
   static constexpr int first_samples = 3;
   // Samples. Guess: if one message in ten is late, there is mostly another outlier by then.
   static constexpr int outliers_recur_within = 16;
-  // The peer may have been frozen for hours. A latency that is longer shows by the samples after.
-  static constexpr Duration longest_at_first = std::chrono::seconds(2);
 
   struct Doubted {
     Duration sample;
@@ -119,7 +118,8 @@ class RoundTrip {
     const Duration middle = before_last_ + last_ + sample - least - most;
     before_last_ = last_;
     last_ = sample;
-    if (most - least > outlier_slack || distance(middle, smoothed_) <= outlier_slack) return false;
+    if (most - least > timing::rtt_outlier_slack) return false;
+    if (distance(middle, smoothed_) <= timing::rtt_outlier_slack) return false;
     smoothed_ = middle;
     deviation_ = spread_ = (most - least) / 2;
     doubted_.reset();
@@ -130,7 +130,7 @@ class RoundTrip {
 
   int samples_ = 0;                // up to first_samples
   Time counted_at_ = Time::min();  // the last of these
-  Duration smoothed_{};
+  Duration smoothed_;
   Duration last_{};
   Duration before_last_{};
   Duration second_{};  // lowest of the first samples
@@ -140,56 +140,6 @@ class RoundTrip {
   int since_outlier_ = outliers_recur_within;  // normal samples
   Time outlier_arrived_{};
   Duration straggle_{};
-};
-
-// To all peers.
-class RoundTrips {
- public:
-  // What an answer may take beyond the measured round trip. Guess: a busy machine's scheduling.
-  static constexpr Duration slack = std::chrono::milliseconds(50);
-  static constexpr Duration slack_unmeasured = std::chrono::milliseconds(100);
-  // However much latencies have varied: nothing is waited for longer, beyond what is usual. Guess:
-  // who takes longer is found later, by its answer.
-  static constexpr Duration longest_wait = std::chrono::seconds(2);
-
-  RoundTrip& to(NodeId peer) { return peers_[peer]; }
-  const RoundTrip& to(NodeId peer) const {
-    static const RoundTrip unknown;
-    const auto found = peers_.find(peer);
-    return found == peers_.end() ? unknown : found->second;
-  }
-
-  // How long an answer of this peer is waited for: as TCP's timeout (RFC 6298), but a latency that
-  // has just jumped does not make it wait for ever.
-  Duration timeout(NodeId peer) const { return timeout(to(peer)); }
-  // With whoever is slowest, within reason.
-  Duration longest_timeout() const {
-    std::optional<Duration> longest;
-    for (const auto& [id, round_trip] : peers_) {
-      if (round_trip.known()) longest = std::max(longest.value_or(slack), timeout(round_trip));
-    }
-    return std::min(longest.value_or(timeout(RoundTrip{})), longest_wait);
-  }
-  // To whoever is furthest, as far as that is known.
-  Duration longest_round_trip() const {
-    std::optional<Duration> longest;
-    for (const auto& [id, round_trip] : peers_) {
-      if (round_trip.known())
-        longest = std::max(longest.value_or(Duration::zero()), round_trip.smoothed());
-    }
-    return longest.value_or(RoundTrip::assumed);
-  }
-
- private:
-  static Duration timeout(const RoundTrip& round_trip) {
-    if (!round_trip.known()) return RoundTrip::assumed + slack_unmeasured;
-    Duration usual = round_trip.smoothed();
-    if (!round_trip.confirmed()) usual = std::min(usual, longest_wait);
-    const Duration doubt = std::min(4 * round_trip.spread(), 2 * usual);
-    return usual + std::min(doubt, longest_wait) + slack;
-  }
-
-  std::map<NodeId, RoundTrip> peers_;
 };
 
 }  // namespace bruit::core

@@ -1,253 +1,317 @@
 #include "bruit/core/strategies/rounds/rounds.h"
 
-#include <algorithm>
-#include <type_traits>
-#include <utility>
-
-#include "bruit/core/check.h"
 #include "bruit/core/coverage_mark.h"
 
-namespace bruit::core {
-namespace {
+namespace bruit::core::rounds {
 
-std::uint32_t width(const RoundsOptions& options, const Members& members) {
-  return std::max(1U, std::min(options.fan_out, members.count() - 1));
-}
+using anti_entropy::log_bytes;
 
-}  // namespace
-
-Rounds::Rounds(const RoundsOptions& options, Incarnation incarnation, const Members& members,
-               Time start, std::optional<std::span<const Entry>> journal)
-    : options_(options),
+Rounds::Rounds(const StrategyOptions& options, const Members& members, Time start)
+    : options_(options.rounds),
       members_(members),
-      incarnation_(incarnation),
-      layout_(members.count(), width(options, members)),
-      has_journal_(journal.has_value()),
-      membership_(layout_, members.self(), incarnation, round_trips_, start),
-      rhythm_(options.budget, members.count() - 1 <= options.fan_out, start) {
-  BRUIT_CHECK(incarnation != unknown_incarnation);
-  if (!membership_.is_root()) rhythm_.begin_as_child();
-  followed_ = membership_.parent();
-  if (journal) restore(*journal);
-  if (log_.size() > 0) name_soon(start);  // mostly a greeting has compared the logs by then
-  plan_timers();
-}
-
-// By name, as what was sent straight: most likely everybody has it.
-void Rounds::restore(std::span<const Entry> journal) {
-  for (const Entry& entry : journal) {
-    BRUIT_CHECK(entry.origin.node.index < members_.count());
-    BRUIT_CHECK(entry.origin != (Origin{self(), incarnation_}));
-    const bool is_new = log_.add(entry, Log::nobody, true);
-    BRUIT_CHECK(is_new);
+      ranking_(members),
+      has_journal_(options.journal.has_value()),
+      writes_checkpoints_(has_journal_ && options.journal_state != nullptr),
+      replica_({options_.retention, sweep_interval_of(options_), options_.message_size_max,
+                writes_checkpoints_},
+               ranking_, options.incarnation, start, effects_),
+      peers_(options_, ranking_, options.incarnation + members.self().bits(), start),
+      hub_(options_, replica_.store(), peers_),
+      follower_(options_, replica_.store(), peers_),
+      polled_at_(start),
+      next_tick_(start) {
+  BRUIT_CHECK(options.incarnation != unknown_incarnation);
+  if (!options.journal) return;
+  for (const Entry& entry : *options.journal) {
+    BRUIT_CHECK(members.admits(entry.origin.node));
+    BRUIT_CHECK(entry.origin != (Origin{members.self(), options.incarnation}));
     if (options_.equal_values_are_one) known_.insert(entry.value);
   }
+  const JournalState none;
+  replica_.restore(*options.journal, options.journal_state ? *options.journal_state : none, start);
 }
-
-Rounds::Peer& Rounds::peer(NodeId id) {
-  if (const auto known = peers_.find(id); known != peers_.end()) return known->second;
-  const bool passes_on = layout_.parent(id) == self() && layout_.child_count(id) > 0;
-  return peers_.try_emplace(id, id, passes_on).first->second;
-}
-
-Hop Rounds::hop() const {
-  Hop longest;
-  bool measured = false;
-  const auto consider = [&](NodeId id) {
-    const RoundTrip& round_trip = round_trips_.to(id);
-    if (!round_trip.known()) return;
-    longest.mean = std::max(longest.mean, round_trip.one_way());
-    longest.late = std::max(longest.late, round_trip.one_way_late());
-    longest.straggle = std::max(longest.straggle, round_trip.straggle());
-    measured = true;
-  };
-  for (const NodeId child : membership_.children()) {
-    if (!membership_.is_silent(child)) consider(child);
-  }
-  if (const auto parent = membership_.parent()) consider(*parent);
-  if (measured) return longest;
-  // Nothing says yet that the budget cannot be kept.
-  const Duration assumed =
-      std::min({RoundTrip::assumed / 2, options_.budget.worst, options_.budget.median});
-  return {.mean = assumed, .late = assumed};
-}
-
-Rhythm::Tree Rounds::tree() const {
-  Rhythm::Tree tree{.depth = layout_.depth(),
-                    .hops_to_root = membership_.hops_to_root(),
-                    .anybody_silent = membership_.anybody_is_silent(),
-                    .hop = hop(),
-                    .parent = {},
-                    .parent_timeout = {}};
-  if (const auto parent = membership_.parent()) {
-    tree.parent = round_trips_.to(*parent);
-    tree.parent_timeout = round_trips_.timeout(*parent);
-  }
-  return tree;
-}
-
-// --- Calls ---
 
 PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
   if (value.bytes().size() > options_.message_size_max) return PublishResult::too_large;
   if (options_.equal_values_are_one && known_.contains(value)) return PublishResult::duplicate;
-  if (log_.size() + unconfirmed_.size() >= options_.log_limit) {
+  const std::size_t waiting = unreplicated_bytes();
+  if (replica_.store().size() + unconfirmed_.size() >= options_.log_limit ||
+      (waiting > 0 && waiting + log_bytes(value) > unreplicated_max())) {
+    BRUIT_MARK("rounds.K4.refuses-a-value");
     ++counters_.refused;
+    if (!std::exchange(has_refused_, true)) next_tick_ = std::min(next_tick_, now);
     return PublishResult::refused;
   }
+  Entry entry = replica_.prepare(std::move(value), unconfirmed_.size(), now);
   if (has_journal_) {
-    const std::uint64_t sequence = next_sequence_ + unconfirmed_.size();
-    outbox.own.push_back({{self(), incarnation_}, sequence, value});
-    unconfirmed_.push(std::move(value));
+    unconfirmed_bytes_ += log_bytes(entry.value);
+    outbox.own.push_back(entry);
+    unconfirmed_.push(std::move(entry));
   } else {
-    add_own({std::move(value)}, now, outbox);
+    replica_.commit(std::move(entry), now);
+    tick(now, outbox);
   }
   return PublishResult::accepted;
 }
 
 void Rounds::confirm(std::size_t count, Time now, Outbox& outbox) {
-  std::vector<Value> values;
-  values.reserve(count);
-  while (values.size() < count) values.push_back(unconfirmed_.pop());
-  add_own(std::move(values), now, outbox);
+  for (; count > 0; --count) {
+    unconfirmed_bytes_ -= log_bytes(unconfirmed_[0].value);
+    replica_.commit(unconfirmed_.pop(), now);
+  }
+  tick(now, outbox);
 }
 
-void Rounds::withdraw() { unconfirmed_ = {}; }
+void Rounds::withdraw() {
+  unconfirmed_ = {};
+  unconfirmed_bytes_ = 0;
+}
 
-void Rounds::add_own(std::vector<Value> values, Time now, Outbox& outbox) {
-  begin(now);
-  const std::size_t before = outbox.sends.size();
-  const bool alone = members_.count() == 1;
-  const Plan plan = rhythm_.plan(tree());
-  budget_met_ = plan.budget_met || alone;
-  std::vector<Entry> straight;
-  std::size_t straight_size = 0;
-  for (Value& value : values) {
-    const Entry entry{{self(), incarnation_}, next_sequence_++, std::move(value)};
-    // Unless a peer was quicker, while it was being written.
-    if (!options_.equal_values_are_one || known_.insert(entry.value)) outbox.deliver(entry);
-    // As much as one message holds; what a slow disk has held up beyond that goes through the tree.
-    const std::size_t size = straight_size + entry.value.bytes().size();
-    const bool fits = size <= options_.message_size_max && straight.size() < Link::most_entries;
-    const bool goes_straight = !alone && plan.mode == Plan::Mode::direct && fits;
-    log_.add(entry, Log::nobody, goes_straight);
-    if (goes_straight) {
-      straight_size = size;
-      straight.push_back(entry);
-    } else if (!alone) {
-      rhythm_.on_own_value(now);
-      on_news(Duration::zero(), now);
-    }
-  }
-  if (!straight.empty()) push(EntryList(std::move(straight)), now, outbox);
-  settle(before, now, outbox);
+void Rounds::set_members(std::span<const NodeId> by_rank, Time now, Outbox& outbox) {
+  BRUIT_CHECK(members_.is_open());
+  ranking_.assign(by_rank);
+  peers_.on_new_members();
+  tick(now, outbox);
+}
+
+void Rounds::synchronize(NodeId peer, Time now, Outbox& outbox) {
+  if (members_.admits(peer)) peers_.request(peer);
+  tick(now, outbox);
 }
 
 void Rounds::receive(NodeId from, const Message& message, Time now, Outbox& outbox) {
-  begin(now);
-  const std::size_t before = outbox.sends.size();
   std::visit(
-      [&](const auto& received) {
-        using Kind = std::decay_t<decltype(received)>;
-        if constexpr (is_rounds_message<Kind>) {
-          if (validate(received, from, members_)) {
-            ++counters_.unexpected;
-          } else {
-            on(from, received, now, outbox);
+      [&]<typename Kind>(const Kind& received) {
+        if constexpr (requires { this->on(from, received, now); }) {
+          if (!validate(received, from, members_)) {
+            peers_.on_message(from, received.header, now);
+            const Route route = on(from, received, now);
+            watch_lateness(route, from, now);
+            settle(route, now, outbox, from);
+            return;
           }
-        } else {
-          ++counters_.unexpected;
         }
+        ++counters_.unexpected;
       },
       message);
-  settle(before, now, outbox);
 }
 
-void Rounds::tick(Time now, Outbox& outbox) {
-  begin(now);
-  const std::size_t before = outbox.sends.size();
-  if (expired(Timer::membership, now)) membership_.tick(now);
-  if (expired(Timer::answer, now)) on_overdue_answer(now);
-  if (expired(Timer::flush, now)) flush_ = true;
-  if (expired(Timer::overtaken, now)) ask_for_overtaken(now);
-  if (expired(Timer::compare, now)) compare(now);
-  if (expired(Timer::gather, now)) gather_now({});
-  if (expired(Timer::acknowledge, now)) {
-    BRUIT_MARK("rounds.R6.acknowledges-without-a-gather");
-    gather_now({});
-  }
-  if (expired(Timer::gap, now)) ask_for_gaps(now);
-  if (expired(Timer::child, now)) check_children(now);
-  if (expired(Timer::rest, now)) send_rest();
-  if (expired(Timer::insist, now)) insist();
-  settle(before, now, outbox);
+void Rounds::merge(const Entries& entries, Time now) {
+  if (entries) counters_.duplicates += replica_.merge(*entries, false, now);
 }
 
-void Rounds::begin(Time now) { rhythm_.notice_freeze(next_tick_, now); }
+Rounds::Route Rounds::on(NodeId from, const Gather& gather, Time now) {
+  merge(gather.entries, now);
+  hub_.on_gather(from, gather, !effects_.accepted.empty(), now);
+  return Route::gather;
+}
 
-// Sends what is due, and sees to it that whatever is owed has a timer.
-void Rounds::settle(std::size_t sends_before, Time now, Outbox& outbox) {
-  if (members_.count() > 1) {
-    follow_role(now);
-    if (std::exchange(known_size_, log_.size()) < log_.size()) membership_.on_news(now);
-    membership_.settle(now);
-    for (auto actions = membership_.take_actions(); !actions.empty();
-         actions = membership_.take_actions()) {
-      for (const Action& action : actions) carry_out(action, now, outbox);
-      follow_role(now);
-    }
-    if (membership_.is_root()) {
-      settle_as_root(now);
-    } else if (membership_.parent()) {
-      settle_as_child(now);
-    }
-    send_due(now, outbox);
-    count_pending(now);
+Rounds::Route Rounds::on(NodeId from, const Scatter& scatter, Time now) {
+  merge(scatter.entries, now);
+  if (from == peers_.hub()) {
+    hub_.state.is_direct = scatter.direct;
+    peers_.on_unreachable(scatter.suspected);
+    follower_.on_scatter(scatter, now);
+    return Route::scatter;
   }
+  BRUIT_MARK("rounds.P3.hears-another-hub");
+  peers_.check(from, now);
+  if (!peers_.is_root()) peers_.check(peers_.hub(), now);
+  return Route::exchange;
+}
+
+Rounds::Route Rounds::on(NodeId from, const Push& push, Time now) {
+  merge(push.entries, now);
+  const Entry* last =
+      push.entries && !push.entries->empty() ? &push.entries->back().entry : nullptr;
+  if (last != nullptr && last->sequence >= replica_.store().count_of(last->origin)) {
+    BRUIT_MARK("rounds.F1.misses-a-push");
+    peers_.check(from, now);
+  }
+  return Route::push;
+}
+
+Rounds::Route Rounds::on(NodeId from, const Exchange& exchange, Time now) {
+  const bool was_bulk = peers_.at(from).sends_bulk;
+  replica_.receive(from, exchange.body, now);
+  peers_.on_exchange(from, exchange.body, now);
+  if (from == peers_.hub()) follower_.on_exchange(exchange.body, now);
+  return was_bulk || peers_.at(from).sends_bulk ? Route::bulk : Route::exchange;
+}
+
+void Rounds::settle(Route route, Time now, Outbox& outbox, std::optional<NodeId> from) {
+  const std::size_t sends_before = outbox.sends.size();
+  const NodeId hub = peers_.hub();
+  counters_.retried += peers_.settle(now);
+  if (peers_.hub() != hub) change_hub();
+  const bool is_from_hub = from == peers_.hub();
+  forward(route, is_from_hub, now, outbox);
+  run_rounds(is_from_hub, now, outbox);
+  const Time kernel_at = replica_.tick(now);
+  const Time poll_at = poll_for_release(now);
+  send_exchanges(now, outbox);
+  deliver(now, outbox);
   counters_.sent += outbox.sends.size() - sends_before;
-  plan_timers();
+  if (late_until_ <= now) late_until_ = timing::never;
+  next_tick_ = std::min({kernel_at, poll_at, peers_.next_tick(), late_until_,
+                         peers_.is_root() ? hub_.state.flush_at : follower_.next_tick()});
 }
 
-void Rounds::follow_role(Time now) {
-  const auto parent = membership_.parent();
-  if (membership_.is_root() && !rhythm_.is_root()) rhythm_.become_root();
-  if (membership_.is_searching()) rhythm_.search();
-  if (parent && parent != followed_) rhythm_.become_child(now);
-  followed_ = parent;
+void Rounds::change_hub() {
+  hub_.state.collect_at = hub_.state.flush_at = timing::never;
+  hub_.state.median_deadlines.clear();
+  const std::vector<Item> unconfirmed = follower_.on_new_hub();
+  if (!peers_.is_root()) return;
+  hub_.state.must_scatter = true;
+  for (const Item& item : unconfirmed) hub_.state.fresh.push(item);
 }
 
-void Rounds::settle_as_root(Time now) {
-  if (!flush_ && !rhythm_.next_flush()) {
-    const auto& children = membership_.children();
-    flush_ = std::any_of(children.begin(), children.end(), [this](NodeId child) {
-      return !scatters_.contains(child) && membership_.is_served(child) &&
-             peer(child).link.has_news(log_);
-    });
+void Rounds::forward(Route route, bool is_from_hub, Time now, Outbox& outbox) {
+  if (effects_.accepted.empty() && effects_.gaps.empty()) return;
+  peers_.state.news_at = now;
+  if (hub_.state.is_direct && route == Route::gather && !effects_.accepted.empty() &&
+      effects_.accepted.front().source == Item::Source::client) {
+    push(now, outbox);
+    route = Route::push;
   }
-  if (std::exchange(flush_, false)) flush(now);
-}
-
-void Rounds::settle_as_child(Time now) {
-  Link& link = peer(*membership_.parent()).link;
-  const bool news = link.has_news(log_);
-  if (!news || gather_) {
-    replan_ = false;
-    if (!news) rhythm_.forget_gather();
-  } else if (std::exchange(replan_, false) || (!rhythm_.answer_due() && !rhythm_.gather_at())) {
-    rhythm_.plan_gather(tree(), now);
+  const bool goes_up = !peers_.is_root() && (!is_from_hub || route == Route::push);
+  if (route == Route::push || route == Route::bulk || !effects_.gaps.empty()) {
+    // Only the digest travels, and a neighbour that finds a difference starts an exchange.
+    hub_.state.must_scatter = true;
+    if (goes_up)
+      follower_.expect_agreement(route == Route::push ? timing::period_direct : Duration(), now);
+    return;
   }
-  if (link.unacknowledged_since()) rhythm_.expect_answer(tree(), now);
-  // The answer of the parent will take what is new to the children.
-  if (!gather_ && !rhythm_.answer_due() && !rhythm_.gather_at()) scatter_to_children(false);
+  for (const Item& item : effects_.accepted) {
+    if (peers_.state.has_followers) hub_.add(item, route == Route::exchange, now);
+    if (goes_up) follower_.add(item, now);
+  }
 }
 
-void Rounds::sanity_check() const {
-  log_.sanity_check();
-  membership_.sanity_check();
-  rhythm_.sanity_check();
-  for (const auto& [id, peer] : peers_) peer.link.sanity_check(log_);
-  BRUIT_CHECK(membership_.is_root() == rhythm_.is_root());
-  BRUIT_CHECK(pending_ == 0 || next_tick_ || members_.count() == 1);
+void Rounds::push(Time now, Outbox& outbox) {
+  BRUIT_MARK("rounds.F1.pushes-directly");
+  EntryQueue own;
+  for (const Item& item : effects_.accepted) own.push(item);
+  while (!own.empty()) {
+    const Entries entries = share(own.take(options_.message_size_max), now);
+    for (std::uint32_t rank = 0; rank < ranking_.count(); ++rank) {
+      const NodeId to = ranking_.at(rank);
+      if (to != ranking_.self()) outbox.send(to, Push{peers_.header_for(to, now), entries});
+    }
+  }
 }
 
-}  // namespace bruit::core
+void Rounds::run_rounds(bool has_heard_hub, Time now, Outbox& outbox) {
+  // A peer that learns of waiting entries from a truncated reply would chase them with requests.
+  const bool at_once = std::ranges::any_of(effects_.sends, [](const auto& send) {
+    return send.second.more && !send.second.entries.empty();
+  });
+  if (peers_.is_root()) {
+    hub_.settle_as_root(at_once, now, outbox);
+    return;
+  }
+  follower_.settle(at_once, now, outbox);
+  if (hub_.has_news() && (has_heard_hub || follower_.size() == 0 || hub_.is_full() || at_once)) {
+    hub_.scatter(follower_.relayed_schedule(now), now, outbox);
+  }
+}
+
+Time Rounds::poll_for_release(Time now) {
+  const anti_entropy::Store& store = replica_.store();
+  const bool holds_up_publishers = store.unreplicated_bytes() > unreplicated_max() / 4 ||
+                                   (store.unreplicated_bytes() > 0 && has_refused_);
+  has_refused_ = has_refused_ && holds_up_publishers;
+  if (!store.is_blocked() && !holds_up_publishers) return timing::never;
+  // A root polls its followers in turn, because the disk of any one of them may be full.
+  std::optional<NodeId> chosen;
+  for (const auto& [node, peer] : peers_.state.peers) {
+    if (peers_.is_root() ? !peer.is_served() : node != peers_.hub()) continue;
+    if (peer.reply_due != timing::never) return timing::never;
+    if (!chosen || peer.requested_at < peers_.at(*chosen).requested_at) chosen = node;
+  }
+  if (!chosen) return timing::never;
+  if (now < polled_at_ + timing::replication_poll) return polled_at_ + timing::replication_poll;
+  BRUIT_MARK("rounds.F8.polls-for-a-release");
+  polled_at_ = now;
+  peers_.request(*chosen);
+  return timing::never;
+}
+
+void Rounds::send_exchanges(Time now, Outbox& outbox) {
+  for (const NodeId peer : peers_.take_requests()) replica_.request(peer, now);
+  for (auto& [to, exchange] : effects_.sends) {
+    if (exchange.requested_at) peers_.on_request_sent(to, now);
+    if (to == peers_.hub()) follower_.attach(exchange, now);
+    peers_.at(to).awaits_scatter = false;  // the vector confirms its gather
+    outbox.send(to, Exchange{peers_.header_for(to, now), std::move(exchange)});
+  }
+  effects_.sends.clear();
+}
+
+void Rounds::watch_lateness(Route route, NodeId from, Time now) {
+  const std::int64_t hops = route == Route::scatter ? 2 * peers_.layout().depth() : 1;
+  Time oldest = now;
+  for (const Item& item : effects_.accepted) oldest = std::min(oldest, item.born);
+  const RoundTrip& trip = peers_.at(from).round_trip;
+  if (oldest < now && trip.confirmed()) oldest -= hops * trip.one_way();
+  if (!follower_.state.sent.empty()) oldest = std::min(oldest, follower_.state.sent[0].item.born);
+  if (now - oldest > options_.budget.worst) late_until_ = now + options_.budget.worst;
+}
+
+void Rounds::deliver(Time now, Outbox& outbox) {
+  // A shell that clears only the lists it knows must not make the others grow.
+  outbox.delivered_ages.resize(outbox.delivered.size());
+  outbox.learned_ages.resize(outbox.learned.size());
+  auto gap = effects_.gaps.begin();
+  for (std::size_t i = 0; i <= effects_.accepted.size(); ++i) {
+    for (; gap != effects_.gaps.end() && gap->position == i; ++gap) {
+      outbox.gaps.push_back({gap->origin, gap->first, gap->end, outbox.delivered.size()});
+    }
+    if (i == effects_.accepted.size()) break;
+    auto& [entry, born, source] = effects_.accepted[i];
+    if (source == Item::Source::journal) continue;
+    if (has_journal_ && source == Item::Source::peer) {
+      outbox.learned.push_back(entry);
+      outbox.learned_ages.push_back(now - born);
+    }
+    if (options_.equal_values_are_one && !known_.insert(entry.value)) continue;
+    outbox.deliver(std::move(entry));
+    outbox.delivered_ages.push_back(now - born);
+  }
+  for (const Value& value : effects_.dropped) known_.erase_copy(value);
+  if (std::exchange(effects_.checkpoint_due, false) && writes_checkpoints_)
+    outbox.checkpoint_due = true;
+  effects_.accepted.clear();
+  effects_.gaps.clear();
+  effects_.dropped.clear();
+}
+
+std::size_t Rounds::unreplicated_max() const {
+  return std::min(options_.unreplicated_bytes_max, options_.retention.bytes_max);
+}
+
+std::size_t Rounds::unreplicated_bytes() const {
+  return replica_.store().unreplicated_bytes() + unconfirmed_bytes_;
+}
+
+Status Rounds::status(Time now) const {
+  const anti_entropy::Store& store = replica_.store();
+  return {.hub = peers_.hub(),
+          .suspected = peers_.state.targets,
+          .retained_entries = store.size(),
+          .retained_bytes = store.bytes(),
+          .oldest_age = store.size() > 0 ? now - store.oldest_born() : Duration::zero(),
+          .origins = store.versions(false).size()};
+}
+
+std::size_t Rounds::pending() const {
+  const std::size_t queued = std::max(hub_.state.fresh.size(), follower_.size());
+  if (queued > 0 || replica_.store().size() == 0) return queued;
+  return peers_.is_unsettled() || follower_.state.answer_due != timing::never ? 1 : 0;
+}
+
+bool Rounds::budget_met() const {
+  return ranking_.count() == 1 || (late_until_ == timing::never && hub_.plan().budget_met);
+}
+
+}  // namespace bruit::core::rounds

@@ -1,0 +1,169 @@
+#include "bruit/core/strategies/rounds/follower.h"
+
+#include "bruit/core/coverage_mark.h"
+#include "bruit/core/strategies/rounds/hub.h"
+
+namespace bruit::core::rounds {
+
+std::optional<Follower::Departure> Follower::departure_after(Time time) const {
+  const Schedule& schedule = state.schedule;
+  if (schedule.period <= Duration::zero()) return std::nullopt;
+  const RoundTrip& trip = peers_.at(peers_.hub()).round_trip;
+  const Duration jitter = trip.confirmed() ? 4 * trip.spread() : trip.smoothed() / 64;
+  const Duration margin = std::min(jitter, schedule.period / 2);
+  const Time latest =
+      state.scattered_at + schedule.collect_in - trip.smoothed() - timing::early_arrival;
+  const Time last = margin > timing::margin_slight ? latest : latest - margin;
+  const std::int64_t round = time <= last ? 0 : (time - last - Duration(1)) / schedule.period + 1;
+  if (round >= schedule.rounds) return std::nullopt;
+  const Duration later = round * schedule.period;
+  return Departure{latest - margin + later, last + later,
+                   schedule.rounds - static_cast<std::uint32_t>(round)};
+}
+
+Time Follower::answer_due_for(Time sent_at) const {
+  const auto departure = departure_after(sent_at);
+  return (departure ? departure->last : sent_at) + state.schedule.turnaround +
+         peers_.timeout(peers_.at(peers_.hub()));
+}
+
+Schedule Follower::relayed_schedule(Time now) const {
+  const Duration up = peers_.at(peers_.hub()).round_trip.smoothed() + timing::early_arrival;
+  Schedule schedule{.period = state.schedule.period, .turnaround = state.schedule.turnaround + up};
+  if (const auto departure = departure_after(now)) {
+    schedule.collect_in = std::clamp(departure->first - now, Duration::zero(), longest_option);
+    schedule.rounds = departure->rounds_left;
+    schedule.turnaround += departure->last - departure->first;
+  }
+  schedule.turnaround = std::min(schedule.turnaround, longest_option);
+  return schedule;
+}
+
+void Follower::add(const Item& item, Time now) {
+  const bool is_oldest = item.born < state.unsent.oldest();
+  state.unsent.push(item);
+  if (is_oldest) plan_gather(now);
+}
+
+void Follower::plan_gather(Time now) {
+  state.gather_at = state.unsent.empty() ? timing::never : now;
+  const auto departure = departure_after(now);
+  if (state.unsent.empty() || !departure) return;
+  const Duration worst = options_.budget.worst;
+  const Duration hop = peers_.at(peers_.hub()).round_trip.one_way_late();
+  const Time deadline =
+      state.unsent.oldest() + worst - 2 * std::int64_t{peers_.layout().depth()} * hop;
+  if (departure->first > deadline && deadline + worst / 20 >= now) {
+    BRUIT_MARK("rounds.F6.gathers-early");
+  } else if (departure->first >= now) {
+    state.gather_at = departure->first;
+  } else {
+    // Each further gather halves what is left of the margin, so there are few even under load.
+    BRUIT_MARK("rounds.F4.gathers-within-the-margin");
+    state.gather_at = now + (departure->last - now) / 2;
+  }
+}
+
+void Follower::expect_agreement(Duration within, Time now) {
+  const Duration wait = within + peers_.timeout(peers_.at(peers_.hub()));
+  state.answer_due = std::min(state.answer_due, now + wait);
+}
+
+std::vector<Item> Follower::on_new_hub() {
+  State before = std::exchange(state, {});
+  for (const Sent& sent : before.sent) state.unsent.push(sent.item);
+  for (const Item& item : before.unsent.take(before.unsent.bytes())) state.unsent.push(item);
+  return peers_.is_root() ? state.unsent.take(state.unsent.bytes()) : std::vector<Item>();
+}
+
+template <typename Predicate>
+void Follower::remove_if(Predicate&& is_held) {
+  if (!state.unsent.empty()) {
+    state.unsent.remove_if([&](const Item& item) { return is_held(item.entry); });
+  }
+  std::erase_if(state.sent, [&](const Sent& sent) { return is_held(sent.item.entry); });
+  state.answer_due = timing::never;
+  for (const Sent& sent : state.sent) state.answer_due = std::min(state.answer_due, sent.due);
+}
+
+void Follower::on_scatter(const Scatter& scatter, Time now) {
+  state.schedule = scatter.schedule;
+  state.scattered_at = now;
+  for (Sent& sent : state.sent) {
+    if (std::exchange(sent.is_guess, false)) sent.due = answer_due_for(sent.sent_at);
+  }
+  remove_if([&](const Entry& entry) {
+    const auto key = [](const AgedEntry& of) {
+      return std::pair(of.entry.origin, of.entry.sequence);
+    };
+    return scatter.entries &&
+           std::ranges::binary_search(*scatter.entries, std::pair(entry.origin, entry.sequence), {},
+                                      key);
+  });
+  plan_gather(now);
+  const Time ack_by = now + ack_wait(scatter.schedule.period);
+  state.ack_at = scatter.wants_ack ? std::min(state.ack_at, ack_by) : timing::never;
+  std::uint64_t expected = store_.digest() - state.unsent.digest();
+  for (const Sent& sent : state.sent) expected -= digest_of(sent.item.entry);
+  if (expected == scatter.digest) {
+    state.agreed_digest = expected;
+    peers_.at(peers_.hub()).agreement_due = timing::never;
+  } else {
+    BRUIT_MARK("rounds.F5.finds-a-different-digest");
+    peers_.check(peers_.hub(), now);
+  }
+}
+
+void Follower::on_exchange(const anti_entropy::Exchange& exchange, Time now) {
+  // The hub has seen this node's vector of that time, so its kernel fetches what it still lacks.
+  std::erase_if(state.sent, [&](const Sent& sent) { return sent.sent_at <= exchange.reply_to; });
+  remove_if([&](const Entry& entry) {
+    return entry.sequence < anti_entropy::count_in(*exchange.versions, entry.origin);
+  });
+  plan_gather(now);
+}
+
+std::vector<Item> Follower::take_unsent(std::size_t bytes_max, Time now) {
+  std::vector<Item> items = state.unsent.take(bytes_max);
+  if (items.empty()) return items;
+  const Time due = answer_due_for(now);
+  const bool is_guess = !departure_after(now);
+  for (const Item& item : items) state.sent.push_back({item, now, due, is_guess});
+  state.answer_due = std::min(state.answer_due, due);
+  plan_gather(now);
+  return items;
+}
+
+void Follower::attach(anti_entropy::Exchange& exchange, Time now) {
+  if (exchange.requested_at) state.ack_at = timing::never;
+  take_unsent(state.unsent.bytes(), now);
+  if (!exchange.requested_at) return;  // the reply itself carries them
+  state.answer_due = timing::never;
+  EntryQueue again;
+  for (Sent& sent : state.sent) {
+    sent = {sent.item, now, timing::never, false};
+    if (again.bytes() < timing::first_reply_bytes) again.push(sent.item);
+  }
+  if (!exchange.entries.empty()) return;
+  exchange.entries = to_entries(again.take(options_.message_size_max), now);
+}
+
+void Follower::settle(bool at_once, Time now, Outbox& outbox) {
+  if (state.answer_due <= now) {
+    BRUIT_MARK("rounds.F5.misses-a-scatter");
+    state.answer_due = timing::never;
+    peers_.request(peers_.hub());
+  }
+  const bool is_full = state.unsent.bytes() >= options_.message_size_max;
+  const bool is_due = std::min(state.gather_at, state.ack_at) <= now;
+  if (!is_due && !is_full && (!at_once || state.unsent.empty())) return;
+  if (state.unsent.empty()) BRUIT_MARK("rounds.F7.acknowledges-a-scatter");
+  do {
+    const Entries entries = share(take_unsent(options_.message_size_max, now), now);
+    outbox.send(peers_.hub(),
+                Gather{peers_.header_for(peers_.hub(), now), entries, state.agreed_digest});
+  } while (!state.unsent.empty());
+  state.gather_at = state.ack_at = timing::never;
+}
+
+}  // namespace bruit::core::rounds

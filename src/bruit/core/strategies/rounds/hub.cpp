@@ -1,0 +1,125 @@
+#include "bruit/core/strategies/rounds/hub.h"
+
+#include "bruit/core/coverage_mark.h"
+
+namespace bruit::core::rounds {
+
+Hub::Hub(const RoundsOptions& options, const anti_entropy::Store& store, Peers& peers)
+    : options_(options), store_(store), peers_(peers) {
+  state.is_direct = plan().mode == Plan::Mode::direct;
+}
+
+Plan Hub::plan() const {
+  const Budget& budget = options_.budget;
+  const Layout layout = peers_.layout();
+  const std::uint32_t depth = layout.depth();
+  const Hop hop = peers_.hop();
+  const Plan usual = make_plan(budget, depth, {hop.mean, hop.mean});
+  const Plan plan = make_plan(budget, depth, hop, state.median.correction(usual.period));
+  if (usual.mode == Plan::Mode::rounds) {
+    // Latencies that merely vary shorten the rounds, but do not justify a push for every value.
+    const Duration least = std::max(usual.period / timing::period_shrink_max, timing::period_min);
+    return {Plan::Mode::rounds, std::max(plan.period, least),
+            plan.budget_met && plan.mode == Plan::Mode::rounds};
+  }
+  if (layout.count() - 1 <= options_.fan_out) {
+    return {Plan::Mode::direct, timing::period_direct, plan.budget_met};
+  }
+  return {Plan::Mode::rounds, std::clamp(hop.mean / 8, timing::period_min, longest_option), false};
+}
+
+void Hub::add(const Item& item, bool is_repair, Time now) {
+  state.fresh.push(item);
+  if (!peers_.is_root()) return;
+  // An entry's age leaves out the time in transit, so the way up still counts.
+  const Budget& budget = options_.budget;
+  const std::int64_t hops = peers_.layout().depth() * (item.source == Item::Source::peer ? 2 : 1);
+  if (!is_repair)
+    state.median_deadlines.push_back(item.born + budget.median - hops * state.hop.mean);
+  const Time deadline = item.born + budget.worst - hops * state.hop.late;
+  if (deadline >= state.flush_at) return;
+  if (deadline + budget.worst / 10 >= now) {
+    BRUIT_MARK("rounds.F6.flushes-early");
+    state.flush_at = std::max(deadline - budget.worst / 100, now);
+  } else if (now - item.born >= budget.worst + 4 * state.hop.late + 2 * timing::timeout_slack) {
+    // Two lost messages cannot explain this age. One flush serves all that a heal brings.
+    BRUIT_MARK("rounds.F6.flushes-a-backlog");
+    state.flush_at = std::min(state.flush_at, now + state.hop.late / 4);
+  }
+}
+
+void Hub::on_gather(NodeId from, const Gather& gather, bool brought_news, Time now) {
+  Peer& peer = peers_.at(from);
+  if (!peer.is_served()) return;
+  peer.awaits_scatter = peer.awaits_scatter || brought_news;
+  peer.agreement_due = timing::never;
+  if (!peer.awaits_scatter && gather.digest != state.scattered_digest) expect_ack(peer, now);
+}
+
+void Hub::expect_ack(Peer& peer, Time now) {
+  const Time sent_by = std::max(now, state.flushed_at + ack_wait(state.period));
+  peer.agreement_due = std::min(peer.agreement_due, sent_by + peers_.timeout(peer));
+}
+
+void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
+  const bool has_to_report = state.reported != peers_.state.unreachable;
+  state.must_scatter = state.must_scatter || has_to_report;
+  const bool is_idle = state.collect_at == timing::never;
+  const bool is_round = is_idle || state.collect_at <= now;
+  if (!is_round && state.flush_at > now && !is_full() && !has_to_report && !at_once) return;
+  if (!has_news()) {
+    if (is_round && !is_idle) {
+      state.rounds_left -= state.rounds_left > 0 ? 1 : 0;
+      state.collect_at = state.rounds_left > 0 ? state.collect_at + state.period : timing::never;
+    }
+    state.flush_at = state.collect_at;
+    return;
+  }
+  account_for_median(now);
+  state.hop = peers_.hop();
+  if (is_round) {
+    const Plan next = plan();
+    state.is_direct = next.mode == Plan::Mode::direct;
+    state.period = next.period;
+    const bool is_punctual = !is_idle && now - state.collect_at < next.period / 2;
+    state.collect_at = (is_punctual ? state.collect_at : now) + next.period;
+  }
+  state.flush_at = state.collect_at;
+  // Followers plan gathers before they hear of the next scatter, so these rounds must take place.
+  const auto in_flight = 2 * state.hop.late / std::max(state.period, timing::period_min);
+  state.rounds_left = static_cast<std::uint32_t>(2 + std::min<std::int64_t>(in_flight, 1000));
+  scatter({state.collect_at - now, state.period, state.rounds_left}, now, outbox);
+}
+
+void Hub::account_for_median(Time now) {
+  // A value is everywhere only with the last scatter, and that one is often a straggler.
+  const Duration straggle = std::min({state.hop.straggle, state.hop.mean, state.period / 2});
+  const auto deadlines = std::exchange(state.median_deadlines, {});
+  const auto late =
+      std::ranges::count_if(deadlines, [&](Time due) { return now + straggle > due; });
+  const bool was_idle = state.collect_at == timing::never;
+  state.median.add_round(deadlines.size(), static_cast<std::uint64_t>(late),
+                         was_idle ? Duration::zero() : now - state.flushed_at);
+}
+
+void Hub::scatter(const Schedule& schedule, Time now, Outbox& outbox) {
+  state.must_scatter = false;
+  state.flushed_at = now;
+  state.period = schedule.period;
+  state.reported = peers_.is_root() ? peers_.state.unreachable : std::vector<NodeId>();
+  Scatter message{.header = {}, .schedule = schedule, .direct = state.is_direct};
+  if (!state.reported.empty()) message.suspected = Shared<std::vector<NodeId>>(state.reported);
+  do {
+    message.entries = share(state.fresh.take(options_.message_size_max), now);
+    message.digest = state.scattered_digest = store_.digest() - state.fresh.digest();
+    for (auto& [node, peer] : peers_.state.peers) {
+      if (!peer.is_served()) continue;
+      message.header = peers_.header_for(node, now);
+      message.wants_ack = !std::exchange(peer.awaits_scatter, false);
+      if (message.wants_ack) expect_ack(peer, now);
+      outbox.send(node, message);
+    }
+  } while (!state.fresh.empty());
+}
+
+}  // namespace bruit::core::rounds

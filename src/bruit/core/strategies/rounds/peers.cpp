@@ -1,0 +1,291 @@
+#include "bruit/core/strategies/rounds/peers.h"
+
+#include <algorithm>
+
+#include "bruit/core/coverage_mark.h"
+#include "bruit/core/mix.h"
+
+namespace bruit::core::rounds {
+namespace {
+
+bool has(const std::vector<NodeId>& nodes, NodeId node) {
+  return std::ranges::find(nodes, node) != nodes.end();
+}
+
+}  // namespace
+
+Peers::Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start)
+    : options_(options), members_(members), start_(start) {
+  const auto parent = layout().parent({members.rank_of(self())});
+  state.hub = parent ? members.at(parent->index) : self();
+  state.search_turn = mix(seed) >> 8;
+  state.news_at = start;
+  on_new_members();
+  if (!is_root()) at(hub()).agreement_due = start + timeout(at(hub()));  // P3
+}
+
+void Peers::on_new_members() {
+  std::erase_if(state.peers, [&](const auto& peer) { return !members_.contains(peer.first); });
+  const NodeId rank{members_.rank_of(self())};
+  presume_followers(layout().first_child(rank), layout().child_count(rank));
+  state.is_changed = true;
+}
+
+void Peers::presume_followers(std::uint32_t first, std::uint32_t count) {
+  for (std::uint32_t rank = first; rank - first < count && rank < members_.count(); ++rank) {
+    Peer& peer = at(members_.at(rank));
+    peer.follows = true;
+    peer.hub.reset();
+  }
+}
+
+Peer& Peers::at(NodeId node) {
+  const auto found = state.peers.find(node);
+  if (found != state.peers.end()) return found->second;
+  return state.peers.emplace(node, Peer{RoundTrip(2 * options_.latency_hint)}).first->second;
+}
+
+bool Peers::is_suspected(NodeId node) const {
+  const auto found = state.peers.find(node);
+  return found != state.peers.end() && found->second.is_suspected;
+}
+
+Hop Peers::hop() const {
+  Hop slowest;
+  std::optional<Duration> fastest;
+  for (const auto& [node, peer] : state.peers) {
+    const RoundTrip& trip = peer.round_trip;
+    if (!trip.known() || (node != hub() && !peer.is_served())) continue;
+    // An unconfirmed estimate may come from a paused peer, so only the fastest of them counts.
+    fastest = std::min(fastest.value_or(trip.one_way()), trip.one_way());
+    if (!trip.confirmed()) continue;
+    slowest.mean = std::max(slowest.mean, trip.one_way());
+    slowest.late = std::max(slowest.late, trip.one_way_late());
+    slowest.straggle = std::max(slowest.straggle, trip.straggle());
+  }
+  const Duration least = fastest.value_or(std::min(options_.latency_hint, options_.budget.worst));
+  return {std::max(slowest.mean, least), std::max(slowest.late, least), slowest.straggle};
+}
+
+Duration Peers::timeout(const Peer& peer) const {
+  const Duration usual = std::max(peer.round_trip.timeout(), state.patience);
+  return peer.sends_bulk ? usual + timing::catch_up_step : usual;
+}
+
+bool Peers::is_unsettled() const {
+  return std::ranges::any_of(state.peers, [](const auto& known) {
+    const Peer& peer = known.second;
+    return peer.is_suspected || std::min(peer.reply_due, peer.agreement_due) != timing::never;
+  });
+}
+
+Header Peers::header_for(NodeId to, Time now) {
+  const Peer& peer = at(to);
+  return {hub(), now, peer.stamp, peer.stamp ? now - peer.stamp_arrived : Duration::zero()};
+}
+
+void Peers::on_message(NodeId from, const Header& header, Time now) {
+  Peer& peer = at(from);
+  if (header.echo && *header.echo >= start_ && *header.echo <= now) {
+    peer.round_trip.add(*header.echo, now, header.echo_held);
+    const Duration sample = now - *header.echo - header.echo_held;
+    state.patience = std::min(sample + sample / 8, timing::patience_max);
+  }
+  // A message that was overtaken must not make the node stop serving its sender.
+  const bool follows = header.hub == self();
+  if ((follows || header.sent_at >= peer.stamp) && peer.hub != header.hub) {
+    peer.hub = header.hub;
+    peer.follows = follows;
+    state.is_changed = true;
+  }
+  peer.stamp = header.sent_at;
+  peer.stamp_arrived = now;
+  if (peer.is_suspected) check(from, now);
+}
+
+void Peers::on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now) {
+  Peer& peer = at(from);
+  peer.sends_bulk = exchange.more && !exchange.entries.empty();
+  if (exchange.requested_at && peer.is_served()) peer.agreement_due = timing::never;
+  if (!exchange.reply_to) return;
+  peer.is_last_chance = false;
+  if (exchange.reply_to >= peer.requested_at) peer.reply_due = timing::never;
+  if (!std::exchange(peer.is_suspected, false)) return;
+  BRUIT_MARK("rounds.P5.probes-all-after-a-heal");
+  state.is_changed = true;
+  peer.agreement_due = timing::never;
+  for (const auto& [node, other] : state.peers) {
+    if (other.is_suspected) check(node, now);
+  }
+}
+
+void Peers::on_request_sent(NodeId to, Time now) {
+  Peer& peer = at(to);
+  peer.requested_at = now;
+  peer.agreement_due = timing::never;
+  if (!peer.is_suspected) peer.reply_due = std::min(peer.reply_due, now + timeout(peer));
+}
+
+void Peers::on_unreachable(const Shared<std::vector<NodeId>>& reported) {
+  if (reported ? *reported == state.unreachable : state.unreachable.empty()) return;
+  state.unreachable = reported ? *reported : std::vector<NodeId>();
+  state.is_changed = true;
+}
+
+void Peers::check(NodeId node, Time now) {
+  Peer& peer = at(node);
+  if (peer.reply_due != timing::never) return;
+  const Time earliest = peer.requested_at ? *peer.requested_at + timeout(peer) : now;
+  peer.agreement_due = std::min(peer.agreement_due, earliest);
+}
+
+std::size_t Peers::settle(Time now) {
+  std::size_t retries = 0;
+  for (auto& [node, peer] : state.peers) {
+    if (peer.reply_due <= now) {
+      peer.reply_due = timing::never;
+      if (std::exchange(peer.is_last_chance, true)) {
+        suspect(node, peer);
+        continue;
+      }
+      BRUIT_MARK("rounds.P1.retries-a-request");
+      ++retries;
+      request(node);
+    } else if (peer.agreement_due <= now) {
+      peer.agreement_due = timing::never;
+      request(node);
+    }
+  }
+  if (state.search_at <= now) search(now);
+  if (std::exchange(state.is_changed, false)) {
+    choose_hub();
+    update_search(now);
+  }
+  if (state.bridge && at(*state.bridge).reply_due == timing::never) {
+    BRUIT_MARK("rounds.P7.polls-a-bridge");
+    const Duration idle = std::min(now - state.news_at, timing::search_interval_max);
+    Time& due = at(*state.bridge).agreement_due;
+    due = std::min(due, now + std::max(idle, options_.budget.median / 2));
+  }
+  return retries;
+}
+
+void Peers::suspect(NodeId node, Peer& peer) {
+  BRUIT_MARK("rounds.P1.suspects-a-peer");
+  peer.is_suspected = true;
+  peer.agreement_due = timing::never;
+  peer.sends_bulk = false;
+  state.is_changed = true;
+  if (!peer.follows || members_.rank_of(node) <= members_.rank_of(self())) return;
+  const NodeId rank{members_.rank_of(node)};  // its own followers may be too quiet to notice
+  presume_followers(layout().first_child(rank), layout().child_count(rank));
+}
+
+template <typename Visit>
+void Peers::for_each_candidate(Visit&& visit) const {
+  const std::uint32_t own = members_.rank_of(self());
+  for (auto above = layout().parent({own}); above && above->index > 0;
+       above = layout().parent(*above)) {
+    if (!visit(members_.at(above->index))) return;
+  }
+  for (std::uint32_t rank = 0; rank < own && visit(members_.at(rank));) ++rank;
+}
+
+void Peers::choose_hub() {
+  const NodeId before = std::exchange(state.hub, self());
+  state.skipped.clear();
+  for_each_candidate([&](NodeId candidate) {
+    if (is_suspected(candidate)) state.skipped.push_back(candidate);
+    if (!is_suspected(candidate)) state.hub = candidate;
+    return is_root();
+  });
+  if (hub() == before) return;
+  state.unreachable.clear();
+  if (is_root()) {
+    BRUIT_MARK("rounds.P3.becomes-a-root");
+    presume_followers(members_.rank_of(self()) + 1, options_.fan_out);
+    return;
+  }
+  request(hub());
+  if (is_suspected(before)) probe_next_candidates();
+  if (before != self()) return;
+  const NodeId own{members_.rank_of(self())};
+  for (auto& [node, peer] : state.peers) {
+    if (!peer.hub && layout().parent({members_.rank_of(node)}) != own) peer.follows = false;
+  }
+}
+
+// The number of candidates doubles with each step, so a search takes logarithmic time.
+void Peers::probe_next_candidates() {
+  BRUIT_MARK("rounds.P3.probes-the-next-candidates");
+  std::size_t left = std::max<std::size_t>(3, state.skipped.size());
+  for_each_candidate([&](NodeId candidate) {
+    Peer& peer = at(candidate);
+    if (peer.is_suspected) return true;
+    peer.is_last_chance = true;
+    if (candidate != hub() && peer.reply_due == timing::never) request(candidate);
+    return --left > 0;
+  });
+}
+
+void Peers::update_search(Time now) {
+  const bool has_hub = !is_root() && at(hub()).reply_due == timing::never && requests_.empty();
+  std::vector<NodeId> targets;
+  state.bridge.reset();
+  state.has_followers = false;
+  for (auto& [node, peer] : state.peers) {
+    // A node suspects a peer only while it probes it, so that no suspicion goes stale.
+    const bool is_wanted = is_root() || peer.follows || has(state.skipped, node);
+    if (!members_.contains(node) || (has_hub && !is_wanted)) peer.is_suspected = false;
+    if (peer.is_suspected && is_wanted) targets.push_back(node);
+    state.has_followers = state.has_followers || peer.is_served();
+    const bool may_bridge = node != hub() && (is_root() || has(state.unreachable, node));
+    if (may_bridge && !peer.is_suspected && peer.hub && has(state.skipped, *peer.hub)) {
+      state.bridge = state.bridge.value_or(node);
+    }
+  }
+  if (is_root()) {
+    state.unreachable = state.bridge ? std::vector<NodeId>() : targets;
+  } else {
+    for (const NodeId node : state.unreachable) {
+      if (node != self() && members_.contains(node) && !has(targets, node)) targets.push_back(node);
+    }
+    std::ranges::sort(targets);
+  }
+  const bool has_new_target = !std::ranges::includes(state.targets, targets);
+  state.targets = std::move(targets);
+  if (!has_new_target) return;
+  state.search_began = now;
+  state.search_at = std::min(state.search_at, now + timeout(at(state.targets.front())));
+}
+
+void Peers::search(Time now) {
+  state.search_at = timing::never;
+  if (state.targets.empty()) return;
+  const NodeId target = state.targets[++state.search_turn % state.targets.size()];
+  request(target);
+  Peer& peer = at(target);
+  if (!peer.is_suspected && target != hub()) {
+    BRUIT_MARK("rounds.P6.probes-for-the-root");
+    peer.is_last_chance = true;
+  }
+  const Duration elapsed = now - state.search_began;
+  Duration wait = std::max(elapsed, timeout(peer));
+  if (is_root()) {
+    BRUIT_MARK("rounds.P4.probes-a-suspected-peer");
+    wait = std::min(wait, std::clamp(elapsed / timing::search_backoff, timing::search_interval,
+                                     timing::search_interval_max));
+  }
+  // At a slower pace the sweep does the same.
+  if (is_root() || wait < options_.sweep_interval) state.search_at = now + wait;
+}
+
+Time Peers::next_tick() const {
+  Time next = state.search_at;
+  for (const auto& [node, peer] : state.peers) {
+    next = std::min({next, peer.reply_due, peer.agreement_due});
+  }
+  return next;
+}
+
+}  // namespace bruit::core::rounds

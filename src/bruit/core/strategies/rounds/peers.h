@@ -1,0 +1,108 @@
+// Peers: failure detection and the choice of the hub, rules P1 to P7 of rounds.h.
+//
+// It decides to whom the node sends requests; the kernel sends them.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "bruit/core/ranking.h"
+#include "bruit/core/strategies/rounds/layout.h"
+#include "bruit/core/strategies/rounds/messages.h"
+#include "bruit/core/strategies/rounds/planner.h"
+#include "bruit/core/strategies/rounds/round_trips.h"
+
+namespace bruit::core::rounds {
+
+struct Peer {
+  RoundTrip round_trip;
+  std::optional<Time> stamp{};  // `sent_at` of its latest message, to be echoed
+  Time stamp_arrived{};
+  std::optional<NodeId> hub{};  // as it last reported
+  bool follows = false;         // it reported this node as its hub, or is presumed to
+
+  // Two timers that end in a request. Only the reply to the latest request clears the first. Only
+  // proof that the peer has this node's entries, or will ask for them, clears the second.
+  Time reply_due = timing::never;
+  Time agreement_due = timing::never;
+  std::optional<Time> requested_at{};
+  bool is_last_chance = false;  // it becomes suspected when `reply_due` passes
+  bool is_suspected = false;
+  bool sends_bulk = false;      // its replies are large, and may take long
+  bool awaits_scatter = false;  // it sends a request if the next scatter does not arrive
+
+  bool is_served() const { return follows && !is_suspected; }
+};
+
+class Peers {
+ public:
+  // Soft state: any contents are safe. Tests overwrite it.
+  struct State {
+    std::map<NodeId, Peer> peers;  // only those that the node has talked to
+    NodeId hub;
+    std::vector<NodeId> skipped;      // suspected candidates that come before the hub
+    std::vector<NodeId> unreachable;  // what the hub reports; at a root, what it reports
+    std::vector<NodeId> targets;      // of the search
+    Time search_began{};
+    Time search_at = timing::never;
+    std::uint64_t search_turn = 0;
+    std::optional<NodeId> bridge;
+    Time news_at{};
+    Duration patience{};  // the minimum timeout, from the latest RTT to any peer
+    bool has_followers = false;
+    bool is_changed = false;  // settle() has work to do
+  } state;
+
+  // `options` and `members` outlive it. `seed` spreads the searches of different nodes.
+  Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start);
+  void on_new_members();
+
+  NodeId self() const { return members_.self(); }
+  NodeId hub() const { return state.hub; }
+  bool is_root() const { return state.hub == self(); }
+  Peer& at(NodeId node);
+  Layout layout() const { return {members_.count(), options_.fan_out}; }
+  // The slowest hop that this node's rounds use.
+  Hop hop() const;
+  Duration timeout(const Peer& peer) const;
+  // Whether a peer may lack entries of this node, as far as the timers show.
+  bool is_unsettled() const;
+
+  Header header_for(NodeId to, Time now);
+  void on_message(NodeId from, const Header& header, Time now);
+  void on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now);
+  void on_request_sent(NodeId to, Time now);
+  void on_unreachable(const Shared<std::vector<NodeId>>& reported);
+  void request(NodeId node) {
+    if (node != self() && std::ranges::count(requests_, node) == 0) requests_.push_back(node);
+  }
+  // Has a request sent to `node`, at most once per timeout.
+  void check(NodeId node, Time now);
+
+  // Runs the timers and chooses the hub. Returns the number of requests that are retries.
+  std::size_t settle(Time now);
+  std::vector<NodeId> take_requests() { return std::exchange(requests_, {}); }
+  Time next_tick() const;
+
+ private:
+  // Calls visit(candidate) in the order of preference, until it returns false.
+  template <typename Visit>
+  void for_each_candidate(Visit&& visit) const;
+  bool is_suspected(NodeId node) const;
+  void presume_followers(std::uint32_t first, std::uint32_t count);
+  void suspect(NodeId node, Peer& peer);
+  void choose_hub();
+  void probe_next_candidates();
+  void update_search(Time now);
+  void search(Time now);
+
+  const RoundsOptions& options_;
+  const Ranking& members_;
+  Time start_;
+  std::vector<NodeId> requests_;
+};
+
+}  // namespace bruit::core::rounds

@@ -1,0 +1,71 @@
+// Every timing constant of `rounds` and of its kernel, with the effect of changing it. None of them
+// affects whether a value is delivered. The options that users set are in strategy_options.h.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+
+#include "bruit/core/time.h"
+
+namespace bruit::core::timing {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+// The deadline of a timer that is not running.
+inline constexpr Time never = Time::max();
+
+// --- Kernel ---
+
+// With fewer sweeps per horizon, contacts spread too slowly and K6 reports needless gaps.
+inline constexpr int sweeps_per_horizon = 32;
+// A catch-up sizes its replies to take about this long, and waits at least this long for one. A
+// longer time uses slow links better, but a failed peer then delays other catch-ups for longer.
+inline constexpr Duration catch_up_step = seconds(1);
+inline constexpr Duration catch_up_patience_max = seconds(10);
+// The size of the first reply of an exchange. Several peers may send the same entries in theirs.
+inline constexpr std::size_t first_reply_bytes = std::size_t{32} << 10;
+// Entries that overtook a missing one wait up to this size. Beyond it they are fetched again.
+inline constexpr std::size_t early_bytes_max = std::size_t{4} << 20;
+
+// --- Failure detection ---
+
+// What a reply may take beyond the measured RTT, or beyond the assumed one. Less slack detects
+// failures sooner and suspects busy machines more often.
+inline constexpr Duration timeout_slack = milliseconds(50);
+inline constexpr Duration timeout_slack_unmeasured = milliseconds(100);
+inline constexpr Duration timeout_variance_max = seconds(2);
+// A reply that took up to this long extends all timeouts, in case the latency has jumped.
+inline constexpr Duration patience_max = milliseconds(2500);
+// A root probes one suspected member per interval, so this bounds the time to notice a heal. The
+// interval grows to a 32nd of the length of the outage, up to the maximum.
+inline constexpr Duration search_interval = seconds(1);
+inline constexpr Duration search_interval_max = seconds(10);
+inline constexpr int search_backoff = 32;
+
+// --- Rounds ---
+
+// Shorter rounds would batch next to nothing, so nodes push their values directly instead.
+inline constexpr Duration period_min = milliseconds(10);
+// Jitter shortens the period by at most this factor. A larger one keeps more values in time.
+inline constexpr int period_shrink_max = 3;
+// How often the hub sends its digest while nodes push directly: the time to repair a lost push.
+inline constexpr Duration period_direct = seconds(2);
+// A gather aims to arrive this long before the flush. It covers the accuracy of timers.
+inline constexpr Duration early_arrival = milliseconds(2);
+// A margin up to this length is not worth a second gather in the same round.
+inline constexpr Duration margin_slight = milliseconds(8);
+// A follower acknowledges a scatter within two periods or this time, whichever is longer. A longer
+// wait lets more acknowledgements piggyback on gathers, and repairs a lost last scatter later.
+inline constexpr Duration ack_wait_min = seconds(1);
+// How often a node asks for the confirmation of its own entries while their number holds it up.
+inline constexpr Duration replication_poll = milliseconds(20);
+
+// --- RTT estimator ---
+
+// A sample that is this much beyond four deviations is an outlier.
+inline constexpr Duration rtt_outlier_slack = milliseconds(10);
+// The first samples are capped, because the peer may have been paused for hours.
+inline constexpr Duration rtt_first_sample_max = seconds(2);
+
+}  // namespace bruit::core::timing
