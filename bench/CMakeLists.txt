@@ -26,7 +26,7 @@ target_link_libraries(strategy_bench PRIVATE bruit_core benchmark::benchmark)
 
 # cmake --build build/release --target bench_rounds builds it and runs it.
 add_executable(rounds_bench rounds_bench.cpp)
-target_link_libraries(rounds_bench PRIVATE bruit_maelstrom benchmark::benchmark)
+target_link_libraries(rounds_bench PRIVATE bruit_broadcast_node benchmark::benchmark)
 add_custom_target(bench_rounds COMMAND rounds_bench --benchmark_min_time=2 USES_TERMINAL)
 
 # cmake --build build/release --target bench_workbench_cost builds it and runs it.

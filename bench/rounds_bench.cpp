@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "bruit/core.h"
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 
 namespace {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/maelstrom/broadcast_codec.h"
-#include "bruit/maelstrom/broadcast_node.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/codec.h"
 #include "fuzz/require.h"
 

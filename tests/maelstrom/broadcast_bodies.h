@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/codec.h"
 
 namespace bruit::maelstrom {

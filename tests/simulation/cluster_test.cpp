@@ -9,7 +9,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "bruit/maelstrom/broadcast_node.h"
+#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/kv.h"
 
 namespace bruit::simulation::cluster_test {

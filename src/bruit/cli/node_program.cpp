@@ -13,7 +13,7 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/help_formatter.h"
 #include "bruit/cli/output/terminal.h"
-#include "bruit/maelstrom/broadcast_node.h"
+#include "bruit/broadcast_node/broadcast_node.h"
 
 namespace bruit::cli {
 namespace {

@@ -43,15 +43,16 @@ Kind kind_of(const core::Message& message) {
     Kind operator()(const core::Rumor&) const { return {"rumor", 1}; }
     Kind operator()(const core::Batch& batch) const { return {"batch", size(batch.values)}; }
     Kind operator()(const core::Ack&) const { return {"ack"}; }
-    Kind operator()(const core::Gather& gather) const {
-      return {"gather", size(gather.sync.entries)};
+    Kind operator()(const core::rounds::Gather& gather) const {
+      return {"gather", size(gather.entries)};
     }
-    Kind operator()(const core::Scatter& scatter) const {
-      return {"scatter", size(scatter.sync.entries)};
+    Kind operator()(const core::rounds::Scatter& scatter) const {
+      return {"scatter", size(scatter.entries)};
     }
-    Kind operator()(const core::Hello& hello) const { return {"hello", size(hello.sync.entries)}; }
-    Kind operator()(const core::Push& push) const { return {"push", size(push.entries)}; }
-    Kind operator()(const core::Seek&) const { return {"seek"}; }
+    Kind operator()(const core::rounds::Push& push) const { return {"push", size(push.entries)}; }
+    Kind operator()(const core::rounds::Exchange& exchange) const {
+      return {"exchange", exchange.body.entries.size()};
+    }
   };
   return std::visit(Tell{count}, message);
 }

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "fuzz/rounds_messages.h"
 
 namespace bruit::core::binary_codec_test {

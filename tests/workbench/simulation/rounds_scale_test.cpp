@@ -11,7 +11,7 @@
 
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/core/strategies/rounds/planner.h"
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/simulation/simulation.h"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/maelstrom/broadcast_node.h"
+#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/maelstrom/run.h"
 
 namespace CLI {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 #include <utility>
 
@@ -73,15 +74,15 @@ void Invariants::violated(Invariant invariant, Time now, std::string what) {
 void Invariants::on_sent(const Packet& packet) {
   if (!packet.between_servers()) return;
   ++messages_;
-  if (packet.sent_at - last_cause_ > expectations_.silence && may_check_up(packet.sent_at)) {
-    ++check_ups_;
+  if (packet.sent_at - last_cause_ > expectations_.silence && may_send_when_idle(packet.sent_at)) {
+    ++idle_messages_;
   } else {
     last_sent_ = packet.sent_at;
   }
 }
 
-// Whether some node has had no news for so long that it may ask.
-bool Invariants::may_check_up(Time now) const {
+bool Invariants::may_send_when_idle(Time now) const {
+  if (expectations_.idle_rate.value_or(0) > 0) return true;
   if (!started_at_ || now - *started_at_ < check_up_after) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [&](const Node& node) {
     return now - node.last_news.value_or(*started_at_) >= check_up_after;
@@ -356,6 +357,28 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
   }
 }
 
+void Invariants::check_idle_traffic(Time now) {
+  report_.silent_after = std::max(last_sent_ - last_cause_, Duration::zero());
+  if (report_.silent_after > expectations_.silence) {
+    violated(Invariant::silence, last_sent_,
+             fmt::format("a node still sent {} after there was anything to tell; expected at most "
+                         "{}",
+                         text_of(report_.silent_after), text_of(expectations_.silence)));
+  }
+  if (idle_messages_ == 0) return;
+  const Duration idle = now - last_cause_ - expectations_.silence;
+  const double per_node =
+      static_cast<double>(expectations_.check_ups) +
+      expectations_.idle_rate.value_or(0) * std::chrono::duration<double>(idle).count();
+  const double limit = std::floor(per_node * static_cast<double>(nodes_.size()));
+  if (static_cast<double>(idle_messages_) > limit) {
+    violated(Invariant::silence, now,
+             fmt::format("nodes sent {} messages when the cluster was idle for {}; expected at "
+                         "most {:.0f}",
+                         idle_messages_, text_of(idle), limit));
+  }
+}
+
 InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTable& elements,
                                    Time now) {
   if (!started_at_) started_at_ = now;
@@ -369,20 +392,7 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   }
   if (relies_on_clients_) report_.component_progress.reset();
 
-  report_.silent_after = std::max(last_sent_ - last_cause_, Duration::zero());
-  if (report_.silent_after > expectations_.silence) {
-    violated(Invariant::silence, last_sent_,
-             fmt::format("a node still sent {} after there was anything to tell; expected at most "
-                         "{}",
-                         text_of(report_.silent_after), text_of(expectations_.silence)));
-  }
-  const std::uint64_t check_ups_most = expectations_.check_ups * nodes_.size();
-  if (check_ups_ > check_ups_most) {
-    violated(Invariant::silence, now,
-             fmt::format("nodes sent {} messages when they had heard nothing new for minutes; "
-                         "expected at most {}",
-                         check_ups_, check_ups_most));
-  }
+  check_idle_traffic(now);
   report_.pending_worst = nodes.pending_worst;
   if (expectations_.pending && nodes.pending_worst > *expectations_.pending) {
     violated(Invariant::bounds, now,

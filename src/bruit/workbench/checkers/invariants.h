@@ -13,9 +13,8 @@
 //   component progress  while nodes are cut off, dead or frozen: what one node has, all soon have
 //                       that it can still reach, through others if need be, in both directions
 //   budget              without faults, a value is everywhere soon after its acknowledgement
-//   silence             soon after the last broadcast, arrival or fault no node sends to another;
-//                       but once nodes have heard nothing new for two minutes, each may make sure
-//                       that nobody has died with something undone
+//   silence             soon after the last broadcast, arrival or fault the cluster is idle, and its
+//                       traffic stays within the idle rate
 //   bounds              what a node keeps for others stays below its limit, and so does the number
 //                       of messages between nodes in the whole run
 //
@@ -46,15 +45,19 @@ struct Expectations {
   // notice first.
   Duration failover_grace = std::chrono::seconds(1);
   std::optional<Duration> budget;
-  // Guess: a fifth of the quiet period remains in which there must be no message.
+  // How long after the last broadcast, arrival or fault the cluster counts as idle. The default
+  // leaves a fifth of the quiet period for the check.
   Duration silence = std::chrono::seconds(8);
-  // Most messages of each node, on average, after that and after two minutes without news: a
-  // question, an answer, and those that are passed on in a deep tree.
+  // Messages that each node of an idle cluster may send, on average, beyond `idle_rate`. With an
+  // idle rate of zero it may send them only after two minutes without a new value.
   std::uint64_t check_ups = 6;
   // Of Strategy::pending(), of each node.
   std::optional<std::size_t> pending;
   // Between nodes, as sent, in the whole run.
   std::optional<std::uint64_t> messages;
+  // Messages per node and second in an idle cluster. Unset means zero, but a simulation of `rounds`
+  // sets it to the rate of the sweep (simulation/time_needed.h).
+  std::optional<double> idle_rate{};
 };
 
 struct InvariantReport {
@@ -75,7 +78,7 @@ struct InvariantReport {
   // was ever cut off.
   std::optional<Duration> component_progress;
   // From the last broadcast, arrival or fault to the last message between nodes, without those
-  // that Expectations::check_ups allows.
+  // that an idle cluster may send.
   Duration silent_after{};
   std::size_t pending_worst = 0;
 
@@ -146,9 +149,10 @@ class Invariants final : public EventLog {
   // There is a reason to send from now on; or from then on, of what is known to come.
   void cause(Time now) {
     last_cause_ = std::max(last_cause_, now);
-    check_ups_ = 0;
+    idle_messages_ = 0;
   }
-  bool may_check_up(Time now) const;
+  bool may_send_when_idle(Time now) const;
+  void check_idle_traffic(Time now);
   void violated(Invariant invariant, Time now, std::string what);
   bool continues_last_read(std::uint32_t node, const ElementList& list);
   void check_read(std::uint32_t node, const ElementList& list, Time now);
@@ -178,7 +182,7 @@ class Invariants final : public EventLog {
   std::optional<Time> started_at_;
   Time last_sent_{};
   std::uint64_t messages_ = 0;   // between nodes
-  std::uint64_t check_ups_ = 0;  // of these, since the last cause
+  std::uint64_t idle_messages_ = 0;  // of these, since the last cause
   Time last_cause_{};            // last broadcast, arrival or end of a fault
 
   std::optional<FaultState> faults_;

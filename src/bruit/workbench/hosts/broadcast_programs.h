@@ -1,4 +1,4 @@
-// BroadcastPrograms: our own broadcast node as it is shipped (maelstrom/broadcast_node.h), with its
+// BroadcastPrograms: our own broadcast node as it is shipped (broadcast_node/broadcast_node.h), with its
 // lines and its codec. What in_process_host.h does with strategies as objects, several times slower
 // and as they run in earnest.
 #pragma once

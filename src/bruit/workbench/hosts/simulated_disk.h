@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "bruit/core/strategies/rounds/messages.h"
+#include "bruit/core/entry.h"
 #include "bruit/workbench/basics/disk_state.h"
 
 namespace bruit::workbench {

@@ -18,9 +18,11 @@ bool holds_values(std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// A run of consecutive values of one node, as `rounds` writes them.
+// A run of consecutive values of one node, as `rounds` writes them: with their ages as a fourth
+// item, or without them in traces of earlier wire versions.
 const json::array* values_of_run(const json::array& array) {
-  const bool is_run = array.size() == 3 && array[0].is_array() &&
+  const bool has_ages = array.size() == 4 && array[3].is_array();
+  const bool is_run = (array.size() == 3 || has_ages) && array[0].is_array() &&
                       array[0].get_array().size() == 2 && array[1].is_int64() &&
                       array[2].is_array();
   return is_run ? &array[2].get_array() : nullptr;

@@ -89,6 +89,11 @@ Expectations with_silence(const SimulationOptions& options) {
   if (expectations.silence == usual) {
     expectations.silence = std::max(usual, 4 * longest_way(options));
   }
+  if (!expectations.idle_rate && options.strategy.kind == core::StrategyKind::rounds) {
+    // A sweep is a request and a reply.
+    const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
+    expectations.idle_rate = 2 / interval.count();
+  }
   return expectations;
 }
 

@@ -15,7 +15,8 @@ Duration recovery_needed(const SimulationOptions& options);
 // options.test, with a longer recovery if it has the usual one (quiet_period) and needs more. Who
 // chose another has a reason.
 TestOptions with_recovery(const SimulationOptions& options);
-// options.expectations, with a longer time until silence in the same way.
+// options.expectations, with a longer time until silence in the same way, and with the idle rate of
+// the strategy unless one is set.
 Expectations with_silence(const SimulationOptions& options);
 
 }  // namespace bruit::workbench

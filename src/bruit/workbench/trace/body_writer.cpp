@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/network/client_codec.h"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/excerpt.h"
 

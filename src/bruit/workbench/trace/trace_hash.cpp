@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bruit/core/fnv.h"
-#include "bruit/core/strategies/rounds/described.h"
+#include "bruit/core/described.h"
 
 namespace bruit::workbench {
 namespace {
@@ -68,11 +68,13 @@ class MessageHash {
     hash_.add(static_cast<std::uint64_t>(number));
   }
   void add(const core::Value& value) const { hash_.add(value.hash()); }
-  void add(core::NodeId node) const { hash_.add(node.index); }
+  void add(core::NodeId node) const { hash_.add(node.bits()); }
   void add(Duration duration) const { add(duration.count()); }
   void add(Time time) const { add(time.time_since_epoch().count()); }
-  void add(const core::Entry& entry) const {
+  void add(const core::AgedEntry& aged) const {
+    const auto& [entry, age] = aged;
     const auto& [origin, sequence, value] = entry;
+    add(age);
     add(origin);
     add(sequence);
     add(value);

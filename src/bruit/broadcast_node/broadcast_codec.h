@@ -25,13 +25,14 @@ inline constexpr std::size_t broadcast_value_depth_limit = 64;
 // `field` if it is nested too deeply.
 core::Value to_value(const json::value& value, std::string_view field);
 
-// The types that decode_broadcast() understands.
+// The types that decode_broadcast() understands, or refuses as those of an earlier wire version.
 std::span<const std::string_view> broadcast_message_types();
 
 // Appends the members of the message's body, `type` included, without braces.
 void append_broadcast_members(const core::Message& message, std::string& out);
 
-// The inverse. Throws RpcError: malformed_request naming the field, not_supported for another type.
+// The inverse. Throws RpcError: malformed_request naming the field, not_supported for another type
+// or wire version.
 core::Message decode_broadcast(const Message& message);
 
 }  // namespace bruit::maelstrom

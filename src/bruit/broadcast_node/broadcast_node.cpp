@@ -1,11 +1,11 @@
-#include "bruit/maelstrom/broadcast_node.h"
+#include "bruit/broadcast_node/broadcast_node.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "bruit/core/value_set.h"
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/numbers/natural_order.h"
 
 namespace bruit::maelstrom {
@@ -243,11 +243,11 @@ void BroadcastNode::notice_what_was_lost() {
 void BroadcastNode::tell_of_budget() {
   if (std::exchange(budget_met_, strategy_->budget_met()) == strategy_->budget_met()) return;
   if (budget_met_) {
-    node_.log(LogLevel::info, "the latency budget can be kept again");
+    node_.log(LogLevel::info, "the latency budget is met again");
   } else {
     node_.log(LogLevel::warning,
-              "the latency budget cannot be kept: messages take longer than it allows; values are "
-              "sent the fastest way");
+              "the latency budget is not met: values arrive late, or the measured latency leaves "
+              "no time for rounds; check the network, or raise --max-latency and --median-latency");
   }
 }
 

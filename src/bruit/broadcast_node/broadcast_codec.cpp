@@ -1,4 +1,4 @@
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 
 #include <array>
 #include <utility>
@@ -6,7 +6,7 @@
 
 #include "bruit/maelstrom/errors.h"
 #include "bruit/maelstrom/json.h"
-#include "bruit/maelstrom/rounds_codec.h"
+#include "bruit/broadcast_node/rounds_codec.h"
 
 namespace bruit::maelstrom {
 namespace {
@@ -38,12 +38,16 @@ core::Message decode_ack(const json::object& body) {
   return core::Ack{required_unsigned(body, "id")};
 }
 
+constexpr std::size_t retired_kinds = 2;
 constexpr std::array kinds{
-    Kind{"rumor", decode_rumor},   Kind{"batch", decode_batch},     Kind{"ack", decode_ack},
-    Kind{"gather", decode_gather}, Kind{"scatter", decode_scatter}, Kind{"hello", decode_hello},
-    Kind{"push", decode_push},     Kind{"seek", decode_seek},
+    Kind{"rumor", decode_rumor},       Kind{"batch", decode_batch},
+    Kind{"ack", decode_ack},           Kind{"gather", decode_gather},
+    Kind{"scatter", decode_scatter},   Kind{"push", decode_push},
+    Kind{"exchange", decode_exchange}, Kind{"hello", refuse_retired_type},
+    Kind{"seek", refuse_retired_type},
 };
-static_assert(kinds.size() == std::variant_size_v<core::Message>, "every alternative has a form");
+static_assert(kinds.size() == std::variant_size_v<core::Message> + retired_kinds,
+              "every alternative has a form");
 
 constexpr auto types = [] {
   std::array<std::string_view, kinds.size()> names;

@@ -1,4 +1,4 @@
-#include "bruit/maelstrom/rounds_codec.h"
+#include "bruit/broadcast_node/rounds_codec.h"
 
 #include <concepts>
 #include <cstdint>
@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/core/strategies/rounds/described.h"
-#include "bruit/maelstrom/broadcast_codec.h"
+#include "bruit/core/described.h"
+#include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/errors.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/maelstrom/message.h"
@@ -17,8 +17,8 @@ namespace {
 
 // Whether the fields of a part lie beside those of the message that has it.
 template <typename T>
-inline constexpr bool lies_beside = std::same_as<T, core::Envelope> ||
-                                    std::same_as<T, core::Sync> || std::same_as<T, core::Standing>;
+inline constexpr bool lies_beside = 
+    std::same_as<T, core::rounds::Header> || std::same_as<T, core::anti_entropy::Exchange>;
 
 // --- Writing ---
 
@@ -45,6 +45,8 @@ class FieldWriter {
     return number == 0;
   }
   static bool is_absent(core::Duration duration) { return duration == core::Duration::zero(); }
+  static bool is_absent(core::Time) { return false; }
+  static bool is_absent(core::NodeId) { return false; }
   template <typename T>
   static bool is_absent(const std::optional<T>& optional) {
     return !optional;
@@ -65,7 +67,7 @@ class FieldWriter {
   void write(bool) { out_ += "true"; }  // false is absent
   void write(std::uint64_t number) { append_json_integer(number, out_); }
   void write(std::uint32_t number) { append_json_integer(std::uint64_t{number}, out_); }
-  void write(core::NodeId node) { write(node.index); }
+  void write(core::NodeId node) { write(node.bits()); }
   void write(core::Duration duration) {
     append_json_integer(static_cast<std::int64_t>(duration.count()), out_);
   }
@@ -101,21 +103,22 @@ class FieldWriter {
     }
     out_ += ']';
   }
-  void write(const std::vector<core::Entry>& entries) {
-    char separator = '[';
+  void write(const std::vector<core::AgedEntry>& entries) {
+    out_ += '[';
     core::for_each_run(entries, [&](auto first, auto last) {
-      out_ += separator;
-      out_ += '[';
-      write(first->origin);
+      out_ += first == entries.begin() ? "[" : ",[";
+      write(first->entry.origin);
       out_ += ',';
-      write(first->sequence);
-      for (char before = '['; first != last; ++first) {
-        out_ += before == '[' ? ",[" : ",";
-        out_ += first->value.bytes();
-        before = ',';
+      write(first->entry.sequence);
+      for (auto aged = first; aged != last; ++aged) {
+        out_ += aged == first ? ",[" : ",";
+        out_ += aged->entry.value.bytes();
+      }
+      for (auto aged = first; aged != last; ++aged) {
+        out_ += aged == first ? "],[" : ",";
+        write(aged->age);
       }
       out_ += "]]";
-      separator = ',';
     });
     out_ += ']';
   }
@@ -125,7 +128,8 @@ class FieldWriter {
 
 template <typename Message>
 void append(const Message& message, std::string& out) {
-  out.append("\"type\":\"").append(Message::name).append("\"");
+  out.append("\"type\":\"").append(Message::name).append("\",\"wire\":");
+  append_json_integer(json_wire_version, out);
   FieldWriter(out).members_of(message);
 }
 
@@ -178,7 +182,11 @@ class Reader {
     if (wide > std::numeric_limits<std::uint32_t>::max()) fail("below 4294967296");
     number = static_cast<std::uint32_t>(wide);
   }
-  void read(const json::value& value, core::NodeId& node) const { read(value, node.index); }
+  void read(const json::value& value, core::NodeId& node) const {
+    std::uint64_t bits = 0;
+    read(value, bits);
+    node = core::NodeId::from_bits(bits);
+  }
   void read(const json::value& value, core::Duration& duration) const {
     const auto* integer = value.if_int64();
     if (integer == nullptr) fail("made of nanoseconds");
@@ -216,27 +224,48 @@ class Reader {
     read(value, list);
     shared = core::Shared<std::vector<T>>(std::move(list));
   }
-  void read(const json::value& value, core::EntryList& shared) const {
-    std::vector<core::Entry> entries;
+  void read(const json::value& value, core::rounds::Entries& shared) const {
+    std::vector<core::AgedEntry> entries;
+    read(value, entries);
+    if (!entries.empty()) shared = core::rounds::Entries(std::move(entries));
+  }
+  void read(const json::value& value, std::vector<core::AgedEntry>& entries) const {
     for (const json::value& run : array_of(value)) {
       const json::array& parts = array_of(run);
-      if (parts.size() != 3) fail("made of [origin, sequence number, [values]]");
+      if (parts.size() != 4) fail("made of [origin, sequence number, [values], [ages]]");
       core::Origin origin;
       read(parts[0], origin);
       std::uint64_t sequence = 0;
       read(parts[1], sequence);
-      for (const json::value& item : array_of(parts[2])) {
-        entries.push_back({origin, sequence++, to_value(item, field_)});
+      const json::array& values = array_of(parts[2]);
+      const json::array& ages = array_of(parts[3]);
+      if (ages.size() != values.size()) fail("made of runs with one age for each value");
+      for (std::size_t i = 0; i < values.size(); ++i) {
+        core::Duration age{};
+        read(ages[i], age);
+        entries.push_back({{origin, sequence + i, to_value(values[i], field_)}, age});
       }
     }
-    if (!entries.empty()) shared = core::EntryList(std::move(entries));
   }
 
   std::string_view field_;  // of the message, for errors
 };
 
+void require_wire_version(const json::object& body) {
+  const bool has_version = body.contains("wire");
+  const std::uint64_t version = has_version ? required_unsigned(body, "wire") : 0;
+  if (version == json_wire_version) return;
+  throw RpcError(ErrorCode::not_supported,
+                 "the peer runs an incompatible version of bruit: it uses " +
+                     (has_version ? "wire version " + std::to_string(version)
+                                  : std::string("an earlier wire version")) +
+                     ", and this node uses version " + std::to_string(json_wire_version) +
+                     "; run the same release on all nodes");
+}
+
 template <typename Message>
 core::Message decode(const json::object& body) {
+  require_wire_version(body);
   Message message;
   Reader().members_of(body, message);
   return message;
@@ -244,16 +273,22 @@ core::Message decode(const json::object& body) {
 
 }  // namespace
 
-void append_members(const core::Gather& gather, std::string& out) { append(gather, out); }
-void append_members(const core::Scatter& scatter, std::string& out) { append(scatter, out); }
-void append_members(const core::Hello& hello, std::string& out) { append(hello, out); }
-void append_members(const core::Push& push, std::string& out) { append(push, out); }
-void append_members(const core::Seek& seek, std::string& out) { append(seek, out); }
+namespace rounds = core::rounds;
 
-core::Message decode_gather(const json::object& body) { return decode<core::Gather>(body); }
-core::Message decode_scatter(const json::object& body) { return decode<core::Scatter>(body); }
-core::Message decode_hello(const json::object& body) { return decode<core::Hello>(body); }
-core::Message decode_push(const json::object& body) { return decode<core::Push>(body); }
-core::Message decode_seek(const json::object& body) { return decode<core::Seek>(body); }
+void append_members(const rounds::Gather& gather, std::string& out) { append(gather, out); }
+void append_members(const rounds::Scatter& scatter, std::string& out) { append(scatter, out); }
+void append_members(const rounds::Push& push, std::string& out) { append(push, out); }
+void append_members(const rounds::Exchange& exchange, std::string& out) { append(exchange, out); }
+
+core::Message decode_gather(const json::object& body) { return decode<rounds::Gather>(body); }
+core::Message decode_scatter(const json::object& body) { return decode<rounds::Scatter>(body); }
+core::Message decode_push(const json::object& body) { return decode<rounds::Push>(body); }
+core::Message decode_exchange(const json::object& body) { return decode<rounds::Exchange>(body); }
+
+core::Message refuse_retired_type(const json::object& body) {
+  require_wire_version(body);
+  throw RpcError(ErrorCode::not_supported, "wire version " + std::to_string(json_wire_version) +
+                                               " has no message of this type");
+}
 
 }  // namespace bruit::maelstrom
