@@ -4,10 +4,10 @@
 #include <chrono>
 #include <cstring>
 #include <limits>
+#include <set>
 #include <string_view>
 #include <utility>
 
-#include "bruit/core/strategies/rounds/log.h"
 #include "bruit/journal/checksum.h"
 #include "bruit/journal/file_user.h"
 #include "bruit/journal/folder_lock.h"
@@ -226,7 +226,7 @@ std::vector<core::Entry> JournalFile::read() {
   try {
     check_pages();
     read_lives();
-    std::vector<std::vector<core::SequenceRange>> held(lives_.size());
+    std::vector<std::set<std::int64_t>> held(lives_.size());
     std::vector<core::Entry> entries;
     // Of a damaged file it may be any number.
     constexpr std::uint64_t reserved_most = 10'000'000;
@@ -248,7 +248,7 @@ std::vector<core::Entry> JournalFile::read() {
         throw Damage("entry " + std::to_string(position) + " is not what was written");
       }
       const auto place = static_cast<std::size_t>(life - 1);
-      if (!core::insert(held[place], static_cast<std::uint64_t>(sequence))) {
+      if (!held[place].insert(sequence).second) {
         throw Damage("entry " + std::to_string(position) + " is there twice");
       }
       ++lives_[place].values;
