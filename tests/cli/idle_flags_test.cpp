@@ -1,4 +1,4 @@
-// Flags that would change nothing: refused with what they need, but for those that Maelstrom takes.
+// Flags that would change nothing are refused, or only noted if Maelstrom or release 0.1 took them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,22 +20,10 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
     Words words;
     const char* said;
   } commands[] = {
-      {{"sim", "--seed", "1", "--region-latency", "9"},
-       "--region-latency: without effect: there is one region; expected --regions"},
-      {{"sim", "--seed", "1", "--regions", "2"},
-       "--regions: without effect: nothing tells regions apart; expected --region-latency"},
-      {{"sim", "--seed", "1", "--nemesis-interval", "3"}, "expected --nemesis"},
-      {{"sim", "--seed", "1", "--nemesis", "kill", "--nemesis-shape", "one"},
-       "expected --nemesis partition"},
-      {{"sim", "--seed", "1", "--latency-dist", "uniform"}, "expected --latency"},
-      {{"sim", "--seed", "1", "--strategy", "tree", "--fan-out", "3"},
-       "--fan-out: without effect: tree does not use it; expected --strategy rounds"},
       {{"sim", "--seed", "1", "--strategy", "flood", "--journal"}, "expected --strategy rounds"},
       {{"sim", "--seed", "1", "--sync", "9ms"}, "expected --journal"},
       {{"sim", "--seed", "1", "--seeds", "0..9"}, "--seed"},
-      {{"sim", "--topology", "line"}, "--topology"},
       {{"test", "--skip-waiting"}, "it is for programs; expected --bin"},
-      {{"test", "--region-latency", "9"}, "expected --regions"},
       {{"node", "--strategy", "flood", "--journal", "x"}, "expected --strategy rounds"},
       {{"explore", "--retry-first", "9ms"}, "expected --strategy reliable-flood or tree"},
       {{"explore", "--list", "--json", "x"}, "--list"},
@@ -50,6 +38,32 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
   }
 }
 
+TEST(IdleFlags, OfRelease01AreNotedWithWhatTheyNeed) {
+  const struct {
+    Words words;
+    const char* said;
+  } commands[] = {
+      {{"--region-latency", "9"},
+       "--region-latency: without effect: there is one region; expected --regions"},
+      {{"--regions", "2"},
+       "--regions: without effect: nothing tells regions apart; expected --region-latency"},
+      {{"--nemesis-interval", "3"}, "expected --nemesis"},
+      {{"--nemesis", "kill", "--nemesis-shape", "one"}, "expected --nemesis partition"},
+      {{"--latency-dist", "uniform"}, "expected --latency"},
+      {{"--strategy", "tree", "--fan-out", "3"},
+       "--fan-out: without effect: tree does not use it; expected --strategy rounds"},
+      {{"--topology", "line"}, "note: --topology: without effect: it is for programs"},
+      {{"--log-stderr"}, "note: --log-stderr: without effect: it is for programs"},
+  };
+  for (const auto& [words, said] : commands) {
+    Words line{"sim", "--seed", "1", "--time-limit", "3"};
+    line.insert(line.end(), words.begin(), words.end());
+    const Finished finished = run_bruit(line);
+    EXPECT_EQ(finished.code, 0) << testing::PrintToString(words);
+    EXPECT_THAT(finished.err, HasSubstr(said)) << testing::PrintToString(words);
+  }
+}
+
 TEST(IdleFlags, GiveWayToASchedule) {
   const TemporaryFolder folder;
   const std::string file = (folder.path() / "schedule").string();
@@ -58,8 +72,8 @@ TEST(IdleFlags, GiveWayToASchedule) {
     Words words{"sim", "--seed", "1", "--schedule", file};
     words.insert(words.end(), idle.begin(), idle.end());
     const Finished finished = run_bruit(words);
-    EXPECT_EQ(finished.code, 254);
-    EXPECT_THAT(finished.err, HasSubstr(idle.front() + ": without effect: "));
+    EXPECT_EQ(finished.code, 0) << finished.err;
+    EXPECT_THAT(finished.err, HasSubstr("note: " + idle.front() + ": without effect: "));
   }
 }
 

@@ -67,9 +67,7 @@ TEST(SimCommand, RefusesAFaultThatStandsTwice) {
 }
 
 TEST(SimCommand, TakesNoFlagThatDoesNothing) {
-  for (const char* flag : {"--strict", "--skip-waiting", "--log-net-send"}) {
-    EXPECT_EQ(sim({"--seed", "0", flag}).code, 254) << flag;
-  }
+  EXPECT_EQ(sim({"--seed", "0", "--skip-waiting"}).code, 254);
   EXPECT_THAT(sim({"--seed", "0", "--nemesis-shape", "one"}).out, HasSubstr(", partitions\n"));
 }
 

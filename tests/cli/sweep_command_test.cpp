@@ -149,16 +149,16 @@ TEST_F(SweepCommandTest, FilesNameTheBuild) {
   const std::string build = version.substr(6, version.size() - 7);
   EXPECT_THAT(build, testing::MatchesRegex(R"([0-9.]+\+([0-9a-f]{7,}(\.modified)?|unknown))"));
   const Whole all = whole();
-  EXPECT_THAT(all.csv, AllOf(HasSubstr(",build\n"), HasSubstr("," + build + "\n")));
+  EXPECT_THAT(all.csv, AllOf(HasSubstr(",build,"), HasSubstr("," + build + ",")));
   EXPECT_THAT(all.json, HasSubstr("\"build\":\"" + build + "\""));
   const Finished sim =
       shell(program("bruit") + " sim --challenge 3a --seeds 0..1 --json sim.json --csv sim.csv");
   EXPECT_EQ(sim.code, 0) << sim.err;
-  EXPECT_THAT(file("sim.csv"), AllOf(HasSubstr(",build\n"), HasSubstr("," + build + "\n")));
+  EXPECT_THAT(file("sim.csv"), AllOf(HasSubstr(",build,"), HasSubstr("," + build + ",")));
   EXPECT_THAT(file("sim.json"), HasSubstr("\"build\":\"" + build + "\""));
 }
 
-TEST_F(SweepCommandTest, PartsOfAnotherBuildAreRefusedWithBothBuilds) {
+TEST_F(SweepCommandTest, PartsOfAnotherBuildMergeUnderItsName) {
   shell(sweep + grid + " --parts parts --shard 0/2; " + sweep + grid +
         " --parts parts --shard 1/2");
   for (const auto& file : std::filesystem::directory_iterator(folder() / "parts")) {
@@ -166,11 +166,15 @@ TEST_F(SweepCommandTest, PartsOfAnotherBuildAreRefusedWithBothBuilds) {
     part.build = "0.0.1+abcdef123456";
     std::ofstream(file.path()) << workbench::to_text(part);
   }
-  const Finished merged = shell(sweep + " merge parts/*");
-  EXPECT_EQ(merged.code, 254);
-  const std::string version = shell(program("bruit") + " --version").out;
-  EXPECT_THAT(merged.err, AllOf(HasSubstr("written by bruit 0.0.1+abcdef123456;"),
-                                HasSubstr("this is " + version.substr(0, version.size() - 1))));
+  const Finished merged = shell(sweep + " merge parts/* --json - --csv merged.csv");
+  EXPECT_EQ(merged.code, 0) << merged.err;
+  EXPECT_THAT(merged.out, HasSubstr(R"("build":"0.0.1+abcdef123456")"));
+  EXPECT_THAT(file("merged.csv"), HasSubstr(",0.0.1+abcdef123456,"));
+
+  shell(sweep + grid + " --parts parts --shard 1/2");
+  const Finished mixed = shell(sweep + " merge parts/*");
+  EXPECT_EQ(mixed.code, 254);
+  EXPECT_THAT(mixed.err, HasSubstr("parts of different builds do not mix"));
 }
 
 TEST_F(SweepCommandTest, AShardMakesNoReport) {

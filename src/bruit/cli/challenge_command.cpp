@@ -234,7 +234,7 @@ struct ChallengeCommand {
       const auto idle =
           idle_test_flags(*command, options,
                           simulate ? FaultFlags::Nodes::strategies : FaultFlags::Nodes::programs);
-      if (!idle.empty()) throw idle.front();
+      for (const IdleFlag& flag : idle) note_or_refuse_idle_flag(flag);
       workbench::say("{} ({}): {}, {} operations/s, seed {}\n", challenge->name, challenge->title,
                      workbench::count_of(options.nodes.size(), "node"), options.rate, options.seed);
       outcomes.push_back({challenge, run_one(*challenge, options)});

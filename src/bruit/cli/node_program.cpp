@@ -49,7 +49,7 @@ void add_node_options(CLI::App& app, NodeProgramOptions& options) {
 }
 
 int run_node(const CLI::App& app, const NodeProgramOptions& options) {
-  check_strategy_options(app, options.strategy);
+  check_strategy_options(app, options.strategy, note_or_refuse_idle_flag);
   core::StrategyOptions strategy = options.strategy;
   strategy.incarnation = draw_incarnation();
   maelstrom::RunOptions run = options.run;

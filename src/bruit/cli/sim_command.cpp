@@ -33,6 +33,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/simulation/shrink.h"
 #include "bruit/workbench/simulation/simulation_batch.h"
+#include "bruit/workbench/trace/packet_printer.h"
 
 namespace bruit::cli {
 namespace {
@@ -158,6 +159,10 @@ struct SimCommand {
                                                 {"--shrink", shrunk_file}});
     if (!report_folder.empty()) make_output_folder("--report", report_folder);
     if (!schedule_file.empty()) write_schedule(chosen, range);
+    const bool logs_messages = chosen.test.log_net_send || chosen.test.log_net_recv;
+    if (logs_messages && (range.count() > 1 || !trace_file.empty())) {
+      workbench::say("note: --log-net-send and --log-net-recv need --seed and no --trace\n");
+    }
     const auto started = std::chrono::steady_clock::now();
     std::vector<SimulationResult> results;
     if (!trace_file.empty()) {
@@ -167,7 +172,10 @@ struct SimCommand {
       SimulationOptions single = chosen;
       single.test.seed = range.first;
       RunProgress progress(single.test.time_limit);
-      results.push_back(workbench::simulate(single, &progress));
+      workbench::PacketPrinter printer(single.test);
+      workbench::EventLog* log = &progress;
+      if (logs_messages) log = &printer;
+      results.push_back(workbench::simulate(single, log));
     } else {
       BatchProgress progress(range.count());
       results = workbench::simulate_seeds(

@@ -55,11 +55,13 @@ class ReportFlags {
                      ->type_name("FILE")
                      ->group(group);
     app.add_option("--x", plot_.x, "What is drawn to the right: a column of --csv, or a flag")
+        ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
         ->group(group);
     app.add_option("--y", plot_.y, "What is drawn upwards")
+        ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
@@ -142,21 +144,20 @@ struct MergeCommand {
     std::vector<SweepPart> parts;
     for (const std::string& name : files) {
       parts.push_back(workbench::parse_part(read_part(name), name));
-      if (parts.back().build != build_name()) {
-        throw std::invalid_argument(fmt::format(
-            "{}: written by bruit {}; this is bruit {}, and figures of different builds do not mix",
-            name, parts.back().build, build_name()));
-      }
     }
     std::vector<workbench::NumberedRun> runs = workbench::merge_parts(parts, files);
-    SweepGrid grid = make_grid(parts.front().flags);
+    SweepGrid grid =
+        make_grid(parts.front().flags,
+                  parts.front().of_release_0_1 ? GridRules::release_0_1 : GridRules::current);
     if (grid.points.size() != parts.front().points) {
       throw std::invalid_argument(fmt::format("{}: its flags span {} points, but it says {}",
                                               files.front(), grid.points.size(),
                                               parts.front().points));
     }
     report.check(grid);
-    report.report({std::move(grid), parts.front().seeds, runs});
+    const std::string& build = parts.front().build;
+    if (build != build_name()) workbench::say("note: these runs were made by bruit {}\n", build);
+    report.report({std::move(grid), parts.front().seeds, runs, build});
     return exit_code_of_all(runs);
   }
 };

@@ -77,7 +77,8 @@ struct TestCommand {
                                  "without a program only broadcast can be tested; give yours with "
                                  "--bin PROGRAM");
     }
-    workbench::SimulationOptions simulation = strategy.simulation(std::move(test));
+    workbench::SimulationOptions simulation =
+        strategy.simulation(std::move(test), {}, note_or_refuse_idle_flag);
     faults.apply_to(simulation.test, FaultFlags::Nodes::strategies);
     return simulation;
   }
@@ -88,9 +89,10 @@ struct TestCommand {
     for (const IdleFlag& idle : idle_test_flags(*app, test, nodes)) {
       if (std::find(idle_in_the_original.begin(), idle_in_the_original.end(), idle.flag) ==
           idle_in_the_original.end()) {
-        throw IdleFlag(idle);
+        note_or_refuse_idle_flag(idle);
+      } else {
+        say("note: {}\n", idle.what());
       }
-      say("note: {}\n", idle.what());
     }
   }
 

@@ -4,6 +4,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "bruit/core/member.h"
@@ -36,6 +37,10 @@ struct Entry {
   Origin origin;
   std::uint64_t sequence = 0;
   Value value;
+
+  // Outbox::delivered held plain values in release 0.1. These keep its loops compiling.
+  operator const Value&() const { return value; }
+  std::string_view bytes() const { return value.bytes(); }
 };
 // Shared between the copies of a message. Null means none; never empty.
 using EntryList = Shared<std::vector<Entry>>;

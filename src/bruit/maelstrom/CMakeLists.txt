@@ -14,6 +14,7 @@ bruit_library(bruit_maelstrom INSTALLED
   maelstrom/node_process.h
   maelstrom/random.h
   maelstrom/run.h
+  maelstrom/simulation.h
   maelstrom/storage.h
   maelstrom/task.h
   maelstrom/task_set.h

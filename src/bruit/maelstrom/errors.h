@@ -26,6 +26,8 @@ enum class ErrorCode : std::int64_t {
   txn_conflict = 30,
 };
 
+inline constexpr std::int64_t first_application_error = 1000;
+
 // Maelstrom's name of the code, for example "temporarily-unavailable"; "unknown" for any other.
 std::string_view to_string(ErrorCode code);
 

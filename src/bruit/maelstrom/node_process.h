@@ -44,11 +44,13 @@ Application application(Arguments... arguments) {
 template <typename Function>
 requires std::invocable<Function&, Node&> Application application(Function setup) {
   return [setup](Node& node) mutable -> std::shared_ptr<void> {
-    if constexpr (std::is_void_v<std::invoke_result_t<Function&, Node&>>) {
+    using Result = std::invoke_result_t<Function&, Node&>;
+    static_assert(!IsTask<Result>::value, "the set-up function cannot be a coroutine; spawn one");
+    if constexpr (std::is_convertible_v<Result, std::shared_ptr<void>>) {
+      return setup(node);
+    } else {
       setup(node);
       return nullptr;
-    } else {
-      return setup(node);
     }
   };
 }

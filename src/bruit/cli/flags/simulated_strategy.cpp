@@ -25,15 +25,16 @@ void SimulatedStrategy::add_to(CLI::App& app) {
                "Several times slower");
 }
 
-workbench::SimulationOptions SimulatedStrategy::simulation(
-    workbench::TestOptions test, const std::optional<core::Budget>& usual) const {
+workbench::SimulationOptions SimulatedStrategy::simulation(workbench::TestOptions test,
+                                                           const std::optional<core::Budget>& usual,
+                                                           OnIdleFlag on_idle) const {
   workbench::SimulationOptions options{.test = std::move(test), .strategy = strategy_};
   if (usual) {
     core::Budget& budget = options.strategy.rounds.budget;
     if (app_->count("--max-latency") == 0) budget.worst = usual->worst;
     if (app_->count("--median-latency") == 0) budget.median = usual->median;
   }
-  check_strategy_options(*app_, options.strategy);
+  check_strategy_options(*app_, options.strategy, on_idle);
   if (journal_ && through_codec_) {
     throw CLI::ValidationError("--journal", "needs strategies as nodes, without --through-codec");
   }

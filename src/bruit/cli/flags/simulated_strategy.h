@@ -5,6 +5,7 @@
 #include <CLI/App.hpp>
 #include <optional>
 
+#include "bruit/cli/flags/idle_flag.h"
 #include "bruit/core/strategy_options.h"
 #include "bruit/workbench/simulation/simulation.h"
 
@@ -19,7 +20,8 @@ class SimulatedStrategy {
   // A test of these nodes. What was not given of the budget is that of `usual`. Says on stderr if
   // the budget cannot be kept. Throws CLI::ValidationError, which names the flag.
   workbench::SimulationOptions simulation(workbench::TestOptions test,
-                                          const std::optional<core::Budget>& usual = {}) const;
+                                          const std::optional<core::Budget>& usual = {},
+                                          OnIdleFlag on_idle = refuse_idle_flag) const;
 
   // For programs, which take none of these flags. Throws CLI::ValidationError if one was given.
   void expect_none() const;

@@ -25,7 +25,7 @@ SimulationFlags::SimulationFlags(CLI::App& app) : app_(app) {
   faults_.add_to(app);
 }
 
-workbench::SimulationOptions SimulationFlags::options() const {
+workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const {
   workbench::TestOptions test;
   std::optional<core::Budget> budget;
   if (const auto* preset = workbench::find_challenge(challenge_)) {
@@ -38,10 +38,11 @@ workbench::SimulationOptions SimulationFlags::options() const {
                                "only broadcast can be simulated: that is what "
                                "strategies are for; test programs with --bin");
   }
-  workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget);
+  workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
-  const auto idle = idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies);
-  if (!idle.empty()) throw idle.front();
+  for (const IdleFlag& idle : idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies)) {
+    on_idle(idle);
+  }
   options.expectations = faults_.expectations();
   return options;
 }

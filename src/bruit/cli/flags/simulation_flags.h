@@ -22,9 +22,9 @@ class SimulationFlags {
   SimulationFlags(const SimulationFlags&) = delete;
   SimulationFlags& operator=(const SimulationFlags&) = delete;
 
-  // What was parsed. Throws CLI::ValidationError, which names the flag: IdleFlag (idle_flag.h) for
-  // one that makes no difference. Without --seed one is drawn.
-  workbench::SimulationOptions options() const;
+  // What was parsed. Throws CLI::ValidationError, which names the flag. Calls `on_idle` for each
+  // flag that makes no difference. Without --seed one is drawn.
+  workbench::SimulationOptions options(OnIdleFlag on_idle = note_or_refuse_idle_flag) const;
 
   const std::string& challenge() const { return challenge_; }  // empty if none was given
   const std::optional<std::uint64_t>& seed() const { return test_.seed(); }

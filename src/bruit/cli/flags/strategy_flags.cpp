@@ -29,7 +29,7 @@ std::vector<std::string_view> strategy_names() {
   return names;
 }
 
-void refuse_idle_flags(const CLI::App& app, core::StrategyKind chosen) {
+void report_idle_flags(const CLI::App& app, core::StrategyKind chosen, OnIdleFlag on_idle) {
   for (const CLI::Option* option : app.get_options()) {
     const std::string flag = option->get_name();
     if (option->count() == 0 || strategy_uses(chosen, flag)) continue;
@@ -40,8 +40,8 @@ void refuse_idle_flags(const CLI::App& app, core::StrategyKind chosen) {
     const char* const why = flag == "--journal" || flag == "--sync"
                                 ? "keeps no journal, since its nodes do not compare what they hold"
                                 : "does not use it";
-    throw IdleFlag(flag, fmt::format("{} {}; expected --strategy {}", core::to_string(chosen), why,
-                                     fmt::join(expected, " or ")));
+    on_idle({flag, fmt::format("{} {}; expected --strategy {}", core::to_string(chosen), why,
+                               fmt::join(expected, " or "))});
   }
 }
 
@@ -92,8 +92,9 @@ void add_strategy_options(CLI::App& app, core::StrategyOptions& options) {
       ->capture_default_str();
 }
 
-void check_strategy_options(const CLI::App& app, const core::StrategyOptions& options) {
-  refuse_idle_flags(app, options.kind);
+void check_strategy_options(const CLI::App& app, const core::StrategyOptions& options,
+                            OnIdleFlag on_idle) {
+  report_idle_flags(app, options.kind, on_idle);
   const std::pair<const char*, core::Duration> durations[] = {
       {"--flush-interval", options.flush_interval},
       {"--max-latency", options.rounds.budget.worst},

@@ -4,6 +4,7 @@
 #include <CLI/App.hpp>
 #include <string_view>
 
+#include "bruit/cli/flags/idle_flag.h"
 #include "bruit/core/strategy_options.h"
 #include "bruit/workbench/options/options.h"
 
@@ -14,8 +15,9 @@ namespace bruit::cli {
 void add_strategy_options(CLI::App& app, core::StrategyOptions& options);
 
 // What no flag can tell alone. To be called after the parse of `app`; throws CLI::ValidationError,
-// which names the flag: IdleFlag (idle_flag.h) for one that the strategy does not use.
-void check_strategy_options(const CLI::App& app, const core::StrategyOptions& options);
+// which names the flag. Calls `on_idle` for each flag that the strategy does not use.
+void check_strategy_options(const CLI::App& app, const core::StrategyOptions& options,
+                            OnIdleFlag on_idle);
 
 // Says on stderr if `rounds` will be late however well all goes.
 void warn_of_budget(const core::StrategyOptions& options, const workbench::TestOptions& test);

@@ -25,19 +25,12 @@ namespace {
 
 // A sweep has --seeds instead of a seed, and one workload. What is in a file the parts of a sweep
 // on many machines need not agree about. Of nodes only the number matters.
-constexpr std::array<std::string_view, 13> not_swept{"--help",
-                                                     "--seed",
-                                                     "--schedule",
-                                                     "--latency-matrix",
-                                                     "--workload",
-                                                     "--max-txn-length",
-                                                     "--max-writes-per-key",
-                                                     "--key-count",
-                                                     "--consistency-models",
-                                                     "--only-operations",
-                                                     "--node",
-                                                     "--nodes",
-                                                     "--nodes-file"};
+constexpr std::array<std::string_view, 17> not_swept{
+    "--help",       "--seed",           "--schedule",           "--latency-matrix",
+    "--workload",   "--max-txn-length", "--max-writes-per-key", "--consistency-models",
+    "--key-count",  "--node",           "--only-operations",    "--nodes",
+    "--nodes-file", "--strict",         "--log-net-send",       "--log-net-recv",
+    "--log-stderr"};
 
 constexpr const char* faults_description =
     "none, or faults joined by +: oneway, loss=P, duplicate=P, reorder, latency-jump, pause, kill, "
@@ -73,27 +66,41 @@ void append_word(std::vector<std::string>& words, const std::string& flag, std::
   words.push_back(flag + "=" + value);
 }
 
-workbench::SimulationOptions parse_words(std::vector<std::string> words) {
+bool of_strategy(const std::string& flag) {
+  return std::any_of(core::all_strategies.begin(), core::all_strategies.end(),
+                     [&](core::StrategyKind kind) { return !strategy_uses(kind, flag); });
+}
+
+// Strategies ignore --topology, but it remains an axis, as in release 0.1.
+void omit_idle_flag(const IdleFlag& idle) {
+  if (idle.flag != "--topology") throw idle;
+}
+
+void omit_as_release_0_1(const IdleFlag& idle) {
+  if (idle.flag != "--queue-limit" && of_strategy(idle.flag)) throw idle;
+}
+
+workbench::SimulationOptions parse_words(std::vector<std::string> words, GridRules rules) {
   CLI::App app;
   SimulationFlags flags(app);
   settle_options(app);
   words.emplace_back("--seed=0");            // a point has none; so that none is drawn
   std::reverse(words.begin(), words.end());  // as CLI11 wants it
   app.parse(words);
-  return flags.options();
+  return flags.options(rules == GridRules::current ? omit_idle_flag : omit_as_release_0_1);
 }
 
 // What is idle at a point is left out there, and has no value in `values`. `idle` gets the reason.
 workbench::SimulationOptions parse_point(const SweepFlagTexts& flags,
                                          std::vector<std::string>& values,
-                                         std::map<std::string, IdleFlag>& idle) {
+                                         std::map<std::string, IdleFlag>& idle, GridRules rules) {
   while (true) {
     std::vector<std::string> words;
     for (std::size_t i = 0; i < flags.size(); ++i) {
       if (!values[i].empty()) append_word(words, flags[i].first, values[i]);
     }
     try {
-      return parse_words(std::move(words));
+      return parse_words(std::move(words), rules);
     } catch (const IdleFlag& found) {
       idle.emplace(found.flag, found);
       for (std::size_t i = 0; i < flags.size(); ++i) {
@@ -112,11 +119,6 @@ std::vector<std::string> usual_values(const SweepFlagTexts& flags) {
     values.push_back(app.get_option(flag)->get_default_str());
   }
   return values;
-}
-
-bool of_strategy(const std::string& flag) {
-  return std::any_of(core::all_strategies.begin(), core::all_strategies.end(),
-                     [&](core::StrategyKind kind) { return !strategy_uses(kind, flag); });
 }
 
 // Combinations are numbered; the last list varies fastest.
@@ -189,7 +191,7 @@ std::vector<SweepSeries> series_along(const SweepGrid& grid,
   return all;
 }
 
-SweepGrid make_grid(const SweepFlagTexts& flags) {
+SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules) {
   std::vector<std::vector<std::string>> lists;
   std::size_t combinations = 1;
   for (const auto& [flag, text] : flags) {
@@ -217,14 +219,14 @@ SweepGrid make_grid(const SweepFlagTexts& flags) {
   std::set<std::string> used;            // at some point
   for (std::size_t number = 0; number < combinations; ++number) {
     std::vector<std::string> values = combination(lists, number);
-    SweepPoint point{.values = {}, .options = parse_point(flags, values, idle)};
+    SweepPoint point{.values = {}, .options = parse_point(flags, values, idle, rules)};
     for (std::size_t i = 0; i < flags.size(); ++i) {
       if (!values[i].empty()) used.insert(flags[i].first);
     }
     point.values.emplace_back(core::to_string(point.options.strategy.kind));
     for (const std::size_t list : axis_lists) point.values.push_back(values[list]);
     for (std::size_t i = 0; i < values.size(); ++i) {
-      if (values[i] == usual[i]) values[i].clear();
+      if (rules == GridRules::current && values[i] == usual[i]) values[i].clear();
     }
     values.push_back(point.values.front());
     if (!known.insert(std::move(values)).second) continue;
@@ -235,7 +237,7 @@ SweepGrid make_grid(const SweepFlagTexts& flags) {
     grid.points.push_back(std::move(point));
   }
   for (const auto& [flag, reason] : idle) {
-    if (!used.contains(flag)) throw IdleFlag(reason);
+    if (!used.contains(flag)) note_or_refuse_idle_flag(reason);
   }
   return grid;
 }

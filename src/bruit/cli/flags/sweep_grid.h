@@ -65,10 +65,17 @@ struct SweepSeries {
 std::vector<SweepSeries> series_along(const SweepGrid& grid,
                                       const std::function<bool(std::size_t axis)>& along);
 
+// Which combinations count as the same point. The runs in a part are numbered by these rules.
+enum class GridRules {
+  current,
+  release_0_1,  // Only the options that a strategy does not use make no difference.
+};
+
 // The first flag varies slowest. A point for each combination that differs in something: a flag
 // that is idle at a point (idle_flag.h) has no value there. Each value is expand_list()'s; in
 // --faults and --nemesis "+" joins faults and "none" is none. Throws CLI::Error or
-// std::invalid_argument with a text that names the flag; IdleFlag for one that is idle everywhere.
-SweepGrid make_grid(const SweepFlagTexts& flags);
+// std::invalid_argument with a text that names the flag; see idle_flag.h for one that is idle
+// everywhere.
+SweepGrid make_grid(const SweepFlagTexts& flags, GridRules rules = GridRules::current);
 
 }  // namespace bruit::cli

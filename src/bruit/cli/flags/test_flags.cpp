@@ -263,14 +263,14 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->transform(trimmed, "");
   app.add_option("--nodes-file", nodes_file_, "A file with a node's name in each line")
       ->check(CLI::ExistingFile);
-  add_chance_to(app);
+  app.add_option("--topology", topology_, "The neighbours that nodes are told of")
+      ->check(CLI::IsMember({"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}))
+      ->default_str("grid");
+  add_presentation_to(app);
 }
 
 void TestFlags::add_to(CLI::App& app) {
   add_broadcast_to(app);
-  app.add_option("--topology", topology_, "The neighbours that nodes are told of")
-      ->check(CLI::IsMember({"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}))
-      ->default_str("grid");
   app.add_option("--max-txn-length", max_txn_length_,
                  "txn-*: operations in a transaction, at most. Default: 4")
       ->check(whole_number(1, most_txn_operations));
@@ -288,7 +288,6 @@ void TestFlags::add_to(CLI::App& app) {
       "--skip-waiting", skip_waiting_,
       "Leave out the time in which every node only waits for messages: seconds become "
       "milliseconds. Nodes with timers get their time. Not for those that look at a clock");
-  add_conduct_to(app);
 }
 
 // Jepsen's flags for machines that are reached by ssh, which Maelstrom takes as well.

@@ -1,6 +1,7 @@
 // An aggregate as the JSON files of `bruit sim` and `bruit sweep` have it.
 #pragma once
 
+#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <optional>
 
@@ -10,5 +11,8 @@ namespace bruit::cli {
 
 // {"mean": …, "median": …, "worst": …, "best": …, "ci95": [low, high]}, or null.
 boost::json::value aggregate_json(const std::optional<workbench::Aggregate>& aggregate);
+
+// Repeats "median", "p95", "p99" and "max" under their keys of release 0.1: "0.5" to "1".
+boost::json::object with_quantile_aliases(boost::json::object quantiles);
 
 }  // namespace bruit::cli

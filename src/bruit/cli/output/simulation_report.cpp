@@ -63,7 +63,7 @@ json::object quantiles_json(const AggregateQuantiles& quantiles) {
   for (std::size_t point = 0; point < quantiles.size(); ++point) {
     object[workbench::simulation_point_names[point]] = aggregate_json(quantiles[point]);
   }
-  return object;
+  return with_quantile_aliases(std::move(object));
 }
 
 const char* csv_validity(workbench::Validity validity) {
@@ -233,7 +233,12 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
   }
   csv +=
       ",converged_after_last_heal_ms,backlog_after_last_heal_ms,component_progress_ms,silent_after_"
-      "ms,trace_hash,build\n";
+      "ms,trace_hash,build";
+  // The names of release 0.1 come last, so that the other columns keep their positions.
+  for (const char* name : {"stable", "propagation"}) {
+    for (const double point : simulation_points) csv += fmt::format(",{}_{}_ms", name, point);
+  }
+  csv += '\n';
   for (const auto& result : results) {
     const auto servers = result.net.servers.msg_count;
     const auto all = result.net.all().msg_count;
@@ -243,17 +248,19 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
         result.invariants.total(), result.operations, result.broadcasts, servers, all,
         csv_cell(ratio(servers, result.operations)), csv_cell(ratio(all, result.operations)),
         csv_cell(ratio(servers, result.broadcasts)));
+    std::string quantile_cells;
     for (const auto& quantiles : {result.stable, result.propagation}) {
       for (std::size_t point = 0; point < simulation_points.size(); ++point) {
-        csv += ',';
-        if (quantiles) csv += csv_cell((*quantiles)[point]);
+        quantile_cells += ',';
+        if (quantiles) quantile_cells += csv_cell((*quantiles)[point]);
       }
     }
-    csv += fmt::format(",{},{},{},{},{:016x},{}\n",
+    csv += fmt::format("{},{},{},{},{},{:016x},{}{}\n", quantile_cells,
                        csv_cell(result.invariants.converged_after_last_heal),
                        csv_cell(result.invariants.backlog_after_last_heal),
                        csv_cell(result.invariants.component_progress),
-                       csv_cell(result.invariants.silent_after), result.trace_hash, build_name());
+                       csv_cell(result.invariants.silent_after), result.trace_hash, build_name(),
+                       quantile_cells);
   }
   return csv;
 }
@@ -271,6 +278,7 @@ json::object simulation_json(const SimulationSummary& summary, workbench::SeedRa
           {"unknown_why", silences_json(summary)},
           {"lost", summary.lost},
           {"died", summary.died},
+          {"excused", summary.died},  // its name in release 0.1
           {"violations", summary.violations},
           {"failing_seeds", std::move(failing)},
           {"msgs_per_op",

@@ -13,7 +13,6 @@
 
 #include "bruit/cli/flags/value_list.h"
 #include "bruit/cli/output/aggregate_json.h"
-#include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/csv_cell.h"
 #include "bruit/cli/output/table.h"
 #include "bruit/workbench/basics/phrases.h"
@@ -35,7 +34,7 @@ struct Totals {
   std::uint64_t passed = 0;
   std::uint64_t unknown = 0;  // say nothing
   std::uint64_t lost = 0;
-  std::uint64_t died = 0;
+  std::optional<std::uint64_t> died = 0;  // unknown in parts of release 0.1
   std::uint64_t violations = 0;
   std::vector<std::uint64_t> failing_seeds;
   std::uint64_t trace_hash = 0;
@@ -54,7 +53,7 @@ Totals total(std::span<const NumberedRun> runs) {
       totals.failing_seeds.push_back(run.seed);
     }
     totals.lost += run.lost;
-    totals.died += run.died;
+    totals.died = totals.died && run.died ? std::optional(*totals.died + *run.died) : std::nullopt;
     totals.violations += run.violations;
     hashes.push_back(run.trace_hash);
   }
@@ -84,13 +83,28 @@ std::string cell(double figure) {
 
 std::string cell(const std::optional<double>& figure) { return figure ? cell(*figure) : "-"; }
 
+std::string died_cell(const Totals& totals, const char* if_unknown) {
+  return totals.died ? std::to_string(*totals.died) : if_unknown;
+}
+
+// Each figure has six columns.
+std::string aggregate_columns(std::string_view figure) {
+  return fmt::format(",{0}_mean,{0}_median,{0}_best,{0}_worst,{0}_ci95_low,{0}_ci95_high", figure);
+}
+
+std::string aggregate_cells(const std::optional<Aggregate>& aggregate) {
+  if (!aggregate) return ",,,,,,";
+  return fmt::format(",{},{},{},{},{},{}", aggregate->mean, aggregate->median, aggregate->best,
+                     aggregate->worst, aggregate->ci95_low, aggregate->ci95_high);
+}
+
 void add_totals(json::object& object, const Totals& totals) {
   object["runs"] = totals.runs;
   object["valid"] = totals.passed;
   object["failed"] = totals.failing_seeds.size();
   object["unknown"] = totals.unknown;
   object["lost"] = totals.lost;
-  object["died"] = totals.died;
+  object["died"] = totals.died ? json::value(*totals.died) : json::value(nullptr);
   object["violations"] = totals.violations;
 }
 
@@ -115,7 +129,7 @@ json::object point_json(const SweepResult& result, std::size_t point, bool with_
     for (const auto at : workbench::simulation_point_names) {
       quantiles[at] = figure(fmt::format("{}_{}_ms", kind, at));
     }
-    object[kind] = std::move(quantiles);
+    object[kind] = with_quantile_aliases(std::move(quantiles));
   }
   object["converged_after_last_heal"] = figure("converged_after_last_heal_ms");
   if (with_bound) {
@@ -223,7 +237,7 @@ std::string sweep_table(const SweepResult& result, bool with_bound) {
     row.push_back(std::to_string(at_point.passed));
     if (some_unknown) row.push_back(std::to_string(at_point.unknown));
     row.push_back(std::to_string(at_point.lost));
-    row.push_back(std::to_string(at_point.died));
+    row.push_back(died_cell(at_point, "-"));
     const auto messages = aggregate_of(result, point, "msgs_per_op_servers");
     row.push_back(messages ? cell(messages->mean) : "-");
     row.push_back(messages ? cell((messages->ci95_high - messages->ci95_low) / 2) : "-");
@@ -247,7 +261,7 @@ std::string sweep_table(const SweepResult& result, bool with_bound) {
       result.seeds.first, result.seeds.last, totals.passed, totals.failing_seeds.size(),
       totals.unknown == 0 ? std::string()
                           : fmt::format(", {} say nothing (unknown)", totals.unknown),
-      totals.lost, totals.died, totals.violations, totals.trace_hash,
+      totals.lost, died_cell(totals, "?"), totals.violations, totals.trace_hash,
       with_bound ? "; bound: no protocol needs fewer for that worst" : "", table.text());
 }
 
@@ -270,27 +284,27 @@ std::string sweep_csv(const SweepResult& result, bool with_bound) {
   std::string csv;
   for (const SweepAxis& axis : result.grid.axes) csv += axis.name + ",";
   csv += "runs,passed,unknown,lost,died,violations";
+  std::string alias_columns;  // They come last, so that the other columns keep their positions.
   for (const SweepFigure& figure : workbench::sweep_figures()) {
-    for (const char* of : {"mean", "median", "best", "worst", "ci95_low", "ci95_high"}) {
-      csv += fmt::format(",{}_{}", figure.name, of);
-    }
+    csv += aggregate_columns(figure.name);
+    const auto alias = workbench::figure_alias(figure.name);
+    if (alias) alias_columns += aggregate_columns(*alias);
   }
-  csv += with_bound ? ",lower_bound,trace_hash,build\n" : ",trace_hash,build\n";
+  csv += fmt::format("{},trace_hash,build{}\n", with_bound ? ",lower_bound" : "", alias_columns);
   for (std::size_t point = 0; point < result.grid.points.size(); ++point) {
     if (result.of_point(point).empty()) continue;
     for (const std::string& value : result.grid.points[point].values) csv += value + ",";
     const Totals totals = total(result.of_point(point));
     csv += fmt::format("{},{},{},{},{},{}", totals.runs, totals.passed, totals.unknown, totals.lost,
-                       totals.died, totals.violations);
+                       died_cell(totals, ""), totals.violations);
+    std::string alias_cells;
     for (const SweepFigure& figure : workbench::sweep_figures()) {
-      const auto aggregate = workbench::aggregate(result.of_point(point), figure);
-      csv += aggregate ? fmt::format(",{},{},{},{},{},{}", aggregate->mean, aggregate->median,
-                                     aggregate->best, aggregate->worst, aggregate->ci95_low,
-                                     aggregate->ci95_high)
-                       : ",,,,,,";
+      const auto cells = aggregate_cells(workbench::aggregate(result.of_point(point), figure));
+      csv += cells;
+      if (workbench::figure_alias(figure.name)) alias_cells += cells;
     }
     if (with_bound) csv += "," + csv_cell(bound_of(result, point));
-    csv += fmt::format(",{:016x},{}\n", totals.trace_hash, build_name());
+    csv += fmt::format(",{:016x},{}{}\n", totals.trace_hash, result.build, alias_cells);
   }
   return csv;
 }
@@ -301,7 +315,7 @@ std::string sweep_json(const SweepResult& result, bool with_bound,
   for (const auto& [flag, text] : result.grid.flags) {
     flags[flag.substr(flag.find_first_not_of('-'))] = text;
   }
-  json::object object{{"build", build_name()},
+  json::object object{{"build", result.build},
                       {"flags", std::move(flags)},
                       {"seeds", json::array{result.seeds.first, result.seeds.last}}};
   const Totals totals = total(result.runs);
@@ -314,6 +328,11 @@ std::string sweep_json(const SweepResult& result, bool with_bound,
   if (!fit_axis.empty()) {
     json::array lines;
     for (const SweepFit& fit : fits) lines.push_back(fit_json(fit));
+    for (const SweepFit& fit : fits) {
+      if (const auto alias = workbench::figure_alias(fit.figure)) {
+        lines.push_back(fit_json({fit.series, *alias, fit.line}));
+      }
+    }
     object["fit"] = json::object{{"along", fit_axis}, {"lines", std::move(lines)}};
   }
   object["trace_hash"] = fmt::format("{:016x}", totals.trace_hash);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bruit/cli/flags/sweep_grid.h"
+#include "bruit/cli/output/build_name.h"
 #include "bruit/workbench/sweep/line_fit.h"
 #include "bruit/workbench/sweep/lower_bound.h"
 #include "bruit/workbench/sweep/sweep.h"
@@ -20,6 +21,7 @@ struct SweepResult {
   SweepGrid grid;
   workbench::SeedRange seeds;
   std::vector<workbench::NumberedRun> runs;  // rising; an interrupted sweep lacks some
+  std::string build{build_name()};           // that made the runs
 
   std::span<const workbench::NumberedRun> of_point(std::size_t point) const;
   // Of the grid's points times the seeds.

@@ -1,5 +1,7 @@
 #include "bruit/workbench/sweep/sweep.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <stdexcept>
@@ -51,8 +53,7 @@ constexpr std::array figures{
                 }},
     SweepFigure{"lost_values",
                 [](const SweepRun& run) { return std::optional(static_cast<double>(run.lost)); }},
-    SweepFigure{"died_values",
-                [](const SweepRun& run) { return std::optional(static_cast<double>(run.died)); }},
+    SweepFigure{"died_values", [](const SweepRun& run) { return std::optional<double>(run.died); }},
 };
 
 }  // namespace
@@ -90,6 +91,23 @@ std::vector<NumberedRun> run_sweep(const SweepPlan& plan, Shard shard, unsigned 
 }
 
 std::span<const SweepFigure> sweep_figures() { return figures; }
+
+std::optional<std::string> figure_alias(std::string_view name) {
+  for (std::size_t point = 0; point < simulation_points.size(); ++point) {
+    const std::string suffix = fmt::format("_{}_ms", simulation_point_names[point]);
+    if (!name.ends_with(suffix)) continue;
+    name.remove_suffix(suffix.size());
+    return fmt::format("{}_{}_ms", name, simulation_points[point]);
+  }
+  return std::nullopt;
+}
+
+std::string resolve_figure_alias(std::string_view name) {
+  for (const SweepFigure& figure : figures) {
+    if (figure_alias(figure.name) == name) return std::string(figure.name);
+  }
+  return std::string(name);
+}
 
 std::size_t figure_index(std::string_view name) {
   const auto* const found =

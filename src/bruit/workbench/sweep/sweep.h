@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -33,7 +34,8 @@ struct SweepRun {
   std::uint64_t server_messages = 0;
   std::uint64_t all_messages = 0;
   std::uint64_t lost = 0;
-  std::uint64_t died = 0;  // values, with the only node that had them
+  // Values that died with the only node that had them. Release 0.1 did not store their number.
+  std::optional<std::uint64_t> died = 0;
   std::uint64_t violations = 0;
   std::optional<SimulationQuantiles> stable;
   std::optional<SimulationQuantiles> propagation;
@@ -76,6 +78,11 @@ struct SweepFigure {
 
 // All of them, always in the same order.
 std::span<const SweepFigure> sweep_figures();
+// Returns the name that release 0.1 had for a quantile, such as "stable_0.5_ms" for
+// "stable_median_ms". Other figures have no alias.
+std::optional<std::string> figure_alias(std::string_view name);
+// Returns the figure that has this alias, or `name` itself if it is not an alias.
+std::string resolve_figure_alias(std::string_view name);
 // The index in sweep_figures() of a name that exists.
 std::size_t figure_index(std::string_view name);
 

@@ -9,6 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <boost/json/value_to.hpp>
+#include <cctype>
 #include <limits>
 #include <map>
 #include <optional>
@@ -23,6 +24,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::uint64_t file_format = 3;  // a change that breaks old readers counts it up
+constexpr std::uint64_t file_format_of_0_1 = 1;
 constexpr std::array all_outcomes{SimulationOutcome::passed, SimulationOutcome::failed,
                                   SimulationOutcome::unknown, SimulationOutcome::ended_early};
 
@@ -44,7 +46,7 @@ json::object to_json(const NumberedRun& numbered) {
                       {"server_messages", run.server_messages},
                       {"all_messages", run.all_messages},
                       {"lost", run.lost},
-                      {"died", run.died},
+                      {"died", run.died ? json::value(*run.died) : json::value(nullptr)},
                       {"violations", run.violations},
                       {"stable", to_json(run.stable)},
                       {"propagation", to_json(run.propagation)},
@@ -115,7 +117,7 @@ SimulationOutcome outcome(const json::object& object) {
   return *found;
 }
 
-NumberedRun run(const json::value& value) {
+NumberedRun run(const json::value& value, bool of_release_0_1) {
   if (!value.is_object()) throw std::invalid_argument("a run is not an object");
   const json::object& object = value.get_object();
   NumberedRun result{.number = whole(object, "run"),
@@ -126,12 +128,13 @@ NumberedRun run(const json::value& value) {
                              .server_messages = whole(object, "server_messages"),
                              .all_messages = whole(object, "all_messages"),
                              .lost = whole(object, "lost"),
-                             .died = whole(object, "died"),
+                             .died = std::nullopt,
                              .violations = whole(object, "violations"),
                              .stable = quantiles(object, "stable"),
                              .propagation = quantiles(object, "propagation"),
                              .converged_after_last_heal = std::nullopt,
                              .trace_hash = whole(object, "trace_hash")}};
+  if (!of_release_0_1 && !member(object, "died").is_null()) result.run.died = whole(object, "died");
   const json::value& converged = member(object, "converged_after_last_heal");
   if (!converged.is_null()) {
     result.run.converged_after_last_heal =
@@ -145,11 +148,22 @@ SweepPart read(const json::value& value) {
     throw std::invalid_argument("this is not a part of a sweep");
   }
   const json::object& object = value.get_object();
-  if (whole(object, "bruit_sweep_part") != file_format) {
-    throw std::invalid_argument("another version of bruit wrote this part");
+  const std::uint64_t part_format = whole(object, "bruit_sweep_part");
+  if (part_format != file_format && part_format != file_format_of_0_1) {
+    throw std::invalid_argument(fmt::format(
+        "another version of bruit wrote this part, in format {}; merge it with that version",
+        part_format));
   }
   SweepPart part;
-  part.build = text(member(object, "build"), "\"build\"");
+  part.of_release_0_1 = part_format == file_format_of_0_1;
+  const std::string_view build_key = part.of_release_0_1 ? "version" : "build";
+  part.build = text(member(object, build_key), fmt::format("\"{}\"", build_key));
+  // The name is printed, and copied into CSV files without quoting.
+  if (!std::all_of(part.build.begin(), part.build.end(), [](unsigned char letter) {
+        return std::isalnum(letter) != 0 || letter == '.' || letter == '+' || letter == '-';
+      })) {
+    throw std::invalid_argument(fmt::format("\"{}\" is not a valid version of bruit", build_key));
+  }
   for (const json::value& flag : list(object, "flags")) {
     if (!flag.is_array() || flag.get_array().size() != 2) {
       throw std::invalid_argument("a flag is not a name and a value");
@@ -173,7 +187,9 @@ SweepPart read(const json::value& value) {
   if (part.seeds.last - part.seeds.first >= most || part.points > most || part.shard.count > most) {
     throw std::invalid_argument("the grid is too large");
   }
-  for (const json::value& each : list(object, "runs")) part.runs.push_back(run(each));
+  for (const json::value& each : list(object, "runs")) {
+    part.runs.push_back(run(each, part.of_release_0_1));
+  }
   const std::uint64_t all = part.points * part.seeds.count();
   std::uint64_t least = part.shard.index;
   for (const NumberedRun& each : part.runs) {
@@ -225,7 +241,9 @@ SweepPart parse_part(std::string_view text, const std::string& name) {
   }
   try {
     SweepPart part = read(std::get<json::value>(parsed));
-    if (!has_its_checksum(text)) throw std::invalid_argument("damaged: its checksum is wrong");
+    if (!part.of_release_0_1 && !has_its_checksum(text)) {
+      throw std::invalid_argument("damaged: its checksum is wrong");
+    }
     return part;
   } catch (const boost::system::system_error& error) {
     throw SweepPartError(fmt::format("{}: {}", name, error.code().message()));

@@ -21,6 +21,8 @@ struct SweepPart {
   Shard shard;
   // Rising, each one of the shard. All of them, unless the shard was interrupted.
   std::vector<NumberedRun> runs;
+  // Set by parse_part() for format 1, which has no checksum and numbers the points differently.
+  bool of_release_0_1 = false;
 };
 
 // A part that cannot be read or does not fit. what() says which file, what and where.
