@@ -10,6 +10,9 @@ from browser import contrast, set_viewport, wait_for
 class LivePageTests:
     """To be mixed into a TestCase that has `driver` and open_live(address_part), which opens the page."""
 
+    # Set by a test that makes the server reject a simulation, which the browser logs as a failed request.
+    expects_refusals = False
+
     def start(self, address_part=""):
         self.open_live(address_part)
         wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
@@ -223,24 +226,24 @@ class LivePageTests:
         self.assertNotIn(before.split("\n")[1], self.schedule(), "the faults of the new seed")
 
     def test_goes_on_after_a_schedule_that_is_refused(self):
+        self.expects_refusals = True
         self.start()
         self.set_time(3e6)
         self.choose_node(0)
         self.driver.execute_script("document.getElementById('schedule').value = 'nonsense'")
         self.js("document.getElementById('apply').click()")
         wait_for(self.driver, "document.getElementById('error').textContent !== ''", 30)
-        self.driver.get_log("browser")  # a server's refusal is logged as a failed request
         self.press("Kill")
         self.assertIn("kill n0", self.schedule())
 
     def test_says_what_is_wrong_with_what_was_asked_and_goes_on(self):
+        self.expects_refusals = True
         self.start()
         self.enter("nodes", "1000")
         wait_for(self.driver, "document.getElementById('error').textContent !== ''", 30)
         self.assertIn("expected a number from 1 to 100", self.text("#error"))
         self.after_new_run(lambda: self.enter("nodes", "5"))
         self.assertEqual(self.text("#error"), "")
-        self.driver.get_log("browser")  # a server's refusal is logged as a failed request
 
     def test_can_be_read(self):
         self.start("#left=batched-tree&right=tree")

@@ -43,7 +43,13 @@ class ServeTest(LivePageTests, unittest.TestCase):
         cls.folder.cleanup()
 
     def tearDown(self):
-        self.assertEqual(console_errors(self.driver), [])
+        # The page requests one simulation per cluster and shows the first refusal, so the second can be logged at any
+        # later time. Leaving the page keeps it out of the next test's log.
+        self.driver.get("about:blank")
+        errors = console_errors(self.driver)
+        if self.expects_refusals:
+            errors = [error for error in errors if not re.search(r"/api/simulate - .* status of 400", error["message"])]
+        self.assertEqual(errors, [])
 
     def open(self, path):
         self.driver.get(self.address + path)
@@ -102,6 +108,25 @@ class ServeTest(LivePageTests, unittest.TestCase):
             return window.asked; })()""")
         self.assertEqual(asked, 2, "one for each cluster")
         wait_for(self.driver, "window.asked === 4")
+
+    def test_goes_on_when_the_second_refusal_comes_late(self):
+        self.expects_refusals = True
+        self.start()
+        self.js("""(() => { const real = window.fetch; let calls = 0;
+            const released = new Promise((resolve) => { window.release = resolve; });
+            window.fetch = async (path, ...rest) => {
+              if (path !== '/api/simulate' || ++calls !== 2) return real(path, ...rest);
+              await released;
+              const response = await real(path, ...rest);
+              window.late = response.status;
+              return response;
+            }; })()""")
+        self.enter("nodes", "1000")
+        wait_for(self.driver, "document.getElementById('error').textContent !== ''", 30)
+        self.after_new_run(lambda: self.enter("nodes", "5"))
+        self.js("window.release()")
+        wait_for(self.driver, "window.late === 400", 30)
+        self.assertEqual(self.text("#error"), "")
 
     def test_compares_two_runs(self):
         self.open("/")
