@@ -156,6 +156,8 @@ gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "LargeClusters.*"
                      PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE)
 
+add_subdirectory(released)
+
 # Which room may use which, and how full one may be.
 add_test(NAME structure.rooms_use_only_what_their_readme_allows
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/structure/rooms.sh" "${PROJECT_SOURCE_DIR}/src/bruit"

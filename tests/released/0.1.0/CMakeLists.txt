@@ -1,0 +1,25 @@
+# The examples of release 0.1.0 and their tests, as a project outside the tree. PROGRAMS is programs.tar.gz, unpacked.
+cmake_minimum_required(VERSION 3.25)
+project(release_0_1 LANGUAGES CXX)
+enable_testing()
+
+find_package(bruit 0.1 REQUIRED)
+find_package(GTest REQUIRED)
+link_libraries(bruit::maelstrom bruit::core)
+include_directories("${PROGRAMS}")
+
+add_executable(consumer "${PROGRAMS}/tests/package/consumer/echo.cpp")
+target_precompile_headers(consumer PRIVATE <boost/json.hpp> <bruit/maelstrom/run.h>)
+file(GLOB examples "${PROGRAMS}/examples/*.cpp")
+foreach(example ${examples})
+  cmake_path(GET example STEM name)
+  add_executable(${name} "${example}")
+  target_precompile_headers(${name} REUSE_FROM consumer)
+endforeach()
+
+file(GLOB tests "${PROGRAMS}/tests/examples/*.cpp")
+add_executable(examples_test ${tests} documented.cpp)
+target_link_libraries(examples_test PRIVATE GTest::gtest_main)
+target_precompile_headers(examples_test PRIVATE <gtest/gtest.h> <boost/json.hpp>)
+add_test(NAME examples COMMAND examples_test)
+add_test(NAME echo COMMAND "${BRUIT}" test -w echo --bin $<TARGET_FILE:echo> --node-count 1 --time-limit 2 --rate 20)

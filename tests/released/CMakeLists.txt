@@ -1,0 +1,28 @@
+# What earlier releases offered and stored still works. See README.md.
+find_package(Python3 COMPONENTS Interpreter)
+if(Python3_FOUND)
+  add_test(NAME released.flags_routes_and_keys_remain
+    COMMAND "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/surface.py" $<TARGET_FILE:bruit> --check)
+  set_tests_properties(released.flags_routes_and_keys_remain PROPERTIES LABELS slow TIMEOUT 600 COST 20
+                       ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  add_test(NAME released.old_names_have_the_right_values
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/values_test.py" $<TARGET_FILE:bruit>)
+endif()
+
+file(GLOB checks CONFIGURE_DEPENDS "*/check.sh")
+foreach(check ${checks})
+  cmake_path(GET check PARENT_PATH release)
+  cmake_path(GET release FILENAME version)
+  add_test(NAME released.${version}.stored_data_opens COMMAND "${check}" "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  set_tests_properties(released.${version}.stored_data_opens PROPERTIES LABELS slow TIMEOUT 600)
+
+  if(NOT BRUIT_SANITIZE)  # The sanitizer would have to be in both projects.
+    add_test(NAME released.${version}.programs_build_and_run
+      COMMAND "${CMAKE_COMMAND}" "-DRELEASE=${release}" "-DBUILD=${PROJECT_BINARY_DIR}"
+              "-DWORK=${CMAKE_CURRENT_BINARY_DIR}/${version}" "-DCXX=${CMAKE_CXX_COMPILER}"
+              "-DCXX_FLAGS=${CMAKE_CXX_FLAGS}" "-DGENERATOR=${CMAKE_GENERATOR}"
+              -P "${CMAKE_CURRENT_SOURCE_DIR}/programs.cmake")
+    set_tests_properties(released.${version}.programs_build_and_run PROPERTIES LABELS slow TIMEOUT 1800 COST 100
+                         PROCESSORS 2 ENVIRONMENT CMAKE_BUILD_PARALLEL_LEVEL=1)
+  endif()
+endforeach()
