@@ -136,10 +136,10 @@ class ReportTest(unittest.TestCase):
             file.write(results)
         subprocess.run([BRUIT, "report", run], stdout=subprocess.PIPE, check=True, timeout=60)
         open_report(self.driver, os.path.join(run, "report.html"))
-        self.assertIn("Values not yet everywhere", self.text("#figures"))
-        self.assertIn("not yet everywhere", self.text("#slowest"))
+        self.assertIn("Values not yet on all nodes", self.text("#figures"))
+        self.assertIn("not yet on all nodes", self.text("#slowest"))
         self.driver.find_element(By.CSS_SELECTOR, "#slowest button").click()
-        self.assertIn("Not yet everywhere when the run ended early", self.text("#journey"))
+        self.assertIn("Not yet on all nodes when the run ended early", self.text("#journey"))
         self.assertNotRegex(self.text("main"), "(?i)lost (values|:)|never")
 
     def test_shows_only_messages_of_the_chosen_node_types_and_time(self):
@@ -177,7 +177,7 @@ class ReportTest(unittest.TestCase):
         box = self.driver.find_element(By.ID, "value-input")
         box.clear()
         box.send_keys("3", Keys.TAB)
-        self.assertIn("The journey of 3", self.text("#journey"))
+        self.assertIn("Propagation of 3", self.text("#journey"))
 
     def test_shows_a_message_under_the_pointer_and_keeps_it_when_clicked(self):
         self.open("partition")

@@ -40,7 +40,7 @@ TEST(CheckCommand, AnInvalidOneIsExplained) {
   EXPECT_THAT(finished.out, HasSubstr(":anomaly-types"));
   // Nothing is called lost that only an old state lacks.
   EXPECT_THAT(finished.err,
-              StartsWith("The consistency model strong-snapshot-isolation is broken"));
+              StartsWith("The consistency model strong-snapshot-isolation is violated"));
   EXPECT_THAT(finished.err, HasSubstr("though T2 had appended it and was acknowledged"));
 }
 
@@ -52,7 +52,7 @@ TEST(CheckCommand, ALogIsExplained) {
   EXPECT_EQ(lost.code, 1);
   EXPECT_THAT(lost.out, HasSubstr(":lost-write {:count 14"));
   EXPECT_THAT(lost.err, HasSubstr("put message 5 of key \"8\" at offset 4.\n"));
-  EXPECT_THAT(lost.err, HasSubstr("got the message at offset 15, and so has passed it."));
+  EXPECT_THAT(lost.err, HasSubstr("returned the later message at offset 15"));
 }
 
 TEST(CheckCommand, ADamagedLogHasItsPlace) {
@@ -76,7 +76,7 @@ TEST(CheckCommand, ADamagedLogHasItsPlace) {
 TEST(CheckCommand, OneWithoutAVerdict) {
   const Finished finished = check({"-w", "txn-list-append", recorded("txn-list-append-future")});
   EXPECT_EQ(finished.code, 2);
-  EXPECT_THAT(finished.err, HasSubstr("lists an element that no transaction appended"));
+  EXPECT_THAT(finished.err, HasSubstr("returned an element that no transaction appended"));
 }
 
 TEST(CheckCommand, AgainstOtherModels) {
@@ -96,8 +96,8 @@ TEST(CheckCommand, SaysOfAModelThatItForbidsNothing) {
   const Finished finished = check({"-w", "txn-list-append", recorded("txn-list-append-stale"),
                                    "--consistency-models", "linearizable,serializable,PRAM"});
   EXPECT_EQ(finished.code, 0);
-  EXPECT_THAT(finished.err, HasSubstr("note: Nothing that linearizable and PRAM forbid is looked "
-                                      "for, as in Maelstrom"));
+  EXPECT_THAT(finished.err, HasSubstr("note: Nothing that linearizable and PRAM forbid is "
+                                      "checked, as in Maelstrom"));
 }
 
 TEST(CheckCommand, AsJson) {

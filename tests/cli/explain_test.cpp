@@ -44,9 +44,9 @@ TEST_F(Explain, TellsOfTheWorstValuesWithoutAnArgument) {
   EXPECT_EQ(finished.code, 0) << finished.err;
   EXPECT_THAT(finished.out, StartsWith("The test is INVALID"));
   EXPECT_THAT(finished.out, HasSubstr("\n\nvalue 0: LOST"));
-  EXPECT_THAT(finished.out, HasSubstr("  n0     2 messages with the value went there, all lost\n"));
+  EXPECT_THAT(finished.out, HasSubstr("  n0     2 messages with the value sent to it, all lost\n"));
   EXPECT_THAT(finished.out,
-              HasSubstr("What was broken meanwhile:\n  0.000 s to 11.215 s  partition"));
+              HasSubstr("Faults during that time:\n  0.000 s to 11.215 s  partition"));
   EXPECT_THAT(finished.out, HasSubstr("\nvalue 3: LOST"));
 }
 
@@ -62,11 +62,12 @@ TEST(ExplainDeaths, ToldApartFromOtherLosses) {
                             "100", "--faults", "kill", "--strategy", "rounds", "--seed", "1"});
   const Finished tested = run.finish();
   EXPECT_EQ(tested.code, 1);
-  const std::string all = "All of them died with the only node that had them.";
+  const std::string all = "All of them disappeared in a crash of the only node that held them.";
   const std::string journal = "--journal prevents that.";
   EXPECT_THAT(tested.out + tested.err, AllOf(HasSubstr(all), HasSubstr(journal)));
   EXPECT_THAT(explain({"latest"}, run.store()).out,
-              AllOf(HasSubstr(all), HasSubstr("LOST; it died with the only node that had it")));
+              AllOf(HasSubstr(all),
+                    HasSubstr("LOST; it disappeared in a crash of the only node that held it")));
   EXPECT_THAT(read_file(run.run_folder() / "report.html"), HasSubstr(all));
 }
 

@@ -51,7 +51,7 @@ TEST_P(EachOddNode, IsRefusedIfStrict) {
   EXPECT_THAT(finished.err, HasSubstr(GetParam().strict));
 }
 
-constexpr const char* odd_id = "whose msg_id or in_reply_to is no 64-bit integer";
+constexpr const char* odd_id = "whose msg_id or in_reply_to is not a 64-bit integer";
 INSTANTIATE_TEST_SUITE_P(
     Nodes, EachOddNode,
     testing::Values(
@@ -61,10 +61,10 @@ INSTANTIATE_TEST_SUITE_P(
         OddNode{"float-ids", odd_id, "must be a signed 64-bit integer, not a number"},
         OddNode{"big-ids", odd_id, "must be a signed 64-bit integer, not a number beyond 64 bits"},
         OddNode{"no-type", "whose body has no type", "field \"body.type\" is missing"},
-        OddNode{"raw-tab", "no JSON by the book", "0x09, must be escaped in a string of JSON"},
-        OddNode{"latin-1", "no JSON by the book", "0xe9, is not UTF-8, which JSON must be"},
-        OddNode{"relay", "under a name that is not its own", "expected its own name \"n1\" as src"},
-        OddNode{"init-more", "with more than it must have", "\"type\": \"init_ok\""},
+        OddNode{"raw-tab", "of invalid JSON", "0x09, must be escaped in a string of JSON"},
+        OddNode{"latin-1", "of invalid JSON", "0xe9, is not UTF-8, which JSON must be"},
+        OddNode{"relay", "with another node's name as src", "expected its own name \"n1\" as src"},
+        OddNode{"init-more", "with unexpected fields", "\"type\": \"init_ok\""},
         OddNode{"without-interpreter", "without a first line such as #!",
                 "a script needs a first line such as #!"}),
     [](const auto& tested) {

@@ -22,22 +22,22 @@ std::string said_of(const std::string& node, const std::vector<std::string>& fla
 
 TEST(ToldMistake, NodesThatRefuseAllTheirReads) {
   EXPECT_THAT(said_of("refuses-reads", {"--node-count", "3"}),
-              HasSubstr("warning: n1 and n2 answered none of"));
+              HasSubstr("warning: n1 and n2 completed none of"));
 }
 
 TEST(ToldMistake, AListInTheList) {
   EXPECT_THAT(said_of("lists-a-list", {"--node-count", "1"}),
-              HasSubstr("The answers to reads have a list in the list"));
+              HasSubstr("The replies to reads contain a nested list"));
 }
 
 TEST(ToldMistake, AnAnswerToItself) {
   EXPECT_THAT(said_of("answers-itself", {"--node-count", "1"}),
-              HasSubstr("it answers itself: dest of an answer must be the src of the request"));
+              HasSubstr("it replies to itself: dest of a reply must be the src of the request"));
 }
 
 TEST(ToldMistake, AKeyThatWasWrittenAndIsDenied) {
   EXPECT_THAT(said_of("denies-a-key", {"-w", "lin-kv", "--node-count", "1", "--rate", "50"}),
-              HasSubstr("denied the value in"));
+              HasSubstr("returned no value in"));
 }
 
 }  // namespace

@@ -79,7 +79,8 @@ TEST(VirtualTest, SaysThatItTookTheDisksOfWhoeverWasAsked) {
       BruitCommand("test", {"--node-count", "2", "--time-limit", "5", "--rate", "20", "--journal",
                             "--schedule", schedule.string()})
           .finish();
-  EXPECT_THAT(finished.err, HasSubstr("whoever was asked for `broadcast`, or spoilt its disk"));
+  EXPECT_THAT(finished.err,
+              HasSubstr("every node that was sent `broadcast`, or corrupted its disk"));
 }
 
 TEST(VirtualTest, WaitsForValuesThatMayTakeLong) {

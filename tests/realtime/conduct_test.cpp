@@ -23,11 +23,11 @@ struct Case {
 };
 
 const Case cases[] = {
-    {"repeats-values", "warning: n0 listed a value more than once in ", 0, 1},
-    {"invents-values", "warning: n0 listed a value that nobody had broadcast in ", 0, 1},
-    {"loses-sight", "warning: n0 no longer listed ", 0, 1},
-    {"holds-back", "warning: n0 took long for ", 0, 1},
-    {"answers-nothing", "messages in answer to nothing they wait for; the first: ", 0, 1},
+    {"repeats-values", "warning: n0 returned a value more than once in ", 0, 1},
+    {"invents-values", "warning: n0 returned a value that was never broadcast in ", 0, 1},
+    {"loses-sight", "warning: n0 no longer returned ", 0, 1},
+    {"holds-back", "warning: n0 delayed ", 0, 1},
+    {"answers-nothing", "messages without a matching request; the first: ", 0, 1},
     {"answers-twice", "to c0, which waits for no more answers to `init`", 0, 1},
     {"adds-a-field", "to `broadcast`: broadcast_ok has a field \"status\" that it must not", 1, 1},
     {"omits-a-field",
@@ -35,8 +35,8 @@ const Case cases[] = {
      1},
     {"mistakes-a-type", "to `read`: expected type \"read_ok\", got \"read_reply\": {", 1, 1},
     // Remarks: no more of a failure than without.
-    {"is-late", "note: n0 gave 1 answer that nobody waited for any more; the first: ", 0, 0},
-    {"is-late", "note: n0 left 1 request without an answer; the first: `broadcast` at ", 0, 0},
+    {"is-late", "note: n0 sent 1 response after the client had timed out; the first: ", 0, 0},
+    {"is-late", "note: n0 left 1 request without a reply; the first: `broadcast` at ", 0, 0},
     {"cannot-read", "requests with an error; the first: `read`: [:not-supported \"read?\"]", 1, 1},
 };
 

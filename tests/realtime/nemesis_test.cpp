@@ -71,8 +71,8 @@ TEST(Nemesis, WhatANodeHasStoredIsThereAfterAKill) {
 TEST(Nemesis, ANodeIsNotSilentForWhatItWasAskedBeforeItWasKilled) {
   const ScheduledRun run("1s pause n1\n2900ms kill n1\n2950ms restart n1\n",
                          {"-w", "echo", "--bin", program("echo")});
-  EXPECT_THAT(run.finished.err, HasSubstr("killed or frozen by the test itself"));
-  EXPECT_THAT(run.finished.err, testing::Not(HasSubstr("lived, but left")));
+  EXPECT_THAT(run.finished.err, HasSubstr("killed or paused by an injected fault"));
+  EXPECT_THAT(run.finished.err, testing::Not(HasSubstr("kept running, but left")));
 }
 
 TEST(Nemesis, AFrozenNodeAnswersWhenItThaws) {

@@ -156,7 +156,7 @@ TEST(Simulation, FailsStrictlyForWhatIsOtherwiseAWarning) {
   forgetful.strict = true;
   const Runs runs = forgetful.run(Seeds{0, 9});
   ASSERT_FALSE(runs.passed());
-  EXPECT_THAT(runs.failed.front().what, HasSubstr("denied the value"));
+  EXPECT_THAT(runs.failed.front().what, HasSubstr("returned no value"));
   const Explored found = forgetful.hunt({.kill = true});
   EXPECT_FALSE(found.passed());
 }
@@ -171,7 +171,7 @@ TEST(Simulation, NodesHaveADiskThatOutlivesThem) {
   EXPECT_TRUE(runs.passed()) << runs;
 
   simulation.schedule = "5s kill n1\n5s wipe n1\n6s restart n1";
-  EXPECT_THAT(simulation.run(0).what, HasSubstr("given more than once"));
+  EXPECT_THAT(simulation.run(0).what, HasSubstr("returned more than once"));
   simulation.schedule = "5s disk n1 full";
   EXPECT_TRUE(simulation.run(0).passed) << simulation.run(0);
 }
@@ -187,7 +187,7 @@ TEST(Simulation, SaysWhatTheCheckerOfTheWorkloadFound) {
   const Simulation simulation{.program = application<Same>(), .workload = Workload::unique_ids};
   const RunResult run = simulation.run(1);
   EXPECT_FALSE(run.passed);
-  EXPECT_THAT(run.what, HasSubstr("1 id was given more than once"));
+  EXPECT_THAT(run.what, HasSubstr("1 ID was returned more than once"));
 }
 
 // An answer to `read` that may list a value twice.
@@ -336,7 +336,7 @@ TEST(Simulation, SaysWhyWhereNoValueCanBeFollowed) {
                               .workload = Workload::unique_ids,
                               .nodes = 1,
                               .schedule = "2s kill n0\n3s restart n0"};
-  EXPECT_THAT(simulation.record(1, store).explanation, HasSubstr("n0 gave it each time"));
+  EXPECT_THAT(simulation.record(1, store).explanation, HasSubstr("n0 returned it each time"));
   std::filesystem::remove_all(store);
 }
 
@@ -359,7 +359,7 @@ TEST(Simulation, SaysWhyWhereReadsListNothing) {
   std::filesystem::remove_all(store);
   const Simulation simulation{
       .program = application<Sum>(), .workload = Workload::g_counter, .nodes = 2};
-  EXPECT_THAT(simulation.record(1, store).explanation, HasSubstr("last reads are wrong"));
+  EXPECT_THAT(simulation.record(1, store).explanation, HasSubstr("final reads are wrong"));
   std::filesystem::remove_all(store);
 }
 

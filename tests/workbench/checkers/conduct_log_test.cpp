@@ -134,7 +134,7 @@ TEST(HeldBack, IsANodeThatOftenTakesAsLongAsAnotherNodeIsAway) {
   told.operation("broadcast", milliseconds(300));
   EXPECT_THAT(
       told.findings(),
-      ElementsAre("n0 took long for 3 acknowledgements: of 60 answers to `broadcast` the median "
+      ElementsAre("n0 delayed 3 acknowledgements: of 60 replies to `broadcast`, the median "
                   "took 199.0 ms and the slowest 300.0 ms from the request; expected less than "
                   "200 ms"));
   told.operation("broadcast", milliseconds(1));
@@ -145,7 +145,7 @@ TEST(HeldBack, IsToldOfReadsToo) {
   Told told(two_nodes());
   for (int i = 0; i < 3; ++i) told.operation("read", ConductLog::held_back_floor);
   ASSERT_EQ(told.findings().size(), 1U);
-  EXPECT_THAT(told.findings()[0], HasSubstr("n0 took long for 3 reads: of 3 answers to `read`"));
+  EXPECT_THAT(told.findings()[0], HasSubstr("n0 delayed 3 reads: of 3 replies to `read`"));
 }
 
 TEST(HeldBack, IsNoReproachToWhoWasFrozenMeanwhile) {
@@ -156,7 +156,7 @@ TEST(HeldBack, IsNoReproachToWhoWasFrozenMeanwhile) {
   }
   EXPECT_THAT(told.findings(), IsEmpty());
   for (int i = 0; i < 5; ++i) told.operation("read", std::chrono::seconds(1));
-  EXPECT_THAT(told.findings(), ElementsAre(HasSubstr("n0 took long for 5 reads")));
+  EXPECT_THAT(told.findings(), ElementsAre(HasSubstr("n0 delayed 5 reads")));
 }
 
 TEST(HeldBack, IsNoReproachWhereANodeMayHaveToAskOthers) {
@@ -239,7 +239,7 @@ TEST(ConductLog, WhoSendsWithoutEndIsSilentForThat) {
   }
   told.log.on_lapse(1, Lapse::silent, "it waits for something", Time{} + milliseconds(2));
   EXPECT_THAT(told.findings(),
-              ElementsAre(HasSubstr("it is busy sending 50 messages for each operation"),
+              ElementsAre(HasSubstr("it is busy sending 50 messages per operation"),
                           HasSubstr("n1 sent 50 messages to other nodes")));
 }
 
@@ -253,10 +253,10 @@ TEST(ConductLog, CountsBadAnswersAndKeepsTheFirstWithItsTime) {
   told.log.on_left_behind(std::nullopt, "process 12, `sleep`");
   EXPECT_THAT(
       told.findings(),
-      ElementsAre("n1 gave 1 answer against the protocol; the first: at 3.000 s, worse",
-                  "n1 sent clients 2 messages in answer to nothing they wait for; the first: at "
+      ElementsAre("n1 sent 1 response in violation of the protocol; the first: at 3.000 s, worse",
+                  "n1 sent clients 2 messages without a matching request; the first: at "
                   "1.234 s, what it was",
-                  "n0 gave 1 answer that nobody waited for any more; the first: at 4.000 s, slow",
+                  "n0 sent 1 response after the client had timed out; the first: at 4.000 s, slow",
                   "a node left 1 process behind; the first: process 12, "
                   "`sleep`"));
 }

@@ -65,14 +65,15 @@ TEST(Conduct, ListingAValueTwiceIsTold) {
   HistoryBuilder builder = two_values();
   builder.at(milliseconds(20)).invoke_read(2).read(2, {0, 1, 1, 0});
   builder.at(milliseconds(30)).invoke_read(2).read(2, {0, 1, 0});
-  EXPECT_THAT(told(builder), ElementsAre("n0 listed a value more than once in 2 reads; the first: "
-                                         "1, in a read of process 2 at 0.020 s"));
+  EXPECT_THAT(told(builder),
+              ElementsAre("n0 returned a value more than once in 2 reads; the first: "
+                          "1, in a read of process 2 at 0.020 s"));
 }
 
 TEST(Conduct, ListingWhatNobodyBroadcastIsTold) {
   HistoryBuilder builder = two_values();
   builder.at(milliseconds(20)).invoke_read(1).read(1, {0, 1, 7});
-  EXPECT_THAT(told(builder), ElementsAre("n1 listed a value that nobody had broadcast in 1 read; "
+  EXPECT_THAT(told(builder), ElementsAre("n1 returned a value that was never broadcast in 1 read; "
                                          "the first: 7, in a read of process 1 at 0.020 s"));
 }
 
@@ -80,7 +81,7 @@ TEST(Conduct, ListingAValueBeforeItsBroadcastBeganIsTold) {
   HistoryBuilder builder = two_values();
   builder.invoke_read(1).read(1, {2}).broadcast(OpType::invoke, 0, 2);
   ASSERT_EQ(told(builder).size(), 1U);
-  EXPECT_THAT(told(builder)[0], testing::StartsWith("n1 listed a value that nobody had"));
+  EXPECT_THAT(told(builder)[0], testing::StartsWith("n1 returned a value that was never"));
 }
 
 TEST(Conduct, ListingAValueWhoseBroadcastFailedIsFine) {
@@ -95,10 +96,10 @@ TEST(Conduct, AValueThatVanishesFromANodeIsToldOnceUntilItIsListedAgain) {
   builder.at(milliseconds(20)).invoke_read(0).read(0, {0, 1});
   for (int i = 0; i < 3; ++i) builder.at(milliseconds(30)).invoke_read(2).read(2, {1});
   EXPECT_THAT(told(builder),
-              ElementsAre("n0 no longer listed 1 value that had been listed before; the first: 0, "
-                          "listed at 0.020 s and missing at 0.030 s"));
+              ElementsAre("n0 no longer returned 1 value that earlier reads had returned; the "
+                          "first: 0, returned at 0.020 s and missing at 0.030 s"));
   builder.invoke_read(2).read(2, {0, 1}).invoke_read(2).read(2, {});
-  EXPECT_THAT(told(builder), ElementsAre(testing::StartsWith("n0 no longer listed 3 values ")));
+  EXPECT_THAT(told(builder), ElementsAre(testing::StartsWith("n0 no longer returned 3 values ")));
 }
 
 TEST(Conduct, WhatCameToNothingBecauseOfTheTestItselfIsSaidSo) {
@@ -123,20 +124,21 @@ TEST(Conduct, IsToldOnceForAllNodes) {
   const auto merged = merge_nodes(findings);
   ASSERT_EQ(merged.size(), 2U);
   EXPECT_EQ(describe(merged[0], names),
-            "both nodes listed a value more than once in 3 reads; the first (n0): 7");
+            "both nodes returned a value more than once in 3 reads; the first (n0): 7");
   const std::vector<Finding> silent{{Conduct::fell_silent, 0, 1, "it has closed its stdin"},
                                     {Conduct::fell_silent, 1, 2, ""}};
-  EXPECT_EQ(describe(merge_nodes(silent).front(), names),
-            "both nodes lived, but left the last 3 requests without an answer; n0: it has closed "
-            "its stdin");
+  EXPECT_EQ(
+      describe(merge_nodes(silent).front(), names),
+      "both nodes kept running, but left the last 3 requests without a reply; n0: it has closed "
+      "its stdin");
   const std::vector<Finding> lacking{{Conduct::last_read_lacks, 0, 4, "7"},
                                      {Conduct::last_read_lacks, 1, 5, "8"}};
-  EXPECT_EQ(
-      describe(merge_nodes(lacking).front(), names),
-      "both nodes lacked in the last read up to 5 values that another listed; the first (n0): 7")
+  EXPECT_EQ(describe(merge_nodes(lacking).front(), names),
+            "both nodes omitted up to 5 values in the final read that other nodes returned; the "
+            "first (n0): 7")
       << "some of them are the same";
   EXPECT_EQ(describe(merged[1], names),
-            "n1 listed a value that nobody had broadcast in 1 read; the first: 9");
+            "n1 returned a value that was never broadcast in 1 read; the first: 9");
 }
 
 TEST(Conduct, ANodeThatWasKilledMayForget) {
@@ -167,7 +169,7 @@ TEST(Conduct, AReadThatBeganBeforeAnotherEndedNeedNotListWhatThatDid) {
 TEST(Conduct, AProcessThatWasRetiredStillTalksToItsNode) {
   HistoryBuilder builder = two_values();
   builder.invoke_read(1).read(1, {0}).invoke_read(5).read(5, {});
-  EXPECT_THAT(told(builder), ElementsAre(testing::StartsWith("n1 no longer listed 1 value")));
+  EXPECT_THAT(told(builder), ElementsAre(testing::StartsWith("n1 no longer returned 1 value")));
 }
 
 TEST(Conduct, OfReadsThatShareTheirArraysIsTheSame) {
@@ -194,8 +196,8 @@ TEST(Conduct, ATimeoutAndAnErrorAreRemarksOnly) {
   ASSERT_EQ(timeout.size(), 1U);
   EXPECT_FALSE(is_breach(timeout[0].conduct));
   EXPECT_EQ(describe(timeout[0], names),
-            "n1 left 1 request without an answer; the first: `read` at 1.000 s; 5 s later its "
-            "client gave up");
+            "n1 left 1 request without a reply; the first: `read` at 1.000 s; 5 s later the client "
+            "timed out");
   history.ops.back().error = parse_edn("[:not-supported \"what?\"]");
   const auto error = check_conduct(history, cluster).sorted();
   ASSERT_EQ(error.size(), 1U);
@@ -212,7 +214,7 @@ TEST(Conduct, OnlyBreachesFailAndOnlyWithStrict) {
   const Finding remark{.conduct = Conduct::no_answer, .node = 0, .count = 1, .example = "late"};
   EXPECT_EQ(to_string(to_edn(std::vector{breach}, names, false)),
             R"({:count 1, :list ({:kind :phantom, :node "n1", :count 2, :breach? true, )"
-            R"(:what "n1 listed a value that nobody had broadcast in 2 reads; the first: 7"})})");
+            R"(:what "n1 returned a value that was never broadcast in 2 reads; the first: 7"})})");
   EXPECT_EQ(*to_edn(std::vector{breach, remark}, names, true).at("valid?"), Edn(false));
   EXPECT_EQ(*to_edn(std::vector{remark}, names, true).at("valid?"), Edn(true));
 }
@@ -259,7 +261,7 @@ TEST(Conduct, LastReadsThatDifferAreTold) {
   }
   ASSERT_EQ(lacks.size(), 1U);
   EXPECT_EQ(describe(lacks.front(), std::vector<std::string>{"n0", "n1", "n2"}),
-            "n1 lacked in the last read 2 values that another listed; the first: 2");
+            "n1 omitted 2 values in the final read that other nodes returned; the first: 2");
 }
 
 // What one of four clients does next; a read lists the values whose bits are set.

@@ -72,7 +72,7 @@ TEST_F(LinKvChecker, OfTwoSwapsFromOneValueItIsSaidThatOnlyOneCanHaveFoundIt) {
   op(OpType::ok, 1, "cas", "[0 [2 1]]");
   EXPECT_THAT(checked(),
               HasSubstr("\"key 0: a cas from 2 to 1 succeeded, but the register can only have held "
-                        "2 at that time if this one did not change it\""));
+                        "2 at that time if this cas did not change it\""));
 }
 
 TEST_F(LinKvChecker, WhatFailedDidNotHappenAndWhatIsUnknownMayHave) {

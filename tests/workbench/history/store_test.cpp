@@ -204,15 +204,15 @@ TEST_F(StoreTest, LeavesNothingBehindWhenTheWriterThrows) {
 TEST_F(StoreTest, SaysWhatCannotBeWrittenAndWhy) {
   std::ofstream(root().string()) << "a file";
   EXPECT_EQ(error_of([&] { Store::create(root(), "broadcast", start); }),
-            "cannot make the folder " + (root() / "broadcast").string() + ": Not a directory");
+            "cannot create the directory " + (root() / "broadcast").string() + ": Not a directory");
   EXPECT_EQ(error_of([&] { Store::create("/proc/nowhere", "broadcast", start); }),
-            "cannot make the folder /proc/nowhere/broadcast: No such file or directory");
+            "cannot create the directory /proc/nowhere/broadcast: No such file or directory");
 }
 
 TEST_F(StoreTest, SaysThatAFolderStandsWhereTheLinkShouldBe) {
   fs::create_directories(root() / "current");
   EXPECT_EQ(error_of([&] { Store::create(root(), "broadcast", start); }),
-            "cannot make the link " + (root() / "current").string() + ": Is a directory");
+            "cannot create the link " + (root() / "current").string() + ": Is a directory");
   EXPECT_EQ(names_in(root()), (std::set<std::string>{"broadcast", "current"}));
 }
 

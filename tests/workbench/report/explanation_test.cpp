@@ -97,26 +97,26 @@ TEST(Explanation, OfALateValueInWords) {
    0.003 s  acknowledged, after 3.0 ms
    0.500 s  the last read that misses it begins at n2 (process 6); 2 reads missed it since it was known
 
-How it came to n2, the last that got it:
-  n0 -> n2  sent 0.502 s (501 ms after n0 had it), received 0.602 s (100 ms on its way), message 5 `tell`
+Path to n2, the last node to receive the value:
+  n0 -> n2  sent 0.502 s (501 ms after n0 had it), received 0.602 s (100 ms in flight), message 5 `tell`
       before that, message 3 `tell`, sent 0.002 s, was lost
       before that, message 4 `tell`, sent 0.202 s, was lost
 
-Of 601 ms it lay 501 ms at n0 before it went on to n2, after 2 messages had been lost.
+Longest delay: 501 ms of 601 ms, queued on n0 before being sent to n2, after 2 messages had been lost.
 
-When each node had it (inferred from messages and reads), and how long after (-: before) it was known:
+Arrival at each node (inferred from messages and reads), and its delay after the value was known (negative: before):
   n0        0.001 s        -2 ms  from its client
   n1        0.101 s       +98 ms  from n0, message 2 `tell`
   n2        0.602 s      +599 ms  from n0, message 5 `tell`
-1 node never had it, as far as is known:
-  n3     nobody sent it a message with the value
-  The last message with it was sent at 0.502 s; nobody sent it again after that.
+1 node never received the value, according to the trace:
+  n3     no node sent it a message with the value
+  The last message with the value was sent at 0.502 s; no node retransmitted it afterwards.
 
 4 messages between nodes carried it, 2 of them lost:
   n0 -> n2  sent 0.002 s, lost 0.102 s, message 3 `tell`
   n0 -> n2  sent 0.202 s, lost 0.302 s, message 4 `tell`
 
-What was broken meanwhile:
+Faults during that time:
   0.001 s to 0.400 s  partition one n2 drop n0,n1; n0,n1 drop n2
 )");
 }
@@ -150,8 +150,8 @@ TEST(Explanation, OfALostValueSaysWhoNeverHadItAndWhatWasSentThere) {
   EXPECT_THAT(told.without, ElementsAre(2U, 3U));
   const std::string text = to_text(record, told);
   EXPECT_THAT(text, HasSubstr("value 7: LOST"));
-  EXPECT_THAT(text, HasSubstr("  n2     2 messages with the value went there, all lost\n"));
-  EXPECT_THAT(text, HasSubstr("  n3     nobody sent it a message with the value\n"));
+  EXPECT_THAT(text, HasSubstr("  n2     2 messages with the value sent to it, all lost\n"));
+  EXPECT_THAT(text, HasSubstr("  n3     no node sent it a message with the value\n"));
 }
 
 TEST(Explanation, OfAValueThatOneLastReadLacksDoesNotCallItLate) {
@@ -164,8 +164,8 @@ TEST(Explanation, OfAValueThatOneLastReadLacksDoesNotCallItLate) {
 )";
   const RunRecord record = record_of(trace);
   EXPECT_THAT(to_text(record, explain(record, element(record, "7"))),
-              testing::StartsWith("value 7: MISSING in the last read of n2 (process 2)\n"
-                                  "Maelstrom calls it only late, by 797 ms"));
+              testing::StartsWith("value 7: MISSING from the final read of n2 (process 2)\n"
+                                  "Maelstrom counts it only as late, by 797 ms"));
 }
 
 TEST(Explanation, OfAValueThatCameAndIsMissingAllTheSameBlamesTheNode) {
@@ -178,8 +178,8 @@ TEST(Explanation, OfAValueThatCameAndIsMissingAllTheSameBlamesTheNode) {
     return to_text(record, explain(record, element(record, "7")));
   };
   EXPECT_THAT(ending_before(R"({"at":800)"),
-              HasSubstr("n2 got it at 0.602 s, and its last read lacks it"));
-  EXPECT_THAT(ending_before(R"({"at":702)"), testing::Not(HasSubstr("got it at")));
+              HasSubstr("n2 received the value at 0.602 s, but its final read is missing it"));
+  EXPECT_THAT(ending_before(R"({"at":702)"), testing::Not(HasSubstr("received the value at")));
 }
 
 TEST(Explanation, OfAValueWithoutAnAnswerSaysThatNobodyKnows) {
@@ -188,8 +188,9 @@ TEST(Explanation, OfAValueWithoutAnAnswerSaysThatNobodyKnows) {
   EXPECT_EQ(told.outcome, Explanation::Outcome::never_read);
   const std::string text = to_text(record, told);
   EXPECT_THAT(text, HasSubstr("value 8: never read"));
-  EXPECT_THAT(text, HasSubstr("the run ended before the answer"));
-  EXPECT_THAT(text, HasSubstr("No message with it was recognised, and no read lists it."));
+  EXPECT_THAT(text, HasSubstr("the run ended before the reply"));
+  EXPECT_THAT(text,
+              HasSubstr("No message with the value was recognised, and no read returned it."));
 }
 
 TEST(Explanation, OfNodesThatSpeakACodeOfTheirOwnRestsOnReads) {
@@ -205,8 +206,8 @@ TEST(Explanation, OfNodesThatSpeakACodeOfTheirOwnRestsOnReads) {
   const Explanation told = explain(record, element(record, "7"));
   EXPECT_THAT(told.way, IsEmpty());
   const std::string text = to_text(record, told);
-  EXPECT_THAT(text, HasSubstr("How it came to n2 cannot be told: no message with it was recogn"));
-  EXPECT_THAT(text, HasSubstr("n2        0.700 s      +697 ms  listed in a read"));
+  EXPECT_THAT(text, HasSubstr("The path to n2 is unknown: no message with the value was recogn"));
+  EXPECT_THAT(text, HasSubstr("n2        0.700 s      +697 ms  returned by a read"));
 }
 
 TEST(Explanation, OfAValueThatNeverLeftItsNodeSaysSo) {
@@ -218,7 +219,7 @@ TEST(Explanation, OfAValueThatNeverLeftItsNodeSaysSo) {
 )";
   const RunRecord record = record_of(trace);
   const std::string text = to_text(record, explain(record, element(record, "7")));
-  EXPECT_THAT(text, HasSubstr("It never got beyond n0, as far as is known.\n"));
+  EXPECT_THAT(text, HasSubstr("The trace shows the value only on n0.\n"));
   EXPECT_THAT(text, HasSubstr("0 messages between nodes carried it, none was lost.\n"));
 }
 

@@ -231,14 +231,15 @@ TEST_F(JudgedText, SaysOfTransactionsAndLogsTooThatTooFewSucceeded) {
   const Judgement half =
       judge("txn-list-append", txns + "{:type :fail, :process 0, :value [[:r 1 nil]]}", total);
   EXPECT_EQ(validity_of(half.results), Validity::invalid);
-  EXPECT_EQ(half.words, "50 % of the operations succeeded; --availability asks for all.\n");
+  EXPECT_EQ(half.words, "50 % of the operations succeeded; --availability requires all.\n");
 
   const std::string none =
       "{:type :invoke, :process 0, :value [[:w 1 1]]}\n"
       "{:type :info, :process 0, :value [[:w 1 1]], :error :net-timeout}\n";
-  EXPECT_THAT(judge("txn-rw-register", none).words,
-              StartsWith("No `txn` succeeded, of 1 try. The first: process 0 was asked, and the "
-                         "client got no answer.\n\nNothing depends on anything else"));
+  EXPECT_THAT(
+      judge("txn-rw-register", none).words,
+      StartsWith("No `txn` succeeded in 1 attempt. First example: process 0 was sent the request, "
+                 "and the client received no reply.\n\nNo transaction depends on another"));
 
   const std::string log =
       "{:index 0, :time 1, :type :invoke, :process 0, :f :send, :value [[:send \"1\" 5]]}\n"
@@ -246,8 +247,8 @@ TEST_F(JudgedText, SaysOfTransactionsAndLogsTooThatTooFewSucceeded) {
       "{:index 2, :time 3, :type :invoke, :process 0, :f :poll, :value [[:poll]]}\n"
       "{:index 3, :time 4, :type :fail, :process 0, :f :poll, :value [[:poll]]}\n";
   const std::string words = judge("kafka", log, total).words;
-  EXPECT_THAT(words, StartsWith("No `poll` succeeded, of 1 try."));
-  EXPECT_THAT(words, HasSubstr("no client had seen it by the end"));
+  EXPECT_THAT(words, StartsWith("No `poll` succeeded in 1 attempt."));
+  EXPECT_THAT(words, HasSubstr("no client had polled it by the end"));
   EXPECT_THAT(words, HasSubstr("\n\n50 % of the operations succeeded"));
 }
 

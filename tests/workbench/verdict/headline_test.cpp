@@ -31,10 +31,9 @@ TEST(Headline, EachMissedLimitIsNamed) {
                     .worst_stable_latency = {}};
   EXPECT_THAT(
       missed_limits(headline, limits),
-      ElementsAre(
-          "Median of the stable latency: 459 ms; the challenge asks for less than 400 ms.",
-          "Maximum of the stable latency: not measured; the challenge asks for less than 600 "
-          "ms."));
+      ElementsAre("Median stable latency: 459 ms; the challenge requires less than 400 ms.",
+                  "Maximum stable latency: not measured; the challenge requires less than 600 "
+                  "ms."));
   EXPECT_THAT(missed_limits(headline, {}), IsEmpty());
 }
 

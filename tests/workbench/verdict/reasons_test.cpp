@@ -50,9 +50,9 @@ TEST(Reasons, ALostValueIsNamedWithItsStory) {
       reasons(Workload::broadcast, two_nodes({0, 1}, {1})),
       ElementsAre(
           "1 of 2 values was lost: 0.",
-          "Value 0: n0 acknowledged it at 0.100 s; the last to be asked, n1 at 0.400 s, did "
-          "not list it.",
-          "Values are missing in the last read of n1 (1); the other last reads have all."));
+          "Value 0: n0 acknowledged it at 0.100 s, but the last read, by n1 at 0.400 s, did not "
+          "return it.",
+          "Values are missing from the final read of n1 (1); the other final reads are complete."));
 }
 
 TEST(Reasons, WhoWasAskedBeforeAndAnsweredLaterMayHaveALostValue) {
@@ -62,8 +62,8 @@ TEST(Reasons, WhoWasAskedBeforeAndAnsweredLaterMayHaveALostValue) {
   builder.at(milliseconds(301)).invoke_read(1).read(1, {});
   builder.at(milliseconds(302)).read(0, {0});
   EXPECT_THAT(reasons(Workload::broadcast, builder),
-              Contains("Value 0: n0 acknowledged it at 0.100 s; the last to be asked, n1 at 0.301 "
-                       "s, did not list it."));
+              Contains("Value 0: n0 acknowledged it at 0.100 s, but the last read, by n1 at 0.301 "
+                       "s, did not return it."));
 }
 
 TEST(Reasons, ValuesThatDiedAreToldApart) {
@@ -73,22 +73,22 @@ TEST(Reasons, ValuesThatDiedAreToldApart) {
   const auto told = [&] { return reasons_of(Workload::broadcast, result, history, speakers); };
   result.set_full->died = {result.set_full->lost.front()};
   EXPECT_THAT(told(),
-              AllOf(Contains("1 of them died with the only node that had it."),
+              AllOf(Contains("1 of them disappeared in a crash of the only node that held it."),
                     Contains(StartsWith("Value 1: ")), Not(Contains(StartsWith("Value 0: ")))));
   result.set_full->died = result.set_full->lost;
-  EXPECT_THAT(told(), Contains("All of them died with the only node that had them."));
+  EXPECT_THAT(told(),
+              Contains("All of them disappeared in a crash of the only node that held them."));
 }
 
 TEST(Reasons, NodesThatTellNobodyAreRecognised) {
-  EXPECT_THAT(
-      reasons(Workload::broadcast, two_nodes({0}, {1})),
-      Contains("Each node lists only what its own clients gave it: no value was passed on to "
-               "another node."));
+  EXPECT_THAT(reasons(Workload::broadcast, two_nodes({0}, {1})),
+              Contains("Each node returns only the values of its own clients. Forward each value "
+                       "to the other nodes."));
 }
 
 TEST(Reasons, NodesThatListNothingAreRecognised) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({}, {})),
-              Contains("The last reads list nothing at all."));
+              Contains("The final reads are empty."));
 }
 
 TEST(Reasons, StringsInThePlaceOfNumbersAreRecognised) {
@@ -105,7 +105,7 @@ TEST(Reasons, StringsInThePlaceOfNumbersAreRecognised) {
   EXPECT_THAT(
       reasons_of(Workload::broadcast, check_history(Workload::broadcast, history), history,
                  speakers),
-      Contains("The reads list \"7\" in its place. \"7\" is a string; the number 7 was sent."));
+      Contains("The reads return \"7\" instead. \"7\" is a string; the number 7 was sent."));
 }
 
 // The last read of n2 was long ago, or there is none: nothing is said of it.
@@ -119,7 +119,8 @@ TEST(Reasons, OnlyReadsOfTheEndAreHeldAgainstEachOther) {
   builder.invoke_read(2).append(OpType::fail, {2}, "read", Nil{});
   EXPECT_THAT(
       reasons(Workload::broadcast, builder, three),
-      Contains("Values are missing in the last read of n1 (1); the other last reads have all."));
+      Contains(
+          "Values are missing from the final read of n1 (1); the other final reads are complete."));
 }
 
 TEST(Reasons, WhatOnceWasListedElsewhereWasPassedOn) {
@@ -128,7 +129,8 @@ TEST(Reasons, WhatOnceWasListedElsewhereWasPassedOn) {
   builder.invoke_read(1).read(1, {0}).invoke_read(0).read(0, {0}).invoke_read(1).read(1, {});
   EXPECT_THAT(
       reasons(Workload::broadcast, builder),
-      Contains("Values are missing in the last read of n1 (1); the other last reads have all."));
+      Contains(
+          "Values are missing from the final read of n1 (1); the other final reads are complete."));
 }
 
 HistoryBuilder ids(std::initializer_list<std::pair<std::int64_t, int>> given) {
@@ -143,24 +145,24 @@ HistoryBuilder ids(std::initializer_list<std::pair<std::int64_t, int>> given) {
 
 TEST(Reasons, AnIdThatSeveralGaveIsNamedWithAllWhoGaveIt) {
   EXPECT_THAT(reasons(Workload::unique_ids, ids({{0, 1}, {1, 1}, {0, 2}})),
-              ElementsAre("1 id was given more than once, of 3 answers.",
-                          "Id 1 was given 2 times: by n0 at 0.100 s and n1 at 0.100 s.",
-                          "The nodes count alike: an id needs something that differs from node to "
-                          "node, such as the node's name."));
+              ElementsAre("1 ID was returned more than once in 3 replies.",
+                          "ID 1 was returned 2 times: by n0 at 0.100 s and n1 at 0.100 s.",
+                          "The nodes generate the same sequence. Include something unique to the "
+                          "node in each ID, such as its name."));
   EXPECT_THAT(reasons(Workload::unique_ids, ids({{1, 1}, {1, 1}})),
-              Contains("n1 gave it each time: it repeats its own ids."));
+              Contains("n1 returned it each time, so that node repeats its own IDs."));
 }
 
 TEST(Reasons, AFewIdsThatRepeatTellHowTheyAreMade) {
   // One of many, but the first of each node.
   EXPECT_THAT(reasons(Workload::unique_ids, ids({{0, 1}, {1, 1}, {0, 2}, {0, 3}, {0, 4}, {0, 5}})),
-              Contains(HasSubstr("The nodes count alike")));
+              Contains(HasSubstr("The nodes generate the same sequence")));
   HistoryBuilder drawn = ids({{0, 1}, {0, 2}, {0, 3}, {0, 4}, {0, 5}});
   drawn.at(milliseconds(900)).append(OpType::ok, {1}, "generate", Edn(3));
-  EXPECT_THAT(reasons(Workload::unique_ids, drawn), Contains(HasSubstr("drawn by chance")));
+  EXPECT_THAT(reasons(Workload::unique_ids, drawn), Contains(HasSubstr("more random bits")));
   HistoryBuilder clock = ids({{0, 1}, {0, 2}, {0, 3}, {0, 4}, {0, 5}});
   clock.at(milliseconds(310)).append(OpType::ok, {1}, "generate", Edn(3));
-  EXPECT_THAT(reasons(Workload::unique_ids, clock), Contains(HasSubstr("made of the time")));
+  EXPECT_THAT(reasons(Workload::unique_ids, clock), Contains(HasSubstr("IDs are timestamps")));
 }
 
 TEST(Reasons, AProcessThatWentOnAsAnotherIsNoOtherNode) {
@@ -170,7 +172,7 @@ TEST(Reasons, AProcessThatWentOnAsAnotherIsNoOtherNode) {
   builder.append(OpType::invoke, {2}, "generate", Nil{});
   builder.append(OpType::ok, {2}, "generate", Edn(1));
   EXPECT_THAT(reasons(Workload::unique_ids, builder, Speakers()),
-              Not(Contains(HasSubstr("The nodes count alike"))));
+              Not(Contains(HasSubstr("The nodes generate the same sequence"))));
 }
 
 TEST(Reasons, ACounterIsToldWithWhatWasExpected) {
@@ -185,10 +187,11 @@ TEST(Reasons, ACounterIsToldWithWhatWasExpected) {
   }
   EXPECT_THAT(
       reasons(Workload::g_counter, builder),
-      ElementsAre("2 of 2 last reads are wrong: all additions come to 7, and n0 read 3 and n1 "
-                  "read 4.",
-                  "Each read what its own clients had added: additions are not passed on, or "
-                  "not counted in."));
+      ElementsAre(
+          "2 of 2 final reads are wrong: the sum of all additions is 7, but n0 read 3 and n1 "
+          "read 4.",
+          "Each node returned only its own clients' additions. Replicate the additions and include "
+          "them in reads."));
 }
 
 // What one addition comes to at two nodes, at the end of a test.
@@ -208,12 +211,12 @@ TEST(Reasons, ACounterThatIsRightAtOneNodeIsNotWrongBeforeItIsPassedOn) {
       "The nodes disagree about the sum.";
   EXPECT_THAT(
       of_last_reads(3, 3, 0),
-      ElementsAre("1 of 2 last reads is wrong: all additions come to 3, and n1 read 0.", disagree));
+      ElementsAre("1 of 2 final reads is wrong: the sum of all additions is 3, but n1 read 0.",
+                  disagree));
   // Nor does a node that heard nothing leave out what is negative.
   EXPECT_THAT(of_last_reads(-3, -3, 0), Contains(disagree));
-  EXPECT_THAT(of_last_reads(3, 6, 6),
-              Contains("All last reads agree: additions were lost, or counted twice, before they "
-                       "were passed on."));
+  EXPECT_THAT(of_last_reads(3, 6, 6), Contains("All final reads agree, so additions were lost or "
+                                               "counted twice before they were replicated."));
 }
 
 TEST(Reasons, ACounterOfWhichOneNodeDidNotAnswerMayBeRightThere) {
@@ -221,13 +224,15 @@ TEST(Reasons, ACounterOfWhichOneNodeDidNotAnswerMayBeRightThere) {
   builder.append(OpType::invoke, {0}, "add", Edn(3)).append(OpType::ok, {0}, "add", Edn(3));
   builder.append(OpType::invoke, {1}, "read", Nil{}, true);
   builder.append(OpType::ok, {1}, "read", Edn(0), true);
-  EXPECT_THAT(reasons(Workload::g_counter, builder),
-              ElementsAre("The last read is wrong: all additions come to 3, and n1 read 0."));
+  EXPECT_THAT(
+      reasons(Workload::g_counter, builder),
+      ElementsAre("The final read is wrong: the sum of all additions is 3, but n1 read 0."));
 }
 
 TEST(Reasons, OfAnAdditionThatMayHaveHappenedOneOrTheOtherSumIsRight) {
-  EXPECT_THAT(of_last_reads(3, 3, 6, OpType::info),
-              Contains("1 of 2 last reads is wrong: all additions come to 0 or 3, and n1 read 6."));
+  EXPECT_THAT(
+      of_last_reads(3, 3, 6, OpType::info),
+      Contains("1 of 2 final reads is wrong: the sum of all additions is 0 or 3, but n1 read 6."));
 }
 
 // What `bruit check` sees of a history: in files additions are elements.
@@ -242,10 +247,10 @@ TEST(Reasons, ACounterIsToldAlikeFromAFile) {
   builder.append(OpType::invoke, {0}, "add", Edn(5)).append(OpType::ok, {0}, "add", Edn(5));
   builder.append(OpType::invoke, {0}, "read", Nil{}, true);
   builder.append(OpType::ok, {0}, "read", Edn(3), true);
-  const auto expected = ElementsAre(
-      "The last read is wrong: all additions come to 5, and n0 read 3.",
-      "The first wrong read: n0 read 3 at 0.000 s, where additions came to 5. Since its last right "
-      "answer it had acknowledged 5 at 0.000 s.");
+  const auto expected =
+      ElementsAre("The final read is wrong: the sum of all additions is 5, but n0 read 3.",
+                  "First wrong read: n0 read 3 at 0.000 s, when the sum of the additions was 5. "
+                  "Since its last correct read, it had acknowledged 5 at 0.000 s.");
   EXPECT_THAT(reasons(Workload::g_counter, builder), expected);
   const History file = read_back(builder.history());
   EXPECT_THAT(
@@ -260,8 +265,8 @@ TEST(Reasons, AKeyWhoseSearchGaveUpIsNotCalledWrong) {
     builder.append(OpType::info, {process}, "write", parse_edn("[0 1]"));
   }
   EXPECT_THAT(reasons(Workload::lin_kv, builder),
-              ElementsAre("Nobody knows whether the key is linearizable. The search gave up: more "
-                          "than 256 operations are open at once."));
+              ElementsAre("It is unknown whether the key is linearizable. The search reached its "
+                          "limit: more than 256 operations are open at once."));
 }
 
 TEST(Reasons, AnEchoIsShownBesideWhatWasSent) {
@@ -270,39 +275,41 @@ TEST(Reasons, AnEchoIsShownBesideWhatWasSent) {
   builder.append(OpType::ok, {0}, "echo", parse_edn("{:type \"echo_ok\", :echo \"bye\"}"));
   EXPECT_THAT(
       reasons(Workload::echo, builder),
-      ElementsAre("1 of 1 message did not come back as it was sent.",
-                  "The first: n0 was sent \"hello\" at 0.000 s and the client got \"bye\"."));
+      ElementsAre(
+          "1 of 1 message did not return as it was sent.",
+          "First example: n0 was sent \"hello\" at 0.000 s and the client received \"bye\"."));
 }
 
 TEST(Reasons, AnEchoThatNeverCameIsToldToo) {
   HistoryBuilder builder;
   builder.append(OpType::invoke, {0}, "echo", Edn("hello"));
   EXPECT_THAT(reasons(Workload::echo, builder),
-              ElementsAre("1 of 1 message did not come back as it was sent."));
+              ElementsAre("1 of 1 message did not return as it was sent."));
 }
 
 TEST(Reasons, WithoutAClusterProcessesAreNamed) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({0, 1}, {1}), Speakers()),
-              Contains(HasSubstr("the last to be asked, process 1 at 0.400 s, ")));
+              Contains(HasSubstr("the last read, by process 1 at 0.400 s, ")));
 }
 
 TEST(Reasons, AKindOfOperationThatNeverSucceedsIsShownWithItsFirstAnswer) {
   HistoryBuilder builder;
   builder.invoke_read(1).append(OpType::fail, {1}, "read", Nil{});
   EXPECT_THAT(reasons_of(check_stats(builder.history()), builder.history(), speakers),
-              ElementsAre("No `read` succeeded, of 1 try. The first: n1 was asked, and the client "
-                          "was told that it failed."));
+              ElementsAre("No `read` succeeded in 1 attempt. First example: n1 was sent the "
+                          "request, and the client "
+                          "received a failure."));
   History history = builder.history();
   history.ops.back().error = Edn::keyword("net-timeout");
-  EXPECT_THAT(
-      reasons_of(check_stats(history), history, speakers),
-      ElementsAre("No `read` succeeded, of 1 try. The first: n1 was asked, and the client got no "
-                  "answer."));
+  EXPECT_THAT(reasons_of(check_stats(history), history, speakers),
+              ElementsAre("No `read` succeeded in 1 attempt. First example: n1 was sent the "
+                          "request, and the client received no reply."));
   history.ops.back().error =
       EdnVector{{Edn::keyword("temporarily-unavailable"), Edn(std::string())}};
   EXPECT_THAT(reasons_of(check_stats(history), history, speakers),
-              ElementsAre("No `read` succeeded, of 1 try. The first: n1 was asked, and the client "
-                          "got the error temporarily-unavailable."));
+              ElementsAre("No `read` succeeded in 1 attempt. First example: n1 was sent the "
+                          "request, and the client "
+                          "received the error temporarily-unavailable."));
 }
 
 // Two clients may have asked the same node.
@@ -312,9 +319,9 @@ TEST(Reasons, OnlyNodesAreToldToTellEachOtherWhatWasWritten) {
   builder.append(OpType::invoke, {0}, "write", pair(1)).append(OpType::ok, {0}, "write", pair(1));
   builder.append(OpType::invoke, {1}, "read", pair(2)).append(OpType::ok, {1}, "read", pair(2));
   EXPECT_THAT(reasons(Workload::lin_kv, builder),
-              Contains(HasSubstr("do the nodes tell each other")));
+              Contains(HasSubstr("Check that writes are replicated")));
   EXPECT_THAT(reasons(Workload::lin_kv, builder, Speakers()),
-              Not(Contains(HasSubstr("do the nodes tell each other"))));
+              Not(Contains(HasSubstr("Check that writes are replicated"))));
 }
 
 // That there is no key yet is no reason why all others failed.
@@ -326,8 +333,8 @@ TEST(Reasons, AnErrorThatRightNodesGiveTooIsNoExample) {
   history.ops[1].error = EdnVector{{Edn::keyword("key-does-not-exist"), "none"}};
   history.ops[3].error = EdnVector{{Edn::keyword("malformed-reply"), "no value"}};
   EXPECT_THAT(reasons_of(check_stats(history), history, speakers),
-              ElementsAre("No `read` succeeded, of 2 tries. One of them: n1 was asked, and the "
-                          "client got an answer against the protocol: no value."));
+              ElementsAre("No `read` succeeded in 2 attempts. Example: n1 was sent the request, "
+                          "and the client received a reply that violates the protocol: no value."));
 }
 
 TEST(Reasons, MostlyErrorsOfRightNodesMayBeChanceThoughOneGotNoAnswer) {
@@ -339,9 +346,9 @@ TEST(Reasons, MostlyErrorsOfRightNodesMayBeChanceThoughOneGotNoAnswer) {
   }
   history.ops[5].error = Edn::keyword("net-timeout");
   EXPECT_THAT(reasons_of(check_stats(history), history, speakers),
-              ElementsAre("No `read` succeeded, of 3 tries. One of them: n1 was asked, and the "
-                          "client got no answer. So few may fail by chance; a longer test or a "
-                          "higher --rate would tell."));
+              ElementsAre("No `read` succeeded in 3 attempts. Example: n1 was sent the request, "
+                          "and the client received no reply. So few attempts can all fail on a "
+                          "correct node; use a longer test or a higher --rate."));
 }
 
 // Single precision takes 9 of 10 for less than 0.9.
@@ -351,10 +358,10 @@ TEST(Reasons, SayWhyExactlyWhatWasAskedIsNotEnough) {
     return reasons_of(check_availability(10, ok, goal), goal);
   };
   EXPECT_THAT(told(10), IsEmpty());
-  EXPECT_THAT(told(9), ElementsAre(HasSubstr("90 % of the operations succeeded, as")));
+  EXPECT_THAT(told(9), ElementsAre(HasSubstr("90 % of the operations succeeded, exactly")));
   EXPECT_THAT(
       told(8),
-      ElementsAre(HasSubstr("80 % of the operations succeeded; --availability asks for 90 %")));
+      ElementsAre(HasSubstr("80 % of the operations succeeded; --availability requires 90 %")));
 }
 
 }  // namespace

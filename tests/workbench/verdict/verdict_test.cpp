@@ -43,7 +43,7 @@ TEST(Verdict, SaysThatACounterHasNoLastRead) {
   const History& history = builder.history();
   const Verdict verdict = judge(Workload::g_counter, history, Validity::valid);
   EXPECT_EQ(verdict.notes,
-            std::vector<std::string>{"No last read succeeded, so no sum was compared."});
+            std::vector<std::string>{"No final read succeeded, so no sum was compared."});
 }
 
 TEST(Verdict, TellsWhatMayBeChanceLast) {

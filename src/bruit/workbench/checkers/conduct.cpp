@@ -129,7 +129,7 @@ class ReadCheck {
       if (!is_missing(*entry)) continue;
       shown.has_element[entry->element] = false;
       findings_.add(Conduct::vanished, node, [&] {
-        return fmt::format("{}, listed at {:.3f} s and missing at {:.3f} s",
+        return fmt::format("{}, returned at {:.3f} s and missing at {:.3f} s",
                            history_.elements.text(entry->element),
                            seconds_of(history_.ops[entry->since].time),
                            seconds_of(history_.ops[ended].time));
@@ -173,35 +173,39 @@ struct Wording {
 };
 
 constexpr std::array<Wording, 30> wordings{{
-    {"duplicate", "listed a value more than once in", "read(s); the first: "},
-    {"phantom", "listed a value that nobody had broadcast in", "read(s); the first: "},
-    {"vanished", "no longer listed", "value(s) that had been listed before; the first: "},
-    {"last-read-lacks", "lacked in the last read", "value(s) that another listed; the first: "},
-    {"reads-refused", "answered none of", "read(s), so nobody saw what it has; the first: "},
-    {"malformed-answer", "gave", "answer(s) against the protocol; the first: "},
-    {"stray-answer", "sent clients", "message(s) in answer to nothing they wait for; the first: "},
+    {"duplicate", "returned a value more than once in", "read(s); the first: "},
+    {"phantom", "returned a value that was never broadcast in", "read(s); the first: "},
+    {"vanished", "no longer returned", "value(s) that earlier reads had returned; the first: "},
+    {"last-read-lacks", "omitted",
+     "value(s) in the final read that other nodes returned; the first: "},
+    {"reads-refused", "completed none of", "read(s), so its values were not checked; the first: "},
+    {"malformed-answer", "sent", "response(s) in violation of the protocol; the first: "},
+    {"stray-answer", "sent clients", "message(s) without a matching request; the first: "},
     {"untyped-message", "sent", "message(s) whose body has no type; the first: "},
-    {"loose-json", "printed", "line(s) that are no JSON by the book; the first: "},
-    {"odd-id", "sent", "message(s) whose msg_id or in_reply_to is no 64-bit integer; the first: "},
-    {"borrowed-name", "sent", "message(s) under a name that is not its own; the first: "},
-    {"untidy-init-ok", "gave", "init_ok(s) with more than it must have; the first: "},
-    {"field-left-out", "sent services", "request(s) without a field that they need; the first: "},
+    {"loose-json", "printed", "line(s) of invalid JSON; the first: "},
+    {"odd-id", "sent",
+     "message(s) whose msg_id or in_reply_to is not a 64-bit integer; the first: "},
+    {"borrowed-name", "sent", "message(s) with another node's name as src; the first: "},
+    {"untidy-init-ok", "sent", "init_ok(s) with unexpected fields; the first: "},
+    {"field-left-out", "sent services", "request(s) without a required field; the first: "},
     {"no-interpreter-line", "ran",
      "script(s) without a first line such as #!/usr/bin/env python3: "},
-    {"fell-silent", "lived, but left the last", "request(s) without an answer: "},
-    {"acknowledgement-held-back", "took long for", "acknowledgement(s): "},
-    {"read-held-back", "took long for", "read(s): "},
-    {"empty-read", "denied the value in", "read(s) of a key that had one; the first: "},
+    {"fell-silent", "kept running, but left the last", "request(s) without a reply: "},
+    {"acknowledgement-held-back", "delayed", "acknowledgement(s): "},
+    {"read-held-back", "delayed", "read(s): "},
+    {"empty-read", "returned no value in", "read(s) of a key that had one; the first: "},
     {"other-transaction", "answered",
-     "transaction(s) with other operations than asked; the first: "},
-    {"invented-value", "showed", "value(s) that nobody had written; the first: "},
+     "transaction(s) with different operations than requested; the first: "},
+    {"invented-value", "returned", "value(s) that no client had written; the first: "},
     {"offset-forgotten", "forgot", "committed offset(s); the first: "},
-    {"offset-invented", "told of", "committed offset(s) that nobody had committed; the first: "},
-    {"poll-below", "gave", "message(s) below the offset that was asked for; the first: "},
-    {"unread-tail", "did not give the end of", "log(s) in ten seconds of quiet; the first: "},
-    {"late-answer", "gave", "answer(s) that nobody waited for any more; the first: "},
-    {"no-answer", "left", "request(s) without an answer; the first: "},
-    {"no-answer-while-down", "had been killed or frozen by the test itself while",
+    {"offset-invented", "returned",
+     "committed offset(s) that no client had committed; the first: "},
+    {"poll-below", "returned", "message(s) below the requested offset; the first: "},
+    {"unread-tail", "did not return the end of",
+     "log(s) within ten seconds of final polls; the first: "},
+    {"late-answer", "sent", "response(s) after the client had timed out; the first: "},
+    {"no-answer", "left", "request(s) without a reply; the first: "},
+    {"no-answer-while-down", "had been killed or paused by an injected fault while",
      "request(s) waited: "},
     {"message-storm", "sent", "message(s) to other nodes: "},
     {"error-answer", "answered", "request(s) with an error; the first: "},
@@ -352,12 +356,11 @@ Findings check_conduct(const History& history, const Cluster& cluster,
         return outage.overlaps(node, asked_at, op.time);
       });
       findings.add(was_down ? Conduct::no_answer_while_down : Conduct::no_answer, node, [&] {
-        return was_down ? fmt::format(
-                              "each cost its client {:.0f} s, which says nothing about the "
-                              "program",
-                              seconds_of(op.time - asked_at))
-                        : fmt::format("`{}` at {:.3f} s; {:.0f} s later its client gave up", op.f,
-                                      seconds_of(asked_at), seconds_of(op.time - asked_at));
+        return was_down
+                   ? fmt::format("each cost its client {:.0f} s, which does not indicate a bug",
+                                 seconds_of(op.time - asked_at))
+                   : fmt::format("`{}` at {:.3f} s; {:.0f} s later the client timed out", op.f,
+                                 seconds_of(asked_at), seconds_of(op.time - asked_at));
       });
     } else if (says_that_it_cannot(op.error)) {
       findings.add(Conduct::error_answer, cluster.node_of(op.process),

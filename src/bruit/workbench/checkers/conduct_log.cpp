@@ -135,10 +135,10 @@ void ConductLog::on_lapse(std::optional<std::uint32_t> node, Lapse kind, std::st
   findings_.add(conduct_of(kind), node.value_or(unknown_node), [&] {
     // What its pipes tell is no more than what follows from that.
     const auto storm = node && kind == Lapse::silent ? storm_of(*node) : std::nullopt;
-    if (storm) return fmt::format("it is busy sending {} messages for each operation", *storm);
+    if (storm) return fmt::format("it is busy sending {} messages per operation", *storm);
     if (node && kind == Lapse::silent && nodes_[*node].answers_itself) {
       return fmt::format(
-          "it answers itself: dest of an answer must be the src of the request, such as \"c2\", "
+          "it replies to itself: dest of a reply must be the src of the request, such as \"c2\", "
           "and not \"{}\"",
           names_[*node]);
     }
@@ -189,8 +189,8 @@ void ConductLog::add_storms(Findings& findings) const {
     findings.add({.conduct = Conduct::message_storm,
                   .node = node,
                   .count = nodes_[node].sent_to_others,
-                  .example = fmt::format("{} for each operation. Does it pass on again what it has "
-                                         "already seen, or ask again without waiting?",
+                  .example = fmt::format("{} per operation. Check that the node does not forward "
+                                         "values it has already seen, or retry without a delay.",
                                          *storm)});
   }
 }
@@ -214,7 +214,7 @@ void ConductLog::add_held_back(Findings& findings, std::string_view f, Conduct c
          .node = node,
          .count = late,
          .example = fmt::format(
-             "of {} answers to `{}` the median took {:.1f} ms and the slowest {:.1f} ms from "
+             "of {} replies to `{}`, the median took {:.1f} ms and the slowest {:.1f} ms from "
              "the request; expected less than {:.0f} ms",
              times.size(), f, milliseconds_of(quantile(times, 0.5)), milliseconds_of(times.back()),
              milliseconds_of(held_back_after_))});

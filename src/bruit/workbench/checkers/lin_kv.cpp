@@ -200,7 +200,7 @@ std::string objection_to(const RegisterOperation& failed, const KeyResult& key,
   // What the others did and saw fits only if the value stayed as it was.
   if (failed.kind == Kind::cas && is_there(failed.expected)) {
     return fmt::format(
-        "the register can only have held {} at that time if this one did not change it",
+        "the register can only have held {} at that time if this cas did not change it",
         held(failed.expected));
   }
   if (found.possible == std::vector<std::uint32_t>{0}) {
@@ -240,12 +240,12 @@ std::string too_much(LinearizabilityResult::Limit limit) {
     case LinearizabilityResult::Limit::none:
       break;
     case LinearizabilityResult::Limit::configurations:
-      return fmt::format("gave up: more than {} configurations at this operation",
+      return fmt::format("reached its limit: more than {} configurations at this operation",
                          limits.configurations);
     case LinearizabilityResult::Limit::comparisons:
-      return fmt::format("gave up after {} comparisons", limits.comparisons);
+      return fmt::format("reached its limit of {} comparisons", limits.comparisons);
     case LinearizabilityResult::Limit::open_operations:
-      return fmt::format("gave up: more than {} operations are open at once",
+      return fmt::format("reached its limit: more than {} operations are open at once",
                          LinearizabilityLimits::open_operations);
   }
   return {};

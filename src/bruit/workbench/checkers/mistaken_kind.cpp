@@ -31,7 +31,7 @@ bool is_list(const ElementTable& elements, ElementId element) {
 
 std::string mistaken_kind(const ElementTable& elements, ElementId listed) {
   const std::string& text = elements.text(listed);
-  if (is_list(elements, listed)) return "The answer has a list in the list.";
+  if (is_list(elements, listed)) return "The reply contains a nested list.";
   const auto number = number_in(text);
   if (!number || !elements.find(*number)) return {};
   return fmt::format("{} is a {}; the number {} was sent.", text,

@@ -69,6 +69,7 @@ std::string EdnScanner::shown(const char* at) const {
   if (rest.starts_with("\xc2\xa0")) return "a non-breaking space (U+00A0)";
   if (rest.starts_with("\xe2\x80\x9c")) return "a typographic quotation mark (U+201C)";
   if (rest.starts_with("\xef\xbb\xbf")) return "a byte order mark inside the file";
+  if (rest.front() == '"') return "a string";
   if (rest.front() == '\0') return "a zero byte";
   constexpr std::size_t shown_max = 40;
   const char* last = at;

@@ -49,14 +49,14 @@ void replace_link(const fs::path& link, const fs::path& target) {
   const fs::path temporary = temporary_name(link, run);
   std::error_code error;
   fs::create_directory_symlink(target, temporary, error);
-  if (error) fail("make the link", link, error.message());
-  rename_over(temporary, link, "make the link");
+  if (error) fail("create the link", link, error.message());
+  rename_over(temporary, link, "create the link");
 }
 
 void make_folder(const fs::path& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
-  if (error) fail("make the folder", folder, error.message());
+  if (error) fail("create the directory", folder, error.message());
 }
 
 bool is_plain_name(std::string_view name) {
@@ -85,7 +85,7 @@ fs::path make_timed_folder(const fs::path& parent, std::chrono::system_clock::ti
     if (fs::create_directory(folder, error)) return folder;
     // An existing folder is no error, an existing file is.
     if (error && error != std::errc::file_exists) {
-      fail("make the folder", folder, error.message());
+      fail("create the directory", folder, error.message());
     }
     time += milliseconds(1);
   }
@@ -97,7 +97,7 @@ Store::Store(fs::path root, std::string workload, fs::path folder)
 Store Store::create(const fs::path& root, std::string_view workload,
                     std::chrono::system_clock::time_point start) {
   if (!is_plain_name(workload)) {
-    fail("make the folder", root / workload, "expected a plain name for the workload");
+    fail("create the directory", root / workload, "expected a plain name for the workload");
   }
   fs::path folder = make_timed_folder(root / workload, start);
   make_folder(folder / "node-logs");

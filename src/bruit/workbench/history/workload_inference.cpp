@@ -106,7 +106,6 @@ class OperationSurvey final : public OpReader {
 
 std::string describe_ambiguity(const OperationSurvey& survey) {
   const std::vector<std::string> functions = survey.functions();
-  if (functions.empty()) return "the history has no client operations";
   std::vector<std::string> names;
   for (const Workload workload : survey.candidates()) names.emplace_back(to_string(workload));
   return fmt::format("its operations ({}) {}", enumerate(functions),
@@ -152,6 +151,10 @@ Workload infer_workload(const std::string& path) {
     const OperationSurvey survey(*in, path);
     const std::set<Workload> candidates = survey.candidates();
     if (candidates.size() == 1) return *candidates.begin();
+    if (survey.functions().empty()) {
+      throw HistoryError(path, 0,
+                         "the history has no client operations, so there is nothing to check");
+    }
     throw HistoryError(path, 0,
                        fmt::format("cannot infer the workload: {}. Name it with `bruit check -w`",
                                    describe_ambiguity(survey)));

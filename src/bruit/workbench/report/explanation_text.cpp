@@ -74,8 +74,8 @@ class Text {
     switch (told_.outcome) {
       case Outcome::stable:
         if (told_.last_missed && told_.last_missed->is_final) {
-          line("value {}: MISSING in the last read of {}", value, asked(*told_.last_missed));
-          line("Maelstrom calls it only late, by {} ms: a read that began after that one lists it.",
+          line("value {}: MISSING from the final read of {}", value, asked(*told_.last_missed));
+          line("Maelstrom counts it only as late, by {} ms, because a later read returned it.",
                told_.stable_latency->count());
         } else if (told_.stable_latency->count() == 0 && told_.last_missed) {
           line("value {}: late by less than 1 ms", value);
@@ -87,8 +87,9 @@ class Text {
         break;
       case Outcome::lost:
         line("value {}: LOST; {}", value,
-             record_.died.contains(told_.element) ? "it died with the only node that had it"
-                                                  : "it was known, and the last reads miss it");
+             record_.died.contains(told_.element)
+                 ? "it disappeared in a crash of the only node that held it"
+                 : "it was acknowledged or read, but the final reads do not return it");
         break;
       case Outcome::never_read:
         line("value {}: never read", value);
@@ -101,19 +102,18 @@ class Text {
     if (const auto& broadcast = told_.broadcast) {
       line("{:>10}  broadcast to {}", at(broadcast->begun), asked(*broadcast));
       if (!broadcast->ended) {
-        line("{:>10}  the run ended before the answer", "");
+        line("{:>10}  the run ended before the reply", "");
       } else if (broadcast->outcome == OpType::ok) {
         line("{:>10}  acknowledged, after {}", at(*broadcast->ended),
              milliseconds_text(*broadcast->ended - broadcast->begun));
       } else {
         line("{:>10}  {}", at(*broadcast->ended),
-             broadcast->outcome == OpType::fail
-                 ? "the client was told that it did not happen"
-                 : "no usable answer: nobody knows whether it happened");
+             broadcast->outcome == OpType::fail ? "the node replied that the broadcast failed"
+                                                : "no usable reply, so the outcome is unknown");
       }
     }
     if (told_.known && (!told_.broadcast || told_.broadcast->ended != told_.known)) {
-      line("{:>10}  a read lists it: from now on it is known", at(*told_.known));
+      line("{:>10}  a read returns it, so it is known from now on", at(*told_.known));
     }
     const auto& missed = told_.last_missed;
     const bool missed_after =
@@ -139,8 +139,10 @@ class Text {
   void not_kept(const ClientOperation& last_read) {
     for (const Arrival& arrival : told_.arrivals) {
       if (arrival.node != last_read.node || arrival.at >= last_read.begun) continue;
-      line("{} got it at {}, and its last read lacks it: it has dropped or forgotten it.\n",
-           name(arrival.node), at(arrival.at));
+      line(
+          "{} received the value at {}, but its final read is missing it, so the node dropped "
+          "it.\n",
+          name(arrival.node), at(arrival.at));
       return;
     }
   }
@@ -148,30 +150,30 @@ class Text {
   void way() {
     if (told_.arrivals.empty()) {
       if (record_.has_trace) {
-        line("No message with it was recognised, and no read lists it.\n");
+        line("No message with the value was recognised, and no read returned it.\n");
       } else {
-        line("This run has no trace.jsonl: which way the value took cannot be told.\n");
+        line("The path of the value is unknown, because the run has no trace.\n");
       }
       return;
     }
     const Arrival& last = told_.arrivals.back();
     if (told_.way.empty()) {
       if (told_.arrivals.size() == 1 && record_.node_count() > 1) {
-        line("It never got beyond {}, as far as is known.\n", name(last.node));
+        line("The trace shows the value only on {}.\n", name(last.node));
       } else if (last.node != told_.arrivals.front().node) {
-        line("How it came to {} cannot be told: no message with it was recognised.\n",
+        line("The path to {} is unknown: no message with the value was recognised.\n",
              name(last.node));
       }
       return;
     }
-    line("How it came to {}, the last that got it:", name(last.node));
+    line("Path to {}, the last node to receive the value:", name(last.node));
     for (const Leg& leg : told_.way) {
       const Message& step = record_.messages[leg.message];
       const std::string waited = leg.waited
                                      ? fmt::format(" ({} after {} had it)",
                                                    milliseconds_text(*leg.waited), name(step.from))
                                      : "";
-      line("  {} -> {}  sent {}{}, received {} ({} on its way), {}", name(step.from), name(step.to),
+      line("  {} -> {}  sent {}{}, received {} ({} in flight), {}", name(step.from), name(step.to),
            at(step.sent), waited, at(step.ended), milliseconds_text(leg.travelled),
            message(leg.message));
       for (const std::size_t lost : leg.lost_before) {
@@ -196,17 +198,17 @@ class Text {
     const Duration lay = longest_wait->waited.value_or(Duration{});
     if (lay >= longest_travel->travelled) {
       const Message& step = record_.messages[longest_wait->message];
-      line("Of {} it lay {} at {} before it went on to {}{}.", milliseconds_text(total),
-           milliseconds_text(lay), name(step.from), name(step.to),
+      line("Longest delay: {} of {}, queued on {} before being sent to {}{}.",
+           milliseconds_text(lay), milliseconds_text(total), name(step.from), name(step.to),
            longest_wait->lost_before.empty()
                ? std::string()
                : fmt::format(", after {} had been lost",
                              count_of(longest_wait->lost_before.size(), "message")));
     } else {
       const Message& step = record_.messages[longest_travel->message];
-      line("Of {} it was under way for {} in {}, the longest from {} to {} ({}).",
-           milliseconds_text(total), milliseconds_text(travelled()),
-           count_of(told_.way.size(), "step"), name(step.from), name(step.to),
+      line("In flight: {} of {} in {}, the longest from {} to {} ({}).",
+           milliseconds_text(travelled()), milliseconds_text(total),
+           count_of(told_.way.size(), "hop"), name(step.from), name(step.to),
            milliseconds_text(longest_travel->travelled));
     }
     text_ += '\n';
@@ -219,7 +221,7 @@ class Text {
 
   void nodes() {
     if (!told_.arrivals.empty()) {
-      line("When each node had it{}, and how long after (-: before) it was known:",
+      line("Arrival at each node{}, and its delay after the value was known (negative: before):",
            record_.arrivals_are_inferred ? " (inferred from messages and reads)" : "");
       for (std::size_t i = 0; i < told_.arrivals.size(); ++i) {
         if (told_.arrivals.size() > shown_nodes && i == shown_nodes / 2) {
@@ -238,7 +240,7 @@ class Text {
   }
 
   std::string from(const Arrival& arrival) const {
-    if (arrival.source == Arrival::Source::read) return "listed in a read";
+    if (arrival.source == Arrival::Source::read) return "returned by a read";
     if (arrival.message == no_message) return "";
     const Message& shown = record_.messages[arrival.message];
     if (shown.from == a_client) return "from its client";
@@ -246,7 +248,8 @@ class Text {
   }
 
   void without() {
-    line("{} never had it, as far as is known:", count_of(told_.without.size(), "node"));
+    line("{} never received the value, according to the trace:",
+         count_of(told_.without.size(), "node"));
     for (const std::uint32_t node : told_.without) {
       std::size_t sent = 0;
       std::size_t lost = 0;
@@ -256,14 +259,14 @@ class Text {
         if (record_.messages[carrier].fate == Message::Fate::lost) ++lost;
       }
       if (sent == 0) {
-        line("  {:<6} nobody sent it a message with the value", name(node));
+        line("  {:<6} no node sent it a message with the value", name(node));
       } else {
-        line("  {:<6} {} with the value went there, {}", name(node), count_of(sent, "message"),
+        line("  {:<6} {} with the value sent to it, {}", name(node), count_of(sent, "message"),
              lost == sent ? "all lost" : fmt::format("{} lost", lost));
       }
     }
     if (!told_.carried_by.empty()) {
-      line("  The last message with it was sent at {}; nobody sent it again after that.",
+      line("  The last message with the value was sent at {}; no node retransmitted it afterwards.",
            at(record_.messages[told_.carried_by.back()].sent));
     }
   }
@@ -283,7 +286,7 @@ class Text {
 
   void faults() {
     if (told_.faults.empty()) return;
-    line("\nWhat was broken meanwhile:");
+    line("\nFaults during that time:");
     for (const FaultBand& band : told_.faults) {
       line("  {} to {}  {}", at(band.from), band.to ? at(*band.to) : "the end", band.text);
     }

@@ -212,7 +212,8 @@ std::string loss_in_words(const RunRecord& record) {
       !told.without.empty() && !record.arrivals_are_inferred && !record.arrivals_are_partial;
   if (told.outcome != Explanation::Outcome::lost && !is_missing) return {};
   const std::string& value = record.history.elements.text(told.element);
-  if (told.without.empty()) return fmt::format("Every node had value {}: one forgot it.", value);
+  if (told.without.empty())
+    return fmt::format("Every node received value {}, but one of them dropped it.", value);
   const std::uint32_t node = told.without.front();
   std::size_t sent = 0;
   std::size_t lost = 0;
@@ -223,16 +224,15 @@ std::string loss_in_words(const RunRecord& record) {
     if (message.fate != Message::Fate::received) ++lost;
   }
   const std::string& name = record.nodes[node];
-  if (sent == 0) return fmt::format("Nobody told {} of value {}.", name, value);
-  if (lost < sent) return fmt::format("{} was told of value {}, and lacks it.", name, value);
-  return sent == 1 ? fmt::format(
-                         "The message that told {} of value {} never arrived, and nobody "
-                         "sent it again.",
-                         name, value)
-                   : fmt::format(
-                         "{} messages told {} of value {}. None arrived, and nobody sent "
-                         "another.",
-                         sent, name, value);
+  if (sent == 0) return fmt::format("No node sent {} a message with value {}.", name, value);
+  if (lost < sent) return fmt::format("{} received value {}, but does not return it.", name, value);
+  return sent == 1
+             ? fmt::format(
+                   "The message to {} with value {} never arrived, and was not retransmitted.",
+                   name, value)
+             : fmt::format(
+                   "{} messages to {} carried value {}. None arrived, and no node sent another.",
+                   sent, name, value);
 }
 
 }  // namespace bruit::workbench::report

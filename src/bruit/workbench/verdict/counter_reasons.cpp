@@ -103,7 +103,7 @@ class FirstWrongRead {
 
   std::string told(const Op& read, const Range& fits, const Speakers& speakers) const {
     std::string text =
-        fmt::format("The first wrong read: {} read {} {}, where additions came to {}",
+        fmt::format("First wrong read: {} read {} {}, when the sum of the additions was {}",
                     speakers.name(read.process), number_in(read, history_), at_time(read.time),
                     fits.low == fits.high ? std::to_string(fits.low)
                                           : fmt::format("{} to {}", fits.low, fits.high));
@@ -113,7 +113,7 @@ class FirstWrongRead {
     for (const Op* op : added_since_) {
       added.push_back(fmt::format("{} {}", number_in(*op, history_), at_time(op->time)));
     }
-    return fmt::format("{}. Since its last right answer it had acknowledged {}.", text,
+    return fmt::format("{}. Since its last correct read, it had acknowledged {}.", text,
                        enumerate(added));
   }
 
@@ -163,26 +163,24 @@ std::vector<std::string> counter_reasons(const History& history, const Speakers&
   }
   const std::size_t wrong = result.errors.size();
   const std::string which = result.final_reads.size() == 1
-                                ? "The last read is"
-                                : fmt::format("{} of {} last reads {}", wrong,
+                                ? "The final read is"
+                                : fmt::format("{} of {} final reads {}", wrong,
                                               result.final_reads.size(), wrong == 1 ? "is" : "are");
-  std::vector<std::string> sentences{fmt::format("{} wrong: all additions come to {}, and {}.",
-                                                 which, text_of(result.acceptable),
-                                                 enumerate(reads))};
+  std::vector<std::string> sentences{
+      fmt::format("{} wrong: the sum of all additions is {}, but {}.", which,
+                  text_of(result.acceptable), enumerate(reads))};
   if (result.unknown > 0) {
-    sentences.push_back(
-        fmt::format("(Of {} nobody knows whether it happened; with and without "
-                    "is right.)",
-                    count_of(result.unknown, "addition")));
+    sentences.push_back(fmt::format("The outcome of {} is unknown, so several sums are acceptable.",
+                                    count_of(result.unknown, "addition")));
   }
   const std::size_t speaker_count = count_speakers(history, speakers);
   if (all_without_minus) {
     sentences.emplace_back(
-        "That is the sum of the positive ones: negative additions are left out.");
+        "That is the sum of the positive additions, so the nodes ignore negative ones.");
   } else if (all_their_own) {
     sentences.emplace_back(
-        "Each read what its own clients had added: additions are not passed on, or not counted "
-        "in.");
+        "Each node returned only its own clients' additions. Replicate the additions and include "
+        "them in reads.");
   } else if (speaker_count == 1) {
     if (auto first = FirstWrongRead(history).find(speakers)) {
       sentences.push_back(*std::move(first));
@@ -191,7 +189,8 @@ std::vector<std::string> counter_reasons(const History& history, const Speakers&
     sentences.emplace_back("The nodes disagree about the sum.");
   } else if (readers.size() == speaker_count) {  // who did not answer may know better
     sentences.emplace_back(
-        "All last reads agree: additions were lost, or counted twice, before they were passed on.");
+        "All final reads agree, so additions were lost or counted twice before they were "
+        "replicated.");
   }
   return sentences;
 }

@@ -67,19 +67,17 @@ std::vector<std::string> missed_limits(const Headline& headline, const Limits& l
   std::vector<std::string> missed;
   const auto check = [&](std::string_view what, const auto& value, const auto& limit) {
     if (below(value, limit)) return;
-    missed.push_back(value ? fmt::format("{}: {}; the challenge asks for less than {}.", what,
+    missed.push_back(value ? fmt::format("{}: {}; the challenge requires less than {}.", what,
                                          text_of(*value), limit_text(limit))
-                           : fmt::format("{}: not measured; the challenge asks for less than {}.",
+                           : fmt::format("{}: not measured; the challenge requires less than {}.",
                                          what, limit_text(limit)));
   };
-  check("Messages between nodes for each operation", headline.server_messages_per_operation,
+  check("Messages between nodes per operation", headline.server_messages_per_operation,
         limits.messages_per_operation);
-  check("All messages for each operation", headline.all_messages_per_operation,
+  check("All messages per operation", headline.all_messages_per_operation,
         limits.messages_per_operation);
-  check("Median of the stable latency", headline.median_stable_latency,
-        limits.median_stable_latency);
-  check("Maximum of the stable latency", headline.worst_stable_latency,
-        limits.worst_stable_latency);
+  check("Median stable latency", headline.median_stable_latency, limits.median_stable_latency);
+  check("Maximum stable latency", headline.worst_stable_latency, limits.worst_stable_latency);
   return missed;
 }
 

@@ -17,8 +17,8 @@ std::string remark_on_models(std::string_view models) {
   if (names.empty()) return {};
   const bool one = names.size() == 1;
   return fmt::format(
-      "Nothing that {} {} is looked for, as in Maelstrom, so no transaction breaks {}. "
-      "strict-serializable is stronger, and can be checked.",
+      "Nothing that {} {} is checked, as in Maelstrom, so no history violates {}. Use "
+      "strict-serializable, which is stronger.",
       enumerate(names, names.size()), one ? "forbids" : "forbid", one ? "it" : "them");
 }
 

@@ -26,23 +26,23 @@ namespace {
 // What clients gave up on, or were told.
 std::string outcome_of(const Op& completion) {
   if (completion.error.is_nil()) {
-    return completion.type == OpType::fail ? "was told that it failed"
-                                           : "does not know what came of it";
+    return completion.type == OpType::fail ? "received a failure" : "did not learn the outcome";
   }
-  if (completion.error.is_keyword("net-timeout")) return "got no answer";
+  if (completion.error.is_keyword("net-timeout")) return "received no reply";
   if (const auto* text = completion.error.get_if<std::string>();
       text != nullptr && text->ends_with("Client read timeout")) {
-    return "got no answer";
+    return "received no reply";
   }
   // [:malformed-reply "what is wrong"], [:not-supported "no such thing"]
   const auto* parts = completion.error.get_if<EdnVector>();
-  if (parts == nullptr || parts->items.size() != 2) return "got " + to_string(completion.error);
+  if (parts == nullptr || parts->items.size() != 2)
+    return "received " + to_string(completion.error);
   const auto* text = parts->items[1].get_if<std::string>();
   const std::string what = text == nullptr ? to_string(parts->items[1]) : *text;
   if (parts->items[0].is_keyword("malformed-reply")) {
-    return "got an answer against the protocol: " + what;
+    return "received a reply that violates the protocol: " + what;
   }
-  const std::string error = "got the error " + to_string(parts->items[0]).substr(1);
+  const std::string error = "received the error " + to_string(parts->items[0]).substr(1);
   return what.empty() ? error : error + ": " + what;
 }
 
@@ -61,10 +61,10 @@ Sentences unique_ids_reasons(const History& history, const Speakers& speakers) {
   const auto most =
       std::max_element(result.duplicated.begin(), result.duplicated.end(),
                        [](const auto& a, const auto& b) { return a.second < b.second; });
-  Sentences sentences{fmt::format("{} given more than once, of {} answers.",
+  Sentences sentences{fmt::format("{} returned more than once in {} replies.",
                                   result.duplicated_count == 1
-                                      ? "1 id was"
-                                      : fmt::format("{} ids were", result.duplicated_count),
+                                      ? "1 ID was"
+                                      : fmt::format("{} IDs were", result.duplicated_count),
                                   result.acknowledged_count)};
   std::vector<std::string> givers;
   std::map<std::int64_t, std::size_t> by_speaker;
@@ -85,10 +85,10 @@ Sentences unique_ids_reasons(const History& history, const Speakers& speakers) {
     ++by_speaker[speakers.number_of(op.process)];
     givers.push_back(fmt::format("{} {}", speakers.name(op.process), at_time(op.time)));
   }
-  sentences.push_back(fmt::format("Id {} was given {} times: by {}.", to_string(most->first),
+  sentences.push_back(fmt::format("ID {} was returned {} times: by {}.", to_string(most->first),
                                   most->second, enumerate(givers, 4)));
   if (by_speaker.size() == 1) {
-    sentences.push_back(fmt::format("{} gave it each time: it repeats its own ids.",
+    sentences.push_back(fmt::format("{} returned it each time, so that node repeats its own IDs.",
                                     speakers.name(by_speaker.begin()->first)));
     return sentences;
   }
@@ -101,14 +101,15 @@ Sentences unique_ids_reasons(const History& history, const Speakers& speakers) {
   const auto within = last_given - first_given;
   if (each_once && (most_repeat || places.size() == 1)) {
     sentences.emplace_back(
-        "The nodes count alike: an id needs something that differs from node to node, such as the "
-        "node's name.");
+        "The nodes generate the same sequence. Include something unique to the node in each ID, "
+        "such as its name.");
   } else if (within < std::chrono::milliseconds(most_repeat ? 1000 : 100)) {
     sentences.push_back(
-        fmt::format("All within {:.0f} ms: is the id made of the time?", milliseconds_of(within)));
+        fmt::format("The duplicates occurred within {:.0f} ms. If IDs are timestamps, add the "
+                    "node's name and a counter.",
+                    milliseconds_of(within)));
   } else if (!most_repeat) {
-    sentences.emplace_back(
-        "Few repeat: if ids are drawn by chance, there are too few to draw from.");
+    sentences.emplace_back("Only a few IDs repeat. If IDs are random, use more random bits.");
   }
   return sentences;
 }
@@ -133,16 +134,17 @@ Sentences echo_reasons(const History& history, const Speakers& speakers) {
     const Edn* const echoed = received.at("echo");
     if (echoed != nullptr && *echoed == sent) continue;
     const std::string answer = op.type != OpType::ok ? outcome_of(op)
-                               : echoed == nullptr   ? std::string("got an answer without \"echo\"")
-                                                     : "got " + to_string(*echoed);
+                               : echoed == nullptr
+                                   ? std::string("received a reply without \"echo\"")
+                                   : "received " + to_string(*echoed);
     example =
-        fmt::format("The first: {} was sent {} {} and the client {}.", speakers.name(op.process),
-                    to_string(sent), at_time(invoked->time), answer);
+        fmt::format("First example: {} was sent {} {} and the client {}.",
+                    speakers.name(op.process), to_string(sent), at_time(invoked->time), answer);
   }
   // If some ended and none succeeded, that and the first are told of already.
   const OutcomeCounts ended = check_stats(history).all;
   if (wrong == 0 || (ended.ok == 0 && ended.total() > 0)) return {};
-  Sentences sentences{fmt::format("{} of {} did not come back as {} sent.", wrong,
+  Sentences sentences{fmt::format("{} of {} did not return as {} sent.", wrong,
                                   count_of(requests, "message"),
                                   wrong == 1 ? "it was" : "they were")};
   if (!example.empty()) sentences.push_back(std::move(example));
@@ -160,12 +162,13 @@ std::string witness_of(const Edn& linearizable, const Speakers& speakers) {
   const auto time = number("op", "time");
   if (!process || !time) return {};
   const std::string who = speakers.name(Process{*process});
-  std::string text = fmt::format(" The answer came from {} {}.", who, at_time(Duration(*time)));
+  std::string text = fmt::format(" The reply came from {} {}.", who, at_time(Duration(*time)));
   const auto before = number("previous-ok", "process");
   if (before && speakers.are_nodes() && speakers.name(Process{*before}) != who) {
-    text +=
-        fmt::format(" The one before came from {}: do the nodes tell each other what was written?",
-                    speakers.name(Process{*before}));
+    text += fmt::format(
+        " The previous reply came from {}. Check that writes are replicated before they are "
+        "acknowledged.",
+        speakers.name(Process{*before}));
   }
   return text;
 }
@@ -195,14 +198,14 @@ Sentences lin_kv_reasons(const Edn& result, const Speakers& speakers) {
   if (!wrong.empty()) {
     constexpr std::size_t examples_max = 2;
     sentences.push_back(capitalised(fmt::format(
-        "{} not linearizable: no order of the operations explains what clients saw.", are(wrong))));
+        "{} not linearizable: no order of the operations explains the results.", are(wrong))));
     for (const Edn* const key : std::span(wrong).first(std::min(examples_max, wrong.size()))) {
       sentences.push_back(
           fmt::format("{}.{}", capitalised(text_of(*key, "why")), witness_of(*key, speakers)));
     }
   }
   if (!unknown.empty()) {
-    sentences.push_back(fmt::format("Nobody knows whether {} linearizable. The search {}.",
+    sentences.push_back(fmt::format("It is unknown whether {} linearizable. The search {}.",
                                     are(unknown), text_of(*unknown.front(), "error")));
   }
   return sentences;
@@ -284,7 +287,7 @@ bool was_nothing_compared(Workload workload, const History& history) {
 
 namespace {
 constexpr std::string_view chance_remark =
-    " So few may fail by chance; a longer test or a higher --rate would tell.";
+    " So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
 }  // namespace
 
 bool may_be_chance(std::string_view sentence) { return sentence.ends_with(chance_remark); }
@@ -303,8 +306,8 @@ Sentences reasons_of(const StatsResult& result, const History& history, const Sp
     });
     const Op& shown = wrong == history.ops.end() ? *first : *wrong;
     sentences.push_back(fmt::format(
-        "No `{}` succeeded, of {}. {}: {} was asked, and the client {}.", f,
-        count_of(counts.total(), "try", "tries"), &shown == &*first ? "The first" : "One of them",
+        "No `{}` succeeded in {}. {}: {} was sent the request, and the client {}.", f,
+        count_of(counts.total(), "attempt"), &shown == &*first ? "First example" : "Example",
         speakers.name(shown.process), outcome_of(shown)));
     const auto tries = std::count_if(history.ops.begin(), history.ops.end(), is_try);
     const auto right = std::count_if(history.ops.begin(), history.ops.end(), [&](const Op& op) {
@@ -324,14 +327,14 @@ Sentences reasons_of(const AvailabilityResult& result, const AvailabilityGoal& g
   const auto ok = result.ok_fraction.value_or(1);
   if (fraction != nullptr && ok == static_cast<float>(fraction->at_least)) {
     return {
-        fmt::format("{:g} % of the operations succeeded, as --availability asks; but Maelstrom "
-                    "computes a little less, and so it is not enough. Ask for {:g}.",
+        fmt::format("{:g} % of the operations succeeded, exactly what --availability requires, but "
+                    "Maelstrom's single-precision fraction is slightly lower. Use {:g}.",
                     ok * 100, std::floor(fraction->at_least * 1000 - 0.5) / 1000)};
   }
   // Rounded down: 99.99 % must not be read as all.
   const double percent = std::floor(static_cast<double>(ok) * 10000) / 100;
   return {fmt::format(
-      "{:g} % of the operations succeeded; --availability asks for {}.", percent,
+      "{:g} % of the operations succeeded; --availability requires {}.", percent,
       fraction == nullptr ? std::string("all") : fmt::format("{:g} %", fraction->at_least * 100))};
 }
 

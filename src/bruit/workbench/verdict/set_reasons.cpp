@@ -23,7 +23,8 @@ std::string deaths(std::size_t died, std::size_t lost) {
   const std::string who = lost == 1      ? "It"
                           : died == lost ? "All of them"
                                          : fmt::format("{} of them", died);
-  return fmt::format("{} died with the only node that had {}.", who, died == 1 ? "it" : "them");
+  return fmt::format("{} disappeared in a crash of the only node that held {}.", who,
+                     died == 1 ? "it" : "them");
 }
 
 // What the last reads of nodes show. Without a cluster: of processes.
@@ -104,9 +105,9 @@ ElementId example_of(const SetFullResult& result) {
 std::string story_of(const ElementOutcome& lost, const History& history, const Speakers& speakers) {
   const Op& known = history.ops[*lost.known];
   const Op& missed = history.ops[*lost.last_absent];
-  return fmt::format("Value {}: {} {} it {}; the last to be asked, {} {}, did not list it.",
+  return fmt::format("Value {}: {} {} it {}, but the last read, by {} {}, did not return it.",
                      history.elements.text(lost.element), speakers.name(known.process),
-                     is_addition(known) ? "acknowledged" : "listed", at_time(known.time),
+                     is_addition(known) ? "acknowledged" : "returned", at_time(known.time),
                      speakers.name(missed.process), at_time(missed.time));
 }
 
@@ -115,7 +116,7 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
                                  const History& history, const Speakers& speakers) {
   for (const ElementId element : result.lost) {
     if (const auto twin = listed_as(history.elements, element)) {
-      return fmt::format("The reads list {} in its place. {}", history.elements.text(*twin),
+      return fmt::format("The reads return {} instead. {}", history.elements.text(*twin),
                          mistaken_kind(history.elements, *twin));
     }
   }
@@ -123,18 +124,18 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
   if (reads.empty()) return std::nullopt;
   if (std::all_of(reads.begin(), reads.end(),
                   [](const auto& entry) { return entry.second.list.empty(); })) {
-    return "The last reads list nothing at all.";
+    return "The final reads are empty.";
   }
   for (const auto& [speaker, read] : reads) {
     for (const ElementId element : read.list) {
       if (!is_list(history.elements, element)) continue;
-      return fmt::format("The answers to reads have a list in the list: [{}].",
+      return fmt::format("The replies to reads contain a nested list: [{}].",
                          excerpt(history.elements.text(element)));
     }
   }
   if (reads.size() > 1 && !scene.was_passed_on()) {
-    return "Each node lists only what its own clients gave it: no value was passed on to another "
-           "node.";
+    return "Each node returns only the values of its own clients. Forward each value to the other "
+           "nodes.";
   }
   std::vector<std::pair<std::size_t, std::int64_t>> lacking;  // how much, and who
   for (const auto& [speaker, read] : reads) {
@@ -142,7 +143,7 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
   }
   if (lacking.empty()) return std::nullopt;
   if (scene.speaker_count() == 1) {
-    return fmt::format("In its last read {} lacks {}: it forgets.",
+    return fmt::format("The final read of {} is missing {}, so the node does not keep its values.",
                        speakers.name(lacking[0].second), count_of(lacking[0].first, "value"));
   }
   sort_by(
@@ -152,9 +153,11 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
     names.push_back(fmt::format("{} ({})", speakers.name(speaker), lacks));
   }
   const std::string who = enumerate(names);
-  if (lacking.size() == reads.size()) return fmt::format("All last reads lack values: {}.", who);
-  return fmt::format("Values are missing in the last {} of {}; the other last reads have all.",
-                     lacking.size() == 1 ? "read" : "reads", who);
+  if (lacking.size() == reads.size())
+    return fmt::format("All final reads are missing values: {}.", who);
+  return fmt::format(
+      "Values are missing from the final {} of {}; the other final reads are complete.",
+      lacking.size() == 1 ? "read" : "reads", who);
 }
 
 }  // namespace
@@ -163,8 +166,10 @@ Sentences set_reasons(const SetFullResult& result, const History& history,
                       const Speakers& speakers) {
   if (result.validity == Validity::valid) return {};
   if (result.validity == Validity::unknown) {
-    if (result.attempt_count == 0) return {"No value was added, so nothing can be said."};
-    return {"No read shows that a value stays, so nothing can be said."};
+    if (result.attempt_count == 0)
+      return {
+          "The test is inconclusive: no value was added. Use a longer test or a higher --rate."};
+    return {"The test is inconclusive: no read confirmed any value. Check that reads succeed."};
   }
   std::vector<std::string> lost;
   for (const ElementId element : result.lost) lost.push_back(history.elements.text(element));

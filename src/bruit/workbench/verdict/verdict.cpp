@@ -37,7 +37,8 @@ void append(std::vector<std::string>& to, Sentences&& sentences) {
 std::vector<std::string> reasons_of_all(const Evidence& evidence) {
   if (evidence.early_end) {
     const auto& [kind, reason] = *evidence.early_end;
-    return {kind == EarlyEnd::Kind::interrupt ? "It was interrupted by " + reason + "." : reason};
+    return {kind == EarlyEnd::Kind::interrupt ? "The test was interrupted by " + reason + "."
+                                              : reason};
   }
   const Speakers speakers(evidence.options);
   const CheckerResults& checked = evidence.checked;
@@ -48,17 +49,18 @@ std::vector<std::string> reasons_of_all(const Evidence& evidence) {
         !explain_failures(evidence.outages, f, evidence.history, cluster_of(evidence.options))) {
       continue;
     }
-    reasons.push_back(fmt::format(
-        "The test itself had killed or frozen whoever was asked for `{}`{}: that says nothing of "
-        "the program.",
-        f, evidence.outages.of_disks.empty() ? "" : ", or spoilt its disk"));
+    reasons.push_back(
+        fmt::format("An injected fault had killed or paused every node that was sent `{}`{}, so "
+                    "these failures do not indicate a bug.",
+                    f, evidence.outages.of_disks.empty() ? "" : ", or corrupted its disk"));
   }
   append(reasons,
          reasons_of(evidence.options.workload, checked.workload, evidence.history, speakers));
   const auto& values = checked.workload.set_full;
   if (values && !values->died.empty() && !evidence.options.journal_sync) {
     reasons.emplace_back(
-        "Without a journal a value dies with the only node that has it; with --strategy rounds, "
+        "Without a journal a value is lost if the only node that holds it crashes; with --strategy "
+        "rounds, "
         "--journal prevents that.");
   }
   append(reasons, reasons_of(checked.availability, evidence.options.availability));
@@ -66,7 +68,7 @@ std::vector<std::string> reasons_of_all(const Evidence& evidence) {
   if (reasons.empty()) {
     const auto shown = std::min(violations_shown, evidence.violations.size());
     for (const std::string& violation : evidence.violations.first(shown)) {
-      reasons.push_back("Broken invariant: " + violation);
+      reasons.push_back("Violated invariant: " + violation);
     }
   }
   const bool breached = std::any_of(evidence.findings.begin(), evidence.findings.end(),
@@ -106,7 +108,7 @@ Verdict make_verdict(Validity validity, const Evidence& evidence) {
   Verdict verdict{.validity = validity};
   if (validity != Validity::valid) verdict.reasons = reasons_of_all(evidence);
   if (!evidence.early_end && was_nothing_compared(evidence.options.workload, evidence.history)) {
-    verdict.notes.emplace_back("No last read succeeded, so no sum was compared.");
+    verdict.notes.emplace_back("No final read succeeded, so no sum was compared.");
   }
   for (const KindOfFinding& merged : merge_nodes(evidence.findings)) {
     auto& list = is_breach(merged.conduct) ? verdict.warnings : verdict.notes;

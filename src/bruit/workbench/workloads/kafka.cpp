@@ -258,7 +258,8 @@ void KafkaRules::look_below(std::uint32_t worker, const Edn& polled) {
     const auto asked = consumers_[worker].asked.find(key);
     if (asked == consumers_[worker].asked.end() || offset >= asked->second) return;
     findings_.add(Conduct::poll_below, node, [&] {
-      return fmt::format("offset {} of key {}, asked for {} and above", offset, key, asked->second);
+      return fmt::format("offset {} of key {}, although the poll requested {} and above", offset,
+                         key, asked->second);
     });
   });
 }
@@ -269,7 +270,7 @@ Findings KafkaRules::findings() const {
     const auto node = static_cast<std::uint32_t>(worker % acknowledged_.size());
     for (const auto& [key, target] : targets_[worker]) {
       all.add(Conduct::unread_tail, node, [&] {
-        return fmt::format("key {}, where offset {} is known to be", key, target);
+        return fmt::format("key {}, which is known to have offset {}", key, target);
       });
     }
   }

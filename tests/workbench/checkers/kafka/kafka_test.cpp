@@ -96,7 +96,7 @@ TEST(Kafka, PollsThatListAKeyAndNeverAMessageHaveNoVerdict) {
   EXPECT_EQ(to_string(to_edn(check)),
             "{:valid? :unknown, :error {:via [{:type java.lang.IndexOutOfBoundsException}]}}");
   // What is wrong is told all the same.
-  EXPECT_THAT(in_words(check), HasSubstr("Polls list key \"1\", and never with a message."));
+  EXPECT_THAT(in_words(check), HasSubstr("Polls return key \"1\", but never with a message."));
   EXPECT_THAT(in_words(check), HasSubstr("(unseen, found once)"));
 }
 
@@ -162,10 +162,9 @@ TEST(Kafka, WhereAMessageWasSentTwiceThereIsNoVerdict) {
                               .history();
   const KafkaCheck check = check_kafka(history);
   EXPECT_EQ(check.result.validity, Validity::unknown);
-  EXPECT_EQ(
-      in_words(check),
-      "Not judged: message 5 of key \"1\" was sent more than once, so polls do not tell which "
-      "of them they have.\n");
+  EXPECT_EQ(in_words(check),
+            "The history cannot be checked: message 5 of key \"1\" was sent more than once, so "
+            "polls do not identify its sender.\n");
 }
 
 TEST(Kafka, WordsHaveTheOffsetsThatAPollHad) {
@@ -176,10 +175,12 @@ TEST(Kafka, WordsHaveTheOffsetsThatAPollHad) {
           .op("poll", "[[:poll]]", "ok", "[[:poll {\"1\" [[0 1] [1 2] [2 2]]}]]")
           .history();
   const std::string words = in_words(check_kafka(history));
-  EXPECT_THAT(words,
-              HasSubstr("lists of key \"1\" first 1 (offset 0) and right after it 2 (offset 1)"));
-  EXPECT_THAT(words,
-              HasSubstr("lists of key \"1\" first 2 (offset 1) and right after it 2 (offset 2)"));
+  EXPECT_THAT(
+      words,
+      HasSubstr("returned from key \"1\" first 1 (offset 0) and right after it 2 (offset 1)"));
+  EXPECT_THAT(
+      words,
+      HasSubstr("returned from key \"1\" first 2 (offset 1) and right after it 2 (offset 2)"));
 }
 
 TEST(Kafka, APollThatFailedMayHaveHadWhatIsMissing) {
@@ -194,8 +195,8 @@ TEST(Kafka, APollThatFailedMayHaveHadWhatIsMissing) {
                               .history();
   EXPECT_THAT(in_words(check_kafka(history)),
               HasSubstr("Between them the log has 2 (offset 1).\n  The poll at index 7 (process 0, "
-                        "0.000 s) failed in between. If only its commit did, the client had got "
-                        "them there."));
+                        "0.000 s) failed in between. If only its commit failed, that poll received "
+                        "the skipped messages."));
 }
 
 }  // namespace

@@ -235,7 +235,7 @@ TEST(ListAppend, WhatTheOriginalThrowsAtHasNoVerdict) {
   EXPECT_THAT(other.failure->exception,
               HasSubstr("history contained operations other than appends or reads"));
   EXPECT_EQ(other.failure->words,
-            "[:w 1 1] is neither a read nor an append; it may be of another workload");
+            "[:w 1 1] is neither a read nor an append; check the workload (-w)");
   // No completion is quoted that the history does not have.
   const TxnResult open = check_list_append(written(Values::lists, {"0 invoke [[:w 1 1]]"}));
   ASSERT_TRUE(open.failure);
@@ -291,7 +291,7 @@ TEST(ListAppend, WordsForReadsThatDisagreeDoNotClaimThatSomethingIsMissing) {
   }
   EXPECT_THAT(words, HasSubstr("comes right after that in the longest read"));
   EXPECT_THAT(words,
-              HasSubstr("Key 9 was read as [2 1] and as [1 2]: 2 stands where the other has 1."));
+              HasSubstr("Key 9 was read as [2 1] and as [1 2]: 2 appears where the other has 1."));
 }
 
 TEST(ListAppend, ACycleThatIsOnlyKnownToBeThereIsToldWithWhereToLook) {

@@ -176,7 +176,7 @@ TEST(RwRegister, AValueThatWasWrittenTwiceTellsNothing) {
     const TxnResult result = check_sequential(txns);
     EXPECT_EQ(result.validity, Validity::unknown) << txns.front();
     ASSERT_TRUE(result.failure) << txns.front();
-    EXPECT_THAT(result.failure->words, HasSubstr("was to be written to key 1 more than once"));
+    EXPECT_THAT(result.failure->words, HasSubstr("is written to key 1 more than once"));
   }
 }
 

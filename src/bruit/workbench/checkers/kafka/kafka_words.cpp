@@ -19,23 +19,24 @@ class Writer {
   std::string text() {
     if (result_.invented) {
       const MessageId message = *result_.invented;
-      add("Somebody polled a message that nobody had sent. The original throws an exception here "
-          "and has no verdict.\n\n");
+      add("A poll returned a message that was never sent. Maelstrom throws an exception here, so "
+          "the verdict is unknown.\n\n");
       add("  {} polled {}, and no send in the whole history has it.\n", op(first_reader(message)),
           named(message));
       return text_;
     }
     if (result_.sent_twice) {
-      add("Not judged: {} was sent more than once, so polls do not tell which of them they have.\n",
+      add("The history cannot be checked: {} was sent more than once, so polls do not identify its "
+          "sender.\n",
           named(*result_.sent_twice));
       return text_;
     }
     const bool is_wrong = !result_.bad_error_types().empty();
     if (result_.always_empty) {
-      add("Polls list key {}, and never with a message. The original throws an exception here and "
-          "has no verdict. An answer may leave out a key that has nothing new.\n",
+      add("Polls return key {}, but never with a message. Maelstrom throws an exception here, so "
+          "the verdict is unknown. Omit keys without new messages from the reply.\n",
           key(*result_.always_empty));
-      if (is_wrong) add("\nThis is wrong in any case:\n");
+      if (is_wrong) add("\nThe history also has these anomalies:\n");
     }
     if (!is_wrong) return text_;
     write_inconsistent();
@@ -43,18 +44,17 @@ class Writer {
     write_lost();
     write_unseen();
     write_aborted();
-    write_jumps("int-poll-skip", result_.inner_poll_skips,
-                "one poll left out messages that it should have listed");
+    write_jumps("int-poll-skip", result_.inner_poll_skips, "one poll skipped messages");
     write_jumps("int-nonmonotonic-poll", result_.inner_nonmonotonic_polls,
-                "one poll listed messages out of order, or twice");
+                "one poll returned messages out of order, or twice");
     write_jumps("poll-skip", result_.poll_skips,
-                "from one poll to the next a client was not shown what came between");
+                "from one poll to the next, a client skipped messages");
     write_jumps("nonmonotonic-poll", result_.nonmonotonic_polls,
-                "a client was shown again what it had already polled");
+                "a client received messages that it had already polled");
     write_jumps("nonmonotonic-send", result_.nonmonotonic_sends,
-                "what a client sent first came to stand behind what it sent later");
+                "when a client sent two messages, the later one got the lower offset");
     write_jumps("int-nonmonotonic-send", result_.inner_nonmonotonic_sends,
-                "what a transaction sent first came to stand behind what it sent later");
+                "when a transaction sent two messages, the later one got the lower offset");
     write_precommitted();
     write_cycles();
     return text_;
@@ -82,7 +82,7 @@ class Writer {
   }
   // "The poll at index 40 (process 2, 6.94 s)".
   std::string op(OpId id) const {
-    if (id == no_op) return "Somebody";
+    if (id == no_op) return "An operation";
     const ClientOp& op = history_.ops()[id];
     const std::string_view name = op.function == Function::send   ? "send"
                                   : op.function == Function::poll ? "poll"
@@ -104,20 +104,19 @@ class Writer {
   void write_lost() {
     if (result_.lost_writes.empty()) return;
     head("lost-write", result_.lost_writes.size(),
-         "a message was acknowledged, and nobody ever saw it, though somebody saw what came after "
-         "it");
+         "a message was acknowledged but never polled, although a later message was");
     const LostWrite& lost = result_.lost_writes.front();
     const KeyId key = key_of(lost.message);
     add("  {} put {} at offset {}.\n", op(lost.writer), named(lost.message),
         offset_at(key, logs_.first_index(lost.message)));
-    add("  {} got the message at offset {}, and so has passed it. No poll has it.\n",
+    add("  {} returned the later message at offset {}, but no poll returned this one.\n",
         op(lost.seen_by), offset_at(key, lost.seen_index));
   }
 
   void write_unseen() {
     if (result_.unseen.empty()) return;
     head("unseen", result_.unseen.size(),
-         "a message was acknowledged, and no client had seen it by the end");
+         "a message was acknowledged, but no client had polled it by the end");
     std::map<KeyId, std::vector<std::string>> by_key;
     for (const MessageId message : result_.unseen)
       by_key[key_of(message)].push_back(value(message));
@@ -140,9 +139,9 @@ class Writer {
 
   void write_aborted() {
     if (result_.aborted_reads.empty()) return;
-    head("G1a", result_.aborted_reads.size(), "a poll got a message whose send had failed");
+    head("G1a", result_.aborted_reads.size(), "a poll returned a message whose send had failed");
     const AbortedRead& read = result_.aborted_reads.front();
-    add("  {} failed to send {}.\n  {} got it.\n", op(read.writer), named(read.message),
+    add("  {} failed to send {}.\n  {} returned it.\n", op(read.writer), named(read.message),
         op(read.reader));
   }
 
@@ -161,15 +160,16 @@ class Writer {
     const auto [before, after] = records_of(jump, sends);
     if (jump.first == jump.second) {
       add("  {} {} key {} first {} and right after it {}.\n", op(jump.first),
-          sends ? "sent to" : "lists of", key(key_id), placed(before), placed(after));
+          sends ? "sent to" : "returned from", key(key_id), placed(before), placed(after));
     } else {
-      add("  {} {} {} of key {}.\n", op(jump.first), sends ? "sent" : "got up to", placed(before),
+      add("  {} {} {} of key {}.\n", op(jump.first), sends ? "sent" : "ended with", placed(before),
           key(key_id));
-      add("  {}, the next of the same client with this key, {} {}.\n", op(jump.second),
+      add("  {}, the same client's next operation on this key, {} {}.\n", op(jump.second),
           sends ? "sent" : "begins with", placed(after));
     }
     if (is_disputed(jump)) {
-      add("  This may only follow from offsets with two messages, or messages at two offsets.\n");
+      add("  This may be a consequence of offsets with two messages, or messages at two "
+          "offsets.\n");
     } else if (jump.delta > 1) {
       write_skipped(jump);
     }
@@ -218,7 +218,8 @@ class Writer {
           between.function != Function::poll || between.type != OpType::fail) {
         continue;
       }
-      add("  {} failed in between. If only its commit did, the client had got them there.\n",
+      add("  {} failed in between. If only its commit failed, that poll received the skipped "
+          "messages.\n",
           op(id));
       return;
     }
@@ -259,7 +260,7 @@ class Writer {
 
   void write_duplicates() {
     if (result_.duplicates.empty()) return;
-    head("duplicate", result_.duplicates.size(), "a message stands in the log more than once");
+    head("duplicate", result_.duplicates.size(), "a message appears in the log more than once");
     const MessageId message = result_.duplicates.front();
     std::string offsets;
     for (const Slot& slot : logs_.log(key_of(message))) {
@@ -274,7 +275,7 @@ class Writer {
   void write_precommitted() {
     if (result_.precommitted_reads.empty()) return;
     head("precommitted-read", result_.precommitted_reads.size(),
-         "a transaction polled what it sent itself");
+         "a transaction polled its own message");
     const PrecommittedRead& read = result_.precommitted_reads.front();
     add("  {} sent and polled {}.\n", op(read.op), named(read.message));
   }
@@ -290,14 +291,14 @@ class Writer {
       const std::string& kind = entry.key.get_if<EdnKeyword>()->name;
       if (kind == "empty-transaction-graph") {
         add("{}{}: no send and no poll succeeded before another one began, so there is nothing to "
-            "judge.\n",
+            "check.\n",
             text_.empty() ? "" : "\n", kind);
         return;
       }
       if (kind.ends_with("-cycle-exists")) continue;  // one of them is shown
       const auto* const vector = entry.value.get_if<EdnVector>();
       head(kind, vector == nullptr ? 1 : vector->items.size(),
-           "some operations must each have come before the next, and the last before the first");
+           "some operations depend on each other in a cycle");
     }
     if (result_.cycles.entries.empty()) return;
     for (OpId id = 0; id < history_.ops().size(); ++id) {

@@ -14,15 +14,15 @@ inline std::string_view meaning(Anomaly kind) {
     case Anomaly::G0:
     case Anomaly::G0_process:
     case Anomaly::G0_realtime:
-      return "transactions overwrote each other, so none can have been first";
+      return "transactions overwrote each other's writes, so no serial order exists";
     case Anomaly::G1a:
-      return "a transaction read what a failed one had written";
+      return "a transaction read a write of a failed transaction";
     case Anomaly::G1b:
-      return "a transaction read what another wrote and then wrote over";
+      return "a transaction read an intermediate write of another transaction";
     case Anomaly::G1c:
     case Anomaly::G1c_process:
     case Anomaly::G1c_realtime:
-      return "transactions saw or overwrote each other's writes, so none can have been first";
+      return "transactions saw or overwrote each other's writes, so no serial order exists";
     case Anomaly::G_single_item:
     case Anomaly::G_single_item_process:
     case Anomaly::G_single_item_realtime:
@@ -34,25 +34,25 @@ inline std::string_view meaning(Anomaly kind) {
     case Anomaly::G2_item:
     case Anomaly::G2_item_process:
     case Anomaly::G2_item_realtime:
-      return "transactions missed each other's writes, so none can have been first";
+      return "transactions missed each other's writes, so no serial order exists";
     case Anomaly::cyclic_versions:
-      return "the values of a key would each be older than the next, in a circle";
+      return "the values of a key have no consistent order";
     case Anomaly::dirty_update:
-      return "a transaction appended upon what a failed one had appended";
+      return "a transaction appended to a write of a failed transaction";
     case Anomaly::duplicate_elements:
-      return "a read lists an element more than once";
+      return "a read returned an element more than once";
     case Anomaly::future_read:
-      return "a transaction read what it itself wrote only later";
+      return "a transaction read its own later write";
     case Anomaly::incompatible_order:
-      return "two reads of a key disagree, neither begins with the other";
+      return "two reads of a key disagree: neither is a prefix of the other";
     case Anomaly::internal:
-      return "a transaction did not see what it had read or written itself";
+      return "a transaction did not observe its own earlier read or write";
     case Anomaly::lost_update:
-      return "transactions read the same value and each wrote upon it, as if the others had not";
+      return "several transactions read the same value and each overwrote it";
     case Anomaly::cycle_search_timeout:
       return "the search for cycles reached its limit";
     case Anomaly::empty_transaction_graph:
-      return "nothing depends on anything else: there is nothing to judge";
+      return "no transaction depends on another, so there is nothing to check";
     default:
       return "there is a cycle that a model forbids";
   }
@@ -63,28 +63,28 @@ inline std::string_view meaning(Anomaly kind) {
 inline std::string_view promise(Model model) {
   switch (model) {
     case Model::read_uncommitted:
-      return " It is the weakest: it only promises that of two transactions that write, one is the "
-             "first for all keys.";
+      return " This weakest model only requires that writing transactions have the same order on "
+             "all keys.";
     case Model::read_committed:
-      return " It promises that nobody sees what a transaction did that failed or is not finished.";
+      return " The model forbids reading the writes of failed or unfinished transactions.";
     case Model::read_atomic:
-      return " It promises that a transaction is seen whole or not at all, and sees what it did "
-             "itself.";
+      return " The model requires that a transaction is visible entirely or not at all, and sees "
+             "its own writes.";
     case Model::cursor_stability:
     case Model::update_atomic:
-      return " It promises that no update is lost to another.";
+      return " The model forbids lost updates.";
     case Model::snapshot_isolation:
-      return " It promises that a transaction reads one state of the whole, and that no update is "
-             "lost.";
+      return " The model requires that a transaction reads one snapshot, and forbids lost updates.";
     case Model::repeatable_read:
     case Model::serializable:
-      return " It promises an outcome as if transactions had run one after the other.";
+      return " The model requires results that some serial order explains.";
     case Model::strong_session_snapshot_isolation:
     case Model::strong_session_serializable:
-      return " It promises that a client sees at least what it saw and did before.";
+      return " The model requires that a client sees its own earlier reads and writes.";
     case Model::strong_snapshot_isolation:
     case Model::strong_serializable:
-      return " It promises that a transaction sees all that was acknowledged before it began.";
+      return " The model requires that a transaction sees every write acknowledged before it "
+             "began.";
     default:
       return "";
   }

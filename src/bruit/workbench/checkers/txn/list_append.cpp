@@ -43,7 +43,7 @@ std::optional<Unjudgeable> find_other_mops(const TxnHistory& history) {
       fmt::format("throw+: {{:valid? :unknown, :type :unexpected-txn-micro-op-types, :message "
                   "\"history contained operations other than appends or reads\", :examples [{}]}}",
                   text),
-      first + " is neither a read nor an append; it may be of another workload"};
+      first + " is neither a read nor an append; check the workload (-w)"};
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ std::optional<Unjudgeable> find_neither_read_nor_write(const TxnHistory& history
     const std::size_t end = text.find_first_of(" ]");
     return Unjudgeable{"No matching clause: " +
                            (text.starts_with("[") ? text.substr(1, end - 1) : text.substr(0, end)),
-                       text + " is neither a read nor a write; it may be of another workload"};
+                       text + " is neither a read nor a write; check the workload (-w)"};
   }
   return std::nullopt;
 }
@@ -110,9 +110,8 @@ std::optional<Unjudgeable> find_repeated_writes(const RegisterRecords& records) 
     const std::string text = history.atoms().text(value);
     return Unjudgeable{
         fmt::format("Key {} had value {} written by more than one op", name, text),
-        fmt::format(
-            "{} was to be written to key {} more than once, so reads do not tell whose it is", text,
-            name)};
+        fmt::format("{} is written to key {} more than once, so reads do not identify its writer",
+                    text, name)};
   };
   // As long as nobody reads it, or wrote it upon what he had read, it does not matter.
   for (std::uint32_t key = 0; key < records.keys().size(); ++key) {

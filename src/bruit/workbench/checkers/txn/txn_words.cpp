@@ -93,7 +93,7 @@ class Writer {
 
   std::string run() {
     if (result_.failure) {
-      line("Not judged: {}.", result_.failure->words);
+      line("The history cannot be checked: {}.", result_.failure->words);
       return text_;
     }
     std::vector<Anomaly> kinds;
@@ -132,19 +132,21 @@ class Writer {
     const std::vector<LostAppend> lost = lost_appends(history_);
     if (lost.empty()) return;
     const LostAppend& first = lost.front();
-    line("{} lost: acknowledged, and never seen by anybody.",
+    line("{} lost: acknowledged, but never read.",
          count_of(lost.size(), "append was", "appends were"));
-    line("  {} was appended to key {} at index {} and {} a read of that key began, which got {}.",
-         atom(first.element), atom(first.key), history_.ops()[first.writer].index,
-         acknowledged_before(first.writer, first.reader, history_),
-         list(history_.mops()[first.read].value));
+    line(
+        "  {} was appended to key {} at index {} and {} a read of that key began, which returned "
+        "{}.",
+        atom(first.element), atom(first.key), history_.ops()[first.writer].index,
+        acknowledged_before(first.writer, first.reader, history_),
+        list(history_.mops()[first.read].value));
     line("");
   }
 
   void say_what_is_broken(const ModelSet& weakest) {
     const auto names = weakest.names();
     const bool one = names.size() == 1;
-    line("The consistency {} {} {} broken, and with {} all stronger ones.{}",
+    line("The consistency {} {} {} violated, and with {} all stronger ones.{}",
          one ? "model" : "models", fmt::join(names, ", "), one ? "is" : "are", one ? "it" : "them",
          one ? promise(*parse_model(names.front())) : "");
   }
@@ -216,7 +218,7 @@ class Writer {
         const auto shorter = history_.list(order.shorter);
         const auto [here, there] =
             std::mismatch(shorter.begin(), shorter.end(), history_.list(order.longer).begin());
-        line("  Key {} was read as {} and as {}: {} stands where the other has {}.",
+        line("  Key {} was read as {} and as {}: {} appears where the other has {}.",
              atom(order.key), list(order.shorter), list(order.longer), atom(*here), atom(*there));
         return;
       }
@@ -234,13 +236,13 @@ class Writer {
       case Anomaly::cyclic_versions: {
         const CyclicVersions& versions = findings_.cyclic_versions.front();
         if (!versions.witnesses.empty()) return stale_read(versions);
-        line("  Key {}: by who read what and then wrote what, {} are each older than the next.",
-             atom(versions.key), short_list(versions.values, history_.atoms()));
+        line("  Key {}: the reads and writes order the values {} in a cycle.", atom(versions.key),
+             short_list(versions.values, history_.atoms()));
         return;
       }
       case Anomaly::cycle_search_timeout: {
         const SearchLimit& limit = findings_.limits.front();
-        line("  It was broken off at {}, among {} transactions that depend on each other.",
+        line("  The search stopped at {}, among {} transactions that depend on each other.",
              to_string(limit.kind), limit.component_size);
         return;
       }
@@ -290,7 +292,7 @@ class Writer {
       line("  T1 read {} in key {}, which T2 wrote. T2 failed: it must not have had any effect.",
            atom(read.element), key);
     } else {
-      line("  T1 read key {} as T2 left it with {}, but T2 wrote to that key again before its end.",
+      line("  T1 read key {} with T2's value {}, but T2 overwrote that value before it committed.",
            key, atom(read.element));
     }
   }
@@ -300,7 +302,8 @@ class Writer {
     std::string expected = short_list(read.expected, history_.atoms());
     if (history_.values() == Values::registers) expected = atom(read.expected.front());
     if (!read.known) expected.insert(1, "… ");
-    line("  T1's {} should have found {}, by what T1 itself did before.", mop(read.mop), expected);
+    line("  T1's {} should have returned {}, given T1's earlier operations.", mop(read.mop),
+         expected);
   }
 
   void cycle(const Cycle& cycle) {

@@ -108,7 +108,7 @@ bruit.data = (() => {
   // What a run that ended early had not got everywhere may have been under way.
   const endedEarly = Boolean(raw.results?.['early-end']);
   for (const value of values) {
-    value.fate = endedEarly && !value.died ? 'not yet everywhere' : 'lost';
+    value.fate = endedEarly && !value.died ? 'not yet on all nodes' : 'lost';
   }
 
   return {

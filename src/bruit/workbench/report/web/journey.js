@@ -25,9 +25,12 @@
     if (value.outcome === 0) {
       sentences.push(absent === null || value.stableLatency === 0 ? 'Stable latency 0: no read missed it once it was known.' : `Stable latency ${format.duration(value.stableLatency)}, set by the last read without it: ${absent}.`);
     } else if (value.outcome === 1 && value.fate !== 'lost') {
-      sentences.push('Not yet everywhere when the run ended early.');
+      sentences.push('Not yet on all nodes when the run ended early.');
     } else if (value.outcome === 1) {
-      sentences.push(value.died ? 'Lost: it died with the only node that had it.' : `Lost: it was known, and the last reads miss it${absent === null ? '' : ` (${absent})`}.`);
+      sentences.push(
+          value.died ? 'Lost: it disappeared in a crash of the only node that held it.' :
+                       `Lost: it was acknowledged or read, but the final reads do not return it${
+                           absent === null ? '' : ` (${absent})`}.`);
     } else {
       sentences.push('Never read.');
     }
@@ -49,11 +52,20 @@
     data.nodes.slice(0, data.nodeCount).forEach((name, node) => {
       if (!has.has(node)) rows.push({ class: 'absent', cells: [name, absent, '', ''] });
     });
-    byId('journey').replaceChildren(element('div', { class: 'panel' },
-      element('h3', {}, `The journey of ${value.text}`),
-      element('p', {}, words(value)),
-      data.arrivals_are_inferred ? element('p', { class: 'muted' }, 'Nodes do not tell when they have a value: this is inferred from the messages with it that reached them and from what they listed in reads.') : null,
-      scroller(table([['node', ''], ['has it', 'number'], ['after the acknowledgement', 'number'], ['by', '']], rows))));
+    byId('journey').replaceChildren(element(
+        'div', {class: 'panel'}, element('h3', {}, `Propagation of ${value.text}`),
+        element('p', {}, words(value)),
+        data.arrivals_are_inferred ?
+            element(
+                'p', {class: 'muted'},
+                'Arrival times are inferred from the messages that each node received and from the values that its reads returned.') :
+            null,
+        scroller(table(
+            [
+              ['node', ''], ['received', 'number'], ['after the acknowledgement', 'number'],
+              ['by', '']
+            ],
+            rows))));
   };
 
   bruit.chooseValue = (value, scroll = false) => {

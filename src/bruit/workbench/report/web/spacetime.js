@@ -288,7 +288,12 @@ bruit.spaceTime = (() => {
 
   const describe = (i) => {
     const type = data.types[messages.type[i]].name;
-    const fate = ['still under way at the end', `received ${format.moment(messages.sent[i] + messages.took[i])}, after ${format.duration(messages.took[i])}`, `lost at ${format.moment(messages.sent[i] + messages.took[i])}`][messages.fate[i]];
+    const fate = [
+      'still in flight at the end',
+      `received ${format.moment(messages.sent[i] + messages.took[i])}, after ${
+          format.duration(messages.took[i])}`,
+      `lost at ${format.moment(messages.sent[i] + messages.took[i])}`
+    ][messages.fate[i]];
     return [
       element('div', {}, element('b', {}, type), ` ${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}, message ${messages.id[i]}`),
       element('div', { class: 'muted' }, `sent ${format.moment(messages.sent[i])}, ${fate}`),

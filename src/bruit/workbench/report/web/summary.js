@@ -34,7 +34,9 @@ bruit.summary = (() => {
     const seed = results.seed ?? o.seed;
     if (seed !== undefined) parts.push(`seed ${seed}`);
     byId('subtitle').textContent = parts.join(' · ');
-    byId('footer').textContent = data.results ? `${data.folder}: results.edn, history.edn, trace.jsonl.gz and the logs of the nodes are there.` : `Made of ${data.folder} alone.`;
+    byId('footer').textContent = data.results ?
+        `${data.folder}: results.edn, history.edn, trace.jsonl.gz and the logs of the nodes are there.` :
+        `Generated from ${data.folder} only.`;
 
     const missed = limits().some((limit) => limit.missed);
     const [text, kind] = verdicts[String(results.valid)] ?? verdictOfTrace();
@@ -48,8 +50,9 @@ bruit.summary = (() => {
     const given = (kind) => at('verdict', kind) ?? [];
     const early = at('early-end', 'reason');
     const why = [
-      ...(early ? [`The run did not come to its end: ${early}`] : given('why')), ...given('missed'),
-      ...(data.results ? [] : violations.slice(0, 3))];
+      ...(early ? [`The run ended early: ${early}`] : given('why')), ...given('missed'),
+      ...(data.results ? [] : violations.slice(0, 3))
+    ];
     const remarks = [...given('warnings').map((text) => `Warning: ${text}`), ...given('notes').map((text) => `Note: ${text}`)];
     const isBad = byId('verdict').classList.contains('bad');
     for (const [kind, list] of [[isBad ? 'bad' : '', why], ['', remarks]]) {
@@ -64,11 +67,11 @@ bruit.summary = (() => {
       list.push(`The trace reached its limit after ${data.knownSeconds} s: ${format.count(data.left_out)} later events `
         + 'are not in it, and charts of messages end there.');
     }
-    if (!data.has_trace) list.push('This run has no trace: there is nothing to tell of its messages.');
+    if (!data.has_trace) list.push('This run has no trace, so its messages cannot be shown.');
     if (data.message_count > data.messages.count) {
       const until = data.messages.count > 0 ? format.moment(data.messages.sent[data.messages.count - 1]) : '0 s';
       const counted = data.left_out > 0 ? at('net', 'all', 'msg-count') : undefined;
-      const rest = data.left_out > 0 ? '' : '; counts and rates are of all';
+      const rest = data.left_out > 0 ? '' : '; counts and rates cover all of them';
       const all = format.count(counted ?? data.message_count);
       list.push(`The diagram holds the first ${format.count(data.messages.count)} of ${all} messages, until ${until}${rest}.`);
     }
@@ -99,7 +102,7 @@ bruit.summary = (() => {
     element('div', { class: 'value' }, value, unit ? element('small', {}, unit) : null),
     element('div', { class: `limit ${kind ?? ''}` }, note ?? '\u00a0'));
 
-  const lostTitle = data.endedEarly ? 'Values not yet everywhere' : 'Lost values';
+  const lostTitle = data.endedEarly ? 'Values not yet on all nodes' : 'Lost values';
   // Of a run that ended early also those that nobody had read yet.
   const lostValues = () => ['lost', ...(data.endedEarly ? ['never-read'] : [])]
     .flatMap((kind) => at('workload', kind) ?? []);
@@ -129,7 +132,9 @@ bruit.summary = (() => {
     }
     const broken = at('invariants', 'count');
     if (broken !== undefined) {
-      cards.push(figure('Broken invariants', format.count(broken), '', broken === 0 ? 'none' : 'see below', broken === 0 ? 'good' : 'bad'));
+      cards.push(figure(
+          'Violated invariants', format.count(broken), '', broken === 0 ? 'none' : 'see below',
+          broken === 0 ? 'good' : 'bad'));
     }
     byId('figures').append(...cards);
   };
@@ -162,7 +167,9 @@ bruit.summary = (() => {
     const row = (name, sorted) => [name, format.count(sorted.length), ...points.map(([, point]) => (sorted.length ? format.duration(bruit.quantile(sorted, point)) : '–'))];
     const rows = [row('stable latency (seen by reads)', stable)];
     if (propagation.length) rows.push(row(data.arrivals_are_inferred ? 'on every node (inferred)' : 'on every node', propagation));
-    return box('How long until a value is everywhere', table([['', ''], ['values', 'number'], ...points.map(([name]) => [name, 'number'])], rows));
+    return box(
+        'Propagation latency',
+        table([['', ''], ['values', 'number'], ...points.map(([name]) => [name, 'number'])], rows));
   };
 
   const messagesTable = () => {
@@ -216,7 +223,9 @@ bruit.summary = (() => {
   const violationsTable = () => {
     if (!violations.length) return null;
     const all = at('invariants', 'count') ?? violations.length;
-    const title = all > violations.length ? `Broken invariants (the first ${violations.length} of ${format.count(all)})` : 'Broken invariants';
+    const title = all > violations.length ?
+        `Violated invariants (the first ${violations.length} of ${format.count(all)})` :
+        'Violated invariants';
     return box(title, scroller(element('ul', { class: 'reasons' }, ...violations.map((text) => element('li', {}, text)))), true);
   };
 

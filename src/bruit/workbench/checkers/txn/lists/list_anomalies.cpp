@@ -229,18 +229,16 @@ std::optional<Unjudgeable> ListAnomalies::failure() const {
             "throw+: {{:valid? :unknown, :type :duplicate-appends, :op #jepsen.history.Op{}, :key "
             "{}, :value {}, :message \"value {} appended to key {} multiple times!\"}}",
             history.text(repeated_append_.op), key, value, value, key),
-        fmt::format(
-            "{} was to be appended to key {} more than once, so reads do not tell whose it is",
-            value, key)};
+        fmt::format("{} is appended to key {} more than once, so reads do not identify its writer",
+                    value, key)};
   }
   if (!unwritten_) return std::nullopt;
   const std::string key = atoms.text(unwritten_->key);
   const std::string element = atoms.text(unwritten_->element);
   return Unjudgeable{
       fmt::format("Assert failed: No transaction wrote {} {}\nt2", key, element),
-      fmt::format("a read of key {} lists an element that no transaction appended, as far as the "
-                  "answers tell: {}",
-                  key, element)};
+      fmt::format("a read of key {} returned an element that no transaction appended: {}", key,
+                  element)};
 }
 
 }  // namespace bruit::workbench::txn
