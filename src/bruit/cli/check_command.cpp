@@ -48,8 +48,14 @@ struct CheckCommand {
     std::error_code ignored;
     const fs::path directory = fs::exists(file, ignored) ? fs::path(file) : fs::path(store) / file;
     if (!fs::is_directory(directory, ignored)) return;
-    const RunCheck check =
-        plan_check(directory, workbench::read_stored_results(directory), options);
+    workbench::Edn results;
+    try {
+      results = workbench::read_stored_results(directory);
+    } catch (const workbench::HistoryError& error) {
+      // Jepsen may print exceptions that are not EDN. The history can be checked all the same.
+      workbench::say("note: The stored results are ignored: {}\n", error.what());
+    }
+    const RunCheck check = plan_check(directory, results, options);
     file = check.history.string();
     options = check.options;
     if (!check.note.empty()) workbench::say("note: {}\n", check.note);
