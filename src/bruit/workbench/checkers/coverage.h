@@ -12,7 +12,7 @@
 #include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/history/read_summary.h"
+#include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {

@@ -1,15 +1,26 @@
 // Text files that may be compressed with gzip (RFC 1952), have a byte order mark, or be in UTF-16.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <istream>
 #include <memory>
 #include <stdexcept>
 #include <string>
 
-#include "bruit/workbench/history/input_limits.h"
-
 namespace bruit::workbench {
+
+// Limits on stored files, in bytes after decompression. docs/histories.md lists them for users.
+
+// A history or a trace.
+inline constexpr std::uint64_t input_size_max = std::uint64_t{4} << 30U;
+// A file that is parsed as a whole, such as results.edn.
+inline constexpr std::uint64_t results_size_max = std::uint64_t{256} << 20U;
+// One entry of a history or one line of a trace. Twice the longest line that a node may print.
+inline constexpr std::size_t entry_size_max = std::size_t{128} << 20U;
+// Entries (invocations and completions) of a history. Transactions are stored more compactly.
+inline constexpr std::uint64_t history_entries_max = 4'000'000;
+inline constexpr std::uint64_t txn_history_entries_max = 32'000'000;
 
 // A file that cannot be opened, or that ends or is damaged within its compressed data. what() says
 // why, without the file's name.

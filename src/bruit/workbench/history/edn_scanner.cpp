@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/input_limits.h"
 #include "bruit/workbench/history/json_entry.h"
 
 namespace bruit::workbench {

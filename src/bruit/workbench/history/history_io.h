@@ -7,14 +7,16 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <iosfwd>
+#include <map>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/history/read_summary.h"
 
 namespace bruit::workbench {
 
@@ -32,6 +34,18 @@ void write_history_txt(std::ostream& out, const History& history);
 class HistoryError : public std::runtime_error {
  public:
   HistoryError(std::string_view file, std::size_t line, std::string_view problem);
+};
+
+// Facts about a history file that the history in memory does not keep.
+struct ReadSummary {
+  // A client that is named by a keyword or a string gets a number, counted from this one.
+  static constexpr std::int64_t first_named_process = 1'000'000'000;
+
+  std::uint64_t entries = 0;                 // of clients and of the nemesis
+  bool has_times = false;                    // at least one entry has :time
+  std::vector<std::string> named_processes;  // in the order of their numbers
+  // Successful operations of the nemesis, by :f. No checker reads them.
+  std::map<std::string, std::uint64_t> nemesis_successes;
 };
 
 // Reads a history; `file` is what errors call it. op_reader.h says in which forms. Keys that no

@@ -17,7 +17,7 @@
 
 #include "bruit/workbench/history/edn_scanner.h"
 #include "bruit/workbench/history/history.h"
-#include "bruit/workbench/history/read_summary.h"
+#include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench {
 

@@ -9,7 +9,6 @@
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/input_limits.h"
 
 namespace bruit::workbench {
 namespace {

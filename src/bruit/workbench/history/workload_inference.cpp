@@ -13,7 +13,6 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/input_limits.h"
 #include "bruit/workbench/history/op_reader.h"
 
 namespace bruit::workbench {
