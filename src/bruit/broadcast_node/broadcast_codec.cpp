@@ -43,8 +43,8 @@ constexpr std::array kinds{
     Kind{"rumor", decode_rumor},       Kind{"batch", decode_batch},
     Kind{"ack", decode_ack},           Kind{"gather", decode_gather},
     Kind{"scatter", decode_scatter},   Kind{"push", decode_push},
-    Kind{"exchange", decode_exchange}, Kind{"hello", refuse_retired_type},
-    Kind{"seek", refuse_retired_type},
+    Kind{"exchange", decode_exchange}, Kind{"roster", decode_roster},
+    Kind{"hello", refuse_retired_type}, Kind{"seek", refuse_retired_type},
 };
 static_assert(kinds.size() == std::variant_size_v<core::Message> + retired_kinds,
               "every alternative has a form");

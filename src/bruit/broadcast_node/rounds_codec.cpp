@@ -67,6 +67,7 @@ class FieldWriter {
   void write(bool) { out_ += "true"; }  // false is absent
   void write(std::uint64_t number) { append_json_integer(number, out_); }
   void write(std::uint32_t number) { append_json_integer(std::uint64_t{number}, out_); }
+  void write(const std::string& text) { append_json_string(text, out_); }
   void write(core::NodeId node) { write(node.bits()); }
   void write(core::Duration duration) {
     append_json_integer(static_cast<std::int64_t>(duration.count()), out_);
@@ -182,6 +183,10 @@ class Reader {
     if (wide > std::numeric_limits<std::uint32_t>::max()) fail("below 4294967296");
     number = static_cast<std::uint32_t>(wide);
   }
+  void read(const json::value& value, std::string& text) const {
+    if (!value.is_string()) fail("made of strings");
+    text.assign(value.get_string().data(), value.get_string().size());
+  }
   void read(const json::value& value, core::NodeId& node) const {
     std::uint64_t bits = 0;
     read(value, bits);
@@ -279,11 +284,13 @@ void append_members(const rounds::Gather& gather, std::string& out) { append(gat
 void append_members(const rounds::Scatter& scatter, std::string& out) { append(scatter, out); }
 void append_members(const rounds::Push& push, std::string& out) { append(push, out); }
 void append_members(const rounds::Exchange& exchange, std::string& out) { append(exchange, out); }
+void append_members(const core::roster::Update& update, std::string& out) { append(update, out); }
 
 core::Message decode_gather(const json::object& body) { return decode<rounds::Gather>(body); }
 core::Message decode_scatter(const json::object& body) { return decode<rounds::Scatter>(body); }
 core::Message decode_push(const json::object& body) { return decode<rounds::Push>(body); }
 core::Message decode_exchange(const json::object& body) { return decode<rounds::Exchange>(body); }
+core::Message decode_roster(const json::object& body) { return decode<core::roster::Update>(body); }
 
 core::Message refuse_retired_type(const json::object& body) {
   require_wire_version(body);

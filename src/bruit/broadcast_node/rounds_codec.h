@@ -29,6 +29,7 @@ void append_members(const core::rounds::Gather& gather, std::string& out);
 void append_members(const core::rounds::Scatter& scatter, std::string& out);
 void append_members(const core::rounds::Push& push, std::string& out);
 void append_members(const core::rounds::Exchange& exchange, std::string& out);
+void append_members(const core::roster::Update& update, std::string& out);
 
 // Decode a body of each type. They throw RpcError: not_supported for another wire version, and
 // malformed_request with the name of the field. The caller must then call core::validate().
@@ -36,6 +37,7 @@ core::Message decode_gather(const boost::json::object& body);
 core::Message decode_scatter(const boost::json::object& body);
 core::Message decode_push(const boost::json::object& body);
 core::Message decode_exchange(const boost::json::object& body);
+core::Message decode_roster(const boost::json::object& body);
 // Throws for a type that only earlier wire versions have.
 core::Message refuse_retired_type(const boost::json::object& body);
 

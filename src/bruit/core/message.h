@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "bruit/core/member.h"
+#include "bruit/core/roster_update.h"
 #include "bruit/core/shared.h"
 #include "bruit/core/strategies/rounds/messages.h"
 #include "bruit/core/value.h"
@@ -40,12 +41,13 @@ struct Ack {
 // The messages of `rounds` are in strategies/rounds/messages.h.
 
 using Message = std::variant<Rumor, Batch, Ack, rounds::Gather, rounds::Scatter, rounds::Push,
-                             rounds::Exchange>;
+                             rounds::Exchange, roster::Update>;
 
 template <typename Kind>
 inline constexpr bool is_rounds_message =
     std::is_same_v<Kind, rounds::Gather> || std::is_same_v<Kind, rounds::Scatter> ||
-    std::is_same_v<Kind, rounds::Push> || std::is_same_v<Kind, rounds::Exchange>;
+    std::is_same_v<Kind, rounds::Push> || std::is_same_v<Kind, rounds::Exchange> ||
+    std::is_same_v<Kind, roster::Update>;
 
 // What is wrong with a message from `sender`; nothing if all is right. Of the baselines' any is
 // right. Who reads messages from outside calls it, to say what is wrong; strategies do it

@@ -53,6 +53,7 @@ Kind kind_of(const core::Message& message) {
     Kind operator()(const core::rounds::Exchange& exchange) const {
       return {"exchange", exchange.body.entries.size()};
     }
+    Kind operator()(const core::roster::Update&) const { return {"roster"}; }
   };
   return std::visit(Tell{count}, message);
 }

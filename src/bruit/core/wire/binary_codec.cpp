@@ -52,7 +52,8 @@ struct KindList {
     return message;
   }
 };
-using Kinds = KindList<rounds::Gather, rounds::Scatter, rounds::Push, rounds::Exchange>;
+using Kinds =
+    KindList<rounds::Gather, rounds::Scatter, rounds::Push, rounds::Exchange, roster::Update>;
 
 }  // namespace
 

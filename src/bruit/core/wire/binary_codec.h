@@ -8,7 +8,7 @@
 //     checksum           4 bytes: of all that follows; zero in an open cluster
 //     fingerprint        4 bytes: of the names of all members in order, or of the cluster's name
 //     from, to           8 bytes each: stable ids (member_ids.h), as is every node in the fields
-//     kind               1 byte: gather, scatter, push, exchange
+//     kind               1 byte: gather, scatter, push, exchange, roster
 //     present            a bit for each field of the message and of its parts: not false, zero,
 //                        none or empty. Lowest bit first, in as many bytes as the kind needs
 //     fields             those that are present, in the order of their description

@@ -68,6 +68,7 @@ class MessageHash {
     hash_.add(static_cast<std::uint64_t>(number));
   }
   void add(const core::Value& value) const { hash_.add(value.hash()); }
+  void add(const std::string& text) const { hash_.add(std::string_view(text)); }
   void add(core::NodeId node) const { hash_.add(node.bits()); }
   void add(Duration duration) const { add(duration.count()); }
   void add(Time time) const { add(time.time_since_epoch().count()); }

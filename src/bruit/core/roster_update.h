@@ -1,0 +1,71 @@
+// The message with which the members of an open cluster exchange their rosters.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "bruit/core/entry.h"
+
+namespace bruit::core::roster {
+
+// At equal versions the later state wins. A member that was removed or has left is gone.
+enum class State : std::uint32_t { alive, leaving, removed, left };
+
+inline constexpr std::size_t text_size_max = 300;  // bytes of a name or an address
+
+struct Record {
+  NodeId member;
+  std::uint64_t version = 0;
+  State state = State::alive;
+  Incarnation run = unknown_incarnation;  // the process that wrote this version
+  std::uint64_t joined = 0;               // milliseconds since 1970, on the member's clock
+  std::string name{};
+  std::string address{};  // empty while the member does not know it
+  Duration age{};         // of this version, without the time in transit
+
+  bool is_gone() const { return state >= State::removed; }
+  friend bool operator==(const Record&, const Record&) = default;
+
+  template <typename Self, typename Field>
+  static void describe(Self& self, Field&& field) {
+    field("member", self.member);
+    field("version", self.version);
+    auto number = static_cast<std::uint32_t>(self.state);
+    field("state", number);
+    if constexpr (!std::is_const_v<Self>) self.state = State{number};
+    field("run", self.run);
+    field("joined", self.joined);
+    field("name", self.name);
+    field("address", self.address);
+    field("age", self.age);
+  }
+};
+
+// A request and a reply carry the sender's whole roster. An announcement, which is neither, carries
+// the records that the sender has changed.
+struct Update {
+  static constexpr std::string_view name = "roster";
+  std::uint64_t digest = 0;  // of the sender's roster
+  bool is_request = false;
+  bool is_reply = false;
+  std::vector<Record> records{};
+
+  template <typename Self, typename Field>
+  static void describe(Self& self, Field&& field) {
+    field("digest", self.digest);
+    field("is_request", self.is_request);
+    field("is_reply", self.is_reply);
+    field("records", self.records);
+  }
+};
+
+// Says what is wrong with a record or a message, or returns nothing. Linear in the message.
+std::optional<std::string> validate(const Record& record);
+std::optional<std::string> validate(const Update& update, NodeId sender, const Members& members);
+
+}  // namespace bruit::core::roster
