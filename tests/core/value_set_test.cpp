@@ -5,6 +5,7 @@
 #include <random>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace bruit::core::value_set_test {
 namespace {
@@ -22,6 +23,16 @@ TEST(ValueSet, says_whether_a_value_is_new) {
   EXPECT_TRUE(set.insert(Value("")));
   EXPECT_FALSE(set.insert(Value("")));
   EXPECT_EQ(set.size(), 2u);
+}
+
+TEST(ValueSet, erases_only_the_copy_that_it_holds) {
+  ValueSet set;
+  std::vector<Value> values;
+  for (int i = 0; i < 800; ++i) set.insert(values.emplace_back(std::to_string(i)));
+  set.erase_copy(Value("1"));
+  for (std::size_t i = 0; i < values.size(); i += 2) set.erase_copy(values[i]);
+  EXPECT_EQ(set.size(), 400U);
+  for (std::size_t i = 0; i < values.size(); ++i) EXPECT_EQ(set.contains(values[i]), i % 2 == 1);
 }
 
 TEST(ValueSet, compares_bytes_not_addresses) {

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "bruit/core/time.h"
+#include "bruit/core/value.h"
 
 namespace bruit::core {
 
@@ -37,5 +38,11 @@ struct Retention {
   }
   friend bool operator==(const Retention&, const Retention&) = default;
 };
+
+// What a value counts for against Retention::bytes_max, and against a message's size limit.
+inline std::size_t log_bytes(const Value& value) {
+  return value.bytes().size() + Retention::entry_overhead;
+}
+inline std::size_t message_bytes(const Value& value) { return value.bytes().size() + 8; }
 
 }  // namespace bruit::core

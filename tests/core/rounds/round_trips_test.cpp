@@ -15,7 +15,7 @@ using std::chrono::seconds;
 
 // Samples one after the other: each left when the one before it had come.
 struct Measured {
-  RoundTrip round_trip;
+  RoundTrip round_trip{milliseconds(200)};
   Time now{seconds(100)};
 
   void add(Duration sample) {
@@ -31,8 +31,8 @@ struct Measured {
 TEST(RoundTrip, IsAssumedUntilThereIsASample) {
   Measured it;
   EXPECT_FALSE(it.round_trip.known());
-  EXPECT_EQ(it.round_trip.smoothed(), RoundTrip::assumed);
-  EXPECT_EQ(it.round_trip.one_way(), RoundTrip::assumed / 2);
+  EXPECT_EQ(it.round_trip.smoothed(), milliseconds(200));
+  EXPECT_EQ(it.round_trip.one_way(), milliseconds(100));
   EXPECT_EQ(it.round_trip.deviation(), Duration::zero());
   it.add({40});
   EXPECT_TRUE(it.round_trip.known());
@@ -183,24 +183,11 @@ TEST(RoundTrip, FindsTheMeanOfALatencyThatVaries) {
   EXPECT_LT(late, 1900 / 20) << "few exceed what is called late";
 }
 
-TEST(RoundTrips, WaitsLongerForWhoIsNotMeasured) {
-  RoundTrips round_trips;
-  EXPECT_EQ(round_trips.timeout(NodeId{1}), RoundTrip::assumed + RoundTrips::slack_unmeasured);
-  EXPECT_EQ(round_trips.longest_timeout(), round_trips.timeout(NodeId{1}));
-  EXPECT_EQ(round_trips.longest_round_trip(), RoundTrip::assumed);
-}
-
-TEST(RoundTrips, WaitsForWhatIsUsualAndSomeSlack) {
-  RoundTrips round_trips;
-  Time now{seconds(1)};
-  for (int i = 0; i < 5; ++i, now += seconds(1)) {
-    round_trips.to(NodeId{1}).add(now, now + milliseconds(100), {});
-    round_trips.to(NodeId{2}).add(now, now + milliseconds(10), {});
-  }
-  EXPECT_EQ(round_trips.timeout(NodeId{1}), milliseconds(100) + RoundTrips::slack);
-  EXPECT_EQ(round_trips.timeout(NodeId{2}), milliseconds(10) + RoundTrips::slack);
-  EXPECT_EQ(round_trips.longest_timeout(), round_trips.timeout(NodeId{1}));
-  EXPECT_EQ(round_trips.longest_round_trip(), milliseconds(100));
+TEST(RoundTrip, TimeoutIsTheEstimateAndSomeSlack) {
+  Measured it;
+  EXPECT_EQ(it.round_trip.timeout(), milliseconds(200) + timing::timeout_slack_unmeasured);
+  it.add({100, 100, 100, 100, 100});
+  EXPECT_EQ(it.round_trip.timeout(), milliseconds(100) + timing::timeout_slack);
 }
 
 TEST(RoundTrip, HasStragglersOnlyWhileOutliersComeAgainAndAgain) {
@@ -228,30 +215,20 @@ TEST(RoundTrip, HasNoStragglersIfOneStallDelayedTwoMessages) {
   EXPECT_EQ(it.round_trip.straggle(), Duration::zero());
 }
 
-TEST(RoundTrips, WaitsLongerForWhoVaries) {
-  RoundTrips round_trips;
-  Time now{seconds(1)};
-  for (int i = 0; i < 5; ++i, now += seconds(1)) {
-    round_trips.to(NodeId{1}).add(now, now + milliseconds(100), {});
-  }
-  round_trips.to(NodeId{1}).add(now, now + milliseconds(190), {});
-  EXPECT_GT(round_trips.timeout(NodeId{1}), milliseconds(190));
+TEST(RoundTrip, TimeoutGrowsWithJitter) {
+  Measured it;
+  it.add({100, 100, 100, 100, 100, 190});
+  EXPECT_GT(it.round_trip.timeout(), milliseconds(190));
 }
 
-TEST(RoundTrips, WaitsForNobodyForEver) {
-  RoundTrips round_trips;
-  Time now{seconds(1)};
-  for (const int sample : {10, 10, 10, 100'000, 10, 200'000, 10, 10, 10}) {
-    round_trips.to(NodeId{1}).add(now, now + milliseconds(sample), {});
-    now += seconds(300);
-  }
-  EXPECT_LE(round_trips.timeout(NodeId{1}), milliseconds(3 * 10) + RoundTrips::slack);
-  for (int i = 0; i < 9; ++i, now += seconds(300)) {
-    round_trips.to(NodeId{2}).add(now, now + seconds(10) * (1 + i % 3), {});
-  }
-  const Duration usual = round_trips.to(NodeId{2}).smoothed();
-  EXPECT_LE(round_trips.timeout(NodeId{2}), usual + RoundTrips::longest_wait + RoundTrips::slack);
-  EXPECT_EQ(round_trips.longest_timeout(), RoundTrips::longest_wait);
+TEST(RoundTrip, TimeoutIsBounded) {
+  Measured near;
+  near.add({10, 10, 10, 100'000, 10, 200'000, 10, 10, 10});
+  EXPECT_LE(near.round_trip.timeout(), milliseconds(3 * 10) + timing::timeout_slack);
+  Measured far;
+  for (int i = 0; i < 9; ++i) far.add(seconds(10) * (1 + i % 3));
+  EXPECT_LE(far.round_trip.timeout(),
+            far.round_trip.smoothed() + timing::timeout_variance_max + timing::timeout_slack);
 }
 
 }  // namespace

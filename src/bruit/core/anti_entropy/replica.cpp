@@ -1,9 +1,6 @@
 #include "bruit/core/anti_entropy/replica.h"
 
-#include <algorithm>
-
 #include "bruit/core/coverage_mark.h"
-#include "bruit/core/mix.h"
 
 namespace bruit::core::anti_entropy {
 
@@ -22,21 +19,9 @@ Replica::Replica(const Options& options, const Ranking& members, Incarnation inc
   sweep_at_ = start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021);
 }
 
-void Replica::restore(std::span<const Entry> entries, const JournalState& state, Time now) {
-  Versions dropped;
-  for (const Checkpoint::Log& log : state.checkpoint.logs) {
-    store_.restore(log, now);
-    dropped.push_back({log.origin, log.first});
-  }
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    if (entries[i].sequence < count_in(dropped, entries[i].origin)) continue;
-    const Duration age = i < state.ages.size() ? state.ages[i] : Duration::zero();
-    store_.restore({entries[i], now - age, Item::Source::journal});
-  }
-  store_.begin_checkpoint(now);
-  store_.confirm_checkpoint();
-  effects_.accepted.clear();
-  for (const auto& [member, started, heard] : state.checkpoint.contacts) {
+void Replica::restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now) {
+  store_.restore(checkpoint, items, now);
+  for (const auto& [member, started, heard] : checkpoint.contacts) {
     if (member == origin_.node) started_ = now - started;
     if (member != origin_.node) contacts_[member] = {now - started, now - heard};
   }
@@ -51,11 +36,10 @@ Entry Replica::prepare(Value value, std::size_t unconfirmed, Time now) {
 }
 
 std::size_t Replica::merge(std::span<const AgedEntry> entries, bool requested, Time now) {
-  if (!requested && store_.is_blocked() && store_.bytes() / 2 > options_.retention.bytes_max)
-    return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(entries, [&](const AgedEntry& aged) {
-    return aged.age < options_.retention.horizon &&
-           !store_.add({aged.entry, now - aged.age, Item::Source::peer});
+  const Retention& limits = options_.retention;
+  if (!requested && store_.is_blocked() && store_.bytes() / 2 > limits.bytes_max) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(entries, [&](const AgedEntry& of) {
+    return of.age < limits.horizon && !store_.add({of.entry, now - of.age, Item::Source::peer});
   }));
 }
 
@@ -76,7 +60,7 @@ void Replica::send_request(NodeId peer, std::uint64_t bytes_max, Time now) {
 void Replica::receive(NodeId from, const Exchange& message, Time now) {
   for (const Skip& skip : message.skips) store_.skip(skip, now);
   merge(message.entries, message.reply_to.has_value(), now);
-  for (const Version& of : *message.versions) store_.release(of.origin, of.count - of.unsynced);
+  release(*message.versions);
   const bool has_stalled = message.reply_to && !end_catch_up(from, message, now);
   if (store_.covers(*message.versions)) {
     if (message.reply_to) merge_contacts(message.contacts, std::min(*message.reply_to, now), now);
@@ -94,20 +78,20 @@ void Replica::receive(NodeId from, const Exchange& message, Time now) {
 
 // Returns false if the catch-up has made no progress. A reply to a later request also ends it.
 bool Replica::end_catch_up(NodeId from, const Exchange& reply, Time now) {
+  const Time asked = *reply.reply_to;
   if (reply.more && !reply.entries.empty()) {
-    const Duration took = std::min(now - *reply.reply_to, timing::catch_up_patience_max);
+    const Duration took = std::clamp(now - asked, Duration(), timing::catch_up_patience_max);
     patience_ = std::clamp(2 * took, timing::catch_up_step, timing::catch_up_patience_max);
     window_ = took < timing::catch_up_step ? 2 * window_ : window_ / 2;
     window_ = std::clamp(window_, first_window_, options_.message_size_max);
   }
-  if (!catch_up_ || catch_up_->peer != from || *reply.reply_to < catch_up_->requested_at)
-    return true;
+  if (!catch_up_ || catch_up_->peer != from || asked < catch_up_->requested_at) return true;
   const CatchUp ended = *std::exchange(catch_up_, std::nullopt);
-  return ended.digest != store_.digest() || *reply.reply_to > ended.requested_at;
+  return ended.digest != store_.digest() || asked > ended.requested_at;
 }
 
 Time Replica::tick(Time now) {
-  if (members_.count() == 1) store_.release_all();
+  if (members_.count() == 1) release(store_.versions(false));
   const Time trim_at = store_.trim(origin_, now);
   if (catch_up_ && now >= catch_up_->requested_at + patience_) catch_up_.reset();
   for (; !catch_up_ && !ahead_.empty(); ahead_.pop_back()) {
@@ -118,8 +102,7 @@ Time Replica::tick(Time now) {
     send_request(peer, window_, now);
   }
   if (now >= sweep_at_) sweep(now);
-  return std::min(
-      {trim_at, sweep_at_, catch_up_ ? catch_up_->requested_at + patience_ : sweep_at_});
+  return std::min({trim_at, sweep_at_, catch_up_ ? catch_up_->requested_at + patience_ : trim_at});
 }
 
 void Replica::sweep(Time now) {
@@ -137,7 +120,7 @@ void Replica::sweep(Time now) {
 
 std::vector<Contact> Replica::contacts(Time now) const {
   if (options_.retention.horizon == Retention::forever) return {};
-  std::vector<Contact> list{{origin_.node, now - started_, Duration::zero()}};
+  std::vector<Contact> list{{origin_.node, now - started_, Duration()}};
   for (const auto& [member, seen] : contacts_) {
     if ((now - seen.heard) / 2 >= options_.retention.horizon) continue;
     list.push_back({member, now - seen.started, now - seen.heard});
@@ -145,16 +128,14 @@ std::vector<Contact> Replica::contacts(Time now) const {
   return list;
 }
 
-// Ages count from `as_of`, when the request left, so that time in transit never refreshes a
-// contact.
+// Ages count from `as_of`, when the request left, so time in transit never refreshes a contact.
 void Replica::merge_contacts(const std::vector<Contact>& theirs, Time as_of, Time now) {
   const Duration horizon = options_.retention.horizon;
   std::optional<NodeId> separated;
   for (const Contact& contact : theirs) {
     if (contact.member == origin_.node) continue;
     const Seen latest{as_of - contact.started, as_of - contact.heard};
-    Seen& seen =
-        contacts_.try_emplace(contact.member, Seen{latest.started, latest.started}).first->second;
+    Seen& seen = contacts_[contact.member];
     const Time before = std::max({seen.heard, latest.started, started_});
     if (now - before > horizon && latest.heard - before > horizon / 8) separated = contact.member;
     if (latest.heard > seen.heard) seen = latest;

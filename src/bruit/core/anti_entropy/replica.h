@@ -3,9 +3,8 @@
 // S1 Store     A node accepts an entry only if it is the next of its origin. A version vector thus
 //              describes all that it holds. Early entries wait in a bounded buffer.
 // S2 Exchange  A request carries the sender's vector. The reply carries the replier's vector and
-// what
-//              the requester lacks, up to one message. A side that still lacks entries requests
-//              again (a catch-up), one peer at a time and only while it makes progress.
+//              what the requester lacks, up to one message. A side that still lacks entries
+//              requests again (a catch-up), one peer at a time and only while it makes progress.
 // S3 Sweep     Once per interval a node sends a request to the next member of a rotation.
 // K1 Trim      The log drops entries by age or size, in the order in which it accepted them.
 // K2 Count     The vector still counts dropped entries, so the node never accepts them again.
@@ -47,8 +46,8 @@ class Replica {
   // `members` and `effects` outlive the replica. Every batch of calls ends with tick().
   Replica(const Options& options, const Ranking& members, Incarnation incarnation, Time start,
           Effects& effects);
-  // To be called before any other call. The entries cause no effects.
-  void restore(std::span<const Entry> entries, const JournalState& state, Time now);
+  // Comes before any other call. The items are retained ones, ascending within each origin.
+  void restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now);
 
   // Numbers a value of this node that comes after `unconfirmed` others. The caller passes it to
   // commit() when it is durable.
@@ -73,9 +72,12 @@ class Replica {
     std::uint64_t digest;  // at that time
   };
   struct Seen {
-    Time started, heard;
+    Time started = Time::min(), heard = Time::min();
   };
 
+  void release(const Versions& durable) {
+    for (const Version& of : durable) store_.release(of.origin, of.count - of.unsynced);
+  }
   Exchange& message_to(NodeId peer);
   void send_request(NodeId peer, std::uint64_t bytes_max, Time now);
   bool end_catch_up(NodeId from, const Exchange& reply, Time now);

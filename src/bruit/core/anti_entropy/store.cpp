@@ -1,27 +1,18 @@
 #include "bruit/core/anti_entropy/store.h"
 
-#include <algorithm>
 #include <bit>
 
 #include "bruit/core/coverage_mark.h"
-#include "bruit/core/mix.h"
 
 namespace bruit::core::anti_entropy {
-namespace {
 
-Time after(Time time, int times, Duration limit) {
+static Time after(Time time, int times, Duration limit) {
   return limit == Retention::forever ? timing::never : time + times * limit;
 }
-
-}  // namespace
 
 std::uint64_t count_in(const Versions& versions, const Origin& origin) {
   const auto found = std::ranges::lower_bound(versions, origin, {}, &Version::origin);
   return found != versions.end() && found->origin == origin ? found->count : 0;
-}
-
-std::uint64_t digest_term(const Origin& origin, std::uint64_t count) {
-  return count == 0 ? 0 : mix(mix(origin.incarnation ^ mix(origin.node.bits())) + count);
 }
 
 std::size_t Store::Log::index_of(std::uint64_t sequence) const {
@@ -118,25 +109,23 @@ void Store::fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max,
     const auto& [origin, log] = slot;
     if (!log.is_retired && count_in(theirs, origin) < log.count) behind.push_back(&slot);
   }
-  std::size_t bytes = 0;
-  for (std::size_t left = behind.size(); left > 0; --left) {
+  reply.more = bytes_max == 0 && !behind.empty();
+  for (std::size_t left = behind.size(), bytes = 0; left > 0 && bytes_max > 0; --left) {
     const auto& [origin, log] = *behind[behind.size() - left];
     const auto is_expired = [&](auto i) { return now - log.held[i].born >= retention_.horizon; };
     const std::uint64_t first = count_in(theirs, origin);
     std::size_t i = log.index_of(first);
     while (i < log.held.size() && is_expired(i)) ++i;
     std::uint64_t next = i < log.held.size() ? log.held[i].sequence : log.count;
-    if (next > first && bytes_max > 0)
-      reply.skips.push_back({origin, first, next, now - log.newest});
-    const std::size_t share_end =
-        bytes + (bytes_max - std::min(bytes, bytes_max) + left - 1) / left;
-    for (; bytes < share_end && i < log.held.size() && log.held[i].sequence == next; ++i) {
+    if (next > first) reply.skips.push_back({origin, first, next, now - log.newest});
+    const std::size_t until = bytes + (bytes_max - std::min(bytes, bytes_max) + left - 1) / left;
+    for (; bytes < until && i < log.held.size() && log.held[i].sequence == next; ++i) {
       const Held& held = log.held[i];
       if (is_expired(i) || (bytes > 0 && bytes + message_bytes(held.value) > bytes_max)) break;
       bytes += message_bytes(held.value);
       reply.entries.push_back({{origin, next++, held.value}, now - held.born});
     }
-    reply.more = reply.more || next < log.count || bytes_max == 0;
+    reply.more = reply.more || next < log.count;
   }
 }
 
@@ -148,11 +137,6 @@ void Store::release(const Origin& origin, std::uint64_t count) {
   for (std::size_t i = log.index_of(std::exchange(log.replicated, count)); i < end; ++i) {
     unreplicated_bytes_ -= log_bytes(log.held[i].value);
   }
-}
-
-void Store::release_all() {
-  auto slot = logs_.lower_bound({self_});
-  for (; unreplicated_bytes_ > 0; ++slot) release(slot->first, slot->second.count);
 }
 
 Time Store::drop_entries(Time now) {
@@ -192,22 +176,16 @@ Time Store::trim(const Origin& current, Time now) {
   return std::min(next, expiry_);
 }
 
-void Store::restore(const Checkpoint::Log& stored, Time now) {
-  Slot& slot = slot_of(stored.origin);
-  advance(slot, stored.count, now - stored.age);
-  slot.second.durable = stored.count;
-  slot.second.replicated = stored.replicated;
-}
-
-void Store::restore(const Item& item) {
-  if (add(item)) return;
-  Slot& slot = slot_of(item.entry.origin);  // the checkpoint counts the entry
-  hold(slot, item);
-  // A journal of format 1 has the entries of an origin in any order.
-  auto& held = slot.second.held;
-  for (std::size_t i = held.size() - 1; i > 0 && held[i - 1].sequence > held[i].sequence; --i) {
-    std::swap(held[i - 1], held[i]);
+void Store::restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now) {
+  for (const Checkpoint::Log& log : checkpoint.logs) {
+    advance(slot_of(log.origin), log.count, now - log.age);
+    slot_of(log.origin).second.replicated = log.replicated;
   }
+  for (const Item& item : items) {
+    if (!add(item)) hold(slot_of(item.entry.origin), item);  // the checkpoint counts it
+  }
+  for (auto& [origin, log] : logs_) log.durable = log.count;
+  effects_.accepted.clear();
 }
 
 std::vector<Checkpoint::Log> Store::begin_checkpoint(Time now) {
@@ -218,10 +196,6 @@ std::vector<Checkpoint::Log> Store::begin_checkpoint(Time now) {
     stored.push_back({origin, first, log.count, log.replicated, now - log.newest});
   }
   return stored;
-}
-
-void Store::confirm_checkpoint() {
-  for (auto& [origin, log] : logs_) log.durable = std::max(log.durable, log.syncing);
 }
 
 }  // namespace bruit::core::anti_entropy

@@ -1,11 +1,13 @@
 // Store: the log and its version vector. It implements S1 and K1 to K5 of replica.h.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "bruit/core/anti_entropy/exchange.h"
 #include "bruit/core/fifo.h"
+#include "bruit/core/mix.h"
 #include "bruit/core/retention.h"
 #include "bruit/core/timing.h"
 
@@ -29,11 +31,8 @@ struct Effects {
 
 std::uint64_t count_in(const Versions& versions, const Origin& origin);
 // The digest of a vector is the sum of these terms. Only the fast path relies on it.
-std::uint64_t digest_term(const Origin& origin, std::uint64_t count);
-// What a value counts for in a message, and in the log.
-inline std::size_t message_bytes(const Value& value) { return value.bytes().size() + 8; }
-inline std::size_t log_bytes(const Value& value) {
-  return value.bytes().size() + Retention::entry_overhead;
+inline std::uint64_t digest_term(const Origin& origin, std::uint64_t count) {
+  return count == 0 ? 0 : mix(mix(origin.incarnation ^ mix(origin.node.bits())) + count);
 }
 
 class Store {
@@ -48,15 +47,15 @@ class Store {
   void fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max, Time now) const;
   // Notes that another member holds the first `count` entries of one of this member's origins.
   void release(const Origin& origin, std::uint64_t count);
-  void release_all();
   // Drops entries and origins other than `current`, and returns when it should run again.
   Time trim(const Origin& current, Time now);
   void clear_early_entries();
 
-  void restore(const Checkpoint::Log& stored, Time now);
-  void restore(const Item& item);  // after the logs, in the order of the journal
+  void restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now);
   std::vector<Checkpoint::Log> begin_checkpoint(Time now);
-  void confirm_checkpoint();
+  void confirm_checkpoint() {
+    for (auto& [origin, log] : logs_) log.durable = std::max(log.durable, log.syncing);
+  }
 
   Versions versions(bool writes_checkpoints) const;
   std::uint64_t count_of(const Origin& origin) const;

@@ -36,7 +36,7 @@ class EntryQueue {
  public:
   void push(const Item& item) {
     items_.push_back(item);
-    bytes_ += anti_entropy::message_bytes(item.entry.value);
+    bytes_ += message_bytes(item.entry.value);
     oldest_ = std::min(oldest_, item.born);
   }
 
@@ -45,7 +45,7 @@ class EntryQueue {
     if (bytes_ <= bytes_max) return std::exchange(*this, {}).items_;
     std::vector<Item> taken;
     for (std::size_t bytes = 0; taken.size() < items_.size();) {
-      bytes += anti_entropy::message_bytes(items_[taken.size()].entry.value);
+      bytes += message_bytes(items_[taken.size()].entry.value);
       if (bytes > bytes_max && !taken.empty()) break;
       taken.push_back(items_[taken.size()]);
     }

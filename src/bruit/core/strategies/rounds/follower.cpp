@@ -46,7 +46,9 @@ void Follower::add(const Item& item, Time now) {
 }
 
 void Follower::plan_gather(Time now) {
-  state.gather_at = state.unsent.empty() ? timing::never : now;
+  // An idle hub flushes the first gather at once, so the following entries can wait for each other.
+  const Time at_once = state.sent.empty() ? now : now + state.schedule.period / 8;
+  state.gather_at = state.unsent.empty() ? timing::never : at_once;
   const auto departure = departure_after(now);
   if (state.unsent.empty() || !departure) return;
   const Duration worst = options_.budget.worst;
@@ -55,6 +57,7 @@ void Follower::plan_gather(Time now) {
       state.unsent.oldest() + worst - 2 * std::int64_t{peers_.layout().depth()} * hop;
   if (departure->first > deadline && deadline + worst / 20 >= now) {
     BRUIT_MARK("rounds.F6.gathers-early");
+    state.gather_at = now;
   } else if (departure->first >= now) {
     state.gather_at = departure->first;
   } else {
@@ -135,17 +138,19 @@ std::vector<Item> Follower::take_unsent(std::size_t bytes_max, Time now) {
 }
 
 void Follower::attach(anti_entropy::Exchange& exchange, Time now) {
-  if (exchange.requested_at) state.ack_at = timing::never;
-  take_unsent(state.unsent.bytes(), now);
+  std::vector<Item> items = take_unsent(options_.message_size_max, now);
   if (!exchange.requested_at) return;  // the reply itself carries them
-  state.answer_due = timing::never;
-  EntryQueue again;
+  state.ack_at = state.answer_due = timing::never;
+  std::size_t bytes = 0;
   for (Sent& sent : state.sent) {
     sent = {sent.item, now, timing::never, false};
-    if (again.bytes() < timing::first_reply_bytes) again.push(sent.item);
+    bytes += message_bytes(sent.item.entry.value);
   }
-  if (!exchange.entries.empty()) return;
-  exchange.entries = to_entries(again.take(options_.message_size_max), now);
+  if (bytes <= std::min(timing::first_reply_bytes, options_.message_size_max)) {
+    items.clear();  // they are few, so retransmit those of earlier gathers too
+    for (const Sent& sent : state.sent) items.push_back(sent.item);
+  }
+  if (exchange.entries.empty()) exchange.entries = to_entries(items, now);
 }
 
 void Follower::settle(bool at_once, Time now, Outbox& outbox) {

@@ -49,6 +49,9 @@ class Follower {
   Time next_tick() const { return std::min({state.gather_at, state.ack_at, state.answer_due}); }
   // The schedule that a relay passes on.
   Schedule relayed_schedule(Time now) const;
+  Duration unconfirmed_age(Time now) const {
+    return state.sent.empty() ? Duration() : now - state.sent.front().item.born;
+  }
   std::size_t size() const { return state.unsent.size() + state.sent.size(); }
 
  private:

@@ -44,8 +44,13 @@ void Hub::add(const Item& item, bool is_repair, Time now) {
   } else if (now - item.born >= budget.worst + 4 * state.hop.late + 2 * timing::timeout_slack) {
     // Two lost messages cannot explain this age. One flush serves all that a heal brings.
     BRUIT_MARK("rounds.F6.flushes-a-backlog");
-    state.flush_at = std::min(state.flush_at, now + state.hop.late / 4);
+    flush_soon(now);
   }
+}
+
+void Hub::flush_soon(Time now) {
+  state.must_scatter = true;
+  state.flush_at = std::min(state.flush_at, now + state.hop.late / 4);
 }
 
 void Hub::on_gather(NodeId from, const Gather& gather, bool brought_news, Time now) {

@@ -39,6 +39,8 @@ class Hub {
   Plan plan() const;
   // Queues an entry for the next scatter. `is_repair`: it came by an exchange.
   void add(const Item& item, bool is_repair, Time now);
+  // Has a scatter sent shortly, so that followers learn of a backlog from its digest.
+  void flush_soon(Time now);
   void on_gather(NodeId from, const Gather& gather, bool brought_news, Time now);
 
   // A root runs its rounds. `at_once`: a peer is about to learn of the fresh entries.

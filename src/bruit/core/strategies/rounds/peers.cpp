@@ -88,8 +88,8 @@ void Peers::on_message(NodeId from, const Header& header, Time now) {
   Peer& peer = at(from);
   if (header.echo && *header.echo >= start_ && *header.echo <= now) {
     peer.round_trip.add(*header.echo, now, header.echo_held);
-    const Duration sample = now - *header.echo - header.echo_held;
-    state.patience = std::min(sample + sample / 8, timing::patience_max);
+    peer.sample = std::max(now - *header.echo - header.echo_held, Duration::zero());
+    state.patience = std::min(peer.sample + peer.sample / 8, timing::patience_max);
   }
   // A message that was overtaken must not make the node stop serving its sender.
   const bool follows = header.hub == self();

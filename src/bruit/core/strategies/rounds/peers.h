@@ -19,6 +19,7 @@ namespace bruit::core::rounds {
 
 struct Peer {
   RoundTrip round_trip;
+  Duration sample{};            // the RTT that its latest message measured
   std::optional<Time> stamp{};  // `sent_at` of its latest message, to be echoed
   Time stamp_arrived{};
   std::optional<NodeId> hub{};  // as it last reported

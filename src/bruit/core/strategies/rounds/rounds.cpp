@@ -3,8 +3,32 @@
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::rounds {
+namespace {
 
-using anti_entropy::log_bytes;
+// Returns the entries that the checkpoint retains. The origins interleave as in the journal, and
+// the entries of each ascend, which a journal of format 1 does not guarantee.
+std::vector<Item> retained_items(std::span<const Entry> entries, const JournalState& state,
+                                 Time now) {
+  std::map<Origin, std::uint64_t> first;
+  for (const Checkpoint::Log& log : state.checkpoint.logs) first[log.origin] = log.first;
+  std::map<Origin, std::vector<std::size_t>> places;
+  std::vector<Item> items;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (entries[i].sequence < first[entries[i].origin]) continue;
+    places[entries[i].origin].push_back(items.size());
+    const Duration age = i < state.ages.size() ? state.ages[i] : Duration::zero();
+    items.push_back({entries[i], now - age, Item::Source::journal});
+  }
+  std::vector<Item> ordered = items;
+  for (const auto& [origin, own] : places) {
+    std::vector<std::size_t> sorted = own;
+    std::ranges::sort(sorted, {}, [&](std::size_t i) { return items[i].entry.sequence; });
+    for (std::size_t i = 0; i < own.size(); ++i) ordered[own[i]] = items[sorted[i]];
+  }
+  return ordered;
+}
+
+}  // namespace
 
 Rounds::Rounds(const StrategyOptions& options, const Members& members, Time start)
     : options_(options.rounds),
@@ -22,13 +46,15 @@ Rounds::Rounds(const StrategyOptions& options, const Members& members, Time star
       next_tick_(start) {
   BRUIT_CHECK(options.incarnation != unknown_incarnation);
   if (!options.journal) return;
-  for (const Entry& entry : *options.journal) {
-    BRUIT_CHECK(members.admits(entry.origin.node));
-    BRUIT_CHECK(entry.origin != (Origin{members.self(), options.incarnation}));
-    if (options_.equal_values_are_one) known_.insert(entry.value);
-  }
   const JournalState none;
-  replica_.restore(*options.journal, options.journal_state ? *options.journal_state : none, start);
+  const JournalState& state = writes_checkpoints_ ? *options.journal_state : none;
+  const std::vector<Item> items = retained_items(*options.journal, state, start);
+  for (const Item& item : items) {
+    BRUIT_CHECK(members.admits(item.entry.origin.node));
+    BRUIT_CHECK(item.entry.origin != (Origin{members.self(), options.incarnation}));
+    if (options_.equal_values_are_one) known_.insert(item.entry.value);
+  }
+  replica_.restore(state.checkpoint, items, start);
 }
 
 PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
@@ -85,6 +111,7 @@ void Rounds::receive(NodeId from, const Message& message, Time now, Outbox& outb
         if constexpr (requires { this->on(from, received, now); }) {
           if (!validate(received, from, members_)) {
             peers_.on_message(from, received.header, now);
+            note_age(follower_.unconfirmed_age(now), now);
             const Route route = on(from, received, now);
             watch_lateness(route, from, now);
             settle(route, now, outbox, from);
@@ -141,6 +168,7 @@ Rounds::Route Rounds::on(NodeId from, const Exchange& exchange, Time now) {
 
 void Rounds::settle(Route route, Time now, Outbox& outbox, std::optional<NodeId> from) {
   const std::size_t sends_before = outbox.sends.size();
+  note_age(follower_.unconfirmed_age(now), now);
   const NodeId hub = peers_.hub();
   counters_.retried += peers_.settle(now);
   if (peers_.hub() != hub) change_hub();
@@ -178,6 +206,7 @@ void Rounds::forward(Route route, bool is_from_hub, Time now, Outbox& outbox) {
   if (route == Route::push || route == Route::bulk || !effects_.gaps.empty()) {
     // Only the digest travels, and a neighbour that finds a difference starts an exchange.
     hub_.state.must_scatter = true;
+    if (route != Route::push) hub_.flush_soon(now);
     if (goes_up)
       follower_.expect_agreement(route == Route::push ? timing::period_direct : Duration(), now);
     return;
@@ -248,14 +277,16 @@ void Rounds::send_exchanges(Time now, Outbox& outbox) {
   effects_.sends.clear();
 }
 
+// An entry's age leaves out the time in transit, which the latest RTT sample shows.
 void Rounds::watch_lateness(Route route, NodeId from, Time now) {
+  const Peer& peer = peers_.at(from);
   const std::int64_t hops = route == Route::scatter ? 2 * peers_.layout().depth() : 1;
-  Time oldest = now;
-  for (const Item& item : effects_.accepted) oldest = std::min(oldest, item.born);
-  const RoundTrip& trip = peers_.at(from).round_trip;
-  if (oldest < now && trip.confirmed()) oldest -= hops * trip.one_way();
-  if (!follower_.state.sent.empty()) oldest = std::min(oldest, follower_.state.sent[0].item.born);
-  if (now - oldest > options_.budget.worst) late_until_ = now + options_.budget.worst;
+  const Duration transit = (hops - 2) * peer.round_trip.one_way() + peer.sample;
+  for (const Item& item : effects_.accepted) note_age(now - item.born + transit, now);
+}
+
+void Rounds::note_age(Duration age, Time now) {
+  if (age > options_.budget.worst) late_until_ = now + options_.budget.worst;
 }
 
 void Rounds::deliver(Time now, Outbox& outbox) {

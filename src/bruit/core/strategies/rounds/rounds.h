@@ -98,6 +98,7 @@ class Rounds final : public Strategy {
   Time poll_for_release(Time now);
   void send_exchanges(Time now, Outbox& outbox);
   void watch_lateness(Route route, NodeId from, Time now);
+  void note_age(Duration age, Time now);
   void deliver(Time now, Outbox& outbox);
   std::size_t unreplicated_max() const;
 

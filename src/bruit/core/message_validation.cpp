@@ -1,7 +1,5 @@
+// Checks the messages of `rounds` that come from outside, for the codecs and for the strategy.
 #include "bruit/core/strategies/rounds/messages.h"
-
-#include <algorithm>
-
 #include "bruit/core/strategy_options.h"
 
 namespace bruit::core::rounds {

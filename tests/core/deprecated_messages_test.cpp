@@ -1,5 +1,5 @@
 // What validate() lets pass, and what it says of the rest: each message is right but for one thing.
-#include "bruit/core/strategies/rounds/messages.h"
+#include "bruit/core/deprecated_messages.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,6 +10,9 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 
 namespace bruit::core::messages_test {
 namespace {
@@ -286,3 +289,5 @@ TEST(Validate, NamesTheFirstThingThatIsWrong) {
 
 }  // namespace
 }  // namespace bruit::core::messages_test
+
+#pragma GCC diagnostic pop
