@@ -81,68 +81,45 @@ if(TARGET examples_test)
   add_dependencies(examples_test examples)
 endif()
 
-# `rounds` once more, each source an object of its own.
-file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/bruit/core/strategies/rounds/*.cpp")
+# The kernel and the fast path once more, each source an object of its own.
+set(core "${PROJECT_SOURCE_DIR}/src/bruit/core")
+file(GLOB sources CONFIGURE_DEPENDS "${core}/anti_entropy/*.cpp" "${core}/strategies/rounds/*.cpp")
 add_library(rounds_apart OBJECT ${sources})
 set_target_properties(rounds_apart PROPERTIES UNITY_BUILD OFF)
 target_link_libraries(rounds_apart PRIVATE bruit_core)
 bruit_precompile(rounds_headers HEADERS <bruit/core/strategies/rounds/rounds.h> LIBRARIES bruit_core)
 bruit_reuse(rounds_apart rounds_headers)
 
-# Of a planted fault, sets its `name`, the `copy` of its source in which the rule is broken, and the `rest` of `rounds`.
-# Together these take the place of that unit of bruit_core.
-function(bruit_plant fault)
-  get_filename_component(name "${fault}" NAME_WE)
-  file(STRINGS "${fault}" lines LIMIT_COUNT 2)
-  list(GET lines 1 source)
-  set(original "${PROJECT_SOURCE_DIR}/src/bruit/core/strategies/rounds/${source}")
-  set(copy "${CMAKE_CURRENT_BINARY_DIR}/planted/${name}/${source}")
-  add_custom_command(OUTPUT "${copy}"
-    COMMAND "${CMAKE_COMMAND}" "-DFAULT=${fault}" "-DSOURCE=${original}" "-DOUT=${copy}"
-            -P "${CMAKE_CURRENT_SOURCE_DIR}/planted/plant.cmake"
-    DEPENDS "${fault}" "${original}" planted/plant.cmake VERBATIM)
-  set(name "${name}" PARENT_SCOPE)
-  set(copy "${copy}" PARENT_SCOPE)
-  set(rest "$<FILTER:$<TARGET_OBJECTS:rounds_apart>,EXCLUDE,/${source}>" PARENT_SCOPE)
-endfunction()
-
-# Rules of `rounds`, each broken in a copy of its source. Of Link and Membership: the explorer must see it. Of Rhythm:
-# values are late, and nothing is lost.
-function(bruit_planted_faults folder program)
+# Each file in planted/FOLDER breaks one rule in a copy of its source. The copy and the other sources replace that unit
+# of bruit_core in a test that runs planted/PROGRAM.cpp.
+function(bruit_planted_faults folder program library)
   add_library(planted_${folder} OBJECT planted/${program}.cpp)
-  target_link_libraries(planted_${folder} PRIVATE bruit_workbench)
+  target_link_libraries(planted_${folder} PRIVATE ${library})
+  target_include_directories(planted_${folder} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
   file(GLOB faults CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/planted/${folder}/*.txt")
   foreach(fault ${faults})
-    bruit_plant("${fault}")
-    add_executable(planted-${name} "${copy}" ${rest} $<TARGET_OBJECTS:planted_${folder}>)
-    target_link_libraries(planted-${name} PRIVATE bruit_workbench bruit_core)
+    get_filename_component(name "${fault}" NAME_WE)
+    file(STRINGS "${fault}" lines LIMIT_COUNT 2)
+    list(GET lines 1 source)
+    set(copy "${CMAKE_CURRENT_BINARY_DIR}/planted/${name}/${source}")
+    add_custom_command(OUTPUT "${copy}"
+      COMMAND "${CMAKE_COMMAND}" "-DFAULT=${fault}" "-DSOURCE=${core}/${source}" "-DOUT=${copy}"
+              -P "${CMAKE_CURRENT_SOURCE_DIR}/planted/plant.cmake"
+      DEPENDS "${fault}" "${core}/${source}" planted/plant.cmake VERBATIM)
+    add_executable(planted-${name} "${copy}" "$<FILTER:$<TARGET_OBJECTS:rounds_apart>,EXCLUDE,/${source}>"
+                   $<TARGET_OBJECTS:planted_${folder}>)
+    target_link_libraries(planted-${name} PRIVATE ${library} bruit_core)
     target_compile_options(planted-${name} PRIVATE -w)  # what a broken rule leaves over
     bruit_reuse(planted-${name} rounds_headers)
     add_test(NAME planted.${name} COMMAND planted-${name})
   endforeach()
 endfunction()
-bruit_planted_faults(faults explores)
-bruit_planted_faults(rhythm loses_nothing)
+bruit_planted_faults(faults explores bruit_workbench)      # the explorer must find the fault
+bruit_planted_faults(kernel properties bruit_core)         # a property check must find it
+bruit_planted_faults(fast_path loses_nothing bruit_core)   # nothing may be lost in spite of it
 
-# What a rule saves: `bruit` itself with that rule broken. cmake --build build/release --target rules writes docs/rules.txt.
-# Always made are only the copies, so that none goes stale unseen.
-file(GLOB faults CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/planted/costs/*.txt")
-set(copies "")
-set(without "")
-foreach(fault ${faults})
-  bruit_plant("${fault}")
-  list(APPEND copies "${copy}")
-  list(APPEND without without-${name})
-  add_executable(without-${name} EXCLUDE_FROM_ALL "${copy}" ${rest} $<TARGET_OBJECTS:bruit>)
-  target_link_libraries(without-${name} PRIVATE bruit_commands)
-  target_compile_options(without-${name} PRIVATE -w)
-endforeach()
-add_custom_target(planted_costs ALL DEPENDS ${copies})
-add_custom_target(rules
-  COMMAND "${PROJECT_SOURCE_DIR}/bench/rules.py" "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" > "${CMAKE_CURRENT_BINARY_DIR}/rules.txt"
-  COMMAND "${CMAKE_COMMAND}" -E copy "${CMAKE_CURRENT_BINARY_DIR}/rules.txt" "${PROJECT_SOURCE_DIR}/docs"
-  DEPENDS bruit ${without}
-  VERBATIM USES_TERMINAL)
+add_test(NAME structure.the_kernel_is_small_and_stands_alone
+  COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/structure/kernel.sh" "${PROJECT_SOURCE_DIR}/src" "${CMAKE_CXX_COMPILER}")
 
 # Tests with real processes in real time, 10 to 40 seconds each, most of it waiting. Clusters of 25
 # nodes have the machine for themselves.

@@ -1,44 +1,21 @@
-// Linked with a copy of rhythm.cpp in which one rule is broken: values are late, and messages too
-// many or too few, but nothing is lost (L3). Prints what is; ends with 1 if anything is.
-#include <fmt/format.h>
-
-#include <chrono>
-#include <cstdint>
+// Linked with a copy of one file of the fast path in which one rule is broken. Values may be late,
+// but the kernel must still deliver them. Exits with status 1 if it does not.
 #include <cstdlib>
+#include <iostream>
 
-#include "bruit/workbench/simulation/simulation.h"
+#include "core/rounds/properties.h"
 
-namespace bruit::workbench {
-namespace {
-
-using std::chrono::milliseconds;
-using std::chrono::seconds;
-
-constexpr std::uint64_t seeds = 20;
-
-bool loses_nothing() {
-  SimulationOptions options;
-  options.strategy.rounds.budget = {.worst = milliseconds(600), .median = milliseconds(400)};
-  options.test.nodes = numbered_nodes(4);
-  options.test.concurrency = 4;
-  options.test.latency = milliseconds(100);
-  options.test.rate = 2;
-  options.test.time_limit = seconds(10);
-  options.test.faults.loss = 0.2;
-  // Only for the load. Then each hop may take as long as nobody waits for more (rounds_timers.cpp).
-  options.test.recovery = seconds(300);
-  std::uint64_t values = 0;
-  std::uint64_t lost = 0;
-  for (options.test.seed = 0; options.test.seed < seeds; ++options.test.seed) {
-    const SimulationResult result = simulate(options);
-    values += result.broadcasts;
-    lost += result.lost;
+int main() {
+  using namespace bruit::core::test_cluster;
+  constexpr std::uint64_t seeds = 20;
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+    for (const std::string& wrong :
+         {check_connected_graph(seed, bruit::core::make_strategy), check_retention(seed)}) {
+      if (wrong.empty()) continue;
+      std::cout << "seed " << seed << ": " << wrong << "\n";
+      return EXIT_FAILURE;
+    }
   }
-  fmt::print("{} of {} values lost\n", lost, values);
-  return values > 0 && lost == 0;
+  std::cout << "nothing was lost in " << seeds << " seeds\n";
+  return EXIT_SUCCESS;
 }
-
-}  // namespace
-}  // namespace bruit::workbench
-
-int main() { return bruit::workbench::loses_nothing() ? EXIT_SUCCESS : EXIT_FAILURE; }

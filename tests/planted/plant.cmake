@@ -1,5 +1,5 @@
 # Makes a copy of a source in which one rule is broken.
-#   cmake -DFAULT=fault.txt -DSOURCE=link.cpp -DOUT=copy.cpp -P plant.cmake
+#   cmake -DFAULT=fault.txt -DSOURCE=store.cpp -DOUT=copy.cpp -P plant.cmake
 # A fault is: its title, the name of the source, "---", the text that is there, "---", the text that
 # takes its place. The former must be in the source exactly once, so that no fault goes stale unseen.
 file(READ "${FAULT}" fault)
