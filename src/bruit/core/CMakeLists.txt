@@ -4,7 +4,7 @@ bruit_library(bruit_core INSTALLED
   core/anti_entropy/exchange.h
   core/check.h
   core/checkpoint.h
-  core/deprecated_messages.h
+  core/wire/deprecated_messages.h
   core/entry.h
   core/journal_queue.h
   core/make_strategy.h

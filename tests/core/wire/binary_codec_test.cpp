@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "bruit/broadcast_node/broadcast_codec.h"
-#include "fuzz/rounds_messages.h"
 
 namespace bruit::core::binary_codec_test {
 namespace {
@@ -47,24 +46,34 @@ std::string json(const Message& message) {
   return text;
 }
 
-Gather a_gather() {
-  const Origin own{sender, 0x1234567890};
-  return {.envelope = {.sender = own.incarnation,
-                       .receiver = 7,
-                       .times = {.sent_at = Time(milliseconds(1500)),
-                                 .echo = Time(milliseconds(1400)),
-                                 .echo_held = milliseconds(2)}},
-          .sync = {.from = 3,
-                   .to = 5,
-                   .entries =
-                       EntryList(std::vector<Entry>{{own, 4, Value("a")}, {own, 5, Value("bc")}}),
-                   .named = {},
-                   .digest = {},
-                   .received = 300},
-          .standing = {.path = {receiver, sender}, .epoch = {7, Time(milliseconds(1450))}},
-          .oldest_age = milliseconds(1),
-          .late = 0,
-          .asks = true};
+constexpr Origin own{sender, 0x1234567890};
+constexpr rounds::Header header{receiver, Time(milliseconds(1500)), Time(milliseconds(1400)),
+                                milliseconds(2)};
+
+std::vector<AgedEntry> two_entries() {
+  return {{{own, 4, Value("1")}, milliseconds(1)}, {{own, 5, Value("23")}, {}}};
+}
+
+rounds::Gather a_gather() { return {header, rounds::Entries(two_entries()), 300}; }
+
+std::vector<Message> one_of_each_kind() {
+  const anti_entropy::Exchange body{
+      .requested_at = Time(),
+      .bytes_max = 1000,
+      .reply_to = Time(milliseconds(-5)),
+      .more = true,
+      .versions = Shared(anti_entropy::Versions{{own, 9, 2}, {{NodeId{2}, 1}, 1, 0}}),
+      .contacts = {{NodeId{2}, milliseconds(7), milliseconds(3)}},
+      .skips = {{own, 1, 4, milliseconds(9)}},
+      .entries = two_entries()};
+  const rounds::Schedule schedule{milliseconds(1), milliseconds(2), 3, milliseconds(4)};
+  return {a_gather(),
+          rounds::Gather{{sender}},
+          rounds::Scatter{header, rounds::Entries(two_entries()), 7, schedule, true, true,
+                          Shared(std::vector{NodeId{2}})},
+          rounds::Push{header, rounds::Entries(two_entries())},
+          rounds::Exchange{header, body},
+          rounds::Exchange{header, {.versions = Shared(anti_entropy::Versions())}}};
 }
 
 std::string hex(std::string_view bytes) {
@@ -80,69 +89,46 @@ std::string hex(std::string_view bytes) {
 TEST(BinaryCodec, HasOneFormForEachVersionOfTheProtocol) {
   // If this fails, nodes of before would misread those of now: raise protocol_version.
   EXPECT_EQ(hex(encode(a_gather())),
-            "b702beeba66c413c8de3010300ffe40520249e158d040f10c00b5a16f81fbcbe0890d003070b0301010905"
-            "0361056263b204050301e0259e158d0408105e5f0424f4");
+            "b703ef102e06413c8de3d2fef4781a0237961df413e08c231ac8006f1df413e08c231ac810c00b5a16f81f"
+            "bcbe0890d00303d2fef4781a02379620249e158d0409050424f4033101053233b204");
 }
 
-// Ascending and apart, as names have to be.
-EntryNames names_from(fuzz::Bytes& bytes) {
-  std::vector<OriginRanges> list;
-  for (std::uint32_t node = 0; node < 3; ++node) {
-    if (bytes.byte() % 2 == 0) continue;
-    std::vector<SequenceRange> ranges;
-    for (std::uint64_t first = bytes.byte(); ranges.size() < 1U + node;
-         first += 2U + bytes.byte()) {
-      ranges.push_back({first, first + 1});
-    }
-    list.push_back({{NodeId{node}, 1 + (bytes.word() >> bytes.byte() % 64)}, std::move(ranges)});
-  }
-  return EntryNames(std::move(list));
-}
-
-template <typename Kind>
-void put_in_order(Kind& message, fuzz::Bytes& bytes) {
-  if (!message.envelope.times.echo) message.envelope.times.echo_held.reset();
-  if constexpr (requires { message.sync; }) {
-    if (message.sync.named) message.sync.named = names_from(bytes);
-    if (message.sync.digest) message.sync.digest = names_from(bytes);
-    if (message.sync.digest) message.sync.named = nullptr;
-    if (message.sync.digest) message.sync.from = 0;
+TEST(BinaryCodec, EveryKindOfMessageSurvives) {
+  for (const Message& message : one_of_each_kind()) {
+    std::string refusal;
+    const auto received = codec_of(receiver).decode(encode(message), refusal);
+    ASSERT_TRUE(received.has_value()) << refusal;
+    EXPECT_EQ(received->from, sender);
+    EXPECT_EQ(json(received->message), json(message));
   }
 }
 
-RC_GTEST_PROP(BinaryCodec, EveryMessageThatMakesSenseSurvives, ()) {
-  const auto data = *rc::gen::container<std::vector<std::uint8_t>>(
-      300, rc::gen::resize(100, rc::gen::arbitrary<std::uint8_t>()));
-  const Members members(receiver, 3);
-  fuzz::Bytes bytes(data.data(), data.size());
-  // Of nodes that are members, if it were one fewer.
-  Message message = fuzz::any_message(bytes, sender, Members(receiver, 2), Time(milliseconds(500)));
-  std::visit(
-      [&bytes](auto& sent) {
-        if constexpr (requires { sent.envelope; }) put_in_order(sent, bytes);
-      },
-      message);
-  const auto wrong = validate(message, sender, members);
+TEST(BinaryCodec, NamesMembersByStableIds) {
+  const MemberId id = member_id_of(names[0]);
+  std::string bytes;
+  for (int shift = 0; shift < 64; shift += 8) bytes += static_cast<char>(id >> shift);
+  EXPECT_THAT(encode(a_gather()), HasSubstr(bytes));
+}
+
+TEST(BinaryCodec, AnOpenClusterAdmitsAnyMemberOfThatCluster) {
+  const NodeId from = NodeId::from_bits(0xfedcba9876543210);
+  const NodeId to = NodeId::from_bits(0x1122334455667788);
+  std::string bytes;
   std::string refusal;
-  const auto received = codec_of(receiver).decode(encode(message), refusal);
-  RC_TAG(wrong ? "refused" : std::to_string(message.index()));
-  if (wrong) {
-    RC_ASSERT(!received.has_value());
-    RC_ASSERT(refusal.ends_with(*wrong));
-  } else {
-    RC_ASSERT(received.has_value());
-    RC_ASSERT(received->from == sender);
-    RC_ASSERT(json(received->message) == json(message));
-  }
+  BinaryCodec(from, "blue").encode(to, a_gather(), bytes);
+  const auto received = BinaryCodec(to, "blue").decode(bytes, refusal);
+  ASSERT_TRUE(received.has_value()) << refusal;
+  EXPECT_EQ(received->from, from);
+  EXPECT_FALSE(BinaryCodec(to, "green").decode(bytes, refusal));
+  EXPECT_EQ(refusal, "comes from another cluster");
 }
 
 RC_GTEST_PROP(BinaryCodec, NumbersOfAnySizeSurvive, (std::uint64_t number, std::uint8_t shift)) {
   // 2^60 and more are no positions.
   const std::uint64_t position = (number >> 4) >> shift % 60;
-  Gather gather = a_gather();
-  gather.sync.received = position;
-  gather.envelope.receiver = number >> shift % 64;
-  gather.envelope.times.sent_at = Time(nanoseconds(-static_cast<std::int64_t>(position)));
+  rounds::Gather gather = a_gather();
+  gather.digest = number >> shift % 64;
+  gather.header.sent_at = Time(nanoseconds(-static_cast<std::int64_t>(position)));
   std::string refusal;
   const auto received = codec_of(receiver).decode(encode(gather), refusal);
   RC_ASSERT(received.has_value());
@@ -154,11 +140,13 @@ TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {
   EXPECT_EQ(refusal_of(""), "is no message of bruit");
   EXPECT_EQ(refusal_of("{\"type\":\"gather\"}"), "is no message of bruit");
 
-  std::string newer = bytes;
-  newer[1] = 9;
-  EXPECT_EQ(refusal_of(newer), "speaks version 9 of the protocol, and this node version 2");
+  std::string older = bytes;
+  older[1] = 2;
+  EXPECT_EQ(refusal_of(older),
+            "speaks version 2 of the protocol, and this node version 3; run the same release on "
+            "all nodes");
 
-  // Another order is another list: positions in it are what messages speak of.
+  // Another order is another list: it ranks the members differently.
   std::string elsewhere;
   codec_of(sender, {names[1], names[0], names[2]}).encode(receiver, a_gather(), elsewhere);
   EXPECT_EQ(refusal_of(elsewhere), "comes from a node with another list of members");
@@ -170,10 +158,8 @@ TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {
   codec_of(sender).encode(NodeId{2}, a_gather(), to_another);
   EXPECT_EQ(refusal_of(to_another), "is for member 2, and this is member 1");
 
-  Gather from_nowhere = a_gather();
-  from_nowhere.standing.path = {sender, receiver};
-  EXPECT_EQ(refusal_of(encode(from_nowhere)),
-            "is a gather that makes no sense: \"path\" must be one that ends at its sender");
+  EXPECT_EQ(refusal_of(encode(rounds::Exchange{header})),
+            "is an invalid exchange: \"versions\" must be present");
 }
 
 TEST(BinaryCodec, RefusesWhatIsDamaged) {
@@ -199,7 +185,7 @@ TEST(BinaryCodec, RefusesWhatNoNodeWrites) {
   EXPECT_THAT(refusal_of_sealed(bytes.substr(0, bytes.size() - 1)), HasSubstr("is cut short"));
   EXPECT_EQ(refusal_of_sealed(bytes + "ab"), "has 2 bytes too many");
   std::string unknown = bytes;
-  unknown[12] = 5;
+  unknown[26] = 100;
   EXPECT_EQ(refusal_of_sealed(unknown), "is of an unknown kind");
 }
 

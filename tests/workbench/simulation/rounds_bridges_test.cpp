@@ -21,18 +21,17 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 // What was not shared in that time between nodes that can reach each other; empty if all was.
-// Shorter than the two minutes after which neighbours are made sure of (M12), and the quiet since
-// the last value.
-std::string what_waits(std::uint32_t nodes, std::uint32_t fan_out, const std::string& schedule) {
+std::string what_waits(std::uint32_t nodes, std::uint32_t fan_out, const std::string& schedule,
+                       seconds limit) {
   SimulationOptions options;
   options.strategy.rounds.budget = {.worst = milliseconds(600), .median = milliseconds(400)};
   options.strategy.rounds.fan_out = fan_out;
-  options.expectations.component_progress = seconds(115);
+  options.expectations.component_progress = limit;
   TestOptions& test = options.test;
   test.nodes = numbered_nodes(nodes);
   test.concurrency = nodes;
   test.latency = milliseconds(100);
-  test.time_limit = seconds(300);
+  test.time_limit = limit + seconds(185);
   test.scenario = std::make_shared<const Scenario>(parse_scenario(
       "scenario 1\n" + schedule,
       {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
@@ -68,7 +67,7 @@ constexpr Bridge bridges[] = {
 class EachBridge : public testing::TestWithParam<Bridge> {};
 TEST_P(EachBridge, IsFound) {
   const Bridge& bridge = GetParam();
-  EXPECT_EQ(what_waits(bridge.nodes, bridge.fan_out, bridge.schedule), "");
+  EXPECT_EQ(what_waits(bridge.nodes, bridge.fan_out, bridge.schedule, seconds(115)), "");
 }
 INSTANTIATE_TEST_SUITE_P(, EachBridge, testing::ValuesIn(bridges),
                          [](const auto& bridge) { return bridge.param.name; });
@@ -81,7 +80,8 @@ std::string names(std::vector<std::uint32_t> nodes) {
   return text;
 }
 
-// A cluster is cut into halves, whatever the layout, and then one link heals.
+// A cluster is cut into halves, whatever the layout, and then one link heals. The sweep finds it at
+// the latest.
 TEST(OneLinkBetweenHalves, IsEnough) {
   for (const std::uint32_t nodes : {4, 5, 7, 10, 16}) {
     for (const std::uint32_t fan_out : {64, 2, 3}) {
@@ -98,7 +98,8 @@ TEST(OneLinkBetweenHalves, IsEnough) {
                                      " broadcast\n6s client " + std::to_string(others.back()) +
                                      " broadcast\n30s mend n" + std::to_string(some.front()) +
                                      " <-> n" + std::to_string(others.front()) + "\n";
-        EXPECT_EQ(what_waits(nodes, fan_out, schedule), "")
+        const auto bound = std::chrono::ceil<seconds>(core::convergence_bound({}, nodes, 1));
+        EXPECT_EQ(what_waits(nodes, fan_out, schedule, bound), "")
             << nodes << " nodes, fan-out " << fan_out << "\n"
             << schedule;
       }

@@ -8,14 +8,12 @@
 #include <string_view>
 #include <tuple>
 
-#include "bruit/core/strategies/rounds/planner.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/simulation/simulation.h"
 
 namespace bruit::workbench::rounds_faults_test {
 namespace {
 
-using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::uint64_t seeds = 20;
@@ -113,24 +111,13 @@ void expect_progress(std::string_view challenge, PartitionShape shape, std::uint
   SimulationOptions options = rounds_on(challenge, seed);
   options.test.partition = true;
   options.test.partition_shape = shape;
-  // Failover may take a round, four hops and half a second; then values keep twice the budget.
-  const core::Budget& budget = options.strategy.rounds.budget;
-  const Duration latency = options.test.latency;
-  const core::Plan plan = core::make_plan(budget, 1, {latency, latency});
-  options.expectations.failover_grace = plan.period + 4 * latency + milliseconds(500);
-  // In a ring a node that has nothing to say is found through others, who reach it or do not. Then
-  // it asks its parent first.
-  if (shape == PartitionShape::majorities_ring) {
-    options.expectations.failover_grace += milliseconds(750);
-  }
-  options.expectations.component_progress = 2 * budget.worst;
+  // The documented limit of the fast path. The first sweep comes much later.
+  const Duration soon = challenge == "3e" ? seconds(5) : seconds(3);
+  options.expectations.component_progress = soon;
+  options.expectations.convergence = soon;
   const SimulationResult result = simulate(options);
   EXPECT_TRUE(result.passed()) << told(result);
   EXPECT_EQ(result.lost, 0U) << told(result);
-  // A question a second, and what it takes from there: three hops and the depth of the tree.
-  const Duration soon = latency == Duration::zero() ? milliseconds(300) : seconds(1) + 4 * latency;
-  EXPECT_LE(result.invariants.backlog_after_last_heal.value_or(Duration::zero()), soon)
-      << "seed " << seed;
 }
 
 class RoundsUnderPartition

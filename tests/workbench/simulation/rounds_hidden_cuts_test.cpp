@@ -58,7 +58,7 @@ void expect_shared_during_the_cut(const Cluster& cluster, const std::string& sce
   EXPECT_LE(*result.invariants.component_progress, seconds(4)) << scenario;
 }
 
-// Somebody dies for good with what only it had to pass on, and nobody says anything else (M12).
+// Somebody dies for good with what only it had to pass on, and nobody says anything else.
 void expect_shared_after_a_death(Cluster cluster, const std::string& scenario) {
   cluster.time_limit = seconds(800);
   const SimulationResult result = run(cluster, scenario);

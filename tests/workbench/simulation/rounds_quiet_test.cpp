@@ -182,7 +182,7 @@ void PrintTo(const LongPartition& partition, std::ostream* out) {
 
 class RoundsAfterALongPartition : public testing::TestWithParam<LongPartition> {};
 
-// A second, three hops and the depth of the tree, however long it lasted.
+// A root probes less often as a partition lasts: every second at first, and every 10 s at last.
 TEST_P(RoundsAfterALongPartition, EverythingIsEverywhereSoon) {
   const auto& [nodes, lasts] = GetParam();
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
@@ -195,8 +195,8 @@ TEST_P(RoundsAfterALongPartition, EverythingIsEverywhereSoon) {
     const SimulationResult result = run(nodes, healed + seconds(15), text);
     EXPECT_FALSE(failure_in(result).has_value()) << text;
     ASSERT_TRUE(result.invariants.converged_after_last_heal.has_value()) << text;
-    EXPECT_LE(*result.invariants.converged_after_last_heal, seconds(1) + 4 * milliseconds(100))
-        << text;
+    const seconds limit = lasts <= seconds(60) ? seconds(3) : seconds(11);
+    EXPECT_LE(*result.invariants.converged_after_last_heal, limit) << text;
   }
 }
 
@@ -212,11 +212,10 @@ INSTANTIATE_TEST_SUITE_P(
                          partition.param.lasts.count());
     });
 
-// Of all that was cut one link is back. Its ends hear of it in their turn, 10 s for each node at
-// most.
+// Of all that was cut one link is back. The sweep finds it at the latest.
 TEST(RoundsAfterAPartition, OneLinkIsAWayToTheOtherSide) {
   for (const std::uint32_t nodes : {3, 4, 5, 25}) {
-    const seconds found = nodes * seconds(10);
+    const auto found = std::chrono::ceil<seconds>(core::convergence_bound({}, nodes, 1));
     for (std::uint64_t seed = 0; seed < 20; ++seed) {
       const Halves halves = draw_halves(nodes, seed);
       const std::uint32_t here = halves.one[seed % halves.one.size()];

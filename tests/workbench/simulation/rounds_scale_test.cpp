@@ -32,22 +32,23 @@ class Talk final : public EventLog {
   explicit Talk(std::uint32_t count) : peers_(count) {}
 
   void on_sent(const Packet& packet) override {
-    if (!packet.between_servers()) return;
+    // The sweep begins 30 s after the start.
+    if (!packet.between_servers() || packet.sent_at >= Time{} + seconds(30)) return;
     peers_[packet.source.index()].insert(packet.destination.index());
     auto message = std::get<core::Message>(packet.payload);
     const bool is_cut = packet.source.index() == 0;
     const bool is_first_counted = cuts_.empty() && packet.sent_at >= Time{} + warm_up;
     if (is_cut && packet.sent_at >= Time{} + warm_up) cuts_.insert(packet.sent_at);
     if (is_cut && is_first_counted) {
-      gathers = acknowledgements = scatters = others = digests = 0;
+      gathers = acknowledgements = scatters = others = 0;
       worst_bytes = 0;
     }
-    if (auto* gather = std::get_if<core::Gather>(&message)) {
-      ++(gather->sync.entries ? gathers : acknowledgements);
-      strip(gather->sync);
-    } else if (auto* scatter = std::get_if<core::Scatter>(&message)) {
+    if (auto* gather = std::get_if<core::rounds::Gather>(&message)) {
+      ++(gather->entries ? gathers : acknowledgements);
+      gather->entries = nullptr;
+    } else if (auto* scatter = std::get_if<core::rounds::Scatter>(&message)) {
       ++scatters;
-      strip(scatter->sync);
+      scatter->entries = nullptr;
     } else {
       ++others;
     }
@@ -68,17 +69,10 @@ class Talk final : public EventLog {
   std::uint64_t acknowledgements = 0;  // gathers without
   std::uint64_t scatters = 0;
   std::uint64_t others = 0;
-  std::uint64_t digests = 0;
   std::size_t worst_bytes = 0;  // of one message without values and names
 
  private:
   static constexpr Duration warm_up = seconds(4);
-
-  void strip(core::Sync& sync) {
-    if (sync.digest) ++digests;
-    sync.entries = nullptr;
-    sync.named = sync.digest = nullptr;
-  }
 
   std::vector<std::set<std::uint32_t>> peers_;
   std::set<Time> cuts_;
@@ -108,7 +102,7 @@ Outcome run(const Scale& scale, Duration time_limit) {
   options.test.seed = 1;
   options.strategy.kind = core::StrategyKind::rounds;
   options.strategy.rounds = {.budget = budget, .fan_out = scale.fan_out};
-  // Acknowledgements that no gather carries leave after three rounds (rhythm.h).
+  // Acknowledgements that no gather carries leave after two rounds.
   options.expectations.silence = 3 * budget.worst + seconds(1);
   options.expectations.budget = budget.worst;
   Outcome outcome{.result = {}, .talk = Talk(scale.nodes)};
@@ -139,7 +133,6 @@ void check(const Scale& scale, Duration time_limit) {
   EXPECT_LE(talk.gathers, others * (talk.rounds() + 1));
   EXPECT_LE(talk.acknowledgements, others * (talk.rounds() + 1));
   EXPECT_EQ(talk.others, 0U);
-  EXPECT_EQ(talk.digests, 0U);
   EXPECT_LE(talk.most_peers(), scale.fan_out + 1);
   EXPECT_LT(talk.worst_bytes, 300U) << "without values";
 }

@@ -29,7 +29,10 @@ struct Outcome {
 class LastMessages : public EventLog {
  public:
   void on_sent(const Packet& packet) override {
-    if (packet.between_servers()) last_message = packet.sent_at;
+    // The sweep begins 30 s after the start.
+    if (packet.between_servers() && packet.sent_at < Time{} + seconds(30)) {
+      last_message = packet.sent_at;
+    }
     if (const auto* request = std::get_if<Request>(&packet.payload)) {
       if (request->kind == Request::Kind::broadcast) last_broadcast = packet.sent_at;
     }
@@ -112,7 +115,8 @@ TEST_P(RoundsOn, ABudgetOfOneHopIsKeptByDirectSending) {
     const Outcome outcome = run(challenge("3d", seed, GetParam()), budget);
     EXPECT_EQ(outcome.lost, 0U) << "seed " << seed;
     EXPECT_LE(outcome.worst, milliseconds(105)) << "seed " << seed;
-    EXPECT_LE(outcome.messages_per_broadcast, 24.3) << "seed " << seed;
+    // A push to each peer, and every 2 s (100 values) up to four messages each for the digest.
+    EXPECT_LE(outcome.messages_per_broadcast, 24 + 4 * 24 / 100.0) << "seed " << seed;
   }
 }
 

@@ -10,7 +10,7 @@
 #include <system_error>
 #include <vector>
 
-#include "bruit/workbench/history/text_decoder.h"
+#include "bruit/workbench/history/reading/text_decoder.h"
 
 namespace bruit::workbench {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/json_entry.h"
+#include "bruit/workbench/history/reading/json_entry.h"
 
 namespace bruit::workbench {
 

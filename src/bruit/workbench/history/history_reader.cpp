@@ -9,7 +9,7 @@
 
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/op_reader.h"
+#include "bruit/workbench/history/reading/op_reader.h"
 
 namespace bruit::workbench {
 namespace {

@@ -13,7 +13,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/op_reader.h"
+#include "bruit/workbench/history/reading/op_reader.h"
 
 namespace bruit::workbench {
 namespace {

@@ -1,4 +1,4 @@
-#include "bruit/workbench/history/json_entry.h"
+#include "bruit/workbench/history/reading/json_entry.h"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "bruit/workbench/history/text_decoder.h"
+#include "bruit/workbench/history/reading/text_decoder.h"
 
 #include <array>
 #include <utility>

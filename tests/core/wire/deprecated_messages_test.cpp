@@ -1,5 +1,5 @@
 // What validate() lets pass, and what it says of the rest: each message is right but for one thing.
-#include "bruit/core/deprecated_messages.h"
+#include "bruit/core/wire/deprecated_messages.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

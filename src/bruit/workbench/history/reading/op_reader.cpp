@@ -1,4 +1,4 @@
-#include "bruit/workbench/history/op_reader.h"
+#include "bruit/workbench/history/reading/op_reader.h"
 
 #include <algorithm>
 #include <limits>

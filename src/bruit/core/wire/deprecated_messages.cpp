@@ -1,4 +1,4 @@
-#include "bruit/core/deprecated_messages.h"
+#include "bruit/core/wire/deprecated_messages.h"
 
 #include <algorithm>
 #include <limits>
