@@ -7,7 +7,7 @@ add_custom_target(frontier
   COMMAND bruit sweep --challenge 3d --strategy flood,reliable-flood,tree,batched-tree,rounds
           --flush-interval 25ms,50ms,100ms,150ms,200ms,250ms,300ms,350ms
           --max-latency 105ms,250ms,300ms,400ms,500ms,600ms,800ms,1s,1.5s,2s --median-latency 10s
-          --seeds 0..49 --lower-bound --plot frontier.svg > "${CMAKE_CURRENT_BINARY_DIR}/frontier.txt"
+          --seeds 0..9 --lower-bound --plot frontier.svg > "${CMAKE_CURRENT_BINARY_DIR}/frontier.txt"
   COMMAND "${CMAKE_COMMAND}" -E copy "${CMAKE_CURRENT_BINARY_DIR}/frontier.txt" .
   WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
   VERBATIM USES_TERMINAL)

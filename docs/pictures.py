@@ -29,7 +29,7 @@ PICTURES = {
     "3-no-time": ("--max-latency 105ms --median-latency 105ms",
                   [f"{2000 + 150 * i}ms client {(3 * i + 1) % 5} broadcast" for i in range(12)], 2540, 3060, []),
     "4-root-dies": ("--max-latency 600ms", [f"{2000 + 90 * i}ms client {1 + i % 4} broadcast" for i in range(30)] + ["3s kill n0"],
-                    2900, 4700, [(["n0"], 3000, 4700, "n0 is dead")]),
+                    2900, 4700, [(["n0"], 3000, 4700, "n0 has crashed")]),
     "5-heal": ("--max-latency 600ms", [f"{2000 + 100 * i}ms client {i % 5} broadcast" for i in range(30)]
                + ["2.5s cut n3,n4 <-> n0,n1,n2", "4s mend n3,n4 <-> n0,n1,n2"], 3600, 5100, [(["n3", "n4"], 3600, 4000, "cut off")]),
 }
@@ -86,7 +86,7 @@ def draw(events, start, end, faults):
         if event["event"] == "operation" and event.get("f") == "broadcast" and event.get("type") == "invoke" and start <= event["at"] < end:
             node = event.get("node") or names[int(event["process"]) % len(names)]
             parts.append(f'<circle class="asked" cx="{x(event["at"]):.1f}" cy="{y(node)}" r="7"/>')
-    key = [("asked", "a client's value"), ("shown", "the node shows it")] + sorted(seen)
+    key = [("asked", "a client's value"), ("shown", "delivered")] + sorted(seen)
     place = LEFT
     for shown, text in key:
         mark = f'<circle class="{shown}" cx="{place + 5}" cy="14" r="{5 if shown == "asked" else 4}"/>'
