@@ -122,7 +122,7 @@ def as_file(said):
         del words[at:at + 2]
     at = words.index("--bin") + 1
     words[at] = Path(words[at]).name
-    why = next(line for line in said.splitlines() if line.startswith("Broken, ")).partition(": ")[2]
+    why = next(line for line in said.splitlines() if line.startswith("Found a failure ")).partition(": ")[2]
     return f"# {why}\n# {shlex.join(words)}\n{schedule}"
 
 

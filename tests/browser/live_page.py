@@ -43,7 +43,7 @@ class LivePageTests:
             "f.dispatchEvent(new Event('change', { bubbles: true }))", name, value)
 
     def after_new_run(self, act):
-        traces = [self.figure("Trace", column) for column in (0, 1)]
+        traces = [self.figure("Trace hash", column) for column in (0, 1)]
         act()
         wait_for(self.driver, f"""['{traces[0]}', '{traces[1]}'].some((trace) =>
             !document.getElementById('figures').textContent.includes(trace))""", 30)
@@ -99,7 +99,7 @@ class LivePageTests:
         self.assertIn("5000000us kill n3", " ".join(self.schedule().replace("5s ", "5000000us ").split()))
         self.assertEqual(self.text("#clock"), "5.000 s")
         self.set_time(7e6)
-        self.press("Start again")
+        self.press("Restart")
         schedule = self.schedule().split()
         self.assertLess(schedule.index("kill"), schedule.index("restart"))
         self.assertEqual(self.figure("Values lost"), "0")
@@ -112,7 +112,7 @@ class LivePageTests:
         self.press("Cut the link")
         self.assertIn("cut n0 <-> n7", self.schedule())
         self.set_time(9e6)
-        self.press("Mend")
+        self.press("Heal")
         self.assertIn("mend n0 <-> n7", self.schedule())
         self.assertEqual(self.figure("Values lost"), "0")
         self.assertEqual(self.figure("All invariants held"), "yes")
@@ -167,13 +167,13 @@ class LivePageTests:
         self.choose_node(2)
         kill = self.driver.find_element(By.XPATH, "//*[@id='chosen']/button[text()='Kill']")
         self.after_new_run(lambda: kill.send_keys(Keys.ENTER))
-        self.assertEqual(self.js("document.activeElement.textContent"), "Start again")
+        self.assertEqual(self.js("document.activeElement.textContent"), "Restart")
         ActionChains(self.driver).send_keys(Keys.ESCAPE).perform()
         self.assertIn("Click a node", self.text("#chosen"))
         self.assertEqual(self.js("document.activeElement.tagName"), "CANVAS")
 
     def test_has_no_nonsense_where_there_is_nothing_to_compare(self):
-        for address, told in (("#nodes=1", "tree and rounds sent nothing"), ("#latency_ms=0", "fewer messages"), ("#seconds=0.1&rate=1", "No news")):
+        for address, told in (("#nodes=1", "tree and rounds sent nothing"), ("#latency_ms=0", "fewer messages"), ("#seconds=0.1&rate=1", "No values")):
             self.start(address)
             wait_for(self.driver, "document.documentElement.dataset.frontier === 'complete'", 60)
             self.assertIn(told, self.text("#verdict"))
@@ -186,7 +186,7 @@ class LivePageTests:
 
     def test_does_not_praise_a_cluster_that_is_dead(self):
         self.start("#nodes=2")
-        for time, told in ((2e6, "But tree does not get"), (0, "tree sent nothing")):
+        for time, told in ((2e6, "But tree does not deliver"), (0, "tree sent nothing")):
             self.set_time(time)
             for node in (0, 1):
                 self.choose_node(node)
@@ -206,14 +206,14 @@ class LivePageTests:
         self.set_time(2e6)
         self.choose_node(1)
         self.press("Kill")
-        trace, address = self.figure("Trace"), self.js("location.hash")
+        trace, address = self.figure("Trace hash"), self.js("location.hash")
         self.start()
-        self.assertNotEqual(self.figure("Trace"), trace)
+        self.assertNotEqual(self.figure("Trace hash"), trace)
         self.after_new_run(lambda: self.driver.execute_script("location.hash = arguments[0]", address))
-        self.assertEqual(self.figure("Trace"), trace, "in a page that was open")
+        self.assertEqual(self.figure("Trace hash"), trace, "in a page that was open")
         self.start(address)
         self.assertIn("kill n1", self.schedule())
-        self.assertEqual(self.figure("Trace"), trace)
+        self.assertEqual(self.figure("Trace hash"), trace)
 
     def test_breaks_also_what_is_still_on_its_way(self):
         self.start("#faults=partition")

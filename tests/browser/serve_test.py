@@ -96,7 +96,7 @@ class ServeTest(LivePageTests, unittest.TestCase):
         wait_for(self.driver, "document.querySelector('tbody tr a')")
         self.driver.find_element(By.CSS_SELECTOR, "tbody tr a").click()
         wait_for(self.driver, "document.querySelector('pre')")
-        self.driver.find_element(By.LINK_TEXT, "The report").click()
+        self.driver.find_element(By.LINK_TEXT, "Open the report").click()
         wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
         self.assertEqual(self.js("self.origin"), "null")
 

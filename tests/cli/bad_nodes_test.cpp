@@ -53,7 +53,7 @@ INSTANTIATE_TEST_SUITE_P(
     Nodes, EachBadNode,
     testing::Values(
         BadNode{"exits-at-once",
-                {"node n", "exited with status 3 during the test; expected that it runs",
+                {"node n", "exited with status 3 during the test. A node must run",
                  "its last line on stderr:\n    cannot open the database"}},
         BadNode{"ends-mid-line",
                 {"node n", "exited with status 3 during the test",
@@ -87,7 +87,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadNode{"misspells-a-client",
                 {"node n", "sent a message to \"c00\", which does not exist"}},
         BadNode{"closes-stdout",
-                {"node n", "closed its stdout; expected that it stays open", "goodbye"}},
+                {"node n", "closed its stdout. A node must keep stdout open", "goodbye"}},
         BadNode{"refuses-init",
                 {"node n", "answered `init` with {\"type\":\"error\"",
                  "expected body {\"type\": \"init_ok\"",

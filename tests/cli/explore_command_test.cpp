@@ -45,7 +45,7 @@ TEST(ExploreCommand, LeavesAScheduleThatSimReplays) {
   const Finished finished = explore(
       {"--strategy", "flood", "--node-count", "2", "--kinds", "loss", "--found", file.string()});
   EXPECT_EQ(finished.code, 1) << finished.err;
-  EXPECT_THAT(finished.out, HasSubstr("flood: 2 nodes, latency 100 ms; up to 1 deviation"));
+  EXPECT_THAT(finished.out, HasSubstr("flood: 2 nodes, latency 100 ms; up to 1 fault"));
   EXPECT_THAT(finished.out, HasSubstr("message 1 n1 -> n0 (rumor) is lost"));
   const std::string schedule = content(file);
   EXPECT_THAT(schedule, HasSubstr("# no loss: 0, acknowledged at 1s, is missing at n0\n"
@@ -100,7 +100,7 @@ TEST(ExploreCommand, CountsAndListsWithoutJudging) {
   counting.push_back("--count");
   const Finished counted = explore(counting);
   EXPECT_EQ(counted.code, 0);
-  EXPECT_THAT(counted.out, HasSubstr("one     1             79           80"));
+  EXPECT_THAT(counted.out, HasSubstr("one     1         79       80"));
   auto listing = tiny;
   listing.insert(listing.end(), {"--list", "--kinds", "loss"});
   EXPECT_EQ(explore(listing).out,
@@ -174,7 +174,8 @@ std::string interrupted_output(const std::string& flags) {
 
 TEST(ExploreCommand, ReportsWhatItFoundWhenItIsInterrupted) {
   EXPECT_THAT(interrupted_output(""), HasSubstr("; interrupted"));
-  EXPECT_THAT(interrupted_output("--count"), HasSubstr("interrupted: there are more than these\n"));
+  EXPECT_THAT(interrupted_output("--count"),
+              HasSubstr("interrupted: these counts are incomplete\n"));
   EXPECT_THAT(interrupted_output("--count --json -"), HasSubstr("\"end\":\"interrupt\""));
 }
 
@@ -197,7 +198,7 @@ TEST(ExploreCommand, LeavesTheScheduleOfTheRunInWhichItBreaksOff) {
   ASSERT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), 255);
   EXPECT_THAT(content(folder.path() / "err"),
-              HasSubstr("the run broke off: Aborted; its schedule is in found.txt:\n  bruit sim "));
+              HasSubstr("the run crashed: Aborted; its schedule is in found.txt:\n  bruit sim "));
   const std::string schedule = content(folder.path() / "found.txt");
   EXPECT_THAT(schedule, HasSubstr("\nscenario 1\n"));
   EXPECT_THAT(schedule, HasSubstr("# bruit sim --strategy reliable-flood"));
@@ -211,8 +212,9 @@ TEST(ExploreCommand, RefusesWhatMakesNoSense) {
   };
   expect({"--node-count", "1"}, "\"1\" is not a whole number from 2 to 10");
   expect({"--latency", "0"}, "\"0\" is not a number above 0");
-  expect({"--kinds", "fire"}, "\"fire\" is not a kind of deviation");
-  expect({"--values", "two"}, "\"two\" is no placement of values; expected one, three, apart");
+  expect({"--kinds", "fire"}, "\"fire\" is not a valid kind of fault");
+  expect({"--values", "two"},
+         "\"two\" is not a valid placement of values; expected one, three, apart");
   expect({"-k", "9"}, "\"9\" is not a whole number from 0 to 8");
   expect({"--strategy", "luck"}, "\"luck\" is not a strategy");
 }

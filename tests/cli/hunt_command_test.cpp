@@ -46,7 +46,7 @@ TEST(HuntCommand, RefusesFlagsOfProgramsForAStrategy) {
   for (const char* flag : {"--strict", "--real-time"}) {
     const Finished hunted = BruitCommand("hunt", {"--strategy", "rounds", flag}).finish();
     EXPECT_EQ(hunted.code, 254) << flag;
-    EXPECT_THAT(hunted.err, HasSubstr("it is for programs; expected --bin"));
+    EXPECT_THAT(hunted.err, HasSubstr("it applies only to programs. Add --bin"));
   }
 }
 
@@ -70,8 +70,7 @@ TEST(HuntCommand, EndsSoonIfNoNodeEverStarts) {
   const Finished hunted = hunt.finish();
   EXPECT_EQ(hunted.code, 2);
   EXPECT_LT(hunted.took, std::chrono::minutes(2));
-  EXPECT_THAT(hunted.out,
-              HasSubstr("No test got as far as its first operation. One of them: node "));
+  EXPECT_THAT(hunted.out, HasSubstr("No test reached its first operation. For example: node "));
 }
 
 }  // namespace

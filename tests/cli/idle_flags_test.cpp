@@ -23,13 +23,13 @@ TEST(IdleFlags, AreRefusedWithWhatTheyNeed) {
       {{"sim", "--seed", "1", "--strategy", "flood", "--journal"}, "expected --strategy rounds"},
       {{"sim", "--seed", "1", "--sync", "9ms"}, "expected --journal"},
       {{"sim", "--seed", "1", "--seeds", "0..9"}, "--seed"},
-      {{"test", "--skip-waiting"}, "it is for programs; expected --bin"},
+      {{"test", "--skip-waiting"}, "it applies only to programs. Add --bin"},
       {{"node", "--strategy", "flood", "--journal", "x"}, "expected --strategy rounds"},
       {{"explore", "--retry-first", "9ms"}, "expected --strategy reliable-flood or tree"},
       {{"explore", "--list", "--json", "x"}, "--list"},
-      {{"hunt", "--strategy", "rounds", "--strict"}, "it is for programs; expected --bin"},
+      {{"hunt", "--strategy", "rounds", "--strict"}, "it applies only to programs. Add --bin"},
       {{"report", "--trace", program("bruit"), "other"}, "--trace: replaces RUN"},
-      {{"sweep", "--csv", "x", "merge", "y"}, "--csv: stands before merge"},
+      {{"sweep", "--csv", "x", "merge", "y"}, "--csv: must come after `merge`"},
   };
   for (const auto& [words, said] : commands) {
     const Finished finished = run_bruit(words);
@@ -44,16 +44,16 @@ TEST(IdleFlags, OfRelease01AreNotedWithWhatTheyNeed) {
     const char* said;
   } commands[] = {
       {{"--region-latency", "9"},
-       "--region-latency: without effect: there is one region; expected --regions"},
+       "--region-latency: without effect: there is only one region. Add --regions"},
       {{"--regions", "2"},
-       "--regions: without effect: nothing tells regions apart; expected --region-latency"},
-      {{"--nemesis-interval", "3"}, "expected --nemesis"},
-      {{"--nemesis", "kill", "--nemesis-shape", "one"}, "expected --nemesis partition"},
-      {{"--latency-dist", "uniform"}, "expected --latency"},
+       "--regions: without effect: all regions have the same latency. Add --region-latency"},
+      {{"--nemesis-interval", "3"}, "Add --nemesis"},
+      {{"--nemesis", "kill", "--nemesis-shape", "one"}, "Add --nemesis partition"},
+      {{"--latency-dist", "uniform"}, "Add --latency"},
       {{"--strategy", "tree", "--fan-out", "3"},
        "--fan-out: without effect: tree does not use it; expected --strategy rounds"},
-      {{"--topology", "line"}, "note: --topology: without effect: it is for programs"},
-      {{"--log-stderr"}, "note: --log-stderr: without effect: it is for programs"},
+      {{"--topology", "line"}, "note: --topology: without effect: it applies only to programs"},
+      {{"--log-stderr"}, "note: --log-stderr: without effect: it applies only to programs"},
   };
   for (const auto& [words, said] : commands) {
     Words line{"sim", "--seed", "1", "--time-limit", "3"};
@@ -92,8 +92,10 @@ TEST(IdleFlags, OfMaelstromAreNoted) {
       BruitCommand("test", {"--time-limit", "1", "--topology", "line", "--key-count", "5"})
           .finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
-  EXPECT_THAT(finished.err, HasSubstr("note: --topology: without effect: it is for programs"));
-  EXPECT_THAT(finished.err, HasSubstr("note: --key-count: without effect: nothing here has keys"));
+  EXPECT_THAT(finished.err,
+              HasSubstr("note: --topology: without effect: it applies only to programs"));
+  EXPECT_THAT(finished.err,
+              HasSubstr("note: --key-count: without effect: this workload has no keys"));
 }
 
 TEST(IdleFlags, AreNoneWithTheirOtherHalf) {

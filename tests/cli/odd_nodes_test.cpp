@@ -104,11 +104,11 @@ TEST(OriginalsFlags, NameTheNodes) {
   EXPECT_EQ(command.finish().code, 0);
   const Finished twice = BruitCommand("test", {"-n", "red", "-n", "red"}).finish();
   EXPECT_EQ(twice.code, 254);
-  EXPECT_THAT(twice.err, HasSubstr("\"red\" twice; expected different names"));
+  EXPECT_THAT(twice.err, HasSubstr("\"red\" is given twice"));
   EXPECT_EQ(BruitCommand("test", {"-n", ".."}).finish().code, 254) << "a folder of its files";
   const Finished client = BruitCommand("test", {"-n", "c3"}).finish();
   EXPECT_EQ(client.code, 254);
-  EXPECT_THAT(client.err, HasSubstr("\"c3\" is no name of a node"));
+  EXPECT_THAT(client.err, HasSubstr("\"c3\" is not a valid node name"));
 }
 
 // Who reads what it says may have gone.

@@ -30,7 +30,8 @@ TEST(Manual, HasEveryCommandWithItsFlagsAndNoLineThatRoffWouldTakeForItsOwn) {
   const Finished finished = run_bruit({"manual"});
   EXPECT_EQ(finished.code, 0);
   EXPECT_THAT(finished.out, HasSubstr(".SS bruit sweep\n"));
-  EXPECT_THAT(finished.out, HasSubstr("\\fB\\-\\-node\\-count\\fR \\fIUINT\\fR"));
+  EXPECT_THAT(finished.out, HasSubstr(".SS bruit sweep merge\n"));
+  EXPECT_THAT(finished.out, HasSubstr("\\fB\\-\\-node\\-count\\fR \\fIN\\fR"));
   EXPECT_THAT(finished.out, HasSubstr("One of constant, uniform, exponential."));
   EXPECT_THAT(finished.out, Not(HasSubstr("\n...")));
 }

@@ -63,7 +63,7 @@ TEST(SimCommand, SaysWhyAFileCannotBeRead) {
 TEST(SimCommand, RefusesAFaultThatStandsTwice) {
   const Finished finished = sim({"--seed", "0", "--faults", "loss=0.1,pause,loss=0.2"});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("--faults: loss stands twice"));
+  EXPECT_THAT(finished.err, HasSubstr("--faults: loss is given twice"));
 }
 
 TEST(SimCommand, TakesNoFlagThatDoesNothing) {

@@ -28,7 +28,7 @@ TEST(Suggestion, IsMadeOnTheCommandLine) {
   const Finished option = run_bruit({"test", "--node-cuont", "3"});
   EXPECT_EQ(option.code, 254);
   EXPECT_THAT(option.err, HasSubstr("Did you mean --node-count?"));
-  EXPECT_THAT(run_bruit({"tset"}).err, HasSubstr("did you mean test?"));
+  EXPECT_THAT(run_bruit({"tset"}).err, HasSubstr("Did you mean test?"));
   const Finished program = run_bruit({"test", "./node.py"});
   EXPECT_EQ(program.code, 254);
   EXPECT_THAT(program.err, HasSubstr("did you mean --bin ./node.py?"));

@@ -63,7 +63,8 @@ TEST(VirtualTest, HasTheDisksThatAreBrokenOrRefuses) {
     std::ofstream(schedule) << "scenario 1\n" << fault << "\n";
     const Finished without = BruitCommand("test", {"--schedule", schedule}).finish();
     EXPECT_EQ(without.code, 254) << fault;
-    EXPECT_THAT(without.err, HasSubstr("--schedule: disk and wipe: without --journal"));
+    EXPECT_THAT(without.err,
+                HasSubstr("--schedule: disk and wipe faults need nodes with journals"));
     const Finished with =
         BruitCommand("test", {"--time-limit", "5", "--schedule", schedule, "--journal"}).finish();
     EXPECT_EQ(with.code, 0) << with.err;
@@ -100,7 +101,7 @@ TEST(RealTest, TakesNoFlagsOfStrategies) {
   const Finished finished =
       BruitCommand("test", {"--bin", program("broadcast-3a"), "--fan-out", "2"}).finish();
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("--fan-out: is for bruit's own strategies, without --bin"));
+  EXPECT_THAT(finished.err, HasSubstr("--fan-out: applies only to the built-in strategies"));
 }
 
 // A script whose variable is not set would else test one of our own nodes, and be told that all is
@@ -125,14 +126,14 @@ TEST(Commands, AlsoSayWhichFlagWasMeant) {
   const Finished finished = run_bruit({"--versoin"});
   EXPECT_EQ(finished.code, 254);
   EXPECT_THAT(finished.err,
-              HasSubstr("there is no command \"--versoin\"; did you mean --version?"));
+              HasSubstr("there is no command \"--versoin\". Did you mean --version?"));
 }
 
 TEST(Commands, ThatDoNotExistAreNamedWithThoseThatDo) {
   maelstrom::Child misspelt("bruit", {"tset", "-w", "echo"});
   EXPECT_EQ(misspelt.wait(), 254);
-  EXPECT_THAT(misspelt.errors(), HasSubstr("there is no command \"tset\"; did you mean test? Else "
-                                           "expected one of test, challenge, "));
+  EXPECT_THAT(misspelt.errors(), HasSubstr("there is no command \"tset\". Did you mean test? "
+                                           "The commands are test, challenge, "));
 }
 
 TEST(Numbers, ThatNoIntegerHoldsAreNamedWithWhatWasExpected) {

@@ -152,10 +152,10 @@ TEST(SilentNodes, AreGivenTenSecondsAndToldWhatMayBeWrong) {
       {"deaf", "its last line on stderr:\n    thinking"},
       {"mute", "it has read its stdin and printed nothing\n  (it wrote nothing to stderr)"},
       {"never-flushes", "it printed only when its stdin was closed: {\"src\":\"n0\""},
-      {"never-flushes", "is stdout flushed after each message?"},
-      {"ends-no-line", "expected a line break after each message"},
-      {"answers-on-stderr", "it printed a message on stderr; messages belong on stdout"},
-      {"says-hello", "it has printed 1 line so far, and none is this answer"}};
+      {"never-flushes", "Check that stdout is flushed after each message."},
+      {"ends-no-line", "End each message with a line break"},
+      {"answers-on-stderr", "it printed a message on stderr. Write messages to stdout"},
+      {"says-hello", "it has printed 1 line so far, but not this reply"}};
   std::vector<std::unique_ptr<BruitCommand>> commands;
   for (const auto& node : nodes) {
     commands.push_back(std::make_unique<BruitCommand>(

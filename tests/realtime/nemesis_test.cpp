@@ -113,7 +113,7 @@ TEST(Nemesis, ClocksOfProgramsCannotDrift) {
   BruitCommand command("test", {"--bin", program("broadcast-3c"), "--faults", "drift"});
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("the clocks of programs cannot be changed"));
+  EXPECT_THAT(finished.err, HasSubstr("faults of clocks cannot be injected into a program"));
 }
 
 }  // namespace

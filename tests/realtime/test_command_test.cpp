@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <regex>
 
-#include "bruit/workbench/history/edn.h"
 #include "bruit/platform/wait_state.h"
+#include "bruit/workbench/history/edn.h"
 #include "cli/bruit_command.h"
 #include "places.h"
 
@@ -85,7 +85,8 @@ TEST(TestCommand, LeavesNoTimeOutWhileANodeComputesWithoutEnd) {
                                 "--node-count", "1", "--rate", "100", "--time-limit", "2",
                                 "--recovery", "1", "--no-report", "--skip-waiting"});
   const Finished finished = command.finish();
-  EXPECT_THAT(finished.err + finished.out, HasSubstr("it computes (in a loop that never ends"));
+  EXPECT_THAT(finished.err + finished.out,
+              HasSubstr("it is using the CPU. Check for an infinite loop"));
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::minutes(2)) << "10 s are usual";
 }
 

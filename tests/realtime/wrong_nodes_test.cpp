@@ -37,7 +37,7 @@ const Case cases[] = {
     {"keeps-to-itself", "broadcast", "2", "", "Forward each value to the other nodes"},
     {"says-strings", "broadcast", "1", "", "\"0\" is a string; the number 0 was sent."},
     {"forgets-old-values", "broadcast", "1", "", "does not keep its values."},
-    {"loops", "broadcast", "1", "", "it computes (in a loop that never ends", 0},
+    {"loops", "broadcast", "1", "", "it is using the CPU. Check for an infinite loop", 0},
     {"careless-cas", "lin-kv", "1", "", "but the register can only have "},
     {"lost-write", "kafka", "1", "",
      "A message was acknowledged but never polled, although a later message was"},

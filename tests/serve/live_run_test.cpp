@@ -43,7 +43,7 @@ TEST(LiveRequest, IsRefusedWithTheMemberAndWhatWasExpected) {
   EXPECT_THAT(refusal(R"({"nodes": 0})"), HasSubstr("\"nodes\": expected a number from 1 to 100"));
   EXPECT_THAT(refusal(R"({"nodes": 2.5})"), HasSubstr("a whole number, found 2.5"));
   EXPECT_THAT(refusal(R"({"nodes": "3"})"), HasSubstr("found \"3\""));
-  EXPECT_THAT(refusal(R"({"nodse": 3})"), HasSubstr("\"nodse\" is not known"));
+  EXPECT_THAT(refusal(R"({"nodse": 3})"), HasSubstr("\"nodse\" is not a known field"));
   EXPECT_THAT(refusal(R"({"strategy": "hope"})"), HasSubstr("\"strategy\": expected"));
   EXPECT_THAT(refusal(R"({"strategy": 7})"), HasSubstr("expected a text, found 7"));
   EXPECT_THAT(refusal(R"({"distribution": "normal"})"), HasSubstr("constant, uniform"));

@@ -288,7 +288,8 @@ TEST(ServeCommandTest, AnswersUntilItIsInterrupted) {
 TEST(ServeCommandTest, SaysWhatItCannotListenOn) {
   maelstrom::Child child("bruit", {"serve", "--listen", "nowhere"});
   EXPECT_EQ(child.wait(), 254);
-  EXPECT_THAT(child.errors(), HasSubstr("nowhere: no address; expected one like 127.0.0.1"));
+  EXPECT_THAT(child.errors(),
+              HasSubstr("nowhere is not a valid address; expected one like 127.0.0.1"));
 }
 
 }  // namespace

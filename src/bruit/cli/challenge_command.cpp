@@ -205,20 +205,21 @@ struct ChallengeCommand {
       throw CLI::ValidationError("--bin", missing_bin(arguments.front()));
     }
     if (simulate && !all_broadcast) {
-      throw CLI::ValidationError("--sim", "is for strategies, which take 3a to 3e or all");
+      throw CLI::ValidationError("--sim", "applies only to challenges 3a to 3e, or `all`");
     }
     if (!strategy.empty() && !all_broadcast) {
-      throw CLI::ValidationError("--strategy", "is for bruit's own nodes of 3a to 3e or all");
+      throw CLI::ValidationError("--strategy",
+                                 "applies only to the built-in nodes of 3a to 3e, or `all`");
     }
     if (journal && (!program.empty() || !all_broadcast)) {
-      throw CLI::ValidationError(
-          "--journal",
-          "is for bruit's own nodes of 3a to 3e; in the arguments of others {node} is a folder "
-          "that each node has for itself");
+      throw CLI::ValidationError("--journal",
+                                 "applies only to the built-in nodes of 3a to 3e. To give another "
+                                 "node its own directory, write {node} in its arguments");
     }
     if (!program.empty() && !strategy.empty()) {
-      throw CLI::ValidationError(
-          "--strategy", "is for bruit's own nodes; a program of --bin gets what is after `--`");
+      throw CLI::ValidationError("--strategy",
+                                 "applies only to the built-in nodes. To pass it to the program of "
+                                 "--bin, put it after `--`");
     }
     // A missing program is said before minutes are spent on the others.
     if (!simulate) {
@@ -258,48 +259,43 @@ struct ChallengeCommand {
 
 void add_challenge_command(CLI::App& app, int& exit_code) {
   auto* command =
-      app.add_subcommand("challenge", "Take Gossip Glomers challenges, against their limits");
+      app.add_subcommand("challenge", "Run Gossip Glomers challenges and check their limits");
   const auto state = std::make_shared<ChallengeCommand>();
   state->command = command;
   command
       ->add_option("challenge", state->name,
-                   "1, 2, 3a to 3e, 4, 5a to 5c, 6a to 6c; all is 3a to 3e, and series "
-                   "everything")
+                   "Run this challenge; `all` is 3a to 3e, and `series` is every challenge")
       ->check([](const std::string& word) {
         return word.find('/') == std::string::npos ? std::string() : missing_bin(word);
       })
       ->check(CLI::IsMember(workbench::series_names()))
       ->capture_default_str();
-  auto* program =
-      command
-          ->add_option("--bin", state->program,
-                       "Test this node program. Default: the built-in reference node, "
-                       "`bruit node --challenge NAME`")
-          ->type_name("PROGRAM");
+  auto* program = command
+                      ->add_option("--bin", state->program,
+                                   "Test this node program. Default: the built-in reference node, "
+                                   "`bruit node --challenge NAME`")
+                      ->type_name("PROGRAM");
   command
       ->add_flag("--sim", state->simulate,
-                 "In virtual time, with the strategies themselves instead of programs")
+                 "Simulate a built-in strategy in virtual time instead of running programs")
       ->excludes(program);
-  command->add_option(
-      "--strategy", state->strategy,
-      "For bruit's own nodes: another strategy than rounds with the challenge's limits");
+  command->add_option("--strategy", state->strategy,
+                      "Run the built-in nodes with this strategy instead of rounds");
   command->add_flag("--journal", state->journal,
-                    "Each of bruit's own nodes keeps a journal in a folder of the run, so that "
-                    "what is killed loses nothing");
-  command->add_option("--json", state->json_file, "Write all results to this file (- for stdout)");
-  command
-      ->add_option("--junit", state->junit_file,
-                   "Write the outcomes to this file as JUnit's XML (- for stdout)")
+                    "Give each built-in node a journal, so that its values survive a crash");
+  command->add_option("--json", state->json_file, "Write all results as JSON (- for stdout)");
+  command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
   add_store_option(*command, state->store);
   state->flags.add_presentation_to(*command);
   add_recording_flags(*command, state->recording);
   command->add_option("arguments", state->arguments,
-                      "After `--`: arguments for the program, or for the strategy");
+                      "Pass these arguments to the node program or strategy");
   command->footer(
-      "A challenge passes if the run is valid and below every limit; the message limit counts "
-      "against both `servers` and `all`. Exit codes: 0 all passed, 1 not all, 2 interrupted, 254 "
-      "bad arguments, 255 a test could not be run to its end.");
+      "A challenge passes if the run is valid and below every limit. The message limit applies to "
+      "both `servers` and `all`. See docs/challenges.md.\n"
+      "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted, 254 invalid arguments, 255 "
+      "a test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

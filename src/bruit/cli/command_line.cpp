@@ -48,8 +48,8 @@ void check_command(const CLI::App& app, const std::string& word) {
   std::vector<std::string> known = long_flags_of(app);
   known.insert(known.begin(), names.begin(), names.end());
   const std::string meant = nearest_name(word, known);
-  throw std::invalid_argument(fmt::format("there is no command \"{}\"; {}expected one of {}", word,
-                                          meant.empty() ? "" : "did you mean " + meant + "? Else ",
+  throw std::invalid_argument(fmt::format("there is no command \"{}\". {}The commands are {}", word,
+                                          meant.empty() ? "" : "Did you mean " + meant + "? ",
                                           fmt::join(names, ", ")));
 }
 
@@ -66,7 +66,7 @@ std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
     const bool knows_only_strategies =
         app.got_subcommand("sim") || app.got_subcommand("sweep") || app.got_subcommand("explore");
     if (!is_path || !knows_only_strategies) return {};
-    return fmt::format("A program is tested by: bruit test --bin {}\n", word);
+    return fmt::format("To test a program, run: bruit test --bin {}\n", word);
   }
   const std::string_view written = text.substr(begin, text.find_first_of(" =,", begin) - begin);
   std::vector<std::string> names;
@@ -116,13 +116,17 @@ int parse_and_run(int argc, char** argv) {
   const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
   set_recorded_command_line(loggable_command_line(words));
   CLI::App app{
-      "bruit tests nodes of distributed systems, in any language, as Maelstrom does. It simulates "
-      "whole clusters, and has broadcast nodes of its own.",
+      "Test nodes of distributed systems in any language, as Maelstrom does, and simulate whole "
+      "clusters",
       "bruit"};
-  app.set_version_flag("--version", "bruit " + std::string(build_name()));
+  app.set_version_flag("--version", "bruit " + std::string(build_name()), "Print the version");
   app.require_subcommand(1);
   constexpr std::size_t widest = 100;  // is read with ease
-  app.formatter(std::make_shared<HelpFormatter>(std::min(widest, columns_of(STDOUT_FILENO))));
+  const bool is_brief = std::find(words.begin(), words.end(), "--help") == words.end();
+  app.formatter(std::make_shared<HelpFormatter>(
+      std::min(widest, columns_of(STDOUT_FILENO)),
+      is_brief ? HelpFormatter::Detail::common : HelpFormatter::Detail::all));
+  app.set_help_flag("-h,--help", "Print the common flags (-h) or all flags (--help)");
 
   int exit_code = exit_valid;
   add_test_command(app, exit_code);

@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -33,6 +34,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/options/challenge.h"
@@ -57,85 +59,98 @@ constexpr std::uint32_t nodes_most = 10;
 constexpr unsigned deviations_most = 8;
 constexpr std::size_t failing_kept = 10'000;
 
+// `what` describes the first failing run, and may start with the name of the check.
+std::string failure_heading(std::string_view check, std::uint64_t runs, std::string_view values,
+                            std::string_view what) {
+  const std::string prefix = fmt::format("{}: ", check);
+  if (what.starts_with(prefix)) what.remove_prefix(prefix.size());
+  const bool is_loss = check == "no loss";
+  return fmt::format("{} in {} (--values {}): {}{}",
+                     is_loss ? "Lost value" : fmt::format("Failure ({})", check),
+                     workbench::count_of(runs, "run"), values, is_loss ? "value " : "", what);
+}
+
 struct ExploreCommand {
   explicit ExploreCommand(CLI::App& command) : app(command) {
     app.add_option("--challenge", challenge,
-                   "With the latency and the budget of 3a, 3b, 3c, 3d or 3e")
+                   "Use the latency and the latency budget of this challenge")
         ->check(CLI::IsMember({"3a", "3b", "3c", "3d", "3e"}));
     strategy.add_to(app);
-    app.add_option("--node-count", node_count, "Nodes, named n0, n1, ...")
+    app.add_option("--node-count", node_count, "Run N nodes, named n0, n1, ...")
         ->check(whole_number(2, nodes_most))
         ->capture_default_str();
-    app.add_option("--latency", latency_ms, "One-way latency between nodes, milliseconds")
+    app.add_option("--latency", latency_ms,
+                   "Delay messages between nodes by this time (a bare number is in milliseconds)")
         ->transform(optional_unit(std::chrono::milliseconds(1)))
         ->check(decimal_number(Bound::above, 0, longest_explored_latency_ms))
         ->default_str("100");
-    app.add_option("--seed", seed, "Decides what the nodes' clocks show, and what --sample draws")
+    app.add_option("--seed", seed, "Seed the nodes' clocks and --sample")
         ->check(whole_number())
         ->capture_default_str();
-    app.add_option("-k,--deviations", deviations, "Most deviations of a run")
+    app.add_option("-k,--deviations", deviations, "Inject at most N faults into a run")
         ->check(whole_number(0, deviations_most))
         ->capture_default_str();
     app.add_option("--kinds", kinds,
-                   "Which deviations, with commas between them: loss, double, hold, cut, kill, "
-                   "death, freeze. A group and its maximum: loss+kill:3,cut:1. Default: all")
+                   "Inject these faults, separated by commas: loss, duplicate, hold, cut, kill, "
+                   "death, pause. Limit a group of faults as in loss+kill:3,cut:1. Default: all")
         ->delimiter(',')
         ->type_name("KINDS");
     app.add_option("--values", placements,
-                   "Which values are published, with commas between them. Default: all\n"
-                   "one: a single one\n"
-                   "three: three in one round, at different nodes\n"
-                   "apart: one, and one long after\n"
-                   "moments: one at each node and around each event, with at most one deviation")
+                   "Publish values in these patterns, separated by commas (default: all):\n"
+                   "one: a single value\n"
+                   "three: three values in one round, on different nodes\n"
+                   "apart: two values, far apart in time\n"
+                   "moments: one value on each node and around each event, with at most one fault")
         ->delimiter(',')
         ->type_name("NAMES");
     add_duration_option(app, "--reach", reach,
-                        "Leave alone what happens longer than this before or after each change, "
-                        "which is a value, or the beginning or the end of a fault");
+                        "Inject faults only within this time of a published value or of the start "
+                        "or end of another fault");
     add_expectations_to(app, expectations);
     app.add_option("--expect-messages", messages_most,
-                   "Most messages between nodes in a run. Default: 40 for each link and direction, "
-                   "more with deviations; see docs/explorer.md")
+                   "Fail if the nodes exchange more than N messages in one run. Default: 40 per "
+                   "link and direction, and more with faults; see docs/explorer.md")
         ->check(whole_number());
-    app.add_option("--jobs", jobs, "Threads")
+    app.add_option("--jobs", jobs, "Use N threads")
         ->check(whole_number(1, 4096))
         ->default_str("all cores");
-    app.add_option("--shard", shard,
-                   "Do shard i of N only, counted from 0: every N-th first deviation, with all "
-                   "that follow it. All N together are the whole search")
+    app.add_option(
+           "--shard", shard,
+           "Run only shard i of N, counted from 0. The N shards together cover the whole search")
         ->type_name("i/N");
     app.add_option("--sample", sample,
-                   "Not exhaustive: after each first deviation follow only so many next ones at "
-                   "each step, drawn from --seed. For searches that are too large to finish")
+                   "Follow only N randomly chosen faults at each step after the first. Use this if "
+                   "the exhaustive search is too large")
         ->check(whole_number(1, UINT32_MAX))
         ->default_str("all");
-    app.add_option("--limit", runs_most, "Stop after so many runs")
+    app.add_option("--limit", runs_most, "Stop after N runs")
         ->check(whole_number(1))
         ->default_str("none");
-    app.add_flag("--keep-going", keep_going, "Do not stop at the first pattern that fails");
-    auto* count = app.add_flag("--count", count_only, "Only say how many patterns there are");
-    auto* list = app.add_flag("--list", list_only, "Only say what the patterns are, a line each")
+    app.add_flag("--keep-going", keep_going, "Continue after the first failing schedule");
+    auto* count =
+        app.add_flag("--count", count_only, "Count the fault schedules without checking them");
+    auto* list = app.add_flag("--list", list_only,
+                              "List the fault schedules, one per line, without checking them")
                      ->excludes(count);
     app.add_option("--found", found_file,
-                   "Write the smallest pattern that fails to this file, for bruit sim --schedule "
-                   "(- for stdout)")
+                   "Write the smallest failing schedule to this file, for bruit sim --schedule (- "
+                   "for stdout)")
         ->type_name("FILE")
         ->capture_default_str()
         ->excludes(count)
         ->excludes(list);
     app.add_option("--failing", failing_folder,
-                   "Write every pattern that fails to this folder, a schedule each, up to 10000; "
-                   "with --keep-going")
-        ->type_name("FOLDER")
+                   "Write up to 10000 failing schedules to this directory (with --keep-going)")
+        ->type_name("DIR")
         ->excludes(count)
         ->excludes(list);
     app.add_option("--marks", marks,
-                   "Say at the end which coverage marks whose names begin so were never reached, "
-                   "such as reliable-link.")
+                   "List the coverage marks with this prefix that were never reached (example: "
+                   "reliable-link.)")
         ->type_name("PREFIX")
         ->excludes(count)
         ->excludes(list);
-    app.add_option("--json", json_file, "Write all figures to this file (- for stdout)")
+    app.add_option("--json", json_file, "Write all metrics as JSON (- for stdout)")
         ->type_name("FILE")
         ->excludes(list);
   }
@@ -250,7 +265,7 @@ struct ExploreCommand {
         interrupted ? Exploration::End::interrupt : Exploration::End::complete;
     if (json_file != "-") {
       fmt::print("{}{}", pattern_count_table(counts),
-                 interrupted ? "\ninterrupted: there are more than these\n" : "");
+                 interrupted ? "\ninterrupted: these counts are incomplete\n" : "");
     }
     if (!json_file.empty()) {
       write_text("--json", json_file,
@@ -282,7 +297,7 @@ struct ExploreCommand {
 
   void leave_schedule(const workbench::SimulationOptions& options, int signal) const {
     const std::string command = replay(options, found_file, "");
-    const std::string what = fmt::format("the run broke off: {}", ::strsignal(signal));
+    const std::string what = fmt::format("the run crashed: {}", ::strsignal(signal));
     say("{}; its schedule is in {}:\n  {}\n", what, found_file, command);
     write_text("--found", found_file,
                fmt::format("# {}\n# {}\n{}", what, command,
@@ -333,21 +348,21 @@ struct ExploreCommand {
   void print_report(const ExploreOptions& chosen, const Exploration& exploration,
                     const std::string& command, double seconds, std::FILE* out) const {
     say_to(out, "{}\n", what_is_explored(chosen, challenge));
-    say_to(out, "{} of {} runs failed, {} more made on the way, {:.1f} s, {:.0f} a second{}\n\n{}",
+    say_to(out, "{} of {} runs failed, {} auxiliary runs, {:.1f} s, {:.0f} per second{}\n\n{}",
            exploration.failing(), exploration.runs(), exploration.auxiliary_runs, seconds,
            static_cast<double>(exploration.runs() + exploration.auxiliary_runs) / seconds,
            in_words(exploration.end), exploration_table(exploration));
     for (const auto& summary : exploration.placements) {
       for (const auto& [kind, runs, first] : summary.failures) {
         const FoundPattern found = describe(chosen, summary.placement, first);
-        say_to(out, "\n{}: {} in {} run{}, first of them: {}\n", to_string(summary.placement),
-               to_string(kind), runs, runs == 1 ? "" : "s", found.what);
+        say_to(out, "\n{}\n",
+               failure_heading(to_string(kind), runs, to_string(summary.placement), found.what));
         for (const auto& line : story_of(found)) say_to(out, "  {}\n", line);
       }
     }
     if (marks) say_to(out, "\n{}", marks_in_words(*marks));
     if (exploration.smallest) {
-      say_to(out, "\nthe smallest pattern that fails is {}:\n  {}\n",
+      say_to(out, "\nThe smallest failing schedule is {}. To replay it:\n  {}\n",
              found_file == "-" ? "on stdout" : "in " + found_file, command);
     }
   }
@@ -383,12 +398,14 @@ struct ExploreCommand {
 
 void add_explore_command(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "explore", "Search small clusters exhaustively: every run with up to k deviations");
+      "explore",
+      "Check a built-in strategy against every schedule of up to k faults in a small cluster");
   const auto state = std::make_shared<ExploreCommand>(*command);
   command->footer(
-      "What a deviation is, and what is demanded in the end, is in docs/explorer.md.\n"
-      "Ctrl-C ends the search and reports what was found so far.\n"
-      "Exit codes: 0 no pattern failed, 1 some did, 2 interrupted, 254 bad arguments, 255 crash.");
+      "docs/explorer.md defines the faults and the checks.\n"
+      "Ctrl-C stops the search and reports the results so far.\n"
+      "Exit status: 0 no schedule failed, 1 a schedule failed, 2 interrupted, 254 invalid "
+      "arguments, 255 crash.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

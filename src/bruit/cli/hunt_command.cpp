@@ -155,7 +155,7 @@ struct HuntCommand {
     const workbench::HuntPlan plan = make_plan();
     HuntFolder folder(store);
     const std::unique_ptr<workbench::TestJobs> running = make_jobs(plan, folder.path());
-    say("hunting for {}, seed {}\n", core::format_duration(time), plan.seed);
+    say("searching for {}, seed {}\n", core::format_duration(time), plan.seed);
     if (!hunts_strategy() && !platform::can_observe_waiting()) {
       say("note: tests run in real time, because skipping idle time needs Linux\n");
     }
@@ -164,8 +164,8 @@ struct HuntCommand {
       say("note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
     }
     if (const auto shim = workbench::shim_before(program)) {
-      say("note: {} is itself a script (a version manager's?), which takes long to start. With the "
-          "interpreter's own folder first in PATH more is tried\n",
+      say("note: {} is a wrapper script, probably of a version manager, and starts slowly. Put the "
+          "interpreter's own directory first in PATH to run more tests\n",
           shim->string());
     }
     const auto began = steady_clock::now();
@@ -194,11 +194,13 @@ struct HuntCommand {
         throw CLI::RequiredError("--bin PROGRAM or --strategy");
       }
       if (plan.workload != workbench::Workload::broadcast) {
-        throw CLI::ValidationError("--workload", "strategies only know broadcast");
+        throw CLI::ValidationError("--workload",
+                                   "the built-in strategies support only broadcast. To test "
+                                   "another workload, use --bin PROGRAM");
       }
       for (const char* flag : {"--consistency-models", "--strict", "--real-time"}) {
         if (app->count(flag) == 0) continue;
-        throw IdleFlag(flag, "it is for programs; expected --bin");
+        throw IdleFlag(flag, "it applies only to programs. Add --bin, or remove the flag");
       }
       if (!arguments.empty()) throw CLI::ValidationError("--bin", missing_bin(arguments.front()));
       std::vector<std::string> flags;
@@ -242,8 +244,9 @@ struct HuntCommand {
       if (kind == "none") continue;
       const auto fault = workbench::parse_hunt_fault(kind);
       if (!fault) {
-        throw CLI::ValidationError("--kinds", fmt::format("{} is no fault; expected {} or none",
-                                                          kind, fmt::join(all_kinds(), ", ")));
+        throw CLI::ValidationError("--kinds",
+                                   fmt::format("{} is not a valid fault; expected {} or none", kind,
+                                               fmt::join(all_kinds(), ", ")));
       }
       plan.faults.push_back(*fault);
     }
@@ -281,8 +284,8 @@ struct HuntCommand {
       const double elapsed = std::chrono::duration<double>(steady_clock::now() - began).count();
       std::string text = fmt::format("{:.0f} s, {}", elapsed, workbench::count_of(now.runs, "run"));
       if (now.failed > 0) text += fmt::format(", {} failed", now.failed);
-      if (now.phase == HuntProgress::Phase::shrink) text += "; looking for a smaller one";
-      if (now.phase == HuntProgress::Phase::count) text += "; how often does it fail?";
+      if (now.phase == HuntProgress::Phase::shrink) text += "; shrinking";
+      if (now.phase == HuntProgress::Phase::count) text += "; rerunning";
       if (now.smallest) text += ": " + in_words(*now.smallest);
       line.show(text);
     });
@@ -306,26 +309,26 @@ struct HuntCommand {
     words.insert(words.begin(), "bruit");
     const fs::path report = workbench::report::write_report(find.outcome.folder);
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
-    say_to(out, "Broken, after {}: {}\n", workbench::count_of(find.found_after, "run"),
+    say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
            find.outcome.why);
     const std::string loss = plan.workload == workbench::Workload::broadcast
                                  ? workbench::report::loss_in_words(record)
                                  : "";
     say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
     const std::string often = find.repeated == 0
-                                  ? "It was not run again"
+                                  ? "It was not rerun"
                                   : fmt::format("It fails in {} of {}", find.failed_again,
                                                 workbench::count_of(find.repeated, "run"));
     const char* why_not_always =
         find.outcome.has_timers() && find.failed_again < find.repeated
-            ? ", since its nodes have timers, and so no two runs are quite alike"
+            ? ", because the nodes use timers and no two runs are identical"
             : "";
-    say_to(out, "{}The smallest test that does it has {}. {}{}:\n\n  {}\n\n",
+    say_to(out, "{}The smallest failing test has {}. {}{}:\n\n  {}\n\n",
            describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
            often, why_not_always, shell_line(words));
-    say_to(out, "What happened in one of them:\n\n{}\n",
+    say_to(out, "Messages of one failing run:\n\n{}\n",
            workbench::report::story_of(record, story_lines));
-    say_to(out, "Why: {}\nReport: {}\n",
+    say_to(out, "Explanation: {}\nReport: {}\n",
            shell_line({"bruit", "explain", find.outcome.folder.string()}), report.string());
     return exit_invalid;
   }
@@ -360,7 +363,7 @@ struct HuntCommand {
                  result.find->outcome.folder.string();
     } else if (result.progress.runs <= result.progress.undecided) {
       test.outcome = JunitCase::Outcome::unknown;
-      test.why = result.progress.runs == 0 ? "no test had ended" : "no run answered enough to tell";
+      test.why = result.progress.runs == 0 ? "no test finished" : "every run was inconclusive";
     }
     write_text("--junit", junit_file, junit_xml("bruit hunt", {&test, 1}));
   }
@@ -370,43 +373,41 @@ struct HuntCommand {
 
 void add_hunt_command(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "hunt", "Search for the smallest test that breaks a node program in any language");
+      "hunt",
+      "Search for a bug in a node program with random tests, and shrink the test that fails");
   const auto state = std::make_shared<HuntCommand>();
   state->app = command;
-  command->add_option("-w,--workload", state->workload, "What clients do")
+  command->add_option("-w,--workload", state->workload, "Run this workload")
       ->check(CLI::IsMember(workbench::workload_list()), "")
       ->capture_default_str();
   command
-      ->add_option("--bin", state->program, "The node: a program that speaks Maelstrom's protocol")
+      ->add_option("--bin", state->program, "Test this program, which speaks Maelstrom's protocol")
       ->type_name("PROGRAM");
   add_duration_option(*command, "--for", state->time,
-                      "How long to search. What was found is made smaller after that");
+                      "Search for this long; shrinking takes extra time");
   add_duration_option(*command, "--shrink-for", state->shrinking_time,
-                      "How long it is made smaller at most, if it still becomes smaller. 0s: leave "
-                      "it as it was found",
+                      "Shrink a failing test for at most this long (0s: do not shrink)",
                       std::chrono::nanoseconds::zero());
   command
-      ->add_option(
-          "--jobs", state->jobs,
-          "Most tests at once; fewer while the machine is busy. Default: ten a core, or one a "
-          "core with --strategy")
+      ->add_option("--jobs", state->jobs,
+                   "Run at most N tests at once, and fewer while the machine is busy. Default: ten "
+                   "per core, or one per core with --strategy")
       ->check(whole_number(1, most_jobs));
   command
-      ->add_option(
-          "--kinds", state->kinds,
-          "Which faults, with commas between them: loss, double, hold (a message is late), "
-          "cut, freeze, kill, slow, order, or none. Default: all but kill, after which a node "
-          "knows only what it has written down")
+      ->add_option("--kinds", state->kinds,
+                   "Inject these faults, separated by commas: loss, duplicate, hold, cut, pause, "
+                   "kill, slow, reorder, or none. Default: all except kill, which needs nodes that "
+                   "store their state")
       ->delimiter(',')
       ->type_name("KINDS");
-  command->add_option("--node-count", state->nodes_most, "Most nodes of a test")
+  command->add_option("--node-count", state->nodes_most, "Use at most N nodes in a test")
       ->check(whole_number(1, nodes_most_allowed))
       ->capture_default_str();
-  command->add_option("--seed", state->seed, "Fixes which tests are tried. Default: drawn")
+  command->add_option("--seed", state->seed, "Seed the generation of tests. Default: a random seed")
       ->check(whole_number());
   command
       ->add_option("--consistency-models", state->models,
-                   "txn-*: what transactions are held against")
+                   "Check transactions against these models, separated by commas (txn-*)")
       ->check(check_models, "");
   command
       ->add_option("--challenge", state->challenge,
@@ -415,25 +416,25 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->type_name("NAME")
       ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
       ->excludes("--kinds", "--node-count", "--consistency-models");
-  command->add_flag("--strict", state->strict, "Also find what is only a warning otherwise");
-  command->add_flag(
-      "--real-time", state->real_time,
-      "Leave no time out (bruit test --skip-waiting): for nodes that look at a clock");
+  command->add_flag("--strict", state->strict,
+                    "Treat protocol violations as failures instead of warnings");
+  command->add_flag("--real-time", state->real_time,
+                    "Do not skip idle time. Use this if the node reads the clock");
   command->add_flag("--keep-going", state->keep_going,
-                    "Search to the end, and go on with the smallest test that failed");
-  command->add_option("--json", state->json_file, "Write the outcome to this file (- for stdout)")
+                    "Search for the whole time, then shrink the smallest failing test");
+  command->add_option("--json", state->json_file, "Write the result as JSON (- for stdout)")
       ->type_name("FILE");
-  command->add_option("--junit", state->junit_file, "The same as JUnit's XML (- for stdout)")
+  command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
-  state->strategy_flags = command->add_option_group(
-      "Instead of --bin",
-      "A strategy of bruit's own, in virtual time: thousands of tests a second");
+  state->strategy_flags =
+      command->add_option_group("Instead of --bin", "Test a built-in strategy in virtual time");
   state->strategy.add_to(*state->strategy_flags);
   add_store_option(*command, state->store);
-  command->add_option("arguments", state->arguments, "After `--`: arguments for the program");
+  command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
   command->footer(
-      "What fails is kept in store/hunt/<time>/. Exit codes: 0 nothing found, 1 found, 2 nothing "
-      "could be told, or interrupted, 254 bad arguments, 255 tests could not be run.");
+      "A failing test is kept in store/hunt/<time>/. See docs/hunt.md.\n"
+      "Exit status: 0 nothing found, 1 failure found, 2 inconclusive or interrupted, 254 invalid "
+      "arguments, 255 the tests could not be run.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

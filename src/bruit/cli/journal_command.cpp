@@ -72,15 +72,14 @@ struct JournalCommand {
 }  // namespace
 
 void add_journal_command(CLI::App& app, int& exit_code) {
-  auto* command = app.add_subcommand("journal", "Show what is in a node's journal, and check it");
+  auto* command = app.add_subcommand("journal", "Verify a node's journal and show its contents");
   const auto state = std::make_shared<JournalCommand>();
-  command
-      ->add_option("file", state->file,
-                   "A file that `--journal FOLDER` has made, while its node does not run")
+  command->add_option("file", state->file, "Read this journal file; its node must not be running")
       ->type_name("FILE")
       ->required();
-  command->add_flag("--values", state->values, "Print the values, a line each, and nothing else");
-  command->footer("Exit codes: 0 whole, 1 damaged, in use or no journal, 254 bad arguments.");
+  command->add_flag("--values", state->values, "Print only the values, one per line");
+  command->footer(
+      "Exit status: 0 intact, 1 damaged, in use or not a journal, 254 invalid arguments.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

@@ -39,8 +39,8 @@ struct NodeCommand {
 }  // namespace
 
 void add_node_command(CLI::App& app, int& exit_code) {
-  auto* command =
-      app.add_subcommand("node", "Run one node on stdin and stdout, by default for broadcast");
+  auto* command = app.add_subcommand(
+      "node", "Run one built-in node on stdin and stdout, by default for broadcast");
   const auto state = std::make_shared<NodeCommand>();
   state->command = command;
   std::vector<std::string> names = workbench::series_names();

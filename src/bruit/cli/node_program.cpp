@@ -7,13 +7,13 @@
 #include <random>
 #include <string>
 
+#include "bruit/broadcast_node/broadcast_node.h"
 #include "bruit/cli/flags/every_option.h"
 #include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/cli/node_main.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/help_formatter.h"
 #include "bruit/cli/output/terminal.h"
-#include "bruit/broadcast_node/broadcast_node.h"
 
 namespace bruit::cli {
 namespace {
@@ -43,7 +43,7 @@ void add_node_options(CLI::App& app, NodeProgramOptions& options) {
            }
            options.run.log_level = *level;
          },
-         "What is logged to stderr: trace, debug, info, warning, error or off")
+         "Log to stderr at this level: trace, debug, info, warning, error or off")
       ->type_name("LEVEL")
       ->default_str(std::string(maelstrom::to_string(options.run.log_level)));
 }

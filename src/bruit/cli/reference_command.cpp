@@ -11,21 +11,18 @@
 namespace bruit::cli {
 
 void add_reference_commands(CLI::App& app, int& exit_code) {
-  auto* completion = app.add_subcommand(
-      "completion", "Print what makes a shell complete bruit's commands and flags");
+  auto* completion = app.add_subcommand("completion", "Print a completion script for bash or zsh");
   const auto shell = std::make_shared<std::string>();
-  completion->add_option("shell", *shell, "bash or zsh")
+  completion->add_option("shell", *shell, "Print the script for this shell")
       ->required()
       ->check(CLI::IsMember({"bash", "zsh"}));
-  completion->footer(R"(
-For this shell alone: source <(bruit completion bash)
-Debian's package installs both.)");
+  completion->footer("The Debian package installs both scripts.");
   completion->callback([&app, &exit_code, shell] {
     fmt::print("{}", *shell == "bash" ? bash_completion(app) : zsh_completion(app));
     exit_code = exit_valid;
   });
 
-  auto* manual = app.add_subcommand("manual", "Print the manual page: bruit manual | man -l -");
+  auto* manual = app.add_subcommand("manual", "Print the manual page in roff format");
   manual->callback([&app, &exit_code] {
     fmt::print("{}", manual_page(app));
     exit_code = exit_valid;

@@ -13,14 +13,13 @@ namespace bruit::cli {
 
 void add_report_command(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "report", "Write the report of a stored run again, from its files, and print where it is");
+      "report", "Regenerate the HTML report of a stored run and print its location");
   const auto run = std::make_shared<RunArgument>();
   add_run_argument(*command, *run)->capture_default_str();
   command->footer(
-      "Reads results.edn and the trace; of a run without a trace, Maelstrom's own for example, "
-      "history.edn. Of a trace alone, x.jsonl.gz, the report is beside it, x.html.\n"
-      "Exit codes: 0 written, 254 no such run, 255 its files cannot be read or the report not be "
-      "written.");
+      "The command reads results.edn and the trace, or history.edn if there is no trace, as in "
+      "Maelstrom's runs. The report of a trace x.jsonl.gz is written next to it as x.html.\n"
+      "Exit status: 0 written, 254 no such run, 255 a file could not be read or written.");
   command->callback([run, &exit_code] {
     const auto path = workbench::report::write_report(run->folder());
     fmt::print("{}\n", workbench::report::file_url(path));

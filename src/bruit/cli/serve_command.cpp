@@ -30,7 +30,7 @@ struct ServeCommand {
   int run() {
     if (std::filesystem::exists(store) && !std::filesystem::is_directory(store)) {
       throw std::invalid_argument(
-          fmt::format("--store {}: is a file; expected the folder of runs", store));
+          fmt::format("--store {}: is a file; expected a directory of runs", store));
     }
     if (server.address == "localhost") server.address = "127.0.0.1";
     const bool on_loopback = server.address.starts_with("127.") || server.address == "::1";
@@ -48,14 +48,14 @@ struct ServeCommand {
         &serve::Site::takes_long);
     listening.stop_at_signals();
     if (!std::filesystem::is_directory(store)) {
-      workbench::say("bruit: there is no {} yet; runs will show once `bruit test` makes it\n",
+      workbench::say("note: {} does not exist yet. Runs will appear once `bruit test` creates it\n",
                      store);
     }
     if (!on_loopback) {
-      workbench::say("bruit: {} is open to whoever reaches it; there is no password\n",
+      workbench::say("warning: {} is reachable from other machines, and there is no password\n",
                      server.address);
     }
-    fmt::print("http://{}/  runs in {}\nhttp://{}/live  a cluster to play with\nCtrl-C ends.\n",
+    fmt::print("http://{}/  runs in {}\nhttp://{}/live  live simulation\nPress Ctrl-C to stop.\n",
                listening.address(), store, listening.address());
     std::fflush(stdout);
     listening.run();
@@ -66,25 +66,24 @@ struct ServeCommand {
 }  // namespace
 
 void add_serve_command(CLI::App& app, int& exit_code) {
-  auto* command =
-      app.add_subcommand("serve", "Show the runs of the store, and live simulations, in a browser");
+  auto* command = app.add_subcommand("serve", "Show stored runs and live simulations in a browser");
   const auto state = std::make_shared<ServeCommand>();
-  command->add_option("--store", state->store, "The folder where `bruit test` leaves its runs")
+  command->add_option("--store", state->store, "Serve the runs in this directory")
       ->type_name("DIR")
       ->capture_default_str();
-  command->add_option("-p,--port", state->server.port, "Listen on this port (0: one that is free)")
+  command->add_option("-p,--port", state->server.port, "Listen on this port (0: any free port)")
       ->check(whole_number(0, 65535))
       ->capture_default_str();
   command
       ->add_option("-b,--listen", state->server.address,
-                   "Listen on this address. Others than loopback can be reached from other "
-                   "machines, without a password")
+                   "Listen on this address. Any address but loopback is reachable from other "
+                   "machines without a password")
       ->type_name("ADDRESS")
       ->capture_default_str();
   command
       ->add_option("--host", state->hosts,
-                   "Answer requests for this name too. On loopback only localhost and "
-                   "127.0.0.1 are answered, elsewhere any name unless this is given")
+                   "Accept requests for this host name too. By default, loopback accepts only "
+                   "localhost and 127.0.0.1, and other addresses accept any name")
       ->type_name("NAME");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }

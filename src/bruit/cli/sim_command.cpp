@@ -99,8 +99,8 @@ struct SimCommand {
                std::chrono::duration<double>(test.time_limit).count(), latency_text(test),
                workbench::to_string(test.network), faults_text(test));
     fmt::print(
-        "{}: {} values lost, {} died with the only node that had them, {} violations, {:.1f} s, "
-        "trace {:016x}\n\n{}",
+        "{}: {} values lost, {} lost with their only holder, {} violations, {:.1f} s, trace "
+        "{:016x}\n\n{}",
         outcomes_text(summary), summary.lost, summary.died, summary.violations, wall_seconds,
         summary.trace_hash, simulation_table(summary));
     for (std::size_t i = 0; i < workbench::invariant_count; ++i) {
@@ -109,7 +109,7 @@ struct SimCommand {
                  workbench::to_string(static_cast<workbench::Invariant>(i)));
     }
     print_failed(summary, results);
-    if (summary.unknown > 0) fmt::print("\nunknown, since these runs say nothing:\n");
+    if (summary.unknown > 0) fmt::print("\ninconclusive:\n");
     for (const auto& silence : summary.silences) {
       fmt::print("  {}   # {}{}\n", reproduce(silence.first_seed), silence.why,
                  silence.runs == 1
@@ -135,7 +135,7 @@ struct SimCommand {
   }
 
   static void require_one_seed(const std::string& flag, SeedRange range) {
-    if (range.count() != 1) throw CLI::ValidationError(flag, "needs a single seed; give --seed");
+    if (range.count() != 1) throw CLI::ValidationError(flag, "needs a single seed. Add --seed N");
   }
 
   void write_schedule(SimulationOptions options, SeedRange range) const {
@@ -209,7 +209,8 @@ struct SimCommand {
                        SeedRange range) const {
     std::vector<std::uint64_t> chosen = summary.failing_seeds;
     if (chosen.empty() && range.count() == 1) chosen.push_back(range.first);
-    if (chosen.empty()) workbench::say("--report: no run failed; --seed N reports any\n");
+    if (chosen.empty())
+      workbench::say("--report: no run failed. For the report of a passing run, add --seed N\n");
     if (chosen.size() > shown_failures) chosen.resize(shown_failures);
     report_seeds(options, chosen, report_folder);
   }
@@ -241,46 +242,44 @@ struct SimCommand {
 
 void add_sim_command(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "sim", "Simulate a test in virtual time, many seeds at once: milliseconds a run");
+      "sim", "Simulate a built-in broadcast strategy in virtual time, with many seeds");
   const auto state = std::make_shared<SimCommand>(*command);
-  command->get_option("--seed")->description("A single seed");
-  command->get_option("--workload")->description("Only broadcast: that is what strategies are for");
-  command->add_option("--seeds", state->seeds, "Seeds to run, first..last")
+  command->get_option("--seed")->description("Run only this seed");
+  command->get_option("--workload")
+      ->description("Run this workload; only broadcast can be simulated");
+  command->add_option("--seeds", state->seeds, "Run this range of seeds")
       ->type_name("A..B")
       ->capture_default_str()
       ->excludes("--seed");
-  command->add_option("--jobs", state->jobs, "Threads, one seed each")
+  command->add_option("--jobs", state->jobs, "Run N seeds in parallel")
       ->check(whole_number(1, 4096))
       ->default_str("all cores");
-  command->add_option("--csv", state->csv_file,
-                      "Write one line for each run to this file (- for stdout)");
-  command->add_option("--json", state->json_file, "Write all figures to this file (- for stdout)");
+  command->add_option("--csv", state->csv_file, "Write one CSV row per run (- for stdout)");
+  command->add_option("--json", state->json_file, "Write all metrics as JSON (- for stdout)");
   command
       ->add_option("--write-schedule", state->schedule_file,
-                   "Write the faults to this file, for --schedule; needs --seed (- for stdout)")
+                   "Write the faults as a schedule for --schedule; needs --seed (- for stdout)")
       ->type_name("FILE");
   command
       ->add_option("--trace", state->trace_file,
-                   "Write every event as a line of JSON to this file; needs --seed (- for stdout)")
-      ->type_name("FILE");
-  command
-      ->add_option("--shrink", state->shrunk_file,
-                   "Make the first run that fails as small as can be, and write it to this file, "
-                   "for --schedule (- for stdout)")
+                   "Write every event as a line of JSON; needs --seed (- for stdout)")
       ->type_name("FILE");
   command
       ->add_option(
-          "--report", state->report_folder,
-          "Leave the report and the trace of each run that failed (up to ten), or of a single "
-          "seed, in this folder; with --shrink also of the smallest one")
-      ->type_name("FOLDER");
+          "--shrink", state->shrunk_file,
+          "Shrink the first failing run, and write its schedule to this file (- for stdout)")
+      ->type_name("FILE");
+  command
+      ->add_option("--report", state->report_folder,
+                   "Write the report and trace of up to ten failing runs, of a single seed, or of "
+                   "the shrunk run to this directory")
+      ->type_name("DIR");
   command->footer(
-      "The same options, seed and version give the same run on every machine; the trace hash "
-      "tells.\n"
-      "Ctrl-C finishes the runs that were begun and reports those. A single run ends at once.\n"
-      "Exit codes: 0 every run passed, 1 some failed, 2 none failed but some say nothing (too few "
-      "operations, or the faults had hit whoever was asked), or interrupted, 254 bad arguments, "
-      "255 a run could not be brought to its end.");
+      "The same options, seed and version give the same run and trace hash on every machine. See "
+      "docs/simulator.md.\n"
+      "Ctrl-C finishes and reports the runs in progress. A single run stops immediately.\n"
+      "Exit status: 0 all runs passed, 1 a run failed, 2 a run was inconclusive or interrupted, "
+      "254 invalid arguments, 255 a run could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

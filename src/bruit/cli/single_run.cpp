@@ -84,8 +84,8 @@ void shrink_to_file(const workbench::SimulationOptions& options, std::vector<std
   }
   if (!shrunk) {
     workbench::say(
-        "--shrink: seed {} no longer fails once its operations are listed; nothing is "
-        "written\n",
+        "--shrink: nothing was written, because seed {} does not fail when its operations are "
+        "replayed from a schedule\n",
         options.test.seed);
     return;
   }
@@ -104,8 +104,8 @@ void shrink_to_file(const workbench::SimulationOptions& options, std::vector<std
       "--shrink", path,
       fmt::format("# {}\n# {}\n{}", why, replay, workbench::to_text(*test.scenario, test.nodes)));
   workbench::say("shrunk to {} in {} runs{}\n  {}   # {}\n", describe(shrunk->size),
-                 shrunk->size.runs, shrunk->minimal ? "" : " (there may be more to take away)",
-                 replay, why);
+                 shrunk->size.runs, shrunk->minimal ? "" : " (a smaller one may exist)", replay,
+                 why);
   if (!report_folder.empty()) {
     report_run(shrunk->options, test.seed, report_folder, fmt::format("seed-{}-shrunk", test.seed));
   }

@@ -45,31 +45,32 @@ class ReportFlags {
  public:
   explicit ReportFlags(CLI::App& app) {
     const std::string group = "What to make of the runs";
-    app.add_option("--csv", csv_, "Write one line for each point to this file (- for stdout)")
+    app.add_option("--csv", csv_, "Write one CSV row per grid point (- for stdout)")
         ->type_name("FILE")
         ->group(group);
-    app.add_option("--json", json_, "Write all figures to this file (- for stdout)")
+    app.add_option("--json", json_, "Write all metrics as JSON (- for stdout)")
         ->type_name("FILE")
         ->group(group);
-    auto* plot = app.add_option("--plot", plot_.file, "Draw this .svg or .png file; needs gnuplot")
+    auto* plot = app.add_option("--plot", plot_.file,
+                                "Plot the results to this .svg or .png file; needs gnuplot")
                      ->type_name("FILE")
                      ->group(group);
-    app.add_option("--x", plot_.x, "What is drawn to the right: a column of --csv, or a flag")
+    app.add_option("--x", plot_.x, "Plot this CSV column or flag on the x axis")
         ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
         ->group(group);
-    app.add_option("--y", plot_.y, "What is drawn upwards")
+    app.add_option("--y", plot_.y, "Plot this CSV column or flag on the y axis")
         ->transform(workbench::resolve_figure_alias)
         ->type_name("NAME")
         ->capture_default_str()
         ->needs(plot)
         ->group(group);
     app.add_flag("--lower-bound", plot_.with_bound,
-                 "Show a number of messages that no protocol can stay below, too")
+                 "Show the lower bound on messages that holds for every protocol")
         ->group(group);
-    app.add_option("--fit", fit_, "Fit lines to the figures as they grow with this flag")
+    app.add_option("--fit", fit_, "Fit a line to each metric as a function of this flag")
         ->type_name("NAME")
         ->group(group);
   }
@@ -132,7 +133,7 @@ std::string read_part(const std::string& name) {
 
 struct MergeCommand {
   explicit MergeCommand(CLI::App& command) : report(command) {
-    command.add_option("parts", files, "The files that the shards wrote, all of them")
+    command.add_option("parts", files, "Merge these files, one from each shard")
         ->required()
         ->type_name("FILE");
   }
@@ -165,22 +166,25 @@ struct MergeCommand {
 struct SweepCommand {
   explicit SweepCommand(CLI::App& command) : flags(command), report(command) {
     const std::string group = "How it is run";
-    command.add_option("--seeds", seeds, "Seeds for each point, first..last")
+    command.add_option("--seeds", seeds, "Run this range of seeds at each grid point")
         ->type_name("A..B")
         ->capture_default_str()
         ->group(group);
-    command.add_option("--jobs", jobs, "Threads, one run each")
+    command.add_option("--jobs", jobs, "Run N simulations in parallel")
         ->check(whole_number(1, 4096))
         ->default_str("all cores of this process; 1 under GNU parallel")
         ->group(group);
     command
-        .add_option("--shard", shard,
-                    "Do the runs of shard i of N only, counted from 0, and write them for `bruit "
-                    "sweep merge`. \"/N\" under GNU parallel. Under mpirun and Slurm it is known")
+        .add_option(
+            "--shard", shard,
+            "Run only shard i of N, counted from 0, and write its results for `bruit sweep merge`. "
+            "Under GNU parallel, give \"/N\". Under mpirun and Slurm, the shard is detected")
         ->type_name("i/N")
         ->group(group);
-    command.add_option("--parts", parts_folder, "The folder for a shard's file. Default: here")
-        ->type_name("FOLDER")
+    command
+        .add_option("--parts", parts_folder,
+                    "Write the shard's file to this directory. Default: the current directory")
+        ->type_name("DIR")
         ->group(group);
   }
 
@@ -272,24 +276,22 @@ struct SweepCommand {
 
 void add_sweep_command(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "sweep", "Simulate a grid of parameters with many seeds each: tables, plots, lines");
+      "sweep",
+      "Simulate a grid of parameters with many seeds each, and tabulate or plot the results");
   const auto state = std::make_shared<SweepCommand>(*command);
   command->footer(
-      "A LIST is values with commas: 100ms,200ms,500ms, or 50ms,100ms,...,1s for equal steps. A "
-      "flag that a strategy does not use is not varied for it. In --faults + joins faults: "
-      "none,loss=0.05,loss=0.05+kill.\n"
-      "Ctrl-C finishes the runs that were begun and reports the points that are whole.\n"
-      "Exit codes: 0 every run passed, 1 some did not, 2 for some it is unknown, or interrupted, "
-      "254 bad arguments or parts that do not fit, 255 a run could not be brought to its end.");
+      "A LIST has commas between its values: 100ms,200ms,500ms, or 50ms,100ms,...,1s for equal "
+      "steps. A flag is not varied for a strategy that does not use it. See docs/simulator.md.\n"
+      "Ctrl-C finishes the runs in progress and reports the complete grid points.\n"
+      "Exit status: 0 all runs passed, 1 a run failed, 2 a run was inconclusive or interrupted, "
+      "254 invalid arguments or mismatched parts, 255 a run could not be completed.");
   command->allow_extras(false);
-  auto* merge = command->add_subcommand(
-      "merge", "Join what the shards of a sweep wrote: the result is that of one process");
+  auto* merge = command->add_subcommand("merge", "Merge the results of the shards of a sweep");
   const auto merging = std::make_shared<MergeCommand>(*merge);
   merge->callback([command, merging, &exit_code] {
     for (const CLI::Option* option : command->get_options()) {
       if (option->count() == 0) continue;
-      throw CLI::ValidationError(option->get_name(),
-                                 "stands before merge; the flags of merge stand behind it");
+      throw CLI::ValidationError(option->get_name(), "must come after `merge`");
     }
     exit_code = merging->run();
   });

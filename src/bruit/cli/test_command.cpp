@@ -74,8 +74,8 @@ struct TestCommand {
     }
     if (test.workload != workbench::Workload::broadcast) {
       throw CLI::ValidationError("--workload",
-                                 "without a program only broadcast can be tested; give yours with "
-                                 "--bin PROGRAM");
+                                 "the built-in strategies support only broadcast. To test another "
+                                 "workload, add --bin PROGRAM");
     }
     workbench::SimulationOptions simulation =
         strategy.simulation(std::move(test), {}, note_or_refuse_idle_flag);
@@ -132,7 +132,7 @@ struct TestCommand {
   // As many tests as were asked for, each with the next seed, until one is not valid.
   int run() const {
     if (const auto ignored = flags.without_effect(); !ignored.empty()) {
-      say("note: {}: without effect, nodes run on this machine\n", fmt::join(ignored, ", "));
+      say("note: {}: ignored, because all nodes run on this machine\n", fmt::join(ignored, ", "));
     }
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
     workbench::SimulationOptions chosen = options();
@@ -177,9 +177,7 @@ struct TestCommand {
 
 void add_test_command(CLI::App& app, int& exit_code) {
   auto* command =
-      app.add_subcommand("test",
-                         "Test a node program in real time, as `maelstrom test` does, or a "
-                         "strategy in virtual time");
+      app.add_subcommand("test", "Test a node program in real time, as `maelstrom test` does");
   const auto state = std::make_shared<TestCommand>();
   state->app = command;
   state->flags.add_to(*command);
@@ -188,36 +186,32 @@ void add_test_command(CLI::App& app, int& exit_code) {
   command
       ->add_option(
           "--bin", state->program,
-          "The node: a program that speaks Maelstrom's protocol. Without it, a strategy of "
-          "bruit's own is tested in virtual time. Nodes run in /tmp, as Maelstrom's do: "
-          "give files in arguments by their whole path")
+          "Test this program, which speaks Maelstrom's protocol. Nodes run in /tmp, so pass them "
+          "absolute paths. Without this flag, a built-in strategy is tested in virtual time")
       ->type_name("PROGRAM");
   state->strategy.add_to(*command->add_option_group("Without --bin"));
   add_store_option(*command, state->store);
   command->add_flag("-v,--verbose", state->verbose,
-                    "Print all results, as in results.edn, after the summary");
+                    "Print the result map after the summary, even on a terminal");
   add_recording_flags(*command, state->recording);
   command
       ->add_option("--test-count", state->test_count,
-                   "So many tests, one after the other, each with the next seed, until one fails")
+                   "Run up to N tests with consecutive seeds, and stop at the first failure")
       ->check(whole_number(1, 1'000'000))
       ->default_str("1");
   command
-      ->add_option(
-          "--json", state->json_file,
-          "Write the results to this file, those of the last test (- for stdout; what people "
-          "read then goes to stderr)")
+      ->add_option("--json", state->json_file,
+                   "Write the results of the last test as JSON (- for stdout, which moves the "
+                   "summary to stderr)")
       ->type_name("FILE");
-  command
-      ->add_option("--junit", state->junit_file,
-                   "Write the outcome to this file as JUnit's XML (- for stdout)")
+  command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
-  command->add_option("arguments", state->arguments, "After `--`: arguments for the program");
+  command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
   command->footer(
-      "Results go to store/<workload>/<time>/: results.edn, results.json, history.edn, "
-      "history.txt, jepsen.log, trace.jsonl.gz, report.html, node-logs/. Exit codes: 0 valid, 1 "
-      "invalid, 2 "
-      "unknown or interrupted, 254 bad arguments, 255 the test could not be run to its end.");
+      "Results are written to store/<workload>/<time>/. See docs/results.md, and docs/faults.md "
+      "for faults.\n"
+      "Exit status: 0 valid, 1 invalid, 2 inconclusive or interrupted, 254 invalid arguments, 255 "
+      "the test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

@@ -18,15 +18,15 @@ struct Description {
 
 constexpr std::array descriptions{
     Description{StrategyKind::flood, "flood",
-                "every node passes a new value to every other node, once, without recovery (3b)"},
+                "forward each new value to every node once, without retries (3b)"},
     Description{StrategyKind::reliable_flood, "reliable-flood",
-                "as flood, each message repeated until it is acknowledged (3c)"},
+                "flood, and retransmit until acknowledged (3c)"},
     Description{StrategyKind::tree, "tree",
-                "one message a value along the grid's spanning tree, acknowledged (3d)"},
+                "send each value along a spanning tree, with retries (3d)"},
     Description{StrategyKind::batched_tree, "batched-tree",
-                "as tree, each node's values leave in batches on a fixed timer (3e)"},
+                "send along the tree in batches, on a fixed timer (3e)"},
     Description{StrategyKind::rounds, "rounds",
-                "values go together, in as few messages as the latency budget allows"},
+                "batch values into as few messages as the latency budget allows"},
 };
 static_assert(descriptions.size() == all_strategies.size());
 

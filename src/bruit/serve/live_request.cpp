@@ -78,7 +78,7 @@ class Reader {
   void refuse_others() const {
     for (const auto& member : members_) {
       if (!asked_.contains(std::string(member.key()))) {
-        throw LiveRequestError(fmt::format("\"{}\" is not known here", member.key()));
+        throw LiveRequestError(fmt::format("\"{}\" is not a known field", member.key()));
       }
     }
   }

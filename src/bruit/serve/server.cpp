@@ -118,8 +118,8 @@ class Server::Implementation {
     beast::error_code error;
     const auto address = asio::ip::make_address(options.address, error);
     if (error) {
-      throw std::invalid_argument(
-          fmt::format("{}: no address; expected one like 127.0.0.1 or ::1", options.address));
+      throw std::invalid_argument(fmt::format(
+          "{} is not a valid address; expected one like 127.0.0.1 or ::1", options.address));
     }
     const tcp::endpoint endpoint(address, options.port);
     acceptor_.open(endpoint.protocol(), error);
@@ -205,7 +205,7 @@ class Server::Implementation {
         place = take_slow_place();
         if (place == nullptr) {
           response = error_response(
-              503, fmt::format("{} answers that take long are on their way; try again in a moment",
+              503, fmt::format("the server is busy with {} simulations; try again in a moment",
                                slow_answers_max));
         }
       }

@@ -154,7 +154,8 @@ Response Site::respond(const Request& request) const {
   if (!known) {
     std::string names;
     for (const std::string& name : options_.hosts) names += " " + name;
-    return text_response(403, "This server answers to these names only:" + names + "\n");
+    return text_response(
+        403, "This host name is not allowed. Add it with --host, or use one of:" + names + "\n");
   }
   const Target target = parse_target(request.target);
   switch (request.method) {
@@ -165,7 +166,7 @@ Response Site::respond(const Request& request) const {
     case Method::other:
       break;
   }
-  return text_response(405, "Only GET, HEAD and POST are answered here.\n");
+  return text_response(405, "Only GET, HEAD and POST are supported.\n");
 }
 
 Response Site::get(const Target& target) const {

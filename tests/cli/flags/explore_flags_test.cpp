@@ -39,13 +39,14 @@ TEST(KindLimits, HoldForAGroupTogether) {
 }
 
 TEST(KindLimits, SayWhatWasExpected) {
-  EXPECT_THAT(refusal({"lose"}), HasSubstr("\"lose\" is not a kind of deviation; expected loss, "
+  EXPECT_THAT(refusal({"fire"}), HasSubstr("\"fire\" is not a valid kind of fault; expected loss, "
                                            "double, hold, cut, kill, death, freeze"));
-  EXPECT_THAT(refusal({"loss+"}), HasSubstr("\"\" is not a kind"));
-  EXPECT_THAT(refusal({"loss+loss"}), HasSubstr("loss stands twice"));
-  EXPECT_THAT(refusal({"loss", "kill+loss:1"}), HasSubstr("a kind stands in two groups"));
+  EXPECT_THAT(refusal({"loss+"}), HasSubstr("\"\" is not a valid kind"));
+  EXPECT_THAT(refusal({"loss+loss"}), HasSubstr("loss is given twice"));
+  EXPECT_THAT(refusal({"loss", "kill+loss:1"}),
+              HasSubstr("a kind of fault is given in two groups"));
   for (const char* number : {"loss:", "loss:0", "loss:-1", "loss:two", "loss:1:2"}) {
-    EXPECT_THAT(refusal({number}), HasSubstr("is not a number of deviations")) << number;
+    EXPECT_THAT(refusal({number}), HasSubstr("is not a valid number of faults")) << number;
   }
 }
 

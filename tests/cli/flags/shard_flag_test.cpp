@@ -108,7 +108,7 @@ TEST(ShardFlag, GnuParallelCountsItsJobsFromOne) {
   EXPECT_EQ(shard("/8", {{"PARALLEL_SEQ", "1"}}), (Shard{0, 8}));
   EXPECT_EQ(shard("/8", {{"PARALLEL_SEQ", "8"}}), (Shard{7, 8}));
   EXPECT_THAT(refusal("/8", {{"PARALLEL_SEQ", "9"}}), HasSubstr("count from 0"));
-  EXPECT_THAT(refusal("/8", {}), HasSubstr("PARALLEL_SEQ, which is not set"));
+  EXPECT_THAT(refusal("/8", {}), HasSubstr("PARALLEL_SEQ is not set"));
 }
 
 // Jobs of GNU parallel that do whole sweeps, with other flags each, are none of our business.

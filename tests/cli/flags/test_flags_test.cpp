@@ -176,7 +176,7 @@ TEST(TestFlags, LinKvHasTwoClientsANodeOrAMultipleOfThat) {
   EXPECT_EQ(parsed({"-w", "lin-kv"}).concurrency, 10U);
   EXPECT_EQ(parsed({"-w", "lin-kv", "--node-count", "3", "--concurrency", "4n"}).concurrency, 12U);
   EXPECT_THAT(refusal({"-w", "lin-kv", "--concurrency", "15"}),
-              HasSubstr("15 clients; lin-kv needs a multiple of two a node: 2n, that is 10, 4n"));
+              HasSubstr("15 clients, because it needs a multiple of two per node. Use 2n (10 "));
 }
 
 TEST(TestFlags, BadValuesAreRefusedWithTheFlagsName) {

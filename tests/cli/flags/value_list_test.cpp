@@ -52,11 +52,11 @@ TEST(ValueList, WhatCannotBeMeantIsRefused) {
   EXPECT_THAT(refusal("1,...,5"), HasSubstr("two values before it"));
   EXPECT_THAT(refusal("1,2,..."), HasSubstr("a value after it"));
   EXPECT_THAT(refusal("1,2,...,...,5"), HasSubstr("a value after it"));
-  EXPECT_THAT(refusal("1,3,...,6"), HasSubstr("does not arrive at 6"));
-  EXPECT_THAT(refusal("1,2,...,2"), HasSubstr("does not arrive at 2"));
-  EXPECT_THAT(refusal("3,2,...,5"), HasSubstr("does not arrive at 5"));
-  EXPECT_THAT(refusal("1,2,...,5s"), HasSubstr("between numbers, or between durations"));
-  EXPECT_THAT(refusal("a,b,...,d"), HasSubstr("between numbers, or between durations"));
+  EXPECT_THAT(refusal("1,3,...,6"), HasSubstr("does not reach 6"));
+  EXPECT_THAT(refusal("1,2,...,2"), HasSubstr("does not reach 2"));
+  EXPECT_THAT(refusal("3,2,...,5"), HasSubstr("does not reach 5"));
+  EXPECT_THAT(refusal("1,2,...,5s"), HasSubstr("between numbers or between durations"));
+  EXPECT_THAT(refusal("a,b,...,d"), HasSubstr("between numbers or between durations"));
   EXPECT_THAT(refusal("1,2,...,1000000000"), HasSubstr("more than"));
 }
 

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <memory>
 #include <sstream>
 
@@ -32,8 +33,8 @@ TEST(Help, InANarrowTerminalHasDescriptionsBelowTheNames) {
   app.add_option("--retry-longest", longest, "The wait doubles, up to this")
       ->type_name("DURATION")
       ->default_str("2s");
-  EXPECT_THAT(app.help(), HasSubstr("  --retry-longest\n  DURATION=2s\n"
-                                    "    The wait doubles, up to\n    this\n"));
+  EXPECT_THAT(app.help(), HasSubstr("  --retry-longest DURATION\n"
+                                    "    The wait doubles, up to\n    this. Default: 2s\n"));
 }
 
 TEST(Help, OfEachCommandFitsInto80Columns) {
@@ -50,7 +51,22 @@ TEST(Help, OfEachCommandFitsInto80Columns) {
 }
 
 TEST(Help, HasTheFlagsOfAGroupBelowItsName) {
-  EXPECT_THAT(run_bruit({"test", "--help"}).out, HasSubstr("\nWithout --bin:\n  --strategy NAME"));
+  EXPECT_THAT(run_bruit({"test", "--help"}).out,
+              HasSubstr("\nBuilt-in strategies:\n  --strategy NAME"));
+}
+
+TEST(Help, ShortFormHasExamplesAndOnlyTheCommonFlags) {
+  for (const std::string command :
+       {"node", "test", "challenge", "sim", "explore", "hunt", "sweep", "serve", "report",
+        "explain", "check", "journal", "completion", "manual"}) {
+    const std::string help = run_bruit({command, "-h"}).out;
+    EXPECT_THAT(help, HasSubstr("\nExamples:\n  # ")) << command;
+    EXPECT_LE(std::count(help.begin(), help.end(), '\n'), 70) << command;
+  }
+  const std::string help = run_bruit({"test", "-h"}).out;
+  EXPECT_THAT(help, HasSubstr("\nCommon flags:\n  -w, --workload NAME"));
+  EXPECT_THAT(help, testing::Not(HasSubstr("--ssh-private-key")));
+  EXPECT_THAT(run_bruit({"test", "--help"}).out, HasSubstr("--ssh-private-key"));
 }
 
 }  // namespace

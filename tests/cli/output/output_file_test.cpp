@@ -67,7 +67,7 @@ TEST(OutputFiles, AreNotTheSame) {
   const std::string file = (folder.path() / "all").string();
   const Finished finished = run_bruit({"sim", "--seed", "1", "--csv", file, "--json", file});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("--csv and --json: " + file + " is the file of both"));
+  EXPECT_THAT(finished.err, HasSubstr("--csv and --json both write to " + file));
   EXPECT_EQ(run_bruit({"sim", "--seed", "1", "--csv", "/dev/null", "--json", "/dev/null"}).code, 0);
 }
 

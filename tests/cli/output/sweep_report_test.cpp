@@ -77,10 +77,8 @@ TEST(SweepReport, TellsOfRunsThatSayNothingIfThereAreSome) {
   result.runs.front().run.outcome = workbench::SimulationOutcome::unknown;
   EXPECT_THAT(
       sweep_table(result, false),
-      AllOf(
-          StartsWith(
-              "6 of 6 runs (3 points, seeds 7..8): 5 passed, 0 failed, 1 say nothing (unknown): "),
-          HasSubstr("passed  unknown  lost")));
+      AllOf(StartsWith("6 of 6 runs (3 points, seeds 7..8): 5 passed, 0 failed, 1 inconclusive: "),
+            HasSubstr("passed  unknown  lost")));
 }
 
 TEST(SweepReport, HasTheBoundIfWanted) {

@@ -49,7 +49,7 @@ TEST(Invocation, HasTheArgumentsOfItsVerb) {
     EXPECT_THAT(read_back(Workload::g_counter, text), HasSubstr("from 0 to 2147483647")) << text;
   }
   EXPECT_THAT(read_back(Workload::kafka, "assign"), HasSubstr("assign KEY..."));
-  EXPECT_THAT(read_back(Workload::kafka, "assign 1 2 1"), HasSubstr("key 1 stands twice"));
+  EXPECT_THAT(read_back(Workload::kafka, "assign 1 2 1"), HasSubstr("key 1 is given twice"));
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ TEST(LatencyMatrix, ErrorsNameTheLineAndWhatWasExpected) {
       {"# nothing\n", "the file is empty"},
       {"eu us\n", "line 1: expected `regions NAME NAME ...`"},
       {"regions\n", "line 1: expected `regions NAME NAME ...`"},
-      {"regions eu us eu\n", "line 1: the region eu stands there twice"},
+      {"regions eu us eu\n", "line 1: the region eu is given twice"},
       {"regions eu us\neu 1ms 2ms\n", "the file ends; expected the latencies from us"},
       {"regions eu us\nus 1ms 2ms\n", "line 2: \"us\" begins the row; expected eu"},
       {"regions eu us\neu 1ms\n", "line 2: 1 latencies from eu; expected 2"},

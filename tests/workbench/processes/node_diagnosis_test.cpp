@@ -13,7 +13,6 @@
 
 #include "bruit/platform/wait_state.h"
 
-
 namespace bruit::workbench::node_diagnosis_test {
 namespace {
 
@@ -73,7 +72,9 @@ TEST(Silence, OfWhoHoldsAnAnswerBackIsNotExplainedByEarlierLines) {
 TEST(Silence, OfWhoOnlySaysGoodbyeIsThatOfWhoPrintsNothing) {
   if (!platform::can_observe_waiting()) GTEST_SKIP() << "this platform cannot observe waiting";
   Node node("cat > /dev/null; echo bye");
-  node.wait_until([&] { return platform::wait_state(node.process.child().pid()) == platform::WaitState::input; });
+  node.wait_until([&] {
+    return platform::wait_state(node.process.child().pid()) == platform::WaitState::input;
+  });
   EXPECT_THAT(explain_silence(node.process, node.reader), HasSubstr("and printed nothing"));
 }
 
@@ -85,14 +86,15 @@ TEST(LateSilence, OfWhoPrintsWhenItsStdinEndsIsThatOfAStdoutNotFlushed) {
     return node.process.unread_bytes() == 0 &&
            platform::wait_state(node.process.child().pid()) == platform::WaitState::input;
   });
-  EXPECT_THAT(node.why_silent(), HasSubstr("Is stdout flushed after each message? It said then: "));
+  EXPECT_THAT(node.why_silent(), HasSubstr("flushed after each message. It then printed: "));
 }
 
 TEST(LateSilence, OfWhoIsStillAtWorkMayBeSlownessToo) {
   Node node("read request; sleep 0.5; echo " + message);
   node.hear("request\n");
   node.wait_until([&] { return node.process.unread_bytes() == 0; });
-  EXPECT_THAT(node.why_silent(), HasSubstr("message, or does an answer take that long? It said"));
+  EXPECT_THAT(node.why_silent(),
+              HasSubstr("message, and that a reply does not take this long. It then"));
 }
 
 TEST(LateSilence, OfWhoDoesNotReadCountsAllThatWaits) {

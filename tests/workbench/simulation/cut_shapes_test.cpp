@@ -37,11 +37,11 @@ TEST(CutShapes, OfThreeNodesAreTwentyForEachMessage) {
                   "the link n0 <-> n1, first n1 -> n0", "all that n0 sends",
                   "all that n0 sends, first n0 -> n1", "all that n0 sends, first n0 -> n2",
                   "n0 is cut off", "n0 is cut off, first what it sends",
-                  "n0 is cut off, first what it hears", "n0 is cut off, first its link with n1",
-                  "n0 is cut off, first its link with n2", "all that n1 hears",
-                  "all that n1 hears, first n0 -> n1", "all that n1 hears, first n2 -> n1",
+                  "n0 is cut off, first what it receives", "n0 is cut off, first its link with n1",
+                  "n0 is cut off, first its link with n2", "all that n1 receives",
+                  "all that n1 receives, first n0 -> n1", "all that n1 receives, first n2 -> n1",
                   "n1 is cut off", "n1 is cut off, first what it sends",
-                  "n1 is cut off, first what it hears", "n1 is cut off, first its link with n0",
+                  "n1 is cut off, first what it receives", "n1 is cut off, first its link with n0",
                   "n1 is cut off, first its link with n2"));
 }
 

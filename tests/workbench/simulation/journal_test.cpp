@@ -77,8 +77,9 @@ TEST(Journal, ARunInWhichNoDiskCouldBeWrittenSaysNothing) {
       {{seconds(0), SetDisk{0, full}}, {seconds(0), SetDisk{1, slow}}, {seconds(1), WipeDisk{2}}});
   EXPECT_EQ(result.outcome(), SimulationOutcome::unknown) << result.why;
   EXPECT_EQ(result.why,
-            "No `broadcast` succeeded: whoever was asked had been killed or frozen, or could not "
-            "write to its disk.");
+            "No `broadcast` succeeded, because the nodes that received it were killed or paused, "
+            "or could not "
+            "write to their disks.");
   EXPECT_EQ(outcome_with({{seconds(0), SetDisk{0, full}}, {seconds(0), Kill{1}}, {{}, Kill{2}}})
                 .outcome(),
             SimulationOutcome::unknown);

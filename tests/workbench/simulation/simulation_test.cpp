@@ -212,7 +212,7 @@ TEST(SimulationBatch, TellsRunsThatSayNothingFromThoseThatFailed) {
   EXPECT_EQ(frozen.unknown, 3U);
   ASSERT_EQ(frozen.silences.size(), 1U);
   EXPECT_EQ(frozen.silences[0].why,
-            "No `broadcast` succeeded: whoever was asked had been killed or frozen.");
+            "No `broadcast` succeeded, because the nodes that received it were killed or paused.");
   EXPECT_EQ(frozen.silences[0].runs, 3U);
   EXPECT_EQ(frozen.silences[0].first_seed, 3U);
   EXPECT_EQ(on_one_node("0s pause n0\n0.5s resume n0\n").valid, 3U);

@@ -38,10 +38,10 @@ KindSet parse_group(std::string_view names) {
     if (!kind) {
       std::vector<std::string_view> known;
       for (const auto one : workbench::fault_kinds) known.push_back(workbench::to_string(one));
-      fail(fmt::format("\"{}\" is not a kind of deviation; expected {}", name,
+      fail(fmt::format("\"{}\" is not a valid kind of fault; expected {}", name,
                        fmt::join(known, ", ")));
     }
-    if ((kinds & workbench::set_of(*kind)) != 0) fail(fmt::format("{} stands twice", name));
+    if ((kinds & workbench::set_of(*kind)) != 0) fail(fmt::format("{} is given twice", name));
     kinds |= workbench::set_of(*kind);
     if (plus == std::string_view::npos) return kinds;
     names.remove_prefix(plus + 1);
@@ -52,8 +52,8 @@ unsigned parse_most(std::string_view text) {
   const unsigned most = read_number<unsigned>(workbench::trim(text)).value_or(0);
   if (most == 0) {
     fail(
-        fmt::format("\"{}\" is not a number of deviations; expected a whole number from 1 on, as "
-                    "in loss+kill:3",
+        fmt::format("\"{}\" is not a valid number of faults; expected a whole number of at least "
+                    "1, as in loss+kill:3",
                     text));
   }
   return most;
@@ -67,7 +67,7 @@ std::vector<KindLimit> parse_kinds(const std::vector<std::string>& groups, unsig
   for (const std::string_view group : groups) {
     const std::size_t colon = group.find(':');
     const KindSet kinds = parse_group(group.substr(0, colon));
-    if ((all & kinds) != 0) fail(fmt::format("{}: a kind stands in two groups", group));
+    if ((all & kinds) != 0) fail(fmt::format("{}: a kind of fault is given in two groups", group));
     all |= kinds;
     limits.push_back({kinds, colon == std::string_view::npos
                                  ? deviations
@@ -82,9 +82,10 @@ std::vector<workbench::Placement> parse_placements(const std::vector<std::string
     const auto placement = workbench::parse_placement(workbench::ascii_lower(name));
     if (!placement) {
       throw CLI::ValidationError(
-          "--values", fmt::format("\"{}\" is no placement of values; expected one, three, apart "
-                                  "or moments",
-                                  name));
+          "--values",
+          fmt::format(
+              "\"{}\" is not a valid placement of values; expected one, three, apart or moments",
+              name));
     }
     placements.push_back(*placement);
   }

@@ -114,9 +114,9 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   if (!known) {
     throw CLI::ValidationError(
         "--faults",
-        fmt::format("\"{}\" is not a fault; expected oneway, loss=P, duplicate=P, "
-                    "reorder, latency-jump, pause, kill, drift, disk, jitter, slow-host, "
-                    "start-noise, stall=TIME, stall-node=TIME or chaos",
+        fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
+                    "latency-jump, pause, kill, drift, disk, jitter, slow-host, start-noise, "
+                    "stall=TIME, stall-node=TIME or chaos",
                     text));
   }
 }
@@ -124,74 +124,74 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
 }  // namespace
 
 void FaultFlags::add_network_to(CLI::App& app) {
-  app.add_option("--faults", faults_,
-                 "Faults besides partitions, with commas between them:\n"
-                 "oneway: links lose everything in one direction\n"
-                 "loss=P, duplicate=P: each message with this probability (if P is not given "
-                 "0.05 and 0.02)\n"
-                 "reorder: one message in ten is overtaken\n"
-                 "latency-jump: the latency is tenfold for a while\n"
-                 "pause: nodes freeze for a while; kill: nodes lose their state and restart\n"
-                 "drift: clocks run fast or slow by up to 1 % (strategies only)\n"
-                 "disk: with --journal, a node's disk is full or slow for a while\n"
-                 "chaos: partitions and all of these\n"
-                 "jitter: messages take up to 2 ms longer\n"
-                 "slow-host: messages take 2 to 5 ms longer, to services and back, too; nodes that "
-                 "repeat what was only slow are found so\n"
-                 "start-noise: for two seconds one in 50 up to 300 ms, then jitter\n"
-                 "stall=TIME: once, nothing arrives anywhere for this long (1s)\n"
-                 "stall-node=TIME: once, a node freezes for this long (1s)")
+  app.add_option(
+         "--faults", faults_,
+         "Inject these faults, separated by commas:\n"
+         "loss=P, duplicate=P: lose or duplicate each message with probability P (0.05, 0.02)\n"
+         "reorder: delay one message in ten\n"
+         "oneway: cut links in one direction\n"
+         "latency-jump: raise the latency tenfold for a while\n"
+         "pause, kill: pause nodes, or restart them without their state\n"
+         "drift: skew clock rates by up to 1 % (strategies only)\n"
+         "disk: fill or slow a disk (with --journal)\n"
+         "chaos: inject partitions and all of the above\n"
+         "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
+         "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
+         "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
       ->transform(with_standard_fault_name)
       ->delimiter(',');
   app.add_option("--schedule", schedule_,
-                 "Do what this file says instead of drawing faults (- for stdin); see "
-                 "docs/simulator.md")
+                 "Inject the faults and operations of this schedule instead of random ones (- for "
+                 "stdin); see docs/faults.md")
       ->type_name("FILE");
-  app.add_option("--regions", regions_, "Nodes stand in this many regions of equal size")
+  app.add_option("--regions", regions_, "Divide the nodes into N regions of equal size")
       ->check(whole_number(1, 1'000'000))
       ->capture_default_str();
   app.add_option("--region-latency", region_latency_ms_,
-                 "Milliseconds that a message between regions takes longer")
+                 "Add this delay to messages between regions (a bare number is in milliseconds)")
       ->transform(optional_unit(std::chrono::milliseconds(1)))
       ->check(decimal_number(Bound::from, 0, 3'600'000))
       ->capture_default_str();
   app.add_option("--latency-matrix", latency_matrix_,
-                 "Latencies within and between regions, instead of --latency; see "
-                 "docs/simulator.md")
+                 "Read the latencies within and between regions from this table or CSV file, "
+                 "instead of --latency; see docs/faults.md")
       ->type_name("FILE");
 }
 
 void add_expectations_to(CLI::App& app, workbench::Expectations& expectations) {
-  add_duration_option(app, "--expect-convergence", expectations.convergence,
-                      "Values from before the last fault's end are at every node within this");
+  add_duration_option(
+      app, "--expect-convergence", expectations.convergence,
+      "Fail unless earlier values reach every node within this time after the last fault");
   add_duration_option(app, "--expect-component-progress", expectations.component_progress,
-                      "Nodes that can reach each other share all values within this");
-  add_duration_option(app, "--failover-grace", expectations.failover_grace,
-                      "Not counted in that: time to notice each change");
+                      "Fail unless connected nodes share all their values within this time");
+  add_duration_option(
+      app, "--failover-grace", expectations.failover_grace,
+      "Suspend the --expect-component-progress check for this long after connectivity changes");
   add_duration_option(app, "--expect-silence", expectations.silence,
-                      "With nothing new, the last message between nodes comes within this; "
-                      "more for strategies whose values may take long");
+                      "Fail unless an idle cluster becomes quiescent within this time. Strategies "
+                      "with a large latency budget get more time");
   app.add_option("--expect-pending", expectations.pending,
-                 "Most values that a node keeps for others at any time")
+                 "Fail if a node ever holds more than N unacknowledged values")
       ->check(whole_number());
 }
 
 void FaultFlags::add_to(CLI::App& app) {
   add_network_to(app);
   add_duration_option(app, "--start-spread", start_spread_,
-                      "Nodes start within this, at random, as processes do",
+                      "Start the nodes at random times within this interval",
                       workbench::Duration::zero());
 
-  add_duration_option(app, "--expect-propagation", expectations_.budget,
-                      "Without faults, an acknowledged value is at every node within this");
+  add_duration_option(
+      app, "--expect-propagation", expectations_.budget,
+      "Fail if, without faults, an acknowledged value takes longer than this to reach every node");
   add_expectations_to(app, expectations_);
-  app.add_option("--expect-check-ups", expectations_.check_ups,
-                 "Most messages of each node, on average, after --expect-silence and two minutes "
-                 "without news: whether others are there")
+  app.add_option(
+         "--expect-check-ups", expectations_.check_ups,
+         "Fail if nodes send more than N liveness probes each, on average, after two idle minutes")
       ->check(whole_number())
       ->capture_default_str();
   app.add_option("--expect-messages", expectations_.messages,
-                 "Most messages between nodes in a whole run")
+                 "Fail if the nodes exchange more than N messages in one run")
       ->check(whole_number());
 }
 
@@ -205,7 +205,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   for (const auto& fault : faults_) {
     const std::string name = fault.substr(0, fault.find('='));
     if (!named.insert(name).second) {
-      throw CLI::ValidationError("--faults", fmt::format("{} stands twice", name));
+      throw CLI::ValidationError("--faults", fmt::format("{} is given twice", name));
     }
     if (fault == "none" && faults_.size() > 1) {
       throw CLI::ValidationError("--faults", "none excludes the others");
@@ -218,7 +218,10 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   }
   if (regions_ > options.nodes.size()) {
     throw CLI::ValidationError(
-        "--regions", fmt::format("{} regions for {} nodes", regions_, options.nodes.size()));
+        "--regions",
+        fmt::format(
+            "{} regions for {} nodes: each region needs at least one node. Raise --node-count",
+            regions_, options.nodes.size()));
   }
   options.start_spread = start_spread_;
   options.regions = regions_;
@@ -240,21 +243,23 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
   const bool disks = asked("disk") || workbench::has_fault<workbench::SetDisk>(scenario);
   const char* const flag = schedule_.empty() ? "--faults" : "--schedule";  // only one is given
   if (nodes == Nodes::programs && (clocks || disks)) {
-    throw CLI::ValidationError(flag, fmt::format("the {} of programs cannot be changed, only those "
-                                                 "of strategies in virtual time",
-                                                 clocks ? "clocks" : "disks"));
+    throw CLI::ValidationError(flag,
+                               fmt::format("faults of {} cannot be injected into a program. Remove "
+                                           "them, or test a built-in strategy without --bin",
+                                           clocks ? "clocks" : "disks"));
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
   if (nodes == Nodes::strategies && needs_journal && !options.journal_sync) {
-    throw CLI::ValidationError(flag,
-                               "disk and wipe: without --journal nodes have no disks, and only "
-                               "--strategy rounds keeps journals");
+    throw CLI::ValidationError(
+        flag,
+        "disk and wipe faults need nodes with journals. Add --journal, with --strategy rounds");
   }
 }
 
 void FaultFlags::read_schedule(workbench::TestOptions& options) const {
   if (!faults_.empty()) {
-    throw CLI::ValidationError("--schedule", "takes the place of --faults; give one of them");
+    throw CLI::ValidationError("--schedule",
+                               "cannot be combined with --faults; give only one of them");
   }
   try {
     options.scenario = std::make_shared<const workbench::Scenario>(workbench::parse_scenario(
@@ -270,14 +275,15 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
 void FaultFlags::read_latency_matrix(workbench::TestOptions& options) const {
   if (regions_ > 1) {
     throw CLI::ValidationError("--latency-matrix",
-                               "takes the place of --regions; give one of them");
+                               "cannot be combined with --regions; give only one of them");
   }
   try {
     auto matrix = workbench::parse_latency_matrix(
         read_file("--latency-matrix", latency_matrix_, latency_matrix_limit));
     if (matrix.regions.size() > options.nodes.size()) {
-      throw workbench::LatencyMatrixError(
-          fmt::format("{} regions for {} nodes", matrix.regions.size(), options.nodes.size()));
+      throw workbench::LatencyMatrixError(fmt::format(
+          "{} regions for {} nodes: each region needs at least one node. Raise --node-count",
+          matrix.regions.size(), options.nodes.size()));
     }
     options.latency_matrix = std::make_shared<const workbench::LatencyMatrix>(std::move(matrix));
   } catch (const workbench::LatencyMatrixError& error) {

@@ -23,48 +23,48 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
   const auto is = [flag](auto... names) { return ((flag == names) || ...); };
   if (nodes == FaultFlags::Nodes::strategies &&
       is("--skip-waiting", "--log-stderr", "--topology")) {
-    return "it is for programs; expected --bin";
+    return "it applies only to programs. Add --bin, or remove the flag";
   }
   if (is("--topology") && test.workload != Workload::broadcast) {
-    return "only the nodes of broadcast are told of neighbours";
+    return "only the broadcast workload sends a topology";
   }
   if (is("--max-txn-length", "--consistency-models") && !has_transactions(test.workload)) {
-    return "it is for transactions; expected -w txn-list-append or txn-rw-register";
+    return "it applies only to transactions. Use -w txn-list-append or txn-rw-register";
   }
   if (is("--key-count", "--max-writes-per-key") && !has_transactions(test.workload) &&
       test.workload != Workload::kafka) {
-    return "nothing here has keys; expected -w kafka, txn-list-append or txn-rw-register";
+    return "this workload has no keys. Use -w kafka, txn-list-append or txn-rw-register";
   }
   if (test.scenario != nullptr) {
     if (is("--nemesis", "--nemesis-shape", "--nemesis-interval")) {
-      return "--schedule says what goes wrong; give one of them";
+      return "--schedule defines the faults; give only one of them";
     }
     if (is("--rate", "--only-operations", "--key-count", "--max-txn-length",
            "--max-writes-per-key") &&
         test.scenario->operations) {
-      return "the file of --schedule lists the operations";
+      return "the schedule lists the operations";
     }
   }
   // A schedule may have been made with them: the line that --shrink prints gives them again.
   const bool may_change_latency = test.faults.latency_jump || test.scenario != nullptr;
   if (test.latency_matrix != nullptr && is("--latency", "--latency-dist") && !may_change_latency &&
       !test.faults.reorder) {
-    return "--latency-matrix says how long messages take; give one of them";
+    return "--latency-matrix defines the latencies; give only one of them";
   }
   if (is("--nemesis-shape") && !test.partition) {
-    return "there is no partition; expected --nemesis partition";
+    return "there is no partition. Add --nemesis partition";
   }
   if (is("--nemesis-interval") && !has_faults_in_turn(test)) {
-    return "no fault comes and goes; expected --nemesis";
+    return "there is no recurring fault. Add --nemesis";
   }
   if (is("--latency-dist") && test.latency == Duration::zero() && !may_change_latency) {
-    return "there is no latency; expected --latency";
+    return "there is no latency. Add --latency";
   }
   if (is("--region-latency") && test.region_latency > Duration::zero() && test.regions == 1) {
-    return "there is one region; expected --regions";
+    return "there is only one region. Add --regions";
   }
   if (is("--regions") && test.regions > 1 && test.region_latency == Duration::zero()) {
-    return "nothing tells regions apart; expected --region-latency";
+    return "all regions have the same latency. Add --region-latency";
   }
   return {};
 }

@@ -18,16 +18,16 @@ void add_recording_flags(CLI::App& app, workbench::Recording& recording) {
   recording.command_line = recorded_command_line();
   app.add_flag_callback(
       "--no-trace", [&recording] { recording.trace = false; },
-      "Write no trace.jsonl.gz, which has every message; the report then tells of none");
+      "Do not write trace.jsonl.gz. The report then shows no messages");
   app.add_flag_callback(
-      "--no-report", [&recording] { recording.report = false; }, "Write no report.html");
-  app.add_option("--name", recording.name,
-                 "What to call the run in the list of runs: \"with retries\"")
+      "--no-report", [&recording] { recording.report = false; }, "Do not write report.html");
+  app.add_option("--name", recording.name, "Show the run under this name in the list of runs")
       ->type_name("TEXT");
 }
 
 void add_store_option(CLI::App& app, std::string& store) {
-  app.add_option("--store", store, "The folder for results")->capture_default_str();
+  app.add_option("--store", store, "Use this directory as the store of runs")
+      ->capture_default_str();
 }
 
 }  // namespace bruit::cli

@@ -29,8 +29,9 @@ std::optional<std::uint64_t> variable(const Environment& environment, const char
 Shard checked(std::uint64_t index, std::uint64_t count, std::string_view source) {
   if (index >= count || count > most_shards) {
     throw std::invalid_argument(
-        fmt::format("{} says shard {} of {}; shards count from 0, up to {} of them", source, index,
-                    count, most_shards));
+        fmt::format("{} specifies shard {} of {}, which is not valid; shards count from 0, and "
+                    "there are at most {}",
+                    source, index, count, most_shards));
   }
   return {index, count};
 }
@@ -46,8 +47,8 @@ Shard from_flag(std::string_view flag, const Environment& environment) {
     const auto sequence = variable(environment, "PARALLEL_SEQ");
     if (!sequence || *sequence == 0) {
       throw std::invalid_argument(
-          fmt::format("--shard {}: GNU parallel says which one in PARALLEL_SEQ, which is not set; "
-                      "give it yourself, as in --shard 0{}",
+          fmt::format("--shard {}: the shard index is missing, and GNU parallel's PARALLEL_SEQ is "
+                      "not set. Give the index, as in --shard 0{}",
                       flag, flag));
     }
     index = *sequence - 1;

@@ -16,13 +16,13 @@ void SimulatedStrategy::add_to(CLI::App& app) {
   app_ = &app;
   add_strategy_options(app, strategy_);
   app.add_flag("--journal", journal_,
-               "Nodes keep journals: one that is killed has its log again when it restarts");
+               "Give each node a journal, so that it recovers its log after a crash");
   add_duration_option(app, "--sync", sync_,
-                      "With --journal: how long a sync of a node's disk takes",
+                      "Make each sync of a journal take this long (with --journal)",
                       workbench::Duration::zero());
   app.add_flag("--through-codec", through_codec_,
-               "Nodes as they are shipped: the whole program, with each message as a line of JSON. "
-               "Several times slower");
+               "Simulate the complete node program, with every message encoded as JSON. This is "
+               "several times slower");
 }
 
 workbench::SimulationOptions SimulatedStrategy::simulation(workbench::TestOptions test,
@@ -36,15 +36,16 @@ workbench::SimulationOptions SimulatedStrategy::simulation(workbench::TestOption
   }
   check_strategy_options(*app_, options.strategy, on_idle);
   if (journal_ && through_codec_) {
-    throw CLI::ValidationError("--journal", "needs strategies as nodes, without --through-codec");
+    throw CLI::ValidationError("--journal",
+                               "cannot be combined with --through-codec; give only one of them");
   }
   if (!journal_ && app_->count("--sync") > 0) {
     throw IdleFlag("--sync", "there is no disk to sync; expected --journal");
   }
   if (sync_ >= workbench::client_timeout) {
     throw CLI::ValidationError(
-        "--sync", fmt::format("{}: clients wait {} for an answer, and nothing is acknowledged "
-                              "before it is on the disk; expected less",
+        "--sync", fmt::format("{} is too long: clients time out after {}, and a value is "
+                              "acknowledged only after its sync. Use a shorter time",
                               core::format_duration(sync_),
                               core::format_duration(workbench::client_timeout)));
   }
@@ -58,8 +59,8 @@ void SimulatedStrategy::expect_none() const {
   for (const CLI::Option* option : app_->get_options()) {
     if (option->count() == 0) continue;
     throw CLI::ValidationError(option->get_name(),
-                               "is for bruit's own strategies, without --bin; what stands after "
-                               "`--` goes to the program");
+                               "applies only to the built-in strategies, not to --bin. To pass it "
+                               "to the program, put it after `--`");
   }
 }
 

@@ -18,7 +18,7 @@ constexpr std::uint64_t most_seeds = 1'000'000'000;
 }  // namespace
 
 SimulationFlags::SimulationFlags(CLI::App& app) : app_(app) {
-  app.add_option("--challenge", challenge_, "Begin with the options of 3a, 3b, 3c, 3d or 3e")
+  app.add_option("--challenge", challenge_, "Start from the options of this challenge")
       ->check(CLI::IsMember({"3a", "3b", "3c", "3d", "3e"}));
   strategy_.add_to(app);
   test_.add_broadcast_to(app);
@@ -34,9 +34,9 @@ workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const 
   }
   test = test_.options(std::move(test));
   if (test.workload != workbench::Workload::broadcast) {
-    throw CLI::ValidationError("--workload",
-                               "only broadcast can be simulated: that is what "
-                               "strategies are for; test programs with --bin");
+    throw CLI::ValidationError(
+        "--workload",
+        "only broadcast can be simulated. To test another workload, run bruit test --bin PROGRAM");
   }
   workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
@@ -54,10 +54,10 @@ workbench::SeedRange parse_seeds(const std::string& text) {
                         ? first
                         : read_number<std::uint64_t>(std::string_view(text).substr(dots + 2));
   if (!first || !last || *last < *first || *last - *first >= most_seeds) {
-    throw CLI::ValidationError(
-        "--seeds", fmt::format("\"{}\" is not a range of seeds; expected two whole numbers, the "
-                               "greater one last, such as 0..99",
-                               text));
+    throw CLI::ValidationError("--seeds",
+                               fmt::format("\"{}\" is not a range of seeds; expected FIRST..LAST "
+                                           "in ascending order, such as 0..99",
+                                           text));
   }
   return {*first, *last};
 }

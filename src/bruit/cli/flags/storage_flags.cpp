@@ -52,17 +52,17 @@ maelstrom::LogLimit parse_log_limit(std::string_view text) {
       limit.values != maelstrom::LogLimit().values || limit.bytes != maelstrom::LogLimit().bytes;
   if (error != std::errc{} || number == 0 || !is_set) {
     throw std::invalid_argument("\"" + std::string(text) +
-                                "\" is no limit; expected a number of values such as 1000000, or "
-                                "a size such as 500MB");
+                                "\" is not a valid limit; expected a number of values such as "
+                                "1000000, or a size such as 500MB");
   }
   return limit;
 }
 
 void add_storage_flags(CLI::App& app, StorageFlags& flags) {
   app.add_option("--journal", flags.journal_folder,
-                 "Keep what is accepted in this folder, a file a node, so that a node that is "
-                 "killed loses nothing; see docs/journal.md")
-      ->type_name("FOLDER");
+                 "Store accepted values in this directory, one file per node, so that they survive "
+                 "a crash; see docs/journal.md")
+      ->type_name("DIR");
   app.add_option_function<std::string>(
          "--log-limit",
          [&flags](const std::string& text) {
@@ -72,7 +72,7 @@ void add_storage_flags(CLI::App& app, StorageFlags& flags) {
              throw CLI::ValidationError("--log-limit", error.what());
            }
          },
-         "Refuse clients once there are so many values, or so much of them (500MB)")
+         "Reject clients once the log has this many values (1000000) or this size (500MB)")
       ->type_name("LIMIT");
 }
 

@@ -37,16 +37,15 @@ void report_idle_flags(const CLI::App& app, core::StrategyKind chosen, OnIdleFla
     for (const auto kind : core::all_strategies) {
       if (strategy_uses(kind, flag)) expected.push_back(core::to_string(kind));
     }
-    const char* const why = flag == "--journal" || flag == "--sync"
-                                ? "keeps no journal, since its nodes do not compare what they hold"
-                                : "does not use it";
+    const char* const why =
+        flag == "--journal" || flag == "--sync" ? "does not support a journal" : "does not use it";
     on_idle({flag, fmt::format("{} {}; expected --strategy {}", core::to_string(chosen), why,
                                fmt::join(expected, " or "))});
   }
 }
 
 std::string strategy_help() {
-  std::string help = "How values travel:";
+  std::string help = "Broadcast with this strategy:";
   for (const auto kind : core::all_strategies) {
     help.append("\n").append(core::to_string(kind)).append(": ").append(core::describe(kind));
   }
@@ -71,23 +70,21 @@ void add_strategy_options(CLI::App& app, core::StrategyOptions& options) {
       ->type_name("NAME")
       ->default_str(std::string(core::to_string(options.kind)));
   add_duration_option(app, "--flush-interval", options.flush_interval,
-                      "batched-tree: how often a node's batches leave");
+                      "Send batches at this interval (batched-tree)");
   add_duration_option(app, "--max-latency", options.rounds.budget.worst,
-                      "rounds: every value is everywhere within this");
+                      "Deliver every value to all nodes within this latency budget (rounds)");
   add_duration_option(app, "--median-latency", options.rounds.budget.median,
-                      "rounds: half of all values are everywhere within this");
-  app.add_option("--fan-out", options.rounds.fan_out, "rounds: most children of a node")
+                      "Deliver half of the values to all nodes within this time (rounds)");
+  app.add_option("--fan-out", options.rounds.fan_out, "Limit each node to N children (rounds)")
       ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
       ->default_str("no limit");
   add_duration_option(
       app, "--retry-first", options.retry.first,
-      "All but flood and rounds: a message is repeated if it is not acknowledged within this");
-  add_duration_option(
-      app, "--retry-longest", options.retry.longest,
-      "All but flood and rounds: the wait doubles with each repetition, up to this");
+      "Retransmit a message that is not acknowledged within this time (not flood or rounds)");
+  add_duration_option(app, "--retry-longest", options.retry.longest,
+                      "Double the retransmission timeout up to this limit (not flood or rounds)");
   app.add_option("--queue-limit", options.queue_limit,
-                 "All but flood and rounds: most values that wait for one peer; beyond it clients "
-                 "are refused")
+                 "Reject clients while N values are queued for one peer (not flood or rounds)")
       ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
       ->capture_default_str();
 }
@@ -117,8 +114,8 @@ void warn_of_budget(const core::StrategyOptions& options, const workbench::TestO
   if (core::can_keep_budget(options.rounds, count, test.latency)) return;
   const core::Budget& budget = options.rounds.budget;
   workbench::say(
-      "warning: {} nodes with hops of {:.0f} ms{} leave no time to keep --max-latency {:.0f}ms "
-      "--median-latency {:.0f}ms: values may be late\n",
+      "warning: values may be late: {} nodes with hops of {:.0f} ms{} cannot meet --max-latency "
+      "{:.0f}ms --median-latency {:.0f}ms. Raise the budget\n",
       count, workbench::milliseconds_of(test.latency),
       options.rounds.fan_out < count - 1 ? fmt::format(" and --fan-out {}", options.rounds.fan_out)
                                          : std::string(),

@@ -33,10 +33,9 @@ constexpr std::array<std::string_view, 17> not_swept{
     "--log-stderr"};
 
 constexpr const char* faults_description =
-    "none, or faults joined by +: oneway, loss=P, duplicate=P, reorder, latency-jump, pause, kill, "
-    "drift, disk, chaos; see bruit sim --help";
+    "Inject these faults: none, or faults joined by + such as loss=0.05+kill; see bruit sim --help";
 constexpr const char* nemesis_description =
-    "none, or joined by +: partition, kill (nodes die and restart with nothing), pause";
+    "Inject these faults: none, or partition, kill and pause joined by +";
 
 std::string description_of(const CLI::Option& option) {
   if (option.get_name() == "--faults") return faults_description;

@@ -50,11 +50,10 @@ std::uint32_t parse_concurrency(const std::string& text, std::size_t nodes) {
   const bool per_node = rest + 1 == end && *rest == 'n';
   const std::uint64_t total = per_node ? std::uint64_t{number} * nodes : number;
   if (error != std::errc{} || (rest != end && !per_node) || total == 0 || total > most_workers) {
-    throw CLI::ValidationError(
-        "--concurrency",
-        fmt::format("{} is not a number of clients; expected 1 to {}, or a multiple "
-                    "of the number of nodes such as 4n",
-                    text, most_workers));
+    throw CLI::ValidationError("--concurrency",
+                               fmt::format("{} is not a valid number of clients; expected 1 to {}, "
+                                           "or a multiple of the node count such as 4n",
+                                           text, most_workers));
   }
   return static_cast<std::uint32_t>(total);
 }
@@ -70,10 +69,10 @@ std::string check_workload(const std::string& name) {
 void check_lin_kv_clients(const workbench::TestOptions& options) {
   const auto group = 2 * options.nodes.size();
   if (options.concurrency % group == 0) return;
-  throw CLI::ValidationError(
-      "--concurrency", fmt::format("{} clients; lin-kv needs a multiple of two a node: 2n, that is "
-                                   "{}, 4n, ...",
-                                   options.concurrency, group));
+  throw CLI::ValidationError("--concurrency",
+                             fmt::format("lin-kv cannot use {} clients, because it needs a "
+                                         "multiple of two per node. Use 2n ({} clients), 4n, ...",
+                                         options.concurrency, group));
 }
 
 // Lists may have spaces around their commas: "n1, n2".
@@ -117,7 +116,8 @@ void warn_of_unlikely_names(const std::vector<std::string>& names) {
 // A client's name is c and a number, and a service has its own: a node's is none of these.
 std::vector<std::string> checked_names(const std::vector<std::string>& names,
                                        const std::string& flag) {
-  if (names.empty()) throw CLI::ValidationError(flag, "no names; expected at least one");
+  if (names.empty())
+    throw CLI::ValidationError(flag, "the list has no names; expected at least one");
   std::set<std::string> seen;
   for (const std::string& name : names) {
     const bool like_client = name.size() > 1 && name[0] == 'c' &&
@@ -131,8 +131,8 @@ std::vector<std::string> checked_names(const std::vector<std::string>& names,
     if (name.empty() || has_odd_letter || like_client || like_service || is_folder) {
       throw CLI::ValidationError(
           flag,
-          fmt::format("\"{}\" is no name of a node; expected letters, digits, -, _ and ., and "
-                      "neither c1, c2, ... nor the name of a service, nor . or ..",
+          fmt::format("\"{}\" is not a valid node name. Use letters, digits, -, _ and . only; "
+                      "client names (c1, c2, ...), service names, . and .. are reserved",
                       workbench::excerpt(name)));
     }
     constexpr std::size_t name_size_max = 255;  // of a file name
@@ -141,7 +141,8 @@ std::vector<std::string> checked_names(const std::vector<std::string>& names,
                                                    workbench::excerpt(name), name_size_max));
     }
     if (!seen.insert(name).second) {
-      throw CLI::ValidationError(flag, fmt::format("\"{}\" twice; expected different names", name));
+      throw CLI::ValidationError(
+          flag, fmt::format("\"{}\" is given twice; each node needs its own name", name));
     }
   }
   return names;
@@ -175,10 +176,10 @@ std::string check_models(const std::string& names) {
 
 void TestFlags::add_chance_to(CLI::App& app) {
   app.add_option("--seed", seed_,
-                 "Fixes load, latencies and faults. Default: drawn at random, and printed")
+                 "Seed the load, latencies and faults. Default: a random seed, which is printed")
       ->check(whole_number());
   app.add_option("--network", network_,
-                 "maelstrom (with the artefacts of its receive threads) or ideal")
+                 "Model Maelstrom's head-of-line blocking, or deliver every message on time")
       ->check(CLI::IsMember({"maelstrom", "ideal"}))
       ->capture_default_str();
 }
@@ -190,80 +191,80 @@ void TestFlags::add_presentation_to(CLI::App& app) {
 
 void TestFlags::add_conduct_to(CLI::App& app) {
   app.add_flag("--strict", strict_,
-               "Fail what is only a warning otherwise: duplicates and inventions in reads, values "
-               "that vanish, answers that break the protocol or are held back");
-  app.add_flag("--log-stderr", log_stderr_, "Show what nodes write to stderr");
-  app.add_flag("--log-net-send", log_net_send_, "Show messages as they are sent");
-  app.add_flag("--log-net-recv", log_net_recv_, "Show messages as they are received");
+               "Treat protocol violations as failures instead of warnings, such as duplicate or "
+               "unexpected values in reads and malformed replies");
+  app.add_flag("--log-stderr", log_stderr_, "Print what the nodes write to stderr");
+  app.add_flag("--log-net-send", log_net_send_, "Print each message when it is sent");
+  app.add_flag("--log-net-recv", log_net_recv_, "Print each message when it is received");
 }
 
 void TestFlags::add_broadcast_to(CLI::App& app) {
   has_load_flags_ = true;
-  app.add_option("-w,--workload", workload_, "What clients do")
+  app.add_option("-w,--workload", workload_, "Run this workload")
       ->type_name(fmt::format("NAME:{{{}}}", fmt::join(workbench::workload_list(), ",")))
       ->check(check_workload, "")
       ->capture_default_str();
   app.add_option("--node-count", node_count_,
-                 "Nodes, named n0, n1, ..., instead of --nodes. Default: five, named n1 to n5, as "
-                 "Maelstrom has it")
+                 "Run N nodes, named n0, n1, ... Default: five nodes, named n1 to n5")
       ->check(whole_number(1, workbench::node_count_max));
-  app.add_option("--time-limit", time_limit_seconds_, "Seconds of load")
+  app.add_option("--time-limit", time_limit_seconds_,
+                 "Generate load for this long (a bare number is in seconds)")
       ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::above, 0, longest_seconds))
       ->default_str("60");
-  app.add_option("--rate", rate_, "Operations a second, over all clients; 0: none")
+  app.add_option("--rate", rate_,
+                 "Send this many operations per second, over all clients (0: none)")
       ->check(decimal_number(Bound::from, 0, highest_rate))
       ->default_str("5");
-  app.add_option(
-         "--concurrency", concurrency_,
-         "Clients: a number, or a multiple of the nodes (4n). lin-kv needs 2n, which is its "
-         "default, or a multiple of it")
+  app.add_option("--concurrency", concurrency_,
+                 "Run this many clients: a number, or a multiple of the node count such as 4n. "
+                 "lin-kv needs a multiple of 2n and defaults to 2n")
       ->default_str(default_concurrency);
-  app.add_option("--latency", latency_ms_, "Mean one-way latency between nodes, milliseconds")
+  app.add_option(
+         "--latency", latency_ms_,
+         "Delay messages between nodes by this mean time (a bare number is in milliseconds)")
       ->transform(optional_unit(std::chrono::milliseconds(1)))
       ->check(decimal_number(Bound::from, 0, longest_latency_ms))
       ->default_str("0");
-  app.add_option("--latency-dist", latency_distribution_, "Its distribution")
+  app.add_option("--latency-dist", latency_distribution_, "Sample latencies from this distribution")
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}))
       ->default_str("constant");
-  app.add_option("--nemesis", nemesis_,
-                 "Faults to inject, with commas between them: partition, kill (nodes die and "
-                 "restart with nothing), pause (nodes freeze), or none")
+  app.add_option(
+         "--nemesis", nemesis_,
+         "Inject these faults, separated by commas. A killed node restarts without its state")
       ->delimiter(',')
       ->check(CLI::IsMember({"none", "partition", "kill", "pause"}))
       ->transform(nemesis_name, "")
       ->default_str("none");
-  app.add_option(
-         "--nemesis-shape", nemesis_shape_,
-         "Always this partition. Without --nemesis it also asks for partitions. Default: drawn "
-         "each time")
+  app.add_option("--nemesis-shape", nemesis_shape_,
+                 "Use only this partition shape. Implies --nemesis partition unless --nemesis is "
+                 "given. Default: a random shape each time")
       ->check(CLI::IsMember({"one", "minority-third", "majority", "majorities-ring"}));
   app.add_option("--nemesis-interval", nemesis_interval_seconds_,
-                 "Mean seconds between the nemesis's operations")
+                 "Start or stop a fault at this mean interval (a bare number is in seconds)")
       ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0.001, longest_seconds))
       ->default_str("10");
-  app.add_option(
-         "--recovery", recovery_seconds_,
-         "Seconds from the last fault to the last reads; with Maelstrom always 10. Strategies "
-         "whose values may take long have more")
+  app.add_option("--recovery", recovery_seconds_,
+                 "Wait this long between the last fault and the final reads (a bare number is in "
+                 "seconds). Strategies with a large latency budget get more time")
       ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0, longest_seconds))
       ->default_str("10");
   app.add_option("--availability", availability_,
-                 "Share of operations that must succeed: total, or a fraction from 0 to 1");
+                 "Require this share of operations to succeed: total, or a fraction from 0 to 1");
   app.add_option("--only-operations", only_operations_,
-                 "Of the operations that the seed draws only these, counted from 1: 3,7,12. "
-                 "So a test that fails can be made smaller")
+                 "Run only these generated operations, numbered from 1 (example: 3,7,12)")
       ->delimiter(',')
       ->check(whole_number(1, most_operations));
-  app.add_option("-n,--node", node_names_, "A node's name, as often as there are nodes");
-  app.add_option("--nodes", node_list_, "The names of nodes, with commas between them")
+  app.add_option("-n,--node", node_names_,
+                 "Add a node with this name; repeat the flag for each node");
+  app.add_option("--nodes", node_list_, "Name the nodes, separated by commas")
       ->delimiter(',')
       ->transform(trimmed, "");
-  app.add_option("--nodes-file", nodes_file_, "A file with a node's name in each line")
+  app.add_option("--nodes-file", nodes_file_, "Read the node names from this file, one per line")
       ->check(CLI::ExistingFile);
-  app.add_option("--topology", topology_, "The neighbours that nodes are told of")
+  app.add_option("--topology", topology_, "Send this topology to broadcast nodes")
       ->check(CLI::IsMember({"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}))
       ->default_str("grid");
   add_presentation_to(app);
@@ -272,22 +273,20 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
 void TestFlags::add_to(CLI::App& app) {
   add_broadcast_to(app);
   app.add_option("--max-txn-length", max_txn_length_,
-                 "txn-*: operations in a transaction, at most. Default: 4")
+                 "Limit each transaction to N operations (txn-*). Default: 4")
       ->check(whole_number(1, most_txn_operations));
-  app.add_option(
-         "--max-writes-per-key", max_writes_per_key_,
-         "kafka and txn-*: after that many writes a new key takes a key's place. Default: 16")
+  app.add_option("--max-writes-per-key", max_writes_per_key_,
+                 "Replace a key after N writes (kafka, txn-*). Default: 16")
       ->check(whole_number(1, most_writes_per_key));
-  app.add_option("--key-count", key_count_, "kafka and txn-*: keys at a time. Default: 10")
+  app.add_option("--key-count", key_count_, "Use N keys at a time (kafka, txn-*). Default: 10")
       ->check(whole_number(1, most_keys));
   app.add_option("--consistency-models", consistency_models_,
-                 "txn-*: what transactions are held against, with commas between them. "
-                 "Default: strict-serializable")
+                 "Check transactions against these models, separated by commas (txn-*). Default: "
+                 "strict-serializable")
       ->check(check_models, "");
-  app.add_flag(
-      "--skip-waiting", skip_waiting_,
-      "Leave out the time in which every node only waits for messages: seconds become "
-      "milliseconds. Nodes with timers get their time. Not for those that look at a clock");
+  app.add_flag("--skip-waiting", skip_waiting_,
+               "Skip the time in which all nodes wait for messages. Time is not skipped while a "
+               "node has a timer. Do not use this if the node reads the clock");
 }
 
 // Jepsen's flags for machines that are reached by ssh, which Maelstrom takes as well.
@@ -295,11 +294,12 @@ void TestFlags::add_ignored_to(CLI::App& app) {
   constexpr auto group = "Taken for Maelstrom's sake, without effect";
   for (const char* flag :
        {"--no-ssh", "--leave-db-running", "--logging-json", "--strict-host-key-checking"}) {
-    ignored_.emplace_back(flag, app.add_flag(flag)->group(group));
+    ignored_.emplace_back(flag, app.add_flag(flag)->description("Do nothing")->group(group));
   }
   for (const char* option : {"--username", "--password", "--ssh-private-key"}) {
-    ignored_.emplace_back(option,
-                          app.add_option(option, ignored_values_)->expected(1)->group(group));
+    ignored_.emplace_back(
+        option,
+        app.add_option(option, ignored_values_, "Ignore this value")->expected(1)->group(group));
   }
 }
 

@@ -74,15 +74,14 @@ void append_progression(std::vector<std::string>& values, std::string_view last)
   const auto end = parse_quantity(last);
   if (!first || !before || !end || first->is_duration != before->is_duration ||
       end->is_duration != before->is_duration) {
-    throw std::invalid_argument(
-        fmt::format("\"...\" stands between numbers, or between durations, not between {}, {} and "
-                    "{}",
-                    values[values.size() - 2], before_text, last));
+    throw std::invalid_argument(fmt::format(
+        "\"...\" must be between numbers or between durations, not between {}, {} and {}",
+        values[values.size() - 2], before_text, last));
   }
   const std::int64_t step = before->units - first->units;
   const std::int64_t distance = end->units - before->units;
   if (step == 0 || distance % step != 0 || distance / step < 1) {
-    throw std::invalid_argument(fmt::format("{},{},... does not arrive at {}",
+    throw std::invalid_argument(fmt::format("{},{},... does not reach {} in whole steps",
                                             values[values.size() - 2], before_text, last));
   }
   const std::int64_t count = distance / step;

@@ -30,7 +30,7 @@ void ExploreLine::show(const workbench::ExploreProgress& now) {
   }
   if (seconds_since(started_) < shown_from_s || !line_.due()) return;
   const double elapsed = seconds_since(stage_began_);
-  std::string text = fmt::format("{}, {} deviation{}: {:.1f} %", to_string(now.placement),
+  std::string text = fmt::format("{}, {} fault{}: {:.1f} %", to_string(now.placement),
                                  now.deviations, now.deviations == 1 ? "" : "s", 100 * now.share);
   if (now.runs > 0) {
     text += fmt::format(", {} runs, {:.0f}/s", now.runs,
@@ -38,7 +38,8 @@ void ExploreLine::show(const workbench::ExploreProgress& now) {
   }
   if (now.failing > 0) text += fmt::format(", {} failing", now.failing);
   if (now.share > 0) {
-    text += fmt::format(", about {:.0f} s left of this", elapsed / now.share * (1 - now.share));
+    text +=
+        fmt::format(", about {:.0f} s left in this stage", elapsed / now.share * (1 - now.share));
   }
   line_.show(text);
 }

@@ -109,7 +109,7 @@ std::string what_is_explored(const workbench::ExploreOptions& options, std::stri
     text += fmt::format(", budget {}, median {}", core::format_duration(budget.worst),
                         core::format_duration(budget.median));
   }
-  text += fmt::format("; up to {}", workbench::count_of(options.deviations, "deviation"));
+  text += fmt::format("; up to {}", workbench::count_of(options.deviations, "fault"));
   if (options.sample) text += fmt::format(", only a sample of {} at each step", *options.sample);
   if (options.shard.count > 1) {
     text += fmt::format(", shard {} of {}", options.shard.index, options.shard.count);
@@ -122,9 +122,9 @@ std::string in_words(Exploration::End end) {
     case Exploration::End::complete:
       return "";
     case Exploration::End::first_failure:
-      return "; ended with the first that failed (--keep-going)";
+      return "; stopped at the first failure (--keep-going continues)";
     case Exploration::End::limit:
-      return "; ended by --limit";
+      return "; stopped by --limit";
     case Exploration::End::interrupt:
       return "; interrupted";
   }
@@ -132,7 +132,7 @@ std::string in_words(Exploration::End end) {
 }
 
 std::string exploration_table(const Exploration& exploration) {
-  Table table({"values", "runs", "distinct ends", "failing", "values died", "worst recovery",
+  Table table({"values", "runs", "distinct ends", "failing", "lost with holder", "worst recovery",
                "most messages"});
   for (const PlacementSummary& summary : exploration.placements) {
     table.add({std::string(to_string(summary.placement)), fmt::format("{}", summary.runs()),
@@ -146,7 +146,7 @@ std::string exploration_table(const Exploration& exploration) {
 std::string pattern_count_table(const std::vector<PatternCount>& counts) {
   std::vector<std::string> header{"values"};
   for (std::size_t i = 0; i < counts.front().by_deviations.size(); ++i) {
-    header.push_back(fmt::format("{} deviation{}", i, i == 1 ? "" : "s"));
+    header.push_back(fmt::format("{} fault{}", i, i == 1 ? "" : "s"));
   }
   header.push_back("all");
   Table table(std::move(header));

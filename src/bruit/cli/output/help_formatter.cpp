@@ -1,9 +1,11 @@
 #include "bruit/cli/output/help_formatter.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <utility>
+
+#include "bruit/cli/flags/command_help.h"
 
 namespace bruit::cli {
 namespace {
@@ -17,6 +19,36 @@ std::string_view line_of(std::string_view text, std::size_t width) {
   const std::size_t comma = text.substr(0, width).rfind(',');
   if (comma != std::string_view::npos) return text.substr(0, comma + 1);
   return text.substr(0, text.find(' '));
+}
+
+std::string usage_line(const CLI::App& command) {
+  std::string text = "Usage: " + command_path(command);
+  if (command.get_require_subcommand_min() > 0) return text + " COMMAND [FLAGS]";
+  text += " [FLAGS]";
+  for (const CLI::Option* option : command.get_options()) {
+    if (!option->get_positional()) continue;
+    std::string name = option->get_name(true);
+    if (option->get_items_expected_max() > 1) name += "...";
+    if (name == "arguments...") name.insert(0, "-- ");
+    text += option->get_required() ? " " + name : " [" + name + "]";
+  }
+  return text;
+}
+
+// Commands are never wrapped, so that they can be copied.
+std::string example_lines(std::string_view examples) {
+  std::string text = examples.empty() ? "" : "\nExamples:\n";
+  while (!examples.empty()) {
+    const std::string_view line = examples.substr(0, examples.find('\n') + 1);
+    text.append("  ").append(line);
+    examples.remove_prefix(line.size());
+  }
+  return text;
+}
+
+std::string flag_heading(const FlagHelp& flag) {
+  const bool shows_value = !flag.value.empty() && flag.names.front().starts_with('-');
+  return fmt::format("{}{}", fmt::join(flag.names, ", "), shows_value ? " " + flag.value : "");
 }
 
 }  // namespace
@@ -49,81 +81,28 @@ std::string HelpFormatter::entry(const std::string& name, const std::string& des
   return text + what.substr(text.size());
 }
 
-std::string HelpFormatter::make_option(const CLI::Option* option, bool is_positional) const {
-  return entry(make_option_name(option, is_positional) + make_option_opts(option),
-               make_option_desc(option));
-}
-
-std::string HelpFormatter::make_subcommand(const CLI::App* command) const {
-  return entry(command->get_name(), command->get_description());
-}
-
-// An option group is a command without a name.
-std::string HelpFormatter::option_group(const CLI::App* group) const {
-  std::string text = fmt::format("\n{}:\n", group->get_group());
-  text += wrapped(group->get_description(), columns_, 2);
-  for (const CLI::Option* option : group->get_options()) {
-    if (option != group->get_help_ptr()) text += make_option(option, false);
+std::string HelpFormatter::make_help(const CLI::App* app, std::string /*name*/,
+                                     CLI::AppFormatMode /*mode*/) const {
+  std::string text = wrapped(app->get_description() + ".", columns_, 0) + "\n" +
+                     wrapped(usage_line(*app), columns_, 0) + example_lines(help_examples(*app));
+  const auto commands = visible_commands(*app);
+  if (!commands.empty()) text += "\nCommands:\n";
+  for (const CLI::App* command : commands) {
+    text += entry(command->get_name(), command->get_description());
   }
-  return text;
-}
-
-std::string HelpFormatter::make_help(const CLI::App* app, std::string name,
-                                     CLI::AppFormatMode mode) const {
-  std::string text = make_description(app) + make_usage(app, std::move(name));
-  const auto positionals = app->get_options([](const CLI::Option* option) {
-    return option->get_positional() && !option->get_group().empty();
-  });
-  if (!positionals.empty()) text += make_group("Positionals", true, positionals);
-  for (const std::string& group : app->get_groups()) {
-    const auto options = app->get_options([&](const CLI::Option* option) {
-      return option->nonpositional() && option->get_group() == group;
-    });
-    if (!group.empty() && !options.empty()) text += make_group(group, false, options);
-  }
-  return text + make_subcommands(app, mode) + "\n" + make_footer(app);
-}
-
-std::string HelpFormatter::make_usage(const CLI::App* app, std::string name) const {
-  std::string text = fmt::format("Usage: {} [OPTIONS]", name);
-  for (const CLI::Option* option : app->get_options()) {
-    if (option->get_positional()) text += " " + make_option_usage(option);
-  }
-  if (!app->get_subcommands([](const CLI::App* one) { return !one->get_name().empty(); }).empty()) {
-    text += app->get_require_subcommand_min() == 0 ? " [SUBCOMMAND]" : " SUBCOMMAND";
-  }
-  return text + "\n";
-}
-
-std::string HelpFormatter::make_subcommands(const CLI::App* app, CLI::AppFormatMode) const {
-  std::string groups;
-  std::string commands;
-  for (const CLI::App* one : app->get_subcommands({})) {
-    if (one->get_group().empty()) continue;
-    if (one->get_name().empty()) {
-      groups += option_group(one);
-    } else {
-      commands += make_subcommand(one);
+  std::size_t omitted = 0;
+  for (const HelpSection& section : help_sections(*app)) {
+    if (detail_ == Detail::common && !section.is_common) {
+      omitted += section.flags.size();
+      continue;
     }
+    text += fmt::format("\n{}:\n", section.title);
+    for (const FlagHelp& flag : section.flags) text += entry(flag_heading(flag), flag.text());
   }
-  return commands.empty() ? groups : groups + "\nSubcommands:\n" + commands;
-}
-
-std::string HelpFormatter::make_option_opts(const CLI::Option* option) const {
-  std::string text = Formatter::make_option_opts(option);
-  const std::string bracketed = " [" + option->get_default_str() + "] ";
-  if (const std::size_t at = text.find(bracketed); at != std::string::npos) {
-    text.replace(at, bracketed.size(), "=" + option->get_default_str());
-  }
-  return text;
-}
-
-std::string HelpFormatter::make_description(const CLI::App* app) const {
-  return wrapped(app->get_description(), columns_, 0);
-}
-
-std::string HelpFormatter::make_footer(const CLI::App* app) const {
-  return wrapped(app->get_footer(), columns_, 0);
+  const std::string footer =
+      omitted == 0 ? app->get_footer()
+                   : fmt::format("`{} --help` lists {} more flags.", command_path(*app), omitted);
+  return footer.empty() ? text : text + "\n" + wrapped(footer, columns_, 0);
 }
 
 }  // namespace bruit::cli

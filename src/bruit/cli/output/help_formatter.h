@@ -5,6 +5,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Formatter.hpp>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -12,25 +13,21 @@ namespace bruit::cli {
 
 class HelpFormatter final : public CLI::Formatter {
  public:
-  // Lines of up to so many columns.
-  explicit HelpFormatter(std::size_t columns) : columns_(columns) {}
+  // -h shows the common flags. --help shows all flags and the notes at the end.
+  enum class Detail : std::uint8_t { common, all };
 
-  std::string make_option(const CLI::Option* option, bool is_positional) const override;
-  std::string make_subcommand(const CLI::App* command) const override;
-  // CLI11's own versions of these four differ between its releases.
+  explicit HelpFormatter(std::size_t columns, Detail detail = Detail::all)
+      : columns_(columns), detail_(detail) {}
+
+  // Lays out the whole text, so that it is the same with every version of CLI11.
   std::string make_help(const CLI::App* app, std::string name,
                         CLI::AppFormatMode mode) const override;
-  std::string make_usage(const CLI::App* app, std::string name) const override;
-  std::string make_subcommands(const CLI::App* app, CLI::AppFormatMode mode) const override;
-  std::string make_option_opts(const CLI::Option* option) const override;
-  std::string make_description(const CLI::App* app) const override;
-  std::string make_footer(const CLI::App* app) const override;
 
  private:
-  std::string option_group(const CLI::App* group) const;
   std::string entry(const std::string& name, const std::string& description) const;
 
   std::size_t columns_;
+  Detail detail_;
 };
 
 // `text` in lines of up to `columns`, each behind so many spaces. Breaks between words, and after

@@ -42,7 +42,8 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   }
   if (fates.empty()) return {};
   if (progress.fates.empty()) {
-    return "Nodes sent nothing to each other or to a service, so there was nothing to lose.\n";
+    return "The nodes sent no messages to each other or to a service, so no message was affected "
+           "by a fault.\n";
   }
   std::vector<std::pair<std::string, FateCount>> types(progress.fates.begin(),
                                                        progress.fates.end());
@@ -62,13 +63,13 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
     if (!met_any) never.push_back(type);
     if (i < types_shown) table.add(std::move(row));
   }
-  std::string text = "How many messages met a fault:\n\n" + table.text();
+  std::string text = "Messages affected by each fault:\n\n" + table.text();
   if (types.size() > types_shown) {
     text += fmt::format("and {} more\n", workbench::count_of(types.size() - types_shown, "type"));
   }
   text += '\n';
   if (!never.empty())
-    text += fmt::format("None of these ever met {}.\n", workbench::enumerate(never));
+    text += fmt::format("Not tested under these faults: {}.\n", workbench::enumerate(never));
   return text;
 }
 
@@ -152,12 +153,12 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
 
 std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   if (progress.runs == 0) {
-    return "No test had ended: the machine is busy, or the nodes are slow. A longer --for gives "
-           "them time, and --jobs 1 the machine.\n";
+    return "No test finished, because the machine is busy or the nodes are slow. Try a longer "
+           "--for, or --jobs 1.\n";
   }
   const std::string why = progress.why_undecided.substr(0, progress.why_undecided.find('\n'));
   if (progress.never_began == progress.runs) {
-    return fmt::format("No test got as far as its first operation. One of them: {}\n", why);
+    return fmt::format("No test reached its first operation. For example: {}\n", why);
   }
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   for (const HuntFault fault : workbench::all_hunt_faults) {
@@ -166,17 +167,17 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
   }
   text += ".\n" + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
-    text += fmt::format("{} said too little to tell{}{}\n",
-                        workbench::count_of(progress.undecided, "run"),
-                        why.empty() ? "." : ", one of them since ", why);
+    text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
+                        why.empty() ? "." : ". For example: ", why);
   }
   if (progress.failed > 0) {
     text += fmt::format(
-        "{} failed, but only while nodes had less time to recover than Maelstrom gives them.\n",
+        "{} failed only with a shorter recovery time than Maelstrom's, which is not counted as a "
+        "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
   if (!plan.challenge && !may_be_drawn(plan, to_string(HuntFault::kill))) {
-    text += "No node was killed: --kinds kill does that, to programs that keep what they know.\n";
+    text += "No node was killed. If the program stores its state, test that with --kinds kill.\n";
   }
   return text + describe_warnings(progress);
 }

@@ -62,8 +62,8 @@ std::FILE* check_outputs(std::initializer_list<OutputFile> files) {
     const auto [other, is_new] = flags.emplace(path, flag);
     std::error_code ignored;
     if (is_new || path.empty() || std::filesystem::is_character_file(path, ignored)) continue;
-    throw std::invalid_argument(fmt::format(
-        "{} and {}: {} is the file of both; expected one for each", other->second, flag, path));
+    throw std::invalid_argument(fmt::format("{} and {} both write to {}; give each its own file",
+                                            other->second, flag, path));
   }
   return at_stdout == nullptr ? stdout : stderr;
 }

@@ -49,10 +49,10 @@ void print_from_first_line(const workbench::TestRun& run) {
   const bool has_more = !run.words.empty() || run.results.at("workload", "stable-count") != nullptr;
   if (run.verdict.validity == Validity::invalid && has_more && !run.early_end &&
       run.store_error.empty()) {
-    say("`bruit explain {}` says more.\n", run.folder.string());
+    say("For details, run `bruit explain {}`.\n", run.folder.string());
   }
   if (!run.store_error.empty()) {
-    say("bruit: {}; not all files of this run are there\n", run.store_error);
+    say("bruit: {}; some files of this run are missing\n", run.store_error);
   }
 }
 

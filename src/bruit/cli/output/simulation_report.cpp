@@ -162,7 +162,7 @@ std::string outcomes_text(const SimulationSummary& summary) {
   if (!summary.failing_seeds.empty()) {
     text += fmt::format(", {} failed", summary.failing_seeds.size());
   }
-  if (summary.unknown > 0) text += fmt::format(", {} say nothing", summary.unknown);
+  if (summary.unknown > 0) text += fmt::format(", {} inconclusive", summary.unknown);
   return text;
 }
 
@@ -186,13 +186,13 @@ std::string faults_text(const workbench::TestOptions& test) {
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
-      {faults.one_way, "links cut one way"},
+      {faults.one_way, "one-way link failures"},
       {faults.loss > 0, fmt::format("{:g} % of messages lost", 100 * faults.loss)},
-      {faults.duplication > 0, fmt::format("{:g} % doubled", 100 * faults.duplication)},
-      {faults.reorder, "some overtaken"},
-      {faults.latency_jump, "jumps of latency"},
-      {faults.drift, "clocks that drift"},
-      {faults.disk, "bad disks"},
+      {faults.duplication > 0, fmt::format("{:g} % duplicated", 100 * faults.duplication)},
+      {faults.reorder, "reordering"},
+      {faults.latency_jump, "latency jumps"},
+      {faults.drift, "clock drift"},
+      {faults.disk, "disk faults"},
       {faults.jitter || faults.start_noise, "noise"},
       {faults.slow_host, "a slow host"},
       {faults.stall > workbench::Duration::zero(), "a stall"},
@@ -213,11 +213,11 @@ std::string simulation_table(const SimulationSummary& summary) {
   add_row(table, "messages per operation, all", summary.all_messages_per_operation);
   add_row(table, "messages per broadcast, servers", summary.server_messages_per_broadcast);
   add_rows(table, "stable latency", summary.stable);
-  add_rows(table, "true propagation", summary.propagation);
+  add_rows(table, "propagation latency", summary.propagation);
   add_row(table, "converged after the last fault, ms", summary.converged_after_last_heal);
   add_row(table, "  values older than 2 s by then, ms", summary.backlog_after_last_heal);
   add_row(table, "component progress, ms", summary.component_progress);
-  add_row(table, "silent after, ms", summary.silent_after);
+  add_row(table, "quiescent after, ms", summary.silent_after);
   return table.text();
 }
 

@@ -254,13 +254,13 @@ std::string sweep_table(const SweepResult& result, bool with_bound) {
   return fmt::format(
       "{} of {} runs ({}, seeds {}..{}): {} passed, {} failed{}: {} values lost, {} died, "
       "{} violations, trace {:016x}\n"
-      "messages between servers; times in milliseconds: stable latency and true propagation; means "
+      "messages between servers; times in milliseconds: stable latency and propagation latency; "
+      "means "
       "over the\n"
       "seeds, +/- half of the 95 % interval, worst of all seeds{}\n\n{}",
       totals.runs, result.runs_due(), workbench::count_of(result.grid.points.size(), "point"),
       result.seeds.first, result.seeds.last, totals.passed, totals.failing_seeds.size(),
-      totals.unknown == 0 ? std::string()
-                          : fmt::format(", {} say nothing (unknown)", totals.unknown),
+      totals.unknown == 0 ? std::string() : fmt::format(", {} inconclusive", totals.unknown),
       totals.lost, died_cell(totals, "?"), totals.violations, totals.trace_hash,
       with_bound ? "; bound: no protocol needs fewer for that worst" : "", table.text());
 }

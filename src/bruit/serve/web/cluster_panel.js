@@ -50,11 +50,11 @@ export class ClusterPanel {
     this.kind = this.strategy;
     this.section.style.setProperty("--own", `var(--${this.kind})`);
     this.what.textContent = STRATEGIES[this.kind].what;
-    this.canvas.setAttribute("aria-label", `${film.nodes.length} nodes with the strategy ${STRATEGIES[this.kind].name}. Up and down choose a node, with Shift a second one; Escape lets go.`);
+    this.canvas.setAttribute("aria-label", `${film.nodes.length} nodes with the strategy ${STRATEGIES[this.kind].name}. The up and down keys select a node, or a second node with Shift. Escape clears the selection.`);
     const { msgs_per_op: cost, propagation_worst_ms: worst, unfinished } = film.figures;
     const isLate = worst > deadline_ms;
-    const end = worst === undefined ? "nothing got everywhere" : `last node after ${duration(Math.round(worst))}${isLate ? ", too late" : ""}`;
-    const missed = unfinished > 0 ? `, ${count(unfinished)} not everywhere` : "";
+    const end = worst === undefined ? "no value reached every node" : `last node after ${duration(Math.round(worst))}${isLate ? ", too late" : ""}`;
+    const missed = unfinished > 0 ? `, ${count(unfinished)} not delivered to every node` : "";
     this.whole.textContent = `${ratio(cost)} messages/op, ${end}${missed}`;
     this.whole.classList.toggle("late", isLate || unfinished > 0);
   }

@@ -20,7 +20,7 @@ export function scroller(box) {
 }
 
 export async function fetchJson(path, options) {
-  const response = await fetch(path, options).catch(() => { throw new Error("The server does not answer; `bruit serve` starts it."); });
+  const response = await fetch(path, options).catch(() => { throw new Error("The server is not responding. Start it with `bruit serve`."); });
   if (response.ok) return response.json();
   const { error } = await response.json().catch(() => ({})); // not everything that refuses speaks JSON
   throw new Error(error ?? `${response.status} ${response.statusText}`);

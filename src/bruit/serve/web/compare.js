@@ -46,7 +46,7 @@ try {
     element("tbody", {},
       element("tr", {}, element("th", {}, "Verdict"), ...runs.map((run) => number(verdict(run))), number("")),
       ...HEADLINE.map(([name, key]) => row(name, runs[0][key] ?? undefined, runs[1][key] ?? undefined)),
-      element("tr", {}, element("td", { colSpan: 4 }, element("h2", {}, "What else differs"))),
+      element("tr", {}, element("td", { colSpan: 4 }, element("h2", {}, "Other differences"))),
       ...keys.map((key) => row(key, left.get(key), right.get(key)))))),
     element("p", { className: "faint" }, `${all.length - keys.length} other results are equal.`));
 } catch (error) {

@@ -54,7 +54,7 @@ function axes({ width, height, x, y }) {
     free = x.at(time) + 44;
     parts.push(shape("text", { class: "tick", x: x.at(time), y: height - MARGIN.bottom + 15, "text-anchor": "middle" }, duration(time)));
   }
-  parts.push(shape("text", { class: "axis", x: width - MARGIN.right, y: height - 4, "text-anchor": "end" }, "until the last node has it →"),
+  parts.push(shape("text", { class: "axis", x: width - MARGIN.right, y: height - 4, "text-anchor": "end" }, "propagation latency →"),
     shape("text", { class: "axis", x: 0, y: 11 }, "↑ messages/op"));
   return parts;
 }
@@ -99,7 +99,7 @@ export function drawFrontier(svg, { curves, bound, deadline_ms, here, names }) {
   if (bound.length > 0) {
     // "Hardly": it is one of means, and a short run may have fewer values.
     parts.push(shape("path", { class: "bound", d: path(bound, x, y) }),
-      shape("text", { class: "note", x: MARGIN.left + 8, y: floor - 8 }, "hardly possible"));
+      shape("text", { class: "note", x: MARGIN.left + 8, y: floor - 8 }, "below the lower bound"));
   }
   for (const { strategy, points } of curves) {
     const group = shape("g", { "data-strategy": strategy });

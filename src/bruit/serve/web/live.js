@@ -176,7 +176,7 @@ function headline(left, right) {
   const silent = [left, right].filter(({ msgs_per_op: cost }) => !(cost > 0));
   if (silent.length > 0) return `${silent.map(({ name }) => name).join(" and ")} sent nothing`;
   const times = left.msgs_per_op / right.msgs_per_op;
-  if (times > 0.95 && times < 1.05) return "As many messages";
+  if (times > 0.95 && times < 1.05) return "The same number of messages";
   const factor = Math.max(times, 1 / times);
   const shown = factor >= 10 ? Math.round(factor) : factor.toFixed(1);
   return `${shown} times ${times > 1 ? "fewer" : "more"} messages`;
@@ -185,7 +185,7 @@ function headline(left, right) {
 // What a cluster did not do; nothing if it did all.
 function failureOf({ name, unfinished, propagation_worst_ms: worst }) {
   const values = unfinished === 1 ? "value" : "values";
-  const what = [unfinished > 0 ? `does not get ${count(unfinished)} ${values} everywhere` : "",
+  const what = [unfinished > 0 ? `does not deliver ${count(unfinished)} ${values} to every node` : "",
     worst > deadline ? "is too late" : ""].filter(Boolean);
   return what.length > 0 ? [`${name} ${what.join(" and ")}`] : [];
 }
@@ -195,27 +195,27 @@ function showVerdict() {
   at("setting").textContent = `Each value has to be on all ${nodes} nodes by then.`;
   const [left, right] = panels.map((panel) => ({ name: STRATEGIES[panel.kind].name, ...panel.film.figures }));
   if (left.broadcasts === 0) {
-    at("verdict").replaceChildren(element("strong", {}, "No news"), "No client broadcast a value. Choose more operations a second, or more seconds.");
+    at("verdict").replaceChildren(element("strong", {}, "No values"), "No client broadcast a value. Raise the rate or the duration of the load.");
     return;
   }
   const failures = [left, right].flatMap(failureOf);
   const end = failures.length === 0 ? "Nothing is lost, nothing is late." : `But ${failures.join(", and ")}.`;
   at("verdict").replaceChildren(element("strong", {}, headline(left, right)),
-    `${right.name} against ${left.name}: same news, same network, same deadline. ${end}`);
+    `${right.name} against ${left.name}: same values, same network, same deadline. ${end}`);
 }
 
 function showFigures() {
   const rows = [
     ["Messages/op", (figures) => ratio(figures.msgs_per_op)],
-    ["On all nodes, median", (figures) => milliseconds(figures.propagation_median_ms)],
-    ["On all nodes, worst", (figures) => milliseconds(figures.propagation_worst_ms)],
+    ["Propagation latency, median", (figures) => milliseconds(figures.propagation_median_ms)],
+    ["Propagation latency, worst", (figures) => milliseconds(figures.propagation_worst_ms)],
     ["Stable latency, median", (figures) => milliseconds(figures.stable_median_ms)],
     ["Stable latency, worst", (figures) => milliseconds(figures.stable_worst_ms)],
-    ["Values that never got everywhere", (figures) => count(figures.unfinished)],
+    ["Values not delivered to every node", (figures) => count(figures.unfinished)],
     ["Values lost", (figures) => count(figures.lost)],
-    ["Died with the only node that had them", (figures) => count(figures.died)],
+    ["Values lost with their only holder", (figures) => count(figures.died)],
     ["All invariants held", (figures) => (figures.passed ? "yes" : ["no", ...figures.violations.slice(0, 3)].join("; "))],
-    ["Trace", (figures) => figures.trace_hash],
+    ["Trace hash", (figures) => figures.trace_hash],
   ];
   at("figures").replaceChildren(
     element("tr", {}, element("th"), ...panels.map((panel) => element("th", {}, STRATEGIES[panel.kind].name))),
@@ -295,7 +295,7 @@ function stepTo(direction) {
 
 function intervene(fault) {
   const { load_us: load } = films()[0];
-  if (now >= load) return showError(`All faults end with the load, at ${load / 1e6} s; go back in time.`);
+  if (now >= load) return showError(`A fault cannot start after the load ends at ${load / 1e6} s. Rewind to an earlier time.`);
   struck.push([now, fault]);
   strike();
 }

@@ -18,7 +18,7 @@ try {
   place.replaceChildren(...[
     element("p", { className: "outcome" }, verdict(run)),
     reasons(run),
-    report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "The report"), element("span", { className: "faint" }, " charts, and every message")) : null,
+    report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "Open the report"), element("span", { className: "faint" }, " with charts and every message")) : null,
     scroller(element("table", { className: "figures" }, element("tbody", {},
       line("Name", run.name),
       line("Program", run.program),
@@ -35,7 +35,7 @@ try {
       element("td", { className: "number faint" }, size(file.size))))))),
     run.results
       ? element("details", { className: "results" }, element("summary", {}, "All results"), element("pre", { tabIndex: 0 }, JSON.stringify(run.results, null, 2)))
-      : element("p", { className: "faint" }, "There are no results: the run is going on, or was killed."),
+      : element("p", { className: "faint" }, "There are no results. The run is still in progress or was killed."),
   ].filter(Boolean));
 } catch (error) {
   showError(place, error);

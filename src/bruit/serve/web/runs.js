@@ -90,14 +90,14 @@ function show() {
   place.replaceChildren(element("table", { className: "runs" },
     element("thead", {}, element("tr", {}, element("th", {}, ""), ...COLUMNS.map(head))),
     element("tbody", {}, ...shown.map(row))));
-  if (shown.length === 0) place.append(element("p", { className: "faint" }, "No run has all these words."));
+  if (shown.length === 0) place.append(element("p", { className: "faint" }, "No run matches the filter."));
   if (all > runs.length) place.append(element("p", { className: "faint" }, `These are the newest ${count(runs.length)} of ${count(all)} runs.`));
   heed();
 }
 
 function heed() {
   submit.disabled = chosen.size !== 2;
-  hint.textContent = chosen.size === 0 || chosen.size === 2 ? "" : `${chosen.size} chosen`;
+  hint.textContent = chosen.size === 0 || chosen.size === 2 ? "" : `${chosen.size} selected`;
 }
 
 document.getElementById("compare").addEventListener("submit", (event) => {
@@ -122,7 +122,7 @@ try {
   if (runs.length === 0) {
     filter.parentElement.hidden = true;
     place.replaceChildren(element("p", {}, `There are no runs in ${answer.store} yet. `, element("code", {}, "bruit test"),
-      " and ", element("code", {}, "bruit challenge"), " make some; or look at a ", element("a", { href: "/live" }, "live simulation"), "."));
+      " and ", element("code", {}, "bruit challenge"), " create runs. You can also open a ", element("a", { href: "/live" }, "live simulation"), "."));
   } else {
     show();
   }

@@ -28,15 +28,15 @@ function possible(film, time, chosen) {
   if (chosen.length === 1) {
     const others = film.nodes.filter((name) => name !== a).join(",");
     return [
-      dead.includes(chosen[0]) ? ["Start again", `restart ${a}`] : ["Kill", `kill ${a}`],
-      frozen.includes(chosen[0]) ? ["Thaw", `resume ${a}`] : ["Freeze", `pause ${a}`],
-      ...(others === "" ? [] : [["Cut it off", `cut ${a} <-> ${others}`], ["Mend its links", `mend ${a} <-> ${others}`]]),
+      dead.includes(chosen[0]) ? ["Restart", `restart ${a}`] : ["Kill", `kill ${a}`],
+      frozen.includes(chosen[0]) ? ["Resume", `resume ${a}`] : ["Pause node", `pause ${a}`],
+      ...(others === "" ? [] : [["Isolate", `cut ${a} <-> ${others}`], ["Heal its links", `mend ${a} <-> ${others}`]]),
     ];
   }
   const isCut = cut.some((link) => chosen.every((node) => link.includes(node)));
   return [
     ["Cut the link", `cut ${a} <-> ${b}`], [`Cut ${a} → ${b}`, `cut ${a} -> ${b}`], [`Cut ${b} → ${a}`, `cut ${b} -> ${a}`],
-    ...(isCut ? [["Mend", `mend ${a} <-> ${b}`]] : []),
+    ...(isCut ? [["Heal", `mend ${a} <-> ${b}`]] : []),
   ];
 }
 
@@ -48,7 +48,7 @@ export function showPossible(place, film, time, chosen, act, done) {
   if (place.dataset.state === state) return; // so that a click finds its button while time goes on
   place.dataset.state = state;
   if (chosen.length === 0) {
-    place.replaceChildren(element("span", { className: "faint" }, "Click a node to kill it, freeze it or cut it off; a second one for the link between them."));
+    place.replaceChildren(element("span", { className: "faint" }, "Click a node to kill, pause or isolate it. Click a second node to select the link between them."));
     return;
   }
   const pressed = [...place.querySelectorAll("button")].indexOf(document.activeElement);

@@ -3,25 +3,25 @@
 import { element } from "./common.js";
 
 export const STRATEGIES = {
-  rounds: { name: "rounds", what: "waits as long as you allow, then all at once" },
-  "batched-tree": { name: "tree in batches", what: "along a tree, collected for a while at each node" },
-  tree: { name: "tree", what: "along a tree, each value at once" },
-  "reliable-flood": { name: "flood, repeated", what: "everybody tells everybody until it is acknowledged" },
-  flood: { name: "flood", what: "everybody tells everybody, once" },
+  rounds: { name: "rounds", what: "batches values for as long as the deadline allows" },
+  "batched-tree": { name: "tree in batches", what: "sends batches along a tree on a timer" },
+  tree: { name: "tree", what: "sends each value along a tree immediately" },
+  "reliable-flood": { name: "flood with retries", what: "every node sends to every node until acknowledged" },
+  flood: { name: "flood", what: "every node sends to every node once" },
 };
 export const strategyNames = Object.fromEntries(Object.entries(STRATEGIES).map(([kind, { name }]) => [kind, name]));
 
 const FIELDS = [
   ["nodes", "Nodes", { value: 25, min: 1, max: 100 }],
-  ["rate", "Operations a second", { value: 100, min: 0.1, step: "any" }],
+  ["rate", "Operations per second", { value: 100, min: 0.1, step: "any" }],
   ["latency_ms", "Latency, ms", { value: 100, min: 0, step: "any" }],
-  ["distribution", "It varies", { choices: { constant: "not at all", uniform: "from 0 to twice", exponential: "a lot" } }],
+  ["distribution", "Latency distribution", { choices: { constant: "constant", uniform: "uniform", exponential: "exponential" } }],
 ];
 const MORE = [
-  ["median_latency_ms", "Median within, ms", { value: "", min: 1, step: "any", placeholder: "any" }],
+  ["median_latency_ms", "Median budget, ms", { value: "", min: 1, step: "any", placeholder: "any" }],
   ["flush_ms", "Batch timeout, ms", { value: "", min: 1, step: "any", placeholder: "best for the deadline" }],
   ["faults", "Faults", { choices: { none: "none", partition: "partitions", chaos: "all kinds" } }],
-  ["network", "Network", { choices: { ideal: "ideal", maelstrom: "as Maelstrom's" } }],
+  ["network", "Network", { choices: { ideal: "ideal", maelstrom: "Maelstrom" } }],
   ["seconds", "Seconds of load", { value: 12, min: 0.1, max: 120, step: "any" }],
   ["seed", "Seed", { value: 1, min: 0 }],
 ];

@@ -80,8 +80,8 @@ void Engine::run_due(Time now) {
     dispatch(event, now);
     if (++events > events_at_once_most) {
       fail(
-          fmt::format("time stands still: {} events at the same instant; do nodes answer each "
-                      "other without end, on links without latency?",
+          fmt::format("virtual time cannot advance: {} events occurred at the same instant. Check "
+                      "whether nodes reply to each other forever over links without latency",
                       events_at_once_most));
     }
   }

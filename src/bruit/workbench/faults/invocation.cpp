@@ -143,7 +143,8 @@ Invocation parse_invocation(std::span<const std::string_view> words, Workload wo
   for (const std::string_view word : words) {
     const std::int32_t argument = parse_argument(word, workload);
     if (is_list && std::find(arguments.begin(), arguments.end(), argument) != arguments.end()) {
-      throw std::invalid_argument(fmt::format("key {} stands twice; expected each once", argument));
+      throw std::invalid_argument(
+          fmt::format("key {} is given twice; expected each once", argument));
     }
     arguments.push_back(argument);
   }

@@ -93,14 +93,16 @@ class ScenarioParser {
   void parse_line(Words words) {
     const Duration at = duration(words[0]);
     if (at >= bounds_.time_limit) {
-      fail(fmt::format("{} is not before the end of the load, {}", words[0],
-                       core::format_duration(bounds_.time_limit)));
+      fail(fmt::format(
+          "{} is not before the end of the load, {}. Use an earlier time, or raise --time-limit",
+          words[0], core::format_duration(bounds_.time_limit)));
     }
-    if (words.size() < 2) fail("a time alone; expected what happens then");
+    if (words.size() < 2)
+      fail("the line has only a time; expected a fault or an operation after it");
     const Words rest = words.subspan(2);
     if (words[1] == "client") return add_operation(at, rest);
     if (!scenario_.faults.empty() && at < scenario_.faults.back().at) {
-      fail(std::string(words[0]) + " is before the fault above it; times of faults do not descend");
+      fail(std::string(words[0]) + " is before the fault above it; sort the faults by time");
     }
     scenario_.faults.push_back({at, fault(words[1], rest)});
   }
@@ -116,7 +118,7 @@ class ScenarioParser {
                        bounds_.clients));
     }
     if (!operations->empty() && at < operations->back().at) {
-      fail("the operation above is later; times of operations do not descend");
+      fail("the operation above is later; sort the operations by time");
     }
     operations->push_back({.at = at, .client = client, .what = std::move(what)});
   }
@@ -207,7 +209,7 @@ class ScenarioParser {
       const auto dropped = nodes(words[2]);
       for (const std::uint32_t on : nodes(words[0])) {
         if (!partition.grudge[on].empty()) {
-          fail(fmt::format("{} stands twice on the left", bounds_.nodes[on]));
+          fail(fmt::format("{} is given twice before `drop`", bounds_.nodes[on]));
         }
         count_partition_size(dropped.size() * sizeof(std::uint32_t));
         partition.grudge[on] = dropped;
@@ -289,7 +291,7 @@ class ScenarioParser {
     if (words.size() == 4) stall.links = links(words.first(3));
     stall.duration = latency_duration(words.back());
     if (stall.duration == Duration::zero()) {
-      fail(fmt::format("{} is no time; expected a duration above zero", words.back()));
+      fail(fmt::format("{} is too short; expected a duration above zero", words.back()));
     }
     return stall;
   }
@@ -310,7 +312,8 @@ class ScenarioParser {
     }
     NthMessage message{.source = node(words[0]), .destination = node(words[2])};
     if (message.source == message.destination) {
-      fail(fmt::format("{} sends nothing to itself; expected two nodes", words[0]));
+      fail(fmt::format("{} cannot be both sender and receiver; expected two different nodes",
+                       words[0]));
     }
     if (!number(words[4], message.number) || message.number == 0) {
       fail(fmt::format("\"{}\" is not the number of a message; expected a whole number from 1 on",
@@ -341,7 +344,7 @@ class ScenarioParser {
     }
     std::sort(result.begin(), result.end());
     if (std::adjacent_find(result.begin(), result.end()) != result.end()) {
-      fail("a node stands twice in a list");
+      fail("a node is given twice in a list");
     }
     return result;
   }

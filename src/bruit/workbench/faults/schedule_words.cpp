@@ -30,7 +30,7 @@ std::vector<std::string> schedule_words(std::string_view line,
     std::string word = is_name ? std::string(part) : standard_schedule_word(part);
     const bool continues =
         !words.empty() &&
-        (word == "," || words.back().ends_with(',') ||
+        (word == "," || (words.back().ends_with(',') && !word.ends_with("->")) ||
          (!is_name && is_bare_number(words.back()) && !standard_time_unit(word).empty()));
     if (continues) {
       words.back() += word;

@@ -87,8 +87,7 @@ std::string describe(const maelstrom::ParseError& error, std::string_view line) 
   }
   if (line.starts_with("{'") || line.starts_with("{ src:")) {
     return error.text +
-           " (a printed object is no JSON; json.dumps() makes it in Python, and JSON.stringify() "
-           "in JavaScript)";
+           " (this is not JSON; use json.dumps() in Python or JSON.stringify() in JavaScript)";
   }
   const std::size_t first = line.find(R"("src")");
   if (error.kind == maelstrom::ParseError::Kind::not_json && first != std::string_view::npos &&

@@ -102,7 +102,7 @@ class MatrixParser {
     auto sorted = matrix_.regions;
     std::sort(sorted.begin(), sorted.end());
     const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
-    if (twice != sorted.end()) fail(fmt::format("the region {} stands there twice", *twice));
+    if (twice != sorted.end()) fail(fmt::format("the region {} is given twice", *twice));
   }
 
   void add_row(const std::vector<std::string>& words) {
@@ -112,8 +112,10 @@ class MatrixParser {
     }
     const std::string& name = matrix_.regions[rows_];
     if (ascii_lower(region_name(words[0])) != ascii_lower(name)) {
-      fail(fmt::format("\"{}\" begins the row; expected {}: rows stand in the order of the columns",
-                       words[0], name));
+      fail(
+          fmt::format("\"{}\" begins the row; expected {}. The first column must list the regions "
+                      "in the order of the header",
+                      words[0], name));
     }
     if (words.size() - 1 != count) {
       fail(fmt::format("{} latencies from {}; expected {}, one for each region", words.size() - 1,

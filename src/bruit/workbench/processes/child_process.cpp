@@ -88,9 +88,9 @@ std::string hint(const std::string& path, int exec_error) {
     case ENOENT: {
       std::string first;
       std::getline(std::ifstream(path), first);
-      if (!first.starts_with("#!")) return " (the loader that it was linked for is not there)";
+      if (!first.starts_with("#!")) return " (its dynamic loader does not exist)";
       const bool from_windows = first.ends_with('\r');
-      return fmt::format(" (what its first line names is not there: {}{})", excerpt(first),
+      return fmt::format(" (the interpreter in its #! line does not exist: {}{})", excerpt(first),
                          from_windows ? "; lines must not end with a carriage return" : "");
     }
     case ENOEXEC:

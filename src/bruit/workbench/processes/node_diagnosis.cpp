@@ -26,7 +26,7 @@ std::optional<HeldBack> take_held_back(NodeProcess& node, maelstrom::MessageRead
   const std::string text = node.output_without_stdin();
   const std::string line = text.substr(0, text.find('\n'));
   if (!std::holds_alternative<maelstrom::Message>(reader.read(line))) return std::nullopt;
-  return HeldBack{excerpt(line), rested ? "" : ", or does an answer take that long"};
+  return HeldBack{excerpt(line), rested ? "" : ", and that a reply does not take this long"};
 }
 
 }  // namespace
@@ -46,61 +46,60 @@ std::string explain_silence(NodeProcess& node, maelstrom::MessageReader& reader)
   node.drain_stderr();
   for (const auto& line : node.last_stderr()) {
     if (std::holds_alternative<maelstrom::Message>(reader.read(line))) {
-      return "\n  it printed a message on stderr; messages belong on stdout";
+      return "\n  it printed a message on stderr. Write messages to stdout";
     }
   }
   if (!node.begun_line().empty()) {
     return fmt::format(
-        "\n  its stdout holds the beginning of a line; expected a line break after each message, "
-        "and stdout to be flushed: {}",
+        "\n  its stdout has an incomplete line. End each message with a line break and flush "
+        "stdout. The line so far: {}",
         excerpt(node.begun_line()));
   }
   const std::uint64_t lines = node.line_count();
   const std::string others =
-      fmt::format("\n  it has printed {} so far, and none is this answer", count_of(lines, "line"));
+      fmt::format("\n  it has printed {} so far, but not this reply", count_of(lines, "line"));
   if (const std::size_t unread = node.unread_bytes(); unread > 0) {
     if (lines > 0) return others;
-    return fmt::format("\n  it has not read its stdin: {} bytes wait there{}", unread,
-                       node.child().is_computing()
-                           ? "; it is computing (does it start slowly, is the machine busy?)"
-                           : "");
+    return fmt::format(
+        "\n  it has not read its stdin: {} bytes are waiting{}", unread,
+        node.child().is_computing()
+            ? ". It is using the CPU, so it may start slowly or the machine may be busy"
+            : "");
   }
   const auto held_back = take_held_back(node, reader);
   if (!held_back) return lines > 0 ? others : "\n  it has read its stdin and printed nothing";
   return fmt::format(
-      "\n  it printed only when its stdin was closed: {}\n  is stdout flushed after each "
-      "message{}? Many languages hold output back that goes to a pipe",
+      "\n  it printed only when its stdin was closed: {}\n  Check that stdout is flushed after "
+      "each message{}. Many languages buffer output to a pipe",
       held_back->message, held_back->or_is_slow);
 }
 
 std::string explain_late_silence(NodeProcess& node, maelstrom::MessageReader& reader) {
   node.drain_stderr();
-  if (node.stdin_is_closed()) return "it has closed its stdin, and hears nothing any more";
+  if (node.stdin_is_closed()) return "it has closed its stdin, so it cannot receive messages";
   if (!node.begun_line().empty()) {
     return fmt::format(
-        "its stdout holds the beginning of a line; expected stdout to be flushed after each "
-        "message: {}",
+        "its stdout has an incomplete line. Flush stdout after each message. The line so far: {}",
         excerpt(node.begun_line()));
   }
   // One that has too much to do looks the same as one that is stuck.
   const std::string_view state =
       node.child().is_computing()
-          ? "it computes (in a loop that never ends, or is it too slow for so many messages?)"
-          : "it waits for something else (a lock, an answer that it could only get from its stdin, "
-            "or does it take its time for each message?)";
+          ? "it is using the CPU. Check for an infinite loop, or lower --rate"
+          : "it is blocked on something else. Check for a deadlock, a sleep, or a handler that "
+            "waits for a reply without reading stdin";
   if (const std::size_t unread = node.unread_bytes(); unread > 0) {
     return fmt::format("it has not read the last {} bytes of its stdin; {}", unread, state);
   }
   if (const auto held_back = take_held_back(node, reader)) {
     return fmt::format(
-        "it printed only when its stdin was closed. Is stdout flushed after each "
-        "message{}? It said then: {}",
+        "it printed only when its stdin was closed. Check that stdout is flushed after each "
+        "message{}. It then printed: {}",
         held_back->or_is_slow, held_back->message);
   }
-  return node.child().is_computing()
-             ? std::string(state)
-             : "it has read them, and printed nothing for them (does it wait for an "
-               "answer from another node, which waits as well?)";
+  return node.child().is_computing() ? std::string(state)
+                                     : "it has read the requests but printed no reply. Check "
+                                       "whether nodes are waiting for each other";
 }
 
 }  // namespace bruit::workbench

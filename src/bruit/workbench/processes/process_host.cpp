@@ -115,7 +115,7 @@ std::unique_ptr<ProcessHost::Node> ProcessHost::launch(std::uint32_t index) {
           .on_endless_line =
               [this, self](std::string_view line) {
                 fail(**self, fmt::format("printed more than {} MB without a line break; expected "
-                                         "one message a line\n  it begins: {}",
+                                         "one message per line\n  it begins: {}",
                                          NodeProcess::stdout_line_limit >> 20, excerpt(line)));
               },
           .on_stdout_closed = [this, self] { on_stdout_closed(**self); },
@@ -160,7 +160,7 @@ void ProcessHost::tell_of_silence(std::span<const std::uint64_t> unanswered) {
     if (stopped_ || node->killed || node->frozen || count == 0) continue;
     const std::string why = ++looks <= looks_max
                                 ? workbench::explain_late_silence(node->process, lines_.reader())
-                                : std::string("no reason was looked for");
+                                : std::string("the cause was not investigated");
     for (std::uint64_t i = 0; i < count; ++i) {
       context_.lapse(node->index, Lapse::silent, why, callbacks_.now());
     }
@@ -272,7 +272,7 @@ void ProcessHost::on_stdout_closed(Node& node) {
   if (node.process.child().has_ended()) {
     report_end(node);
   } else {
-    fail(node, "closed its stdout; expected that it stays open until stdin ends");
+    fail(node, "closed its stdout. A node must keep stdout open until its stdin ends");
   }
 }
 
@@ -306,7 +306,7 @@ void ProcessHost::report_end(Node& node) {
   // stdout, for example, is reported as the line that is not a message.
   node.process.drain_stdout();
   node.process.end_stdout_line();
-  end_test(node, fmt::format("{} during the test; expected that it runs until its stdin ends",
+  end_test(node, fmt::format("{} during the test. A node must run until its stdin ends",
                              node.process.child().how_it_ended()));
 }
 

@@ -316,16 +316,16 @@ std::string Deviations::describe(
         event = before ? "its disk has synced" : "its disk had synced";
         break;
       case Moment::Cause::tick:
-        event = before ? "its timer makes it act" : "its timer made it act";
+        event = before ? "its timer fires" : "its timer fired";
         break;
       case Moment::Cause::arrival:
         event = (before ? "it receives " : "it received ") + name(moment.message);
         break;
       case Moment::Cause::operation:
-        event = before ? "it hears of a client's operation" : "it heard of a client's operation";
+        event = before ? "it receives a client's request" : "it received a client's request";
         break;
       case Moment::Cause::thaw:
-        event = before ? "it thaws" : "it thawed";
+        event = before ? "it resumes" : "it resumed";
         break;
       case Moment::Cause::start:
         event = before ? "it starts" : "it started";
@@ -365,7 +365,7 @@ std::string Deviations::describe(
                                      : "at once");
             },
             [&](const NodeFreezes& freeze) {
-              return fmt::format("n{} freezes {}, for {}", freeze.moment.node,
+              return fmt::format("n{} pauses {}, for {}", freeze.moment.node,
                                  beside_moment(freeze.moment, freeze.side), text_of(freeze.lasts));
             },
             [&](const ValuePublished& value) {

@@ -100,9 +100,9 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   const Validity of_stats = impossible.empty() && !by_chance ? stats.validity() : Validity::unknown;
   result.validity = merge(merge(of_stats, validity), availability.validity);
   if (result.validity == Validity::unknown && !impossible.empty()) {
-    result.why = fmt::format("No `{}` succeeded: whoever was asked had been killed or frozen{}.",
-                             impossible.front(),
-                             test.journal_sync ? ", or could not write to its disk" : "");
+    result.why = fmt::format(
+        "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
+        impossible.front(), test.journal_sync ? ", or could not write to their disks" : "");
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :
@@ -152,7 +152,7 @@ std::string describe_failure(const SimulationResult& result) {
     const Violation& first = result.invariants.told.front();
     const std::string what = fmt::format("{}: {}", to_string(first.invariant), first.what);
     const std::uint64_t count = result.invariants.total();
-    return count == 1 ? what : fmt::format("{} violations, first of {}", count, what);
+    return count == 1 ? what : fmt::format("{} violations; the first is of {}", count, what);
   }
   return result.why;
 }
