@@ -1,0 +1,131 @@
+// A hunt tells a bug from a fault that the challenge never has.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "bruit/cli/output/hunt_report.h"
+#include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/smaller_cases.h"
+#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/report/failure_times.h"
+#include "cli/bruit_command.h"
+
+namespace bruit::cli::hunt_findings_test {
+namespace {
+
+using std::chrono::microseconds;
+using std::chrono::milliseconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using workbench::HuntCase;
+using workbench::Workload;
+
+bool is_partition(const workbench::TimedFault& timed) {
+  return std::holds_alternative<workbench::StartPartition>(timed.fault) ||
+         std::holds_alternative<workbench::StopPartition>(timed.fault);
+}
+
+void expect_within(const HuntCase& test, const workbench::TestOptions& challenge) {
+  EXPECT_EQ(test.workload, challenge.workload);
+  EXPECT_EQ(test.nodes, challenge.nodes.size());
+  EXPECT_LE(test.clients, challenge.concurrency);
+  EXPECT_EQ(test.latency, challenge.latency);
+  const auto& faults = test.scenario.faults;
+  EXPECT_TRUE(std::all_of(faults.begin(), faults.end(), is_partition));
+  EXPECT_TRUE(challenge.partition || faults.empty());
+}
+
+TEST(HuntFindings, TestsOfAChallengeStayWithinItWhenGeneratedAndShrunk) {
+  for (const char* name : {"1", "2", "3b", "3c", "3d", "4", "5a", "5c", "6b", "6c"}) {
+    SCOPED_TRACE(name);
+    const workbench::HuntPlan plan = workbench::plan_for_challenge(name, 1);
+    const workbench::TestOptions& challenge = workbench::series_of(name).back()->options;
+    bool has_faults = false;
+    for (std::uint64_t number = 0; number < 20; ++number) {
+      HuntCase test = workbench::draw_case(plan, number);
+      expect_within(test, challenge);
+      has_faults = has_faults || !test.scenario.faults.empty();
+      test.scenario.operations = std::vector<workbench::TimedOperation>(2);
+      for (const HuntCase& smaller : workbench::smaller_cases(test)) {
+        expect_within(smaller, challenge);
+      }
+    }
+    EXPECT_EQ(has_faults, challenge.partition);
+  }
+}
+
+TEST(HuntFindings, ABroadcastWithoutRetriesFailsOnlyTheChallengeWithPartitions) {
+  const Finished found =
+      BruitCommand("hunt", {"--challenge", "3c", "--strategy", "flood"}).finish();
+  EXPECT_EQ(found.code, 1);
+  EXPECT_THAT(found.out, HasSubstr("occurs with 5 nodes and a partition.\n"));
+  EXPECT_THAT(found.out, Not(HasSubstr("Maelstrom")));
+  BruitCommand calm("hunt", {"--challenge", "3B", "--strategy", "flood", "--for", "500ms"});
+  EXPECT_EQ(calm.finish().code, 0);
+}
+
+TEST(HuntFindings, AChallengeRejectsFlagsThatContradictIt) {
+  for (const auto& flag : std::vector<std::vector<std::string>>{
+           {"-w", "echo"}, {"--kinds", "loss"}, {"--node-count", "2"}}) {
+    BruitCommand hunt("hunt", {"--challenge", "3c", "--strategy", "flood", flag[0], flag[1]});
+    EXPECT_EQ(hunt.finish().code, 254) << flag[0];
+  }
+}
+
+TEST(HuntFindings, NameWhatMaelstromAndTheChallengesDoNotHave) {
+  HuntCase test{.workload = Workload::kafka, .nodes = 3, .clients = 3, .latency = milliseconds(50)};
+  test.scenario.faults = {{.at = {}, .fault = workbench::DoubleMessage{{0, 1, 1}, {}}},
+                          {.at = {}, .fault = workbench::Pause{0}},
+                          {.at = {}, .fault = workbench::Resume{0}}};
+  EXPECT_EQ(
+      describe_conditions(test),
+      "The failure needs 3 nodes, a latency of 50ms, a duplicated message and a paused node.\n"
+      "Maelstrom cannot produce a duplicated message or a paused node.\n"
+      "No kafka challenge has 3 nodes or a latency of 50ms.\n"
+      "The node may still pass its challenge. To search only within that, use --challenge "
+      "5a, 5b or 5c.\n");
+  EXPECT_EQ(describe_conditions({.workload = Workload::kafka, .nodes = 2, .clients = 4}),
+            "The failure needs 2 nodes and 2 clients per node.\n");
+}
+
+TEST(HuntFindings, NothingFoundListsTheWarnings) {
+  BruitCommand hunt("hunt", {"--challenge", "3a", "--bin", bad_node("repeats-values"), "--for",
+                             "2s", "--jobs", "2"});
+  const Finished hunted = hunt.finish();
+  EXPECT_EQ(hunted.code, 0) << hunted.out << hunted.err;
+  EXPECT_THAT(hunted.out, testing::ContainsRegex("Add --strict[^\n]*\n  in [0-9]+ runs?: "));
+}
+
+TEST(HuntFindings, KindsAcceptTheWordsOfFaults) {
+  using workbench::HuntFault;
+  using workbench::parse_hunt_fault;
+  EXPECT_EQ(parse_hunt_fault("Duplicate"), HuntFault::doubled);
+  EXPECT_EQ(parse_hunt_fault(" pause"), HuntFault::freeze);
+  EXPECT_EQ(parse_hunt_fault("reorder"), HuntFault::order);
+  EXPECT_EQ(parse_hunt_fault("partition"), HuntFault::cut);
+  EXPECT_EQ(parse_hunt_fault("drift"), std::nullopt);
+}
+
+TEST(HuntFindings, TheStoryFollowsTheOperationsThatTheVerdictNames) {
+  workbench::report::RunRecord record;
+  record.results = workbench::parse_edn(
+      R"({:workload {:errors (#jepsen.history.Op{:time 7000})}
+          :verdict {:why ["n1 acknowledged it at 0.523 s; n0 at 14.100 s did not list it."]}})");
+  EXPECT_THAT(workbench::report::failure_times(record, 3),
+              ElementsAre(microseconds(523'500), microseconds(14'100'500)));
+  record.results = workbench::parse_edn("{:workload {:errors (#jepsen.history.Op{:time 7000})}}");
+  EXPECT_THAT(workbench::report::failure_times(record, 3), ElementsAre(microseconds(7)));
+  record.history.ops.resize(2);
+  record.history.ops[1].time = milliseconds(9);
+  record.why = "T1 = index 1, process 0";
+  EXPECT_THAT(workbench::report::failure_times(record, 3), ElementsAre(milliseconds(9)));
+}
+
+}  // namespace
+}  // namespace bruit::cli::hunt_findings_test
