@@ -34,7 +34,8 @@ if [[ ! -e $prefix/lib/libboost_json.a ]]; then
   write_stub z libz.1.dylib
   write_stub sqlite3 libsqlite3.dylib
   echo '#include <boost/json/src.hpp>' > "$work/boost_json.cpp"
-  "$prefix/bin/c++" -std=c++20 -O0 -g0 -isystem "$prefix/include" -c "$work/boost_json.cpp" -o "$work/boost_json.o"
+  "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
+    -c "$work/boost_json.cpp" -o "$work/boost_json.o"
   "$prefix/bin/ar" rcs "$prefix/lib/libboost_json.a" "$work/boost_json.o"
 fi
 

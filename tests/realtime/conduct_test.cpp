@@ -2,11 +2,13 @@
 // The nodes are scripts in tests/cli/bad_nodes/.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <signal.h>
 
 #include <fstream>
 #include <map>
 #include <memory>
 
+#include "bruit/platform/processes.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::conduct_test {
@@ -95,13 +97,19 @@ TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
   EXPECT_THAT(finished.err, HasSubstr("note: n0 left 1 process behind; the "
                                       "first: process "));
   EXPECT_THAT(finished.err, HasSubstr(", `sleep 1000`; Maelstrom would not end it"));
-  EXPECT_THAT(finished.err, HasSubstr(", `sleep 2000`; Maelstrom would not end it"));
+  // The second process is a daemon, which only a platform that adopts orphans can find.
+  EXPECT_EQ(finished.err.find(", `sleep 2000`; Maelstrom would not end it") != std::string::npos,
+            platform::can_adopt_orphans());
   std::ifstream in(path);
   pid_t process = 0;
   int count = 0;
   while (in >> process) {
     ++count;
-    EXPECT_FALSE(runs(process)) << process;
+    if (count == 2 && !platform::can_adopt_orphans()) {
+      ::kill(process, SIGKILL);
+    } else {
+      EXPECT_FALSE(runs(process)) << process;
+    }
   }
   EXPECT_EQ(count, 2);
 }

@@ -23,6 +23,7 @@ void die_with_parent();
 // Sets whether the caller becomes the parent of its orphaned descendants, and returns the previous
 // setting. The POSIX implementation does nothing and returns false.
 bool adopt_orphans(bool adopt);
+bool can_adopt_orphans();
 
 // Returns the children of `process` cheaply, adopted ones included. The POSIX implementation, which
 // adopts no process, returns none.

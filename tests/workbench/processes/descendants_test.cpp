@@ -69,7 +69,7 @@ TEST(Descendants, AreChildrenAndTheirChildren) {
 
 TEST(Descendants, StayInSightWhenTheirParentEndsWhileOrphansAreAdopted) {
   const AdoptOrphans adopt;
-  if (!platform::adopt_orphans(true)) GTEST_SKIP() << "this platform adopts no orphans";
+  if (!platform::can_adopt_orphans()) GTEST_SKIP() << "this platform adopts no orphans";
   const Grandchild pipe;
   const pid_t child = ::fork();
   if (child == 0) {

@@ -10,6 +10,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "bruit/platform/processes.h"
+
 namespace bruit::workbench::process_jobs_test {
 namespace {
 
@@ -156,6 +158,10 @@ TEST_F(ProcessJobsTest, LeaveNoProcessBehindWhenTheyAreCancelled) {
   while (!(std::ifstream(file) >> sleeper)) jobs.wait(std::chrono::milliseconds(10));
   ASSERT_EQ(::kill(sleeper, 0), 0);
   jobs.cancel();
+  // Without adoption, it is the init process that reaps the sleeper.
+  for (int i = 0; i < 2000 && !platform::can_adopt_orphans() && ::kill(sleeper, 0) == 0; ++i) {
+    ::usleep(10'000);
+  }
   EXPECT_NE(::kill(sleeper, 0), 0);
 }
 

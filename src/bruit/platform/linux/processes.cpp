@@ -51,6 +51,8 @@ bool adopt_orphans(bool adopt) {
   return before != 0;
 }
 
+bool can_adopt_orphans() { return true; }
+
 std::vector<pid_t> children_of(pid_t process) {
   std::vector<pid_t> children;
   for (const std::filesystem::path& thread : entries_of(proc_directory(process) + "/task")) {

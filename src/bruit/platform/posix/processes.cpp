@@ -79,6 +79,8 @@ void die_with_parent() {}
 
 bool adopt_orphans(bool /*adopt*/) { return false; }
 
+bool can_adopt_orphans() { return false; }
+
 std::vector<pid_t> children_of(pid_t /*process*/) { return {}; }
 
 std::vector<ProcessEntry> list_processes() {

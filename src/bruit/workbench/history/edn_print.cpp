@@ -41,7 +41,7 @@ void append_string(std::string& out, std::string_view text) {
         out += "\\f";
         break;
       default:
-        if (c >= '\0' && c < ' ') {
+        if (static_cast<unsigned char>(c) < ' ') {
           out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
         } else {
           out += c;

@@ -57,6 +57,15 @@ std::size_t ProcessJobs::undisturbed_width() const {
 // A test that is killed cannot end what its nodes have left to itself. Each that is ended here may
 // leave others.
 void ProcessJobs::cancel() {
+  // Without adoption, a process outside its node's group can be found only while its parent lives.
+  if (!platform::can_adopt_orphans() && !running_.empty()) {
+    for (const auto& [ticket, job] : running_) job.process.signal(SIGSTOP);
+    for (const Descendant& each : descendants_of(::getpid())) {
+      if (each.pid == each.ancestor || !is_job(each.ancestor)) continue;
+      ::kill(-each.pid, SIGKILL);
+      ::kill(each.pid, SIGKILL);
+    }
+  }
   while (!running_.empty()) end_job(running_.begin()->first);
   for (bool any = true; any;) {
     any = false;
@@ -102,6 +111,11 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
                                test.time_limit + test.recovery + timeout,
                                {}});
   guardian_.watch(running_.at(ticket).process.pid());
+}
+
+bool ProcessJobs::is_job(pid_t process) const {
+  return std::any_of(running_.begin(), running_.end(),
+                     [&](const auto& entry) { return entry.second.process.pid() == process; });
 }
 
 void ProcessJobs::end_job(std::uint64_t ticket) {

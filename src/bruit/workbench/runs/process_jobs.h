@@ -53,6 +53,7 @@ class ProcessJobs final : public TestJobs {
     std::string said;  // on stderr
   };
   TestOutcome outcome_of(Job& job);
+  bool is_job(pid_t process) const;
   void end_job(std::uint64_t ticket);
 
   ProcessJobOptions options_;
