@@ -2,8 +2,8 @@
 add_compile_options($<$<CONFIG:Release>:-O1>)
 
 # What the command shares with the node programs and the tests: flags and their parsers.
-set(shared flags/command_help.cpp flags/duration_option.cpp flags/every_option.cpp flags/number_check.cpp flags/storage_flags.cpp flags/strategy_flags.cpp
-    output/help_formatter.cpp output/terminal.cpp node_program.cpp)
+set(shared flags/command_help.cpp flags/duration_option.cpp flags/every_option.cpp flags/number_check.cpp flags/size_option.cpp
+    flags/storage_flags.cpp flags/strategy_flags.cpp output/help_formatter.cpp output/terminal.cpp node_program.cpp)
 list(TRANSFORM shared PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
 
 # The subcommands, apart from main, so that tests can link them. First, since ninja keeps this order.

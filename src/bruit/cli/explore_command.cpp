@@ -24,6 +24,7 @@
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/shard_flag.h"
 #include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/flags/strategy_flags.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -107,9 +108,10 @@ struct ExploreCommand {
                         "Inject faults only within this time of a published value or of the start "
                         "or end of another fault");
     add_expectations_to(app, expectations);
-    app.add_option("--expect-messages", messages_most,
-                   "Fail if the nodes exchange more than N messages in one run. Default: 40 per "
-                   "link and direction, and more with faults; see docs/explorer.md")
+    app.add_option(
+           "--expect-messages", messages_most,
+           "Fail if the nodes exchange more than N messages in one run. Default: 40 per "
+           "link and direction, more with faults, and no limit for rounds; see docs/explorer.md")
         ->check(whole_number());
     app.add_option("--jobs", jobs, "Use N threads")
         ->check(whole_number(1, 4096))
@@ -197,19 +199,25 @@ struct ExploreCommand {
     using workbench::Invariant;
     std::vector<std::string> words{"bruit", "sim"};
     for (const char* name :
-         {"--strategy", "--flush-interval", "--fan-out", "--retry-first", "--retry-longest",
-          "--queue-limit", "--journal", "--sync", "--through-codec", "--expect-convergence",
-          "--expect-component-progress", "--failover-grace", "--expect-silence",
-          "--expect-pending"}) {
+         {"--strategy", "--flush-interval", "--expect-idle-rate", "--retry-first",
+          "--retry-longest", "--queue-limit", "--journal", "--sync", "--through-codec",
+          "--expect-convergence", "--expect-component-progress", "--failover-grace",
+          "--expect-silence", "--expect-pending"}) {
       for (std::string& word : words_of(*app.get_option(name))) words.push_back(std::move(word));
     }
     if (options.strategy.kind == core::StrategyKind::rounds) {
+      for (const std::string_view name : rounds_flags) {
+        const auto given = words_of(*app.get_option(std::string(name)));
+        words.insert(words.end(), given.begin(), given.end());
+      }
+      const std::chrono::duration<double> recovery = options.test.recovery;
+      words.insert(words.end(), {"--recovery", fmt::format("{}", recovery.count())});
       const core::Budget& budget = options.strategy.rounds.budget;
       words.insert(words.end(), {"--max-latency", core::format_duration(budget.worst),
                                  "--median-latency", core::format_duration(budget.median)});
     }
     // Limits that the explorer has chosen.
-    if (what.starts_with(to_string(Invariant::bounds))) {
+    if (what.starts_with(to_string(Invariant::bounds)) && options.expectations.messages) {
       words.insert(words.end(),
                    {"--expect-messages", std::to_string(*options.expectations.messages)});
     }
@@ -352,6 +360,10 @@ struct ExploreCommand {
            exploration.failing(), exploration.runs(), exploration.auxiliary_runs, seconds,
            static_cast<double>(exploration.runs() + exploration.auxiliary_runs) / seconds,
            in_words(exploration.end), exploration_table(exploration));
+    if (chosen.simulation.has_sweep()) {
+      say_to(out, "\n{} of {} runs needed the sweep to converge\n", exploration.needed_sweep(),
+             exploration.runs());
+    }
     for (const auto& summary : exploration.placements) {
       for (const auto& [kind, runs, first] : summary.failures) {
         const FoundPattern found = describe(chosen, summary.placement, first);

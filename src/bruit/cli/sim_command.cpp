@@ -108,6 +108,12 @@ struct SimCommand {
       fmt::print("{} violations of: {}\n", summary.violations_of[i],
                  workbench::to_string(static_cast<workbench::Invariant>(i)));
     }
+    if (summary.extended_runs > 0) {
+      fmt::print(
+          "{} had not converged after the recovery time, and waited for the sweep; "
+          "--expect-convergence sets a limit\n",
+          workbench::count_of(summary.extended_runs, "run"));
+    }
     print_failed(summary, results);
     if (summary.unknown > 0) fmt::print("\ninconclusive:\n");
     for (const auto& silence : summary.silences) {

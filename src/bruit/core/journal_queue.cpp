@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
+#include "bruit/core/retention.h"
 
 namespace bruit::core {
 namespace {
@@ -21,30 +22,70 @@ void move_to_end(std::vector<Entry>& from, std::vector<Entry>& to) {
 }  // namespace
 
 void JournalQueue::take(Outbox& outbox, Time now) {
-  if (!outbox.learned.empty() && !learned_due_) learned_due_ = now + learned_wait;
+  if (!outbox.learned.empty() || !outbox.gaps.empty() || outbox.checkpoint_due) {
+    request_write(now + learned_wait);
+  }
+  for (std::size_t i = 0; i < outbox.learned.size(); ++i) {
+    born_.push_back(i < outbox.learned_ages.size() ? now - outbox.learned_ages[i] : now);
+    learned_bytes_ += outbox.learned[i].value.bytes().size() + Retention::entry_overhead;
+  }
+  if (learned_bytes_ > learned_bytes_max) request_write(now);
+  for (const Gap& gap : outbox.gaps) {
+    // A driver may pass an outbox again before it clears it.
+    const Gap stored{.origin = gap.origin, .first = gap.first, .end = gap.end};
+    if (std::ranges::find(gaps_, stored) == gaps_.end()) gaps_.push_back(stored);
+  }
   move_to_end(outbox.own, own_);
   move_to_end(outbox.learned, learned_);
+  outbox.learned_ages.clear();
+  outbox.checkpoint_due = false;
 }
 
+void JournalQueue::request_write(Time due) { due_ = std::min(due_.value_or(due), due); }
+
 std::optional<Time> JournalQueue::next() const {
-  if (writing_ || (own_.empty() && learned_.empty())) return std::nullopt;
-  const Time wanted = own_.empty() ? *learned_due_ : Time::min();
-  return std::max(wanted, retry_at_.value_or(Time::min()));
+  if (writing_) return std::nullopt;
+  const std::optional<Time> wanted = own_.empty() ? due_ : Time::min();
+  if (!wanted) return std::nullopt;
+  return std::max(*wanted, retry_at_.value_or(Time::min()));
+}
+
+bool JournalQueue::is_due(Time now) const {
+  const auto due = next();
+  return due && *due <= now;
+}
+
+JournalQueue::Batch& JournalQueue::start_batch() {
+  Batch& batch = writing_.emplace(Batch{.entries = std::exchange(own_, {}), .own = 0});
+  batch.own = batch.entries.size();
+  move_to_end(learned_, batch.entries);
+  learned_bytes_ = 0;
+  due_.reset();
+  return batch;
 }
 
 const JournalQueue::Batch* JournalQueue::begin(Time now) {
-  const auto due = next();
-  if (!due || *due > now) return nullptr;
-  writing_.emplace(Batch{.entries = std::exchange(own_, {}), .own = 0});
-  writing_->own = writing_->entries.size();
-  move_to_end(learned_, writing_->entries);
-  learned_due_.reset();
-  return &*writing_;
+  if (!is_due(now)) return nullptr;
+  gaps_.clear();
+  if (!own_.empty() || !learned_.empty()) return &start_batch();
+  due_.reset();
+  return nullptr;
+}
+
+const JournalQueue::Batch* JournalQueue::begin(Time now, Strategy& strategy) {
+  if (!is_due(now)) return nullptr;
+  Batch& batch = start_batch();
+  batch.checkpoint = strategy.begin_checkpoint(now);
+  batch.ages.resize(batch.own);
+  for (const Time born : born_) batch.ages.push_back(now - born);
+  batch.gaps = std::exchange(gaps_, {});
+  return &batch;
 }
 
 std::size_t JournalQueue::written() {
   BRUIT_CHECK(writing_.has_value());
   retry_at_.reset();
+  born_.erase(born_.begin(), born_.end() - std::ssize(learned_));
   return std::exchange(writing_, std::nullopt)->own;
 }
 
@@ -52,11 +93,12 @@ void JournalQueue::failed(Time now) {
   BRUIT_CHECK(writing_.has_value());
   std::vector<Entry> again = std::move(writing_->entries);
   again.erase(again.begin(), again.begin() + static_cast<std::ptrdiff_t>(writing_->own));
-  writing_.reset();
   own_.clear();
   move_to_end(learned_, again);
   learned_ = std::move(again);
-  if (!learned_.empty()) learned_due_ = now;
+  gaps_.insert(gaps_.begin(), writing_->gaps.begin(), writing_->gaps.end());
+  if (!learned_.empty() || writing_->checkpoint) request_write(now);
+  writing_.reset();
   retry_at_ = now + retry_after;
 }
 

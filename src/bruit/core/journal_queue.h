@@ -14,6 +14,11 @@
 //     missing cannot be numbered. What came from peers stays, and is tried again.
 // J4  After a failure clients are refused for a moment, so that a full disk is not asked again for
 //     each of them.
+// J5  Gaps and a due checkpoint wait like learned entries. Learned entries are written at once when
+//     they exceed learned_bytes_max, so a catch-up does not pile up in memory.
+//
+// A driver that sets StrategyOptions::journal_state calls begin(now, strategy) instead, stores the
+// whole batch, and calls strategy.confirm_checkpoint() before confirm().
 #pragma once
 
 #include <chrono>
@@ -33,14 +38,24 @@ class JournalQueue {
   static constexpr Duration learned_wait = std::chrono::milliseconds(500);
   // From a failure to the next attempt. Guess: as soon as people notice.
   static constexpr Duration retry_after = std::chrono::seconds(1);
+  // Counted as in Retention::bytes_max.
+  static constexpr std::size_t learned_bytes_max = std::size_t{256} << 10;
 
   struct Batch {
     std::vector<Entry> entries;
     std::size_t own = 0;  // so many of them, the first ones, are of this node's clients
+
+    // Only begin(now, strategy) fills the remaining fields.
+    std::optional<Checkpoint> checkpoint{};
+    std::vector<Duration> ages{};  // of `entries`, by index
+    std::vector<Gap> gaps{};       // reported since the last durable batch; positions are zero
   };
 
-  // Takes out of `outbox` what is for the journal.
+  // Takes out of `outbox` what is for the journal. Deliveries and gaps stay in it.
   void take(Outbox& outbox, Time now);
+  // Makes begin(now, strategy) return a batch at `due` or earlier, even one without entries. A
+  // driver calls it when it has state of its own to store, and before it shuts down.
+  void request_write(Time due);
 
   // Whether a client's value can be taken; if not, the last write has just failed.
   bool accepts(Time now) const { return !retry_at_ || *retry_at_ <= now; }
@@ -48,6 +63,8 @@ class JournalQueue {
   // What is to be written now, as one transaction; null if there is nothing, or if it is not yet
   // time, or if the last one is still being written. Valid until written() or failed().
   const Batch* begin(Time now);
+  // Also takes the strategy's checkpoint. The batch may have no entries.
+  const Batch* begin(Time now, Strategy& strategy);
   // When begin() has something; nothing if that depends on a call. Time::min() is at once: compare
   // it with the time, and subtract nothing from it.
   std::optional<Time> next() const;
@@ -62,9 +79,15 @@ class JournalQueue {
   std::size_t size() const;
 
  private:
+  bool is_due(Time now) const;
+  Batch& start_batch();
+
   std::vector<Entry> own_;
   std::vector<Entry> learned_;
-  std::optional<Time> learned_due_;  // set if there is any
+  std::vector<Time> born_;  // of the learned entries in `writing_`, then of those in `learned_`
+  std::size_t learned_bytes_ = 0;
+  std::vector<Gap> gaps_;
+  std::optional<Time> due_;  // set if anything but `own_` waits
   std::optional<Batch> writing_;
   std::optional<Time> retry_at_;  // set from a failure to a success
 };

@@ -123,7 +123,7 @@ workbench::SimulationOptions options_of(const Simulation& simulation, std::uint6
   if (!simulation.schedule.empty()) test.scenario = read_schedule(simulation.schedule, test);
   // Nodes of other people may gossip for ever.
   options.expectations.silence = simulation.expect.silence.value_or(Duration::max());
-  options.expectations.idle_rate = 0;
+  options.runs_strategy = false;
   options.expectations.messages = simulation.expect.messages;
   options.host = [program = simulation.program, node = simulation.node](
                      const workbench::SimulationOptions& run, workbench::HostContext& context) {

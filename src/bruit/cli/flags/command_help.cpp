@@ -122,12 +122,15 @@ constexpr std::array<NamedFlags, 9> flag_topics{{
     {"Load",
      "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
      "--max-writes-per-key --only-operations --values"},
-    {"Network", "--latency --latency-dist --latency-matrix --regions --region-latency --network"},
+    {"Network",
+     "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
+     "--network"},
     {"Faults",
      "--nemesis --nemesis-shape --nemesis-interval --faults --schedule --recovery --reach"},
     {"Checks", "--consistency-models --availability --strict --failover-grace"},
     {"Built-in strategies",
-     "--strategy --max-latency --median-latency --latency-hint --fan-out --flush-interval "
+     "--strategy --max-latency --median-latency --latency-hint --fan-out --latency-hint "
+     "--sweep-interval --retain-for --retain-bytes --horizon --unreplicated-bytes --flush-interval "
      "--retry-first --retry-longest --queue-limit --log-limit --journal --sync --through-codec"},
     {"Execution",
      "--seed --seeds --jobs --test-count --shard --parts --sample --limit --keep-going "

@@ -22,6 +22,7 @@
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::cli {
 namespace {
@@ -168,8 +169,12 @@ void add_expectations_to(CLI::App& app, workbench::Expectations& expectations) {
       app, "--failover-grace", expectations.failover_grace,
       "Suspend the --expect-component-progress check for this long after connectivity changes");
   add_duration_option(app, "--expect-silence", expectations.silence,
-                      "Fail unless an idle cluster becomes quiescent within this time. Strategies "
-                      "with a large latency budget get more time");
+                      "Count the cluster as idle this long after the last value or fault; longer "
+                      "for strategies whose values may take long");
+  app.add_option("--expect-idle-rate", expectations.idle_rate,
+                 "Fail if idle nodes send more messages per node and second than this. Default: "
+                 "two per --sweep-interval for rounds, otherwise none")
+      ->check(decimal_number(Bound::from, 0, 1'000'000));
   app.add_option("--expect-pending", expectations.pending,
                  "Fail if a node ever holds more than N unacknowledged values")
       ->check(whole_number());
@@ -177,6 +182,10 @@ void add_expectations_to(CLI::App& app, workbench::Expectations& expectations) {
 
 void FaultFlags::add_to(CLI::App& app) {
   add_network_to(app);
+  app.add_option("--latency-replay", latency_replay_,
+                 "Replay the message delays in this CSV file by send time, on the ideal network; "
+                 "see docs/simulator.md")
+      ->type_name("FILE");
   add_duration_option(app, "--start-spread", start_spread_,
                       "Start the nodes at random times within this interval",
                       workbench::Duration::zero());
@@ -185,9 +194,9 @@ void FaultFlags::add_to(CLI::App& app) {
       app, "--expect-propagation", expectations_.budget,
       "Fail if, without faults, an acknowledged value takes longer than this to reach every node");
   add_expectations_to(app, expectations_);
-  app.add_option(
-         "--expect-check-ups", expectations_.check_ups,
-         "Fail if nodes send more than N liveness probes each, on average, after two idle minutes")
+  app.add_option("--expect-check-ups", expectations_.check_ups,
+                 "Allow idle nodes N messages each beyond --expect-idle-rate; with a rate of 0, "
+                 "only after two idle minutes")
       ->check(whole_number())
       ->capture_default_str();
   app.add_option("--expect-messages", expectations_.messages,
@@ -228,6 +237,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   options.region_latency = std::chrono::duration_cast<workbench::Duration>(
       std::chrono::duration<double, std::milli>(region_latency_ms_));
   if (!latency_matrix_.empty()) read_latency_matrix(options);
+  if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
   check_nodes(options, nodes);
   if (nodes == Nodes::programs) options.faults.drift = options.faults.disk = false;  // of chaos
@@ -270,6 +280,22 @@ void FaultFlags::read_schedule(workbench::TestOptions& options) const {
   } catch (const workbench::ScenarioError& error) {
     throw CLI::ValidationError("--schedule", schedule_ + ": " + error.what());
   }
+}
+
+void FaultFlags::read_latency_replay(workbench::TestOptions& options) const {
+  if (regions_ > 1 || !latency_matrix_.empty()) {
+    throw CLI::ValidationError("--latency-replay",
+                               "replaces --regions and --latency-matrix; give only one of them");
+  }
+  const std::string text = read_file("--latency-replay", latency_replay_, latency_replay_limit);
+  try {
+    options.latency_replay = std::make_shared<const workbench::LatencyReplay>(
+        workbench::parse_latency_replay(text, options.nodes));
+  } catch (const std::invalid_argument& error) {
+    throw CLI::ValidationError("--latency-replay", latency_replay_ + ": " + error.what());
+  }
+  // Recorded delays already include the time that a message waited for its receiver.
+  options.network = workbench::NetworkModel::ideal;
 }
 
 void FaultFlags::read_latency_matrix(workbench::TestOptions& options) const {

@@ -34,6 +34,7 @@ class FaultFlags {
 
  private:
   void read_latency_matrix(workbench::TestOptions& options) const;
+  void read_latency_replay(workbench::TestOptions& options) const;
   void read_schedule(workbench::TestOptions& options) const;
   void check_nodes(const workbench::TestOptions& options, Nodes nodes) const;
 
@@ -42,6 +43,7 @@ class FaultFlags {
   std::uint32_t regions_ = 1;
   double region_latency_ms_ = 0;
   std::string latency_matrix_;
+  std::string latency_replay_;
   workbench::Duration start_spread_{};
   workbench::Expectations expectations_;
 };

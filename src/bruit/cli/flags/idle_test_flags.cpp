@@ -51,6 +51,10 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
       !test.faults.reorder) {
     return "--latency-matrix defines the latencies; give only one of them";
   }
+  if (test.latency_replay != nullptr &&
+      (is("--network") || (is("--latency", "--latency-dist") && !may_change_latency))) {
+    return "--latency-replay sets the delays and the network; give only one of them";
+  }
   if (is("--nemesis-shape") && !test.partition) {
     return "there is no partition. Add --nemesis partition";
   }

@@ -14,6 +14,7 @@ struct InputLimit {
 };
 inline constexpr InputLimit schedule_limit{.kind = "a schedule", .mebibytes = 64};
 inline constexpr InputLimit latency_matrix_limit{.kind = "a latency matrix", .mebibytes = 32};
+inline constexpr InputLimit latency_replay_limit{.kind = "a list of delays", .mebibytes = 64};
 inline constexpr InputLimit node_list_limit{.kind = "a node list", .mebibytes = 16};
 inline constexpr InputLimit sweep_part_limit{.kind = "a sweep part", .mebibytes = 512};
 

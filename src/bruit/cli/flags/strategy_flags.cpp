@@ -5,6 +5,7 @@
 
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
+#include <algorithm>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/number_check.h"
+#include "bruit/cli/flags/size_option.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/core/strategies/rounds/planner.h"
@@ -52,6 +54,33 @@ std::string strategy_help() {
   return help;
 }
 
+void add_retention_options(CLI::App& app, core::RoundsOptions& options) {
+  core::Retention& retention = options.retention;
+  add_duration_option(app, "--retain-for", retention.age_max,
+                      "Drop values from the log at this age; a node that lacks them gets a "
+                      "gap (rounds)",
+                      core::Duration::zero())
+      ->default_str("no limit");
+  add_size_option(app, "--retain-bytes", retention.bytes_max,
+                  "Drop the oldest values when the log exceeds this size; each value "
+                  "counts 64 bytes extra (rounds)");
+  add_duration_option(app, "--horizon", retention.horizon,
+                      "Drop every value at this age, and forget finished runs of nodes; "
+                      "must be the same on all nodes (rounds)",
+                      core::Retention::shortest_horizon)
+      ->default_str("no limit");
+  add_size_option(app, "--unreplicated-bytes", options.unreplicated_bytes_max,
+                  "Refuse broadcasts while this much of a node's own values is not "
+                  "confirmed by another node (rounds)");
+}
+
+void check_duration(const char* flag, core::Duration duration, core::Duration max) {
+  if (duration <= max) return;
+  throw CLI::ValidationError(flag, core::format_duration(duration) +
+                                       " is too long; expected at most " +
+                                       core::format_duration(max));
+}
+
 }  // namespace
 
 void add_strategy_options(CLI::App& app, core::StrategyOptions& options) {
@@ -78,6 +107,13 @@ void add_strategy_options(CLI::App& app, core::StrategyOptions& options) {
   app.add_option("--fan-out", options.rounds.fan_out, "Limit each node to N children (rounds)")
       ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
       ->default_str("no limit");
+  add_duration_option(app, "--latency-hint", options.rounds.latency_hint,
+                      "Assume this one-way latency until a node has measured it (rounds)",
+                      core::Duration::zero());
+  add_duration_option(app, "--sweep-interval", options.rounds.sweep_interval,
+                      "Compare each node's log with that of the next member this often (rounds)",
+                      std::chrono::milliseconds(1));
+  add_retention_options(app, options.rounds);
   add_duration_option(
       app, "--retry-first", options.retry.first,
       "Retransmit a message that is not acknowledged within this time (not flood or rounds)");
@@ -96,12 +132,17 @@ void check_strategy_options(const CLI::App& app, const core::StrategyOptions& op
       {"--flush-interval", options.flush_interval},
       {"--max-latency", options.rounds.budget.worst},
       {"--median-latency", options.rounds.budget.median},
+      {"--latency-hint", options.rounds.latency_hint},
+      {"--sweep-interval", options.rounds.sweep_interval},
       {"--retry-longest", options.retry.longest}};
   for (const auto& [name, duration] : durations) {
-    if (duration <= core::longest_option) continue;
-    throw CLI::ValidationError(name, core::format_duration(duration) +
-                                         " is too long; expected at most " +
-                                         core::format_duration(core::longest_option));
+    check_duration(name, duration, core::longest_option);
+  }
+  const core::Retention& retention = options.rounds.retention;
+  for (const auto& [name, duration] :
+       {std::pair{"--retain-for", retention.age_max}, {"--horizon", retention.horizon}}) {
+    if (duration != core::Retention::forever)
+      check_duration(name, duration, core::Retention::longest);
   }
   if (options.retry.longest < options.retry.first) {
     throw CLI::ValidationError("--retry-longest", "must not be shorter than --retry-first");
@@ -125,7 +166,8 @@ void warn_of_budget(const core::StrategyOptions& options, const workbench::TestO
 bool strategy_uses(core::StrategyKind kind, std::string_view flag) {
   using core::StrategyKind;
   if (flag == "--flush-interval") return kind == StrategyKind::batched_tree;
-  if (flag == "--max-latency" || flag == "--median-latency" || flag == "--fan-out") {
+  if (flag == "--max-latency" || flag == "--median-latency" ||
+      std::find(rounds_flags.begin(), rounds_flags.end(), flag) != rounds_flags.end()) {
     return kind == StrategyKind::rounds;
   }
   if (flag == "--retry-first" || flag == "--retry-longest" || flag == "--queue-limit") {

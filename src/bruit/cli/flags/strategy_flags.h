@@ -2,6 +2,7 @@
 #pragma once
 
 #include <CLI/App.hpp>
+#include <array>
 #include <string_view>
 
 #include "bruit/cli/flags/idle_flag.h"
@@ -9,6 +10,11 @@
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::cli {
+
+// The flags that only `rounds` uses, apart from its latency budget.
+inline constexpr std::array<std::string_view, 7> rounds_flags{
+    "--fan-out",      "--latency-hint", "--sweep-interval",    "--retain-for",
+    "--retain-bytes", "--horizon",      "--unreplicated-bytes"};
 
 // Adds the flags; what `options` holds already are the defaults shown in the help. `options`
 // outlives the parse.

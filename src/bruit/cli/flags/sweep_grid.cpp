@@ -25,12 +25,12 @@ namespace {
 
 // A sweep has --seeds instead of a seed, and one workload. What is in a file the parts of a sweep
 // on many machines need not agree about. Of nodes only the number matters.
-constexpr std::array<std::string_view, 17> not_swept{
+constexpr std::array<std::string_view, 18> not_swept{
     "--help",       "--seed",           "--schedule",           "--latency-matrix",
     "--workload",   "--max-txn-length", "--max-writes-per-key", "--consistency-models",
     "--key-count",  "--node",           "--only-operations",    "--nodes",
     "--nodes-file", "--strict",         "--log-net-send",       "--log-net-recv",
-    "--log-stderr"};
+    "--log-stderr", "--latency-replay"};
 
 constexpr const char* faults_description =
     "Inject these faults: none, or faults joined by + such as loss=0.05+kill; see bruit sim --help";

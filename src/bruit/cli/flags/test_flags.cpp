@@ -245,9 +245,11 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0.001, longest_seconds))
       ->default_str("10");
-  app.add_option("--recovery", recovery_seconds_,
-                 "Wait this long between the last fault and the final reads (a bare number is in "
-                 "seconds). Strategies with a large latency budget get more time")
+  app.add_option(
+         "--recovery", recovery_seconds_,
+         "Wait this long between the last fault and the final reads (a bare number is in "
+         "seconds). Strategies with a large latency budget get more time, and rounds may wait "
+         "for its sweep")
       ->transform(optional_unit(std::chrono::seconds(1)))
       ->check(decimal_number(Bound::from, 0, longest_seconds))
       ->default_str("10");

@@ -74,6 +74,9 @@ json::object placement_json(const workbench::ExploreOptions& options,
       {"failures", std::move(failures)},
       {"died_runs", summary.died_runs},
       {"died", summary.died},
+      {"gaps", summary.gaps},
+      {"needed_sweep", summary.needed_sweep},
+      {"first_needed_sweep", sentences_of(options, summary.placement, summary.first_needed_sweep)},
       {"worst_recovery", summary.worst_recovery
                              ? json::value(workbench::milliseconds_of(*summary.worst_recovery))
                              : json::value(nullptr)},
@@ -223,17 +226,23 @@ json::object exploration_json(const workbench::ExploreOptions& options,
   json::object chosen;
   for (const char* name :
        {"strategy", "max_latency", "median_latency", "fan_out", "flush_interval", "retry_first",
-        "retry_longest", "queue_limit", "node_count", "latency"}) {
+        "retry_longest", "queue_limit", "node_count", "latency", "latency_hint", "sweep_interval",
+        "retain_for", "retain_bytes", "horizon", "unreplicated_bytes", "journal_sync"}) {
     chosen[name] = cluster[name];
   }
   chosen["deviations"] = options.deviations;
   chosen["kinds"] = kinds_text(options.kinds);
   if (options.sample) chosen["sample"] = *options.sample;
   chosen["shard"] = fmt::format("{}/{}", options.shard.index, options.shard.count);
-  return {{"options", std::move(chosen)},     {"end", name_of(exploration.end)},
-          {"runs", exploration.runs()},       {"auxiliary_runs", exploration.auxiliary_runs},
-          {"failing", exploration.failing()}, {"placements", std::move(placements)},
-          {"smallest", std::move(smallest)},  {"wall_seconds", wall_seconds}};
+  return {{"options", std::move(chosen)},
+          {"end", name_of(exploration.end)},
+          {"runs", exploration.runs()},
+          {"auxiliary_runs", exploration.auxiliary_runs},
+          {"failing", exploration.failing()},
+          {"placements", std::move(placements)},
+          {"smallest", std::move(smallest)},
+          {"wall_seconds", wall_seconds},
+          {"needed_sweep", exploration.needed_sweep()}};
 }
 
 json::object pattern_count_json(const std::vector<PatternCount>& counts, Exploration::End end) {

@@ -5,6 +5,7 @@
 #include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -15,6 +16,7 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 #include "bruit/workbench/simulation/time_needed.h"
 
 namespace bruit::cli {
@@ -143,6 +145,14 @@ json::value count_json(const std::optional<Count>& count) {
   return count ? json::value(*count) : json::value(nullptr);
 }
 
+json::value limit_json(workbench::Duration limit) {
+  return limit == core::Retention::forever ? json::value() : json::value(milliseconds_of(limit));
+}
+
+json::value limit_json(std::size_t limit) {
+  return limit == std::numeric_limits<std::size_t>::max() ? json::value() : json::value(limit);
+}
+
 // As the flags are called.
 json::object expectations_json(const workbench::Expectations& expected) {
   return {{"propagation", milliseconds_json(expected.budget)},
@@ -151,6 +161,7 @@ json::object expectations_json(const workbench::Expectations& expected) {
           {"failover_grace", milliseconds_of(expected.failover_grace)},
           {"silence", milliseconds_of(expected.silence)},
           {"check_ups", expected.check_ups},
+          {"idle_rate", count_json(expected.idle_rate)},
           {"pending", count_json(expected.pending)},
           {"messages", count_json(expected.messages)}};
 }
@@ -167,6 +178,9 @@ std::string outcomes_text(const SimulationSummary& summary) {
 }
 
 std::string latency_text(const workbench::TestOptions& test) {
+  if (test.latency_replay != nullptr) {
+    return fmt::format("{} recorded delays", test.latency_replay->all.size());
+  }
   if (test.latency_matrix != nullptr) {
     return fmt::format("latencies of {} regions", test.latency_matrix->regions.size());
   }
@@ -218,6 +232,7 @@ std::string simulation_table(const SimulationSummary& summary) {
   add_row(table, "  values older than 2 s by then, ms", summary.backlog_after_last_heal);
   add_row(table, "component progress, ms", summary.component_progress);
   add_row(table, "quiescent after, ms", summary.silent_after);
+  if (summary.gaps > 0) add_row(table, "gaps reported", summary.gaps_per_run);
   return table.text();
 }
 
@@ -234,11 +249,11 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
   csv +=
       ",converged_after_last_heal_ms,backlog_after_last_heal_ms,component_progress_ms,silent_after_"
       "ms,trace_hash,build";
-  // The names of release 0.1 come last, so that the other columns keep their positions.
+  // The names of release 0.1 come after these, so that the other columns keep their positions.
   for (const char* name : {"stable", "propagation"}) {
     for (const double point : simulation_points) csv += fmt::format(",{}_{}_ms", name, point);
   }
-  csv += '\n';
+  csv += ",gaps,recovery_extension_ms\n";
   for (const auto& result : results) {
     const auto servers = result.net.servers.msg_count;
     const auto all = result.net.all().msg_count;
@@ -255,12 +270,12 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
         if (quantiles) quantile_cells += csv_cell((*quantiles)[point]);
       }
     }
-    csv += fmt::format("{},{},{},{},{},{:016x},{}{}\n", quantile_cells,
+    csv += fmt::format("{},{},{},{},{},{:016x},{}{},{},{}\n", quantile_cells,
                        csv_cell(result.invariants.converged_after_last_heal),
                        csv_cell(result.invariants.backlog_after_last_heal),
                        csv_cell(result.invariants.component_progress),
                        csv_cell(result.invariants.silent_after), result.trace_hash, build_name(),
-                       quantile_cells);
+                       quantile_cells, result.invariants.gaps, csv_cell(result.recovery_extension));
   }
   return csv;
 }
@@ -279,6 +294,8 @@ json::object simulation_json(const SimulationSummary& summary, workbench::SeedRa
           {"lost", summary.lost},
           {"died", summary.died},
           {"excused", summary.died},  // its name in release 0.1
+          {"gaps", summary.gaps},
+          {"extended_runs", summary.extended_runs},
           {"violations", summary.violations},
           {"failing_seeds", std::move(failing)},
           {"msgs_per_op",
@@ -303,6 +320,12 @@ json::object options_json(const workbench::SimulationOptions& options) {
           {"max_latency", milliseconds_of(strategy.rounds.budget.worst)},
           {"median_latency", milliseconds_of(strategy.rounds.budget.median)},
           {"fan_out", strategy.rounds.fan_out},
+          {"latency_hint", milliseconds_of(strategy.rounds.latency_hint)},
+          {"sweep_interval", milliseconds_of(strategy.rounds.sweep_interval)},
+          {"retain_for", limit_json(strategy.rounds.retention.age_max)},
+          {"retain_bytes", limit_json(strategy.rounds.retention.bytes_max)},
+          {"horizon", limit_json(strategy.rounds.retention.horizon)},
+          {"unreplicated_bytes", limit_json(strategy.rounds.unreplicated_bytes_max)},
           {"flush_interval", milliseconds_of(strategy.flush_interval)},
           {"retry_first", milliseconds_of(strategy.retry.first)},
           {"retry_longest", milliseconds_of(strategy.retry.longest)},
@@ -326,6 +349,7 @@ json::object options_json(const workbench::SimulationOptions& options) {
           {"latency_matrix", test.latency_matrix != nullptr
                                  ? json::value(workbench::to_text(*test.latency_matrix))
                                  : json::value(nullptr)},
+          {"latency_replay", test.latency_replay != nullptr},
           {"nemesis_interval", milliseconds_of(test.nemesis_interval)},
           {"recovery", milliseconds_of(workbench::with_recovery(options).recovery)},
           {"availability", availability_json(test.availability)},

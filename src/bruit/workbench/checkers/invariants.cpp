@@ -44,6 +44,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
       cluster_(cluster_of(options)),
       expectations_(expectations),
       has_journals_(options.journal_sync.has_value()),
+      deliveries_(options.nodes.size(), expectations.retention),
       nodes_(options.nodes.size()),
       live_(static_cast<std::uint32_t>(options.nodes.size())) {
   if (!scenario.faults.empty() && options.nodes.size() <= component_nodes_max) {
@@ -105,7 +106,7 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
              fmt::format("{} shows a value that nobody broadcast", names_[node]));
   }
   cause(now);
-  element.last_visible = now;
+  element.last_visible = last_delivery_ = now;
   if (!take(node, element, now)) {
     violated(Invariant::no_duplication, now, fmt::format("{} shows a value again", names_[node]));
     return;
@@ -114,6 +115,26 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
     Node& state = nodes_[node];
     if (id >= state.since.size()) state.since.resize(id + 1, Time::max());
     state.since[id] = now;
+  }
+}
+
+void Invariants::on_node_start(std::uint32_t node, bool remembers, Time now) {
+  deliveries_.on_start(node, remembers, now);
+}
+
+void Invariants::on_entry(std::uint32_t node, ElementId id, const core::Entry& entry,
+                          bool is_restored, Time now) {
+  if (const auto wrong = deliveries_.on_entry(node, id, entry, is_restored)) {
+    violated(Invariant::order, now, names_[node] + " " + *wrong);
+  }
+}
+
+void Invariants::on_gap(std::uint32_t node, const core::Gap& gap, Time now) {
+  ++report_.gaps;
+  cause(now);
+  last_delivery_ = now;
+  if (const auto wrong = deliveries_.on_gap(node, gap, now)) {
+    violated(Invariant::gaps, now, names_[node] + " " + *wrong);
   }
 }
 
@@ -128,7 +149,8 @@ void Invariants::on_operation(const Op& op, Time now) {
     Element& element = at(*id);
     if (op.type == OpType::invoke) {
       element.broadcast = true;
-      element.broadcast_at = now;
+      element.broadcast_at = last_broadcast_ = now;
+      deliveries_.on_broadcast(*id, now);
       cause(now);
     } else if (op.type == OpType::ok && !element.acknowledged) {
       element.acknowledged = true;
@@ -214,6 +236,7 @@ void Invariants::on_fault(const Fault& fault, Time now) {
   if (was_faulty || is_momentary || !faults_) last_heal_ = over;
   cause(over);
   if (const auto* kill = std::get_if<Kill>(&fault)) forget(kill->node);
+  if (std::holds_alternative<SetClockRate>(fault)) deliveries_.on_clock_drift();
   if (const auto* disk = std::get_if<WipeDisk>(&fault)) wipe(disk->node);
   if (const auto* restart = std::get_if<Restart>(&fault)) {
     Node& state = nodes_[restart->node];
@@ -292,11 +315,13 @@ void Invariants::check_component(const std::vector<std::uint32_t>& component, Ti
     for (const std::uint32_t node : component) {
       const auto& since = nodes_[node].since;
       const Time shown = id < since.size() ? since[id] : Time::max();
+      if (shown == Time::max() && deliveries_.excuses(node, id)) continue;
       first = std::min(first, shown);
       last = std::max(last, shown);
     }
+    if (first == Time::max()) continue;
     const Duration took = std::min(last, now) - std::max(first, asked_from);
-    if (first == Time::max() || took <= Duration::zero()) continue;
+    if (took <= Duration::zero()) continue;
     report_.component_progress = std::max(*report_.component_progress, took);
     if (!expectations_.component_progress || took <= *expectations_.component_progress) continue;
     violated(Invariant::component_progress, now,
@@ -308,11 +333,35 @@ void Invariants::check_component(const std::vector<std::uint32_t>& component, Ti
   }
 }
 
+bool Invariants::lacks(std::uint32_t node, ElementId id) const {
+  return nodes_[node].live && !is_set(elements_[id].shown_at, node) &&
+         !deliveries_.excuses(node, id);
+}
+
+bool Invariants::lies_in_gaps(ElementId id) const {
+  if (!deliveries_.may_drop() || id >= elements_.size() || elements_[id].holders == live_) {
+    return false;
+  }
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (lacks(node, id)) return false;
+  }
+  return true;
+}
+
+bool Invariants::has_converged() const {
+  for (ElementId id = 0; id < elements_.size(); ++id) {
+    const Element& element = elements_[id];
+    const bool is_owed = element.holders > 0 || (element.acknowledged && !has_died(element));
+    if (is_owed && element.holders != live_ && !lies_in_gaps(id)) return false;
+  }
+  return true;
+}
+
 std::string Invariants::missing_at(ElementId id) const {
   std::string text;
   std::size_t missing = 0;
-  for (std::size_t node = 0; node < nodes_.size(); ++node) {
-    if (!nodes_[node].live || is_set(elements_[id].shown_at, node)) continue;
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (!lacks(node, id)) continue;
     if (++missing <= named_nodes) text += (text.empty() ? "" : ", ") + names_[node];
   }
   if (missing > named_nodes) text += fmt::format(" and {} more", missing - named_nodes);
@@ -321,6 +370,7 @@ std::string Invariants::missing_at(ElementId id) const {
 
 void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time now) {
   const Element& element = elements_[id];
+  if (lies_in_gaps(id)) return;
   const bool everywhere = element.holders == live_;
   if (!everywhere && element.acknowledged && has_died(element)) ++report_.died;
   if (!everywhere && element.acknowledged && !has_died(element)) {
@@ -379,6 +429,25 @@ void Invariants::check_idle_traffic(Time now) {
   }
 }
 
+void Invariants::check_retention(const LogStatistics& log, Time now) {
+  const core::Retention& retention = expectations_.retention;
+  LogStatistics::Extent extent = log.peak;
+  // An idle node has had the time to get its own values confirmed.
+  if (now - last_cause_ > expectations_.silence) extent.raise_to(log.latest);
+  if (extent.bytes > retention.bytes_max) {
+    violated(
+        Invariant::bounds, now,
+        fmt::format("a log held {} bytes; expected at most {}", extent.bytes, retention.bytes_max));
+  }
+  // A node requests the confirmation of its own value only when the value is due to be dropped.
+  const Duration age_max = std::min(retention.age_max, retention.horizon);
+  if (log.peak.age > age_max || extent.age - expectations_.silence > age_max) {
+    violated(Invariant::bounds, now,
+             fmt::format("a log held a value for {}; expected at most {}", text_of(extent.age),
+                         text_of(age_max)));
+  }
+}
+
 InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTable& elements,
                                    Time now) {
   if (!started_at_) started_at_ = now;
@@ -392,7 +461,10 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   }
   if (relies_on_clients_) report_.component_progress.reset();
 
+  const Time last_change = std::max(last_broadcast_, last_heal_.value_or(Time{}));
+  report_.settled_after = std::max(last_delivery_ - last_change, Duration::zero());
   check_idle_traffic(now);
+  check_retention(nodes.log, now);
   report_.pending_worst = nodes.pending_worst;
   if (expectations_.pending && nodes.pending_worst > *expectations_.pending) {
     violated(Invariant::bounds, now,

@@ -5,7 +5,8 @@
 //   validity            what a node shows or a read lists was broadcast before
 //   no loss             at the end every live node has every acknowledged value. Without journals a
 //                       value dies if a node is killed while no other live node has it; with
-//                       journals only if all disks that had it were wiped, too.
+//                       journals only if all disks that had it were wiped, too. A node may lack a
+//                       value that lies in a gap which it has reported (delivery_log.h).
 //   no duplication      a node shows, and a read lists, a value once
 //   monotonic reads     a read lists what an earlier read of the same life of that node listed
 //   convergence         at the end all live nodes have the same values; and those broadcast before
@@ -13,10 +14,15 @@
 //   component progress  while nodes are cut off, dead or frozen: what one node has, all soon have
 //                       that it can still reach, through others if need be, in both directions
 //   budget              without faults, a value is everywhere soon after its acknowledgement
-//   silence             soon after the last broadcast, arrival or fault the cluster is idle, and its
+//   silence             soon after the last broadcast, arrival or fault the cluster is idle, and
+//   its
 //                       traffic stays within the idle rate
 //   bounds              what a node keeps for others stays below its limit, and so does the number
-//                       of messages between nodes in the whole run
+//                       of messages between nodes in the whole run. A log stays within its
+//                       retention, except while the node waits for the confirmation of its own
+//                       values.
+//   order               a node delivers the values of each origin in the order of publication
+//   gaps                a node reports a gap only for values that the retention may have dropped
 //
 // How soon is in Expectations; the times themselves are measured in any case.
 #pragma once
@@ -29,6 +35,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/node_statistics.h"
+#include "bruit/workbench/checkers/delivery_log.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/options/options.h"
@@ -58,6 +65,8 @@ struct Expectations {
   // Messages per node and second in an idle cluster. Unset means zero, but a simulation of `rounds`
   // sets it to the rate of the sweep (simulation/time_needed.h).
   std::optional<double> idle_rate{};
+  // What the nodes may drop from their logs. A simulation takes it from the strategy.
+  core::Retention retention{};
 };
 
 struct InvariantReport {
@@ -81,6 +90,9 @@ struct InvariantReport {
   // that an idle cluster may send.
   Duration silent_after{};
   std::size_t pending_worst = 0;
+  std::uint64_t gaps = 0;  // reported by all nodes together
+  // From the last broadcast or fault to the last delivery or gap.
+  Duration settled_after{};
 
   std::uint64_t total() const;
 };
@@ -102,6 +114,10 @@ class Invariants final : public EventLog {
 
   void on_sent(const Packet& packet) override;
   void on_visible(std::uint32_t node, ElementId element, Time now) override;
+  void on_node_start(std::uint32_t node, bool remembers, Time now) override;
+  void on_entry(std::uint32_t node, ElementId element, const core::Entry& entry, bool is_restored,
+                Time now) override;
+  void on_gap(std::uint32_t node, const core::Gap& gap, Time now) override;
   void on_durable(std::uint32_t node, ElementId element, Time since, Time now) override;
   void on_operation(const Op& op, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
@@ -113,6 +129,11 @@ class Invariants final : public EventLog {
   bool has_died(ElementId element) const {
     return element < elements_.size() && has_died(elements_[element]);
   }
+
+  // Whether some live nodes lack the value, and the retention excuses each of them.
+  bool lies_in_gaps(ElementId element) const;
+  // Whether no value would count as lost or as missing if the run ended now.
+  bool has_converged() const;
 
   // After the run. `elements` gives values their texts.
   InvariantReport finish(const NodeStatistics& nodes, const ElementTable& elements, Time now);
@@ -169,6 +190,8 @@ class Invariants final : public EventLog {
   void check_components(Time now);
   void check_component(const std::vector<std::uint32_t>& nodes, Time now);
   void check_at_end(ElementId id, const ElementTable& elements, Time now);
+  void check_retention(const LogStatistics& log, Time now);
+  bool lacks(std::uint32_t node, ElementId id) const;
   std::string missing_at(ElementId id) const;
 
   std::vector<std::string> names_;
@@ -176,11 +199,14 @@ class Invariants final : public EventLog {
   Expectations expectations_;
   bool relies_on_clients_ = false;
   bool has_journals_;
+  DeliveryLog deliveries_;
   std::vector<Element> elements_;
   std::vector<Node> nodes_;
   std::uint32_t live_;
   std::optional<Time> started_at_;
   Time last_sent_{};
+  Time last_broadcast_{};
+  Time last_delivery_{};         // or gap
   std::uint64_t messages_ = 0;   // between nodes
   std::uint64_t idle_messages_ = 0;  // of these, since the last cause
   Time last_cause_{};            // last broadcast, arrival or end of a fault

@@ -144,7 +144,7 @@ void Engine::dispatch(const Event& event, Time now) {
     case EventKind::phase: {
       if (event.token != static_cast<std::uint64_t>(phase_)) break;
       if (phase_ == Phase::quiet) {
-        enter(Phase::final_reads, now);
+        end_recovery(now);
       } else if (phase_ == Phase::load) {
         clients_.end_load();
         advance(now);
@@ -213,6 +213,7 @@ void Engine::enter(Phase phase, Time now) {
       break;
     case Phase::load:
       if (log_ != nullptr) log_->on_load(now);
+      network_.begin_load(now);
       queue_.push(now + options_.time_limit, EventKind::phase, 0,
                   static_cast<std::uint64_t>(Phase::load));
       nemesis_.start(now);
@@ -233,6 +234,24 @@ void Engine::enter(Phase phase, Time now) {
     case Phase::done:
       break;
   }
+}
+
+void Engine::extend_recovery(Duration extension_max, std::function<bool()> has_converged) {
+  extension_ = {.max = extension_max, .has_converged = std::move(has_converged)};
+}
+
+// After a late convergence one more step follows, in which the cluster becomes idle.
+void Engine::end_recovery(Time now) {
+  const Duration left = extension_.max - extension_.used;
+  const bool is_converged = left <= Duration::zero() || extension_.has_converged();
+  const bool was_converged = std::exchange(extension_.was_converged, is_converged);
+  if (left <= Duration::zero() || (is_converged && was_converged)) {
+    enter(Phase::final_reads, now);
+    return;
+  }
+  const Duration step = std::min(left, std::max(quiet_period, extension_.used / 8));
+  extension_.used += step;
+  queue_.push(now + step, EventKind::phase, 0, static_cast<std::uint64_t>(Phase::quiet));
 }
 
 void Engine::fail(std::string reason) {
@@ -337,6 +356,19 @@ ElementId Engine::visible(std::uint32_t node, std::string_view text, Time now) {
   if (is_new_at(node, element)) propagation_.visible(element, now);
   if (log_ != nullptr) log_->on_visible(node, element, now);
   return element;
+}
+
+void Engine::started(std::uint32_t node, bool remembers, Time now) {
+  if (log_ != nullptr) log_->on_node_start(node, remembers, now);
+}
+
+void Engine::entry(std::uint32_t node, ElementId element, const core::Entry& entry,
+                   bool is_restored, Time now) {
+  if (log_ != nullptr) log_->on_entry(node, element, entry, is_restored, now);
+}
+
+void Engine::gap(std::uint32_t node, const core::Gap& gap, Time now) {
+  if (log_ != nullptr) log_->on_gap(node, gap, now);
 }
 
 void Engine::durable(std::uint32_t node, std::string_view text, Time since, Time now) {

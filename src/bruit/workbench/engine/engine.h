@@ -67,6 +67,12 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   // For the constructor of a host; outlived by the engine.
   HostContext& host_context() { return *this; }
 
+  // Postpones the final reads by up to `extension_max` while `has_converged` returns false at the
+  // end of the recovery. To be called before start().
+  void extend_recovery(Duration extension_max, std::function<bool()> has_converged);
+  // How much longer than TestOptions::recovery the final reads have waited.
+  Duration recovery_extension() const { return extension_.used; }
+
   void start(Host& host, Time now);
   // When the next event is due; nothing if there is none (then only packets from outside can go
   // on).
@@ -118,6 +124,10 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void send(Endpoint source, Endpoint destination, Payload payload, Time now) override;
   void request_tick(std::uint32_t node, Time when) override;
   ElementId visible(std::uint32_t node, std::string_view text, Time now) override;
+  void started(std::uint32_t node, bool remembers, Time now) override;
+  void entry(std::uint32_t node, ElementId element, const core::Entry& entry, bool is_restored,
+             Time now) override;
+  void gap(std::uint32_t node, const core::Gap& gap, Time now) override;
   void durable(std::uint32_t node, std::string_view text, Time since, Time now) override;
   std::string_view text_of(ElementId element) const override;
   void lapse(std::uint32_t node, Lapse kind, std::string_view what, Time now) override;
@@ -136,6 +146,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void restart(std::uint32_t node, Time now);
   void advance(Time now);
   void enter(Phase phase, Time now);
+  void end_recovery(Time now);
   bool is_new_at(std::uint32_t node, ElementId element);
   void tick(std::uint32_t node, Time now);
 
@@ -163,6 +174,13 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   };
   std::vector<Ticks> ticks_;  // by node
   std::optional<EarlyEnd> early_end_;
+  struct Extension {
+    Duration max{};
+    std::function<bool()> has_converged{};
+    Duration used{};
+    bool was_converged = true;  // at the previous check
+  };
+  Extension extension_;
 };
 
 }  // namespace bruit::workbench

@@ -15,6 +15,7 @@ class BroadcastPrograms::Watched final : public core::Strategy {
           LibraryHost& host)
       : inner_(std::move(inner)), node_(node), programs_(programs), host_(host) {
     programs_.watches_[node_].strategy = inner_.get();
+    host_.report_start(node_);
   }
   ~Watched() override {
     add(programs_.former_, inner_->counters());
@@ -24,37 +25,37 @@ class BroadcastPrograms::Watched final : public core::Strategy {
   Watched& operator=(const Watched&) = delete;
 
   core::PublishResult publish(core::Value value, Time now, core::Outbox& outbox) override {
-    const std::size_t known = outbox.delivered.size();
     const core::PublishResult result = inner_->publish(std::move(value), now, outbox);
-    look(outbox, known);
+    look(outbox, now);
     return result;
   }
   void receive(core::NodeId from, const core::Message& message, Time now,
                core::Outbox& outbox) override {
-    const std::size_t known = outbox.delivered.size();
     inner_->receive(from, message, now, outbox);
-    look(outbox, known);
+    look(outbox, now);
   }
   void tick(Time now, core::Outbox& outbox) override {
-    const std::size_t known = outbox.delivered.size();
     inner_->tick(now, outbox);
-    look(outbox, known);
+    look(outbox, now);
   }
   void confirm(std::size_t count, Time now, core::Outbox& outbox) override {
-    const std::size_t known = outbox.delivered.size();
     inner_->confirm(count, now, outbox);
-    look(outbox, known);
+    look(outbox, now);
   }
   void withdraw() override { inner_->withdraw(); }
+  std::size_t unreplicated_bytes() const override { return inner_->unreplicated_bytes(); }
+  core::Status status(Time now) const override { return inner_->status(now); }
   std::optional<Time> next_tick() const override { return inner_->next_tick(); }
   std::size_t pending() const override { return inner_->pending(); }
   bool budget_met() const override { return inner_->budget_met(); }
   const core::Counters& counters() const override { return inner_->counters(); }
 
  private:
-  void look(const core::Outbox& outbox, std::size_t known) {
-    for (std::size_t i = known; i < outbox.delivered.size(); ++i) {
-      host_.show(node_, outbox.delivered[i].value.bytes());
+  // The node clears its outbox after every call.
+  void look(const core::Outbox& outbox, Time now) {
+    host_.report(node_, outbox);
+    if (programs_.options_.rounds.retention != core::Retention{}) {
+      programs_.watches_[node_].log.observe(*inner_, now);
     }
     std::size_t& worst = programs_.watches_[node_].pending_worst;
     worst = std::max(worst, inner_->pending());
@@ -86,6 +87,7 @@ NodeStatistics BroadcastPrograms::statistics() const {
   NodeStatistics statistics{.counters = former_};
   for (const Watch& watch : watches_) {
     statistics.pending_worst = std::max(statistics.pending_worst, watch.pending_worst);
+    statistics.log.merge(watch.log);
     if (watch.strategy == nullptr) continue;
     add(statistics.counters, watch.strategy->counters());
     statistics.pending_now += watch.strategy->pending();

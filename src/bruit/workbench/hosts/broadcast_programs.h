@@ -1,6 +1,6 @@
-// BroadcastPrograms: our own broadcast node as it is shipped (broadcast_node/broadcast_node.h), with its
-// lines and its codec. What in_process_host.h does with strategies as objects, several times slower
-// and as they run in earnest.
+// BroadcastPrograms: our own broadcast node as it is shipped (broadcast_node/broadcast_node.h),
+// with its lines and its codec. What in_process_host.h does with strategies as objects, several
+// times slower and as they run in earnest.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,7 @@ class BroadcastPrograms final : public Programs {
   struct Watch {
     const core::Strategy* strategy = nullptr;  // null while the node has none
     std::size_t pending_worst = 0;
+    LogStatistics log{};
   };
 
   core::StrategyOptions options_;

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/core/entry.h"
 #include "bruit/workbench/basics/disk_state.h"
 #include "bruit/workbench/basics/prefetch.h"
 #include "bruit/workbench/network/lapse.h"
@@ -28,6 +29,11 @@ class HostContext {
   virtual void request_tick(std::uint32_t node, Time when) = 0;
   // The value with this text became visible to clients of `node`. Returns its number.
   virtual ElementId visible(std::uint32_t node, std::string_view text, Time now) = 0;
+  // These report what only strategies know; see EventLog::on_node_start() and the two after it.
+  virtual void started(std::uint32_t /*node*/, bool /*remembers*/, Time /*now*/) {}
+  virtual void entry(std::uint32_t /*node*/, ElementId, const core::Entry&, bool /*is_restored*/,
+                     Time /*now*/) {}
+  virtual void gap(std::uint32_t /*node*/, const core::Gap&, Time /*now*/) {}
   // The value with this text is on the disk of `node`, in its journal. It was written at `since`:
   // from then on a kill may have left it there, or not.
   virtual void durable(std::uint32_t /*node*/, std::string_view /*text*/, Time /*since*/,

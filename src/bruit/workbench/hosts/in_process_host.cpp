@@ -17,6 +17,7 @@ InProcessHost::InProcessHost(const core::StrategyOptions& options, std::uint32_t
       nodes_(node_count),
       incarnations_(seed) {
   scatter(nodes_, seed, start_spread);
+  if (options.rounds.retention != core::Retention{}) logs_.resize(node_count);
 }
 
 void InProcessHost::add_journals(Duration sync) {
@@ -27,12 +28,18 @@ void InProcessHost::begin(std::uint32_t node, Time now) {
   Node& state = nodes_[node];
   core::StrategyOptions options = options_;
   options.incarnation = incarnations_.next();
+  context_.started(node, state.journal != nullptr && !state.journal->disk.is_empty(), now);
+  core::JournalState stored;
   if (state.journal != nullptr) {
+    stored = state.journal->disk.state(now);
     options.journal = state.journal->disk.journal();
+    options.journal_state = &stored;
     core::ValueSet shown;
     for (const core::Entry& entry : *options.journal) {
       if (!shown.insert(entry.value)) continue;
-      state.visible.push_back(context_.visible(node, entry.value.bytes(), now));
+      const ElementId element = context_.visible(node, entry.value.bytes(), now);
+      context_.entry(node, element, entry, true, now);
+      state.visible.push_back(element);
     }
   }
   const core::Members members(core::NodeId{node}, static_cast<std::uint32_t>(nodes_.size()));
@@ -64,7 +71,7 @@ void InProcessHost::answer_broadcast(std::uint32_t node, Endpoint client, const 
   Reply reply{
       .kind = Reply::Kind::ok, .in_reply_to = request.msg_id, .elements = {}, .error_code = {}};
   auto result = core::PublishResult::refused;
-  if (state.journal == nullptr || state.journal->queue.accepts(now)) {
+  if (state.journal == nullptr || state.journal->queue.accepts(state.clock.shown(now))) {
     result = state.strategy->publish(core::Value(context_.text_of(request.element)),
                                      state.clock.shown(now), outbox_);
   }
@@ -127,14 +134,15 @@ void InProcessHost::run_timer(std::uint32_t node, Time now) {
 }
 
 void InProcessHost::write_journal(std::uint32_t node, Time now) {
-  Journal& journal = *nodes_[node].journal;
+  Node& state = nodes_[node];
+  Journal& journal = *state.journal;
   if (const auto done = journal.disk.done_at(); done && *done <= now) end_write(node, now);
-  if (const auto* batch = journal.queue.begin(now)) {
-    journal.disk.write(batch->entries, now);
+  if (const auto* batch = journal.queue.begin(state.clock.shown(now), *state.strategy)) {
+    journal.disk.write(*batch, now);
     context_.request_tick(node, *journal.disk.done_at());
-  } else if (const auto next = journal.queue.next(); next && next != journal.asked_for) {
-    journal.asked_for = next;
-    context_.request_tick(node, *next);
+  } else if (const auto next = journal.queue.next()) {
+    const Time when = state.clock.when_shown(*next);
+    if (std::exchange(journal.asked_for, when) != when) context_.request_tick(node, when);
   }
 }
 
@@ -143,13 +151,14 @@ void InProcessHost::end_write(std::uint32_t node, Time now) {
   Journal& journal = *state.journal;
   const auto written = journal.disk.finish();
   if (!written.durable) {
-    journal.queue.failed(now);
+    journal.queue.failed(state.clock.shown(now));
     state.strategy->withdraw();
     tell_waiting(node, journal.waiting.size(), false, now);
     return;
   }
   tell_durable(node, written.entries, written.since, now);
   const std::size_t own = journal.queue.written();
+  state.strategy->confirm_checkpoint();
   if (own == 0) return;
   state.strategy->confirm(own, state.clock.shown(now), outbox_);
   tell_waiting(node, own, true, now);
@@ -180,10 +189,9 @@ void InProcessHost::tell_waiting(std::uint32_t node, std::size_t count, bool dur
 
 void InProcessHost::flush(std::uint32_t node, Time now) {
   Node& state = nodes_[node];
-  if (state.journal != nullptr) state.journal->queue.take(outbox_, now);
-  for (const auto& entry : outbox_.delivered) {
-    state.visible.push_back(context_.visible(node, entry.value.bytes(), now));
-  }
+  if (state.journal != nullptr) state.journal->queue.take(outbox_, state.clock.shown(now));
+  report_deliveries(node, outbox_, context_, now,
+                    [&](ElementId element) { state.visible.push_back(element); });
   for (auto& send : outbox_.sends) {
     context_.send(Endpoint::node(node), Endpoint::node(send.to.index), std::move(send.message),
                   now);
@@ -193,7 +201,12 @@ void InProcessHost::flush(std::uint32_t node, Time now) {
   if (watches_pending_) {
     state.pending_worst = std::max(state.pending_worst, state.strategy->pending());
   }
-  state.arm(node, state.strategy->next_tick(), context_, now);
+  const auto next_tick = state.strategy->next_tick();
+  // A strategy whose tick is due, as after a restart or a pause, has not trimmed its log yet.
+  if (!logs_.empty() && next_tick.value_or(Time::max()) > state.clock.shown(now)) {
+    logs_[node].observe(*state.strategy, state.clock.shown(now));
+  }
+  state.arm(node, next_tick, context_, now);
 }
 
 void InProcessHost::kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) {
@@ -247,6 +260,7 @@ NodeStatistics InProcessHost::statistics() const {
     add(statistics.counters, node.strategy->counters());
     statistics.pending_now += node.strategy->pending();
   }
+  for (const LogStatistics& log : logs_) statistics.log.merge(log);
   return statistics;
 }
 

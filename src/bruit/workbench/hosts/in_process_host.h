@@ -61,7 +61,7 @@ class InProcessHost final : public SimulatedHost {
     explicit Journal(Duration sync) : disk(sync) {}
 
     SimulatedDisk disk;
-    core::JournalQueue queue;
+    core::JournalQueue queue;  // runs on the node's clock
     struct Waiting {
       Endpoint client;
       std::uint64_t msg_id;
@@ -95,6 +95,7 @@ class InProcessHost final : public SimulatedHost {
   HostContext& context_;
   StrategyFactory factory_;
   std::vector<Node> nodes_;
+  std::vector<LogStatistics> logs_;  // by node; empty if the retention keeps everything
   Incarnations incarnations_;
   core::Outbox outbox_;
   core::Counters former_;  // of nodes that were killed

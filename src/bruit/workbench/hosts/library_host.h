@@ -75,8 +75,11 @@ class LibraryHost final : public SimulatedHost {
 
   // Null while the node is dead, and before its `init`.
   maelstrom::Node* node(std::uint32_t node);
-  // For programs that can tell: clients of the node can read this value from now on.
-  void show(std::uint32_t node, std::string_view value) { context_.visible(node, value, now_); }
+  // For programs that are strategies: one has started on the node, or has filled `outbox`.
+  void report_start(std::uint32_t node) { context_.started(node, false, now_); }
+  void report(std::uint32_t node, const core::Outbox& outbox) {
+    report_deliveries(node, outbox, context_, now_, [](ElementId) {});
+  }
 
  private:
   struct Node : SimulatedNode {

@@ -123,6 +123,24 @@ void scatter(Nodes& nodes, std::uint64_t seed, Duration start_spread) {
   for (auto& node : nodes) node.delay_start(below(starts, start_spread));
 }
 
+// Reports the deliveries and gaps of `outbox` in their order, and calls show(element) for each
+// value.
+template <typename Show>
+void report_deliveries(std::uint32_t node, const core::Outbox& outbox, HostContext& context,
+                       Time now, Show show) {
+  auto gap = outbox.gaps.begin();
+  for (std::size_t i = 0; i < outbox.delivered.size(); ++i) {
+    for (; gap != outbox.gaps.end() && gap->position <= i; ++gap) context.gap(node, *gap, now);
+    const core::Entry& entry = outbox.delivered[i];
+    const ElementId element = context.visible(node, entry.value.bytes(), now);
+    if (entry.origin.incarnation != core::unknown_incarnation) {
+      context.entry(node, element, entry, false, now);
+    }
+    show(element);
+  }
+  for (; gap != outbox.gaps.end(); ++gap) context.gap(node, *gap, now);
+}
+
 // Names lives: another one at each start, in no order, so that no node can come to rely on one. As
 // real nodes draw them: above zero, and exact in any program that reads numbers as doubles.
 class Incarnations {

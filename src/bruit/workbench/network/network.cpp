@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::workbench {
 namespace {
@@ -28,6 +29,7 @@ Network::Network(const TestOptions& options, const Conditions& conditions, Event
       fault_random_(options.seed, fault_stream),
       receivers_(options.nodes.size() + service_count),
       matrix_(options.latency_matrix),
+      replay_(options.latency_replay),
       down_(options.nodes.size()) {
   // A small cluster never needs more.
   constexpr std::size_t slots_at_first = 64;
@@ -51,7 +53,7 @@ Duration Network::draw_latency(const LatencyModel& model) {
 
 // A service stands beside every node: in whatever region that is. (A node can send in the name of
 // one to another: beside the first node, then.)
-Duration Network::latency_of(Endpoint from, Endpoint to) {
+Duration Network::latency_of(Endpoint from, Endpoint to, Time now) {
   const std::uint32_t beside = to.is_node() ? to.index() : 0;
   const std::uint32_t source = from.is_node() ? from.index() : beside;
   const std::uint32_t destination = to.is_node() ? to.index() : source;
@@ -64,7 +66,10 @@ Duration Network::latency_of(Endpoint from, Endpoint to) {
   }
   const auto of_link = conditions_.link_latencies.get(source, destination);
   if (of_link) model = &*of_link;
-  Duration latency = draw_latency(*model);
+  const bool is_replayed = replay_ != nullptr && !of_link && *model == usual_latency_;
+  Duration latency = is_replayed
+                         ? replay_->delay(source, destination, now - load_began_.value_or(now))
+                         : draw_latency(*model);
   if (regions_ > 1 && !in_one_region(source, destination)) latency += region_latency_;
   const auto& [reordering, most, least] = conditions_.reordering;
   if (reordering > 0 && fault_random_.chance(reordering)) {
@@ -144,7 +149,7 @@ std::uint64_t Network::send(Time now, Endpoint source, Endpoint destination, Pay
                 .payload = std::move(payload)};
   const std::uint64_t id = packet.id;
   if (packet.between_servers()) {
-    packet.deadline += latency_of(source, destination);
+    packet.deadline += latency_of(source, destination, now);
   }
   TrafficCount& count = count_of(packet);
   ++count.send_count;
@@ -168,7 +173,7 @@ std::uint64_t Network::send(Time now, Endpoint source, Endpoint destination, Pay
     if (between_nodes && conditions_.duplication > 0 &&
         fault_random_.chance(conditions_.duplication)) {
       Packet copy = packet;
-      copy.deadline = now + latency_of(source, destination);
+      copy.deadline = now + latency_of(source, destination, now);
       enqueue(std::move(copy), now);
     }
   }

@@ -29,6 +29,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <variant>
 #include <vector>
 
@@ -63,6 +64,9 @@ class Network {
   // `conditions` may change at any time. References outlive the network.
   Network(const TestOptions& options, const Conditions& conditions, EventQueue& queue,
           NetworkObserver& observer);
+
+  // Sets time zero of TestOptions::latency_replay. Earlier messages count as sent at that time.
+  void begin_load(Time now) { load_began_ = now; }
 
   // Sends a packet and returns its id. Delivery happens from later calls of receive(), never within
   // send().
@@ -124,7 +128,7 @@ class Network {
 
   Duration draw_latency(const LatencyModel& model);
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(down_.size()); }
-  Duration latency_of(Endpoint from, Endpoint to);
+  Duration latency_of(Endpoint from, Endpoint to, Time now);
   bool in_one_region(std::uint32_t a, std::uint32_t b) const;
   void enqueue(Packet&& packet, Time now);
   void enqueue(Slot slot, Time now);
@@ -163,6 +167,8 @@ class Network {
   std::vector<std::unique_ptr<Payload>> boxes_;  // of cargo, to be used again
 
   std::shared_ptr<const LatencyMatrix> matrix_;  // null: none
+  std::shared_ptr<const LatencyReplay> replay_;  // null: none
+  std::optional<Time> load_began_;
   std::vector<bool> down_;
   std::vector<Slot> stalled_;  // packets, in the order in which they would have arrived
   MessageFaults message_faults_;

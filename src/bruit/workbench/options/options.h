@@ -115,6 +115,7 @@ struct FaultOptions {
 
 struct Scenario;
 struct LatencyMatrix;
+struct LatencyReplay;
 
 // Maelstrom's fixed times.
 inline constexpr Duration init_timeout = std::chrono::seconds(10);
@@ -174,6 +175,8 @@ struct TestOptions {
   bool log_stderr = false;
   bool log_net_send = false;
   bool log_net_recv = false;
+  // If set, the delays of a real run replace `latency` as `latency_matrix` does (latency_replay.h).
+  std::shared_ptr<const LatencyReplay> latency_replay{};
 };
 
 std::string_view to_string(Workload workload);

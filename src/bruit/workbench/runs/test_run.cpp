@@ -211,6 +211,7 @@ Edn to_edn(const InvariantReport& report) {
   for (std::string& text : texts_of(report)) told.items.push_back(std::move(text));
   return Edn::map({{"valid?", report.total() == 0},
                    {"count", report.total()},
+                   {"gaps", report.gaps},
                    {"violations", Edn(std::move(told))}});
 }
 
@@ -257,7 +258,7 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
   ConductLog conduct(options);
   EventLogs logs;
   Engine engine(with_recovery(simulation), &logs);
-  Invariants invariants(options, with_silence(simulation), engine.scenario());
+  Invariants invariants(options, expectations_of(simulation), engine.scenario());
   std::optional<TraceFile> trace;
   if (recording.trace) logs.add(trace.emplace(store, engine.options()).log());
   logs.add(&hash);
@@ -268,7 +269,11 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
   TestRun run;
   run.timing.launched = std::chrono::system_clock::now();
   const auto host = make_host(simulation, engine.host_context());
-  if (!host->tells_what_is_visible()) invariants.rely_on_clients();
+  if (host->tells_what_is_visible()) {
+    wait_for_sweep(simulation, invariants, engine);
+  } else {
+    invariants.rely_on_clients();
+  }
   run_virtual(engine, *host, [&] {
     if (on_progress) on_progress(engine.progress(engine.now()));
     if (stop != nullptr && *stop) engine.end_early({EarlyEnd::Kind::interrupt, "a signal"});

@@ -30,7 +30,8 @@ void check(const ExploreOptions& options) {
         fmt::format("{} nodes; expected 2 to {}: the search is exhaustive", nodes, nodes_most));
   }
   if (test.latency <= just || test.latency_distribution != LatencyDistribution::constant ||
-      test.latency_matrix != nullptr || test.regions > 1 || test.start_spread > Duration::zero()) {
+      test.latency_matrix != nullptr || test.latency_replay != nullptr || test.regions > 1 ||
+      test.start_spread > Duration::zero()) {
     throw std::invalid_argument(
         "the explorer needs one constant latency above zero on all links, and nodes that start at "
         "once");
@@ -310,6 +311,12 @@ std::uint64_t Exploration::runs() const {
 std::uint64_t Exploration::failing() const {
   std::uint64_t sum = 0;
   for (const auto& placement : placements) sum += placement.failing;
+  return sum;
+}
+
+std::uint64_t Exploration::needed_sweep() const {
+  std::uint64_t sum = 0;
+  for (const auto& placement : placements) sum += placement.needed_sweep;
   return sum;
 }
 

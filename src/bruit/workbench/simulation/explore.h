@@ -19,6 +19,8 @@
 //  * The order of search and all results are a function of the options but for `jobs`.
 //  * Nodes that are away for long must not be waited for: the others share their values without
 //  them.
+//  * `rounds` guarantees convergence and not speed. Its runs last until core::convergence_bound(),
+//    and have no limit on messages, idle traffic or time unless the options set one.
 //  * A value that died with the only live node that had it is no failure, but is counted.
 //  * What a client got no answer to is no failure either.
 #pragma once
@@ -59,7 +61,7 @@ struct ExploreOptions {
   Duration reach = usual_reach;
   // Kinds in none of these are left out. All of them must hold.
   std::vector<KindLimit> kinds;
-  // Most messages between nodes in a run. Without it default_message_limit().
+  // Most messages between nodes in a run. Without it default_message_limit(), or none for `rounds`.
   std::optional<std::uint64_t> messages_most;
   unsigned jobs = 1;
   // Of the first deviations at each stage only those of this shard are followed. The run without
@@ -129,6 +131,9 @@ struct PlacementSummary {
   Pattern worst_recovery_of;
   std::uint64_t most_messages = 0;  // between nodes
   Pattern most_messages_of;
+  std::uint64_t gaps = 0;          // reported by all nodes in all runs
+  std::uint64_t needed_sweep = 0;  // runs of `rounds` that its fast path alone does not repair
+  Pattern first_needed_sweep{};
 
   std::uint64_t runs() const;
 };
@@ -143,6 +148,7 @@ struct Exploration {
 
   std::uint64_t runs() const;
   std::uint64_t failing() const;
+  std::uint64_t needed_sweep() const;
 };
 
 struct ExploreProgress {

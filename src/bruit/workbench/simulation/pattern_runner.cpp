@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <memory>
 #include <utility>
+
+#include "bruit/workbench/simulation/time_needed.h"
 
 namespace bruit::workbench {
 namespace {
@@ -25,9 +28,17 @@ PatternRunner::PatternRunner(const ExploreOptions& options, const Deviations& de
   options_.test.network = NetworkModel::ideal;
   options_.test.faults_in_history = false;
   options_.only_invariants = true;
-  auto& progress = options_.expectations.component_progress;
-  if (!progress) progress = std::max(progress_time, 4 * options.reach);
-  options_.expectations.check_ups = fewest_check_ups;
+  Expectations& expected = options_.expectations;
+  if (options_.has_sweep()) {
+    options_.test.recovery = with_recovery(options_).recovery + sweep_bound(options_);
+    const bool is_asked = expected.idle_rate || expected.silence != Expectations{}.silence;
+    if (!is_asked) expected.idle_rate = std::numeric_limits<double>::max();
+  } else {
+    if (!expected.component_progress) {
+      expected.component_progress = std::max(progress_time, 4 * options.reach);
+    }
+    expected.check_ups = fewest_check_ups;
+  }
   options_.test.concurrency = node_count_;
   options_.test.nodes = numbered_nodes(node_count_);
 }
@@ -37,6 +48,16 @@ SimulationResult PatternRunner::run(const Pattern& pattern, EventLog* log) {
   SimulationResult result = simulate(*running, log);
   running = nullptr;
   return result;
+}
+
+bool PatternRunner::needed_sweep(const Pattern& pattern, const SimulationResult& result) {
+  // The fast path repairs most runs sooner than this, which saves their second run.
+  const Duration fast = longest_way(options_) + std::chrono::seconds(1);
+  if (!options_.has_sweep() || result.invariants.settled_after <= fast) return false;
+  SimulationOptions unswept = prepare(pattern);
+  unswept.strategy.rounds.sweep_interval = core::longest_option;
+  unswept.strategy.rounds.retention.horizon = core::Retention::forever;
+  return simulate(unswept).recovery_extension > Duration::zero();
 }
 
 const SimulationOptions& PatternRunner::prepare(const Pattern& pattern) {
@@ -55,8 +76,10 @@ const SimulationOptions& PatternRunner::prepare(const Pattern& pattern) {
   options_.test.time_limit =
       std::chrono::ceil<std::chrono::seconds>(over) + std::max(settling_time, all_.reach);
   options_.test.scenario = std::move(scenario);
-  options_.expectations.messages =
-      all_.messages_most ? *all_.messages_most : default_message_limit(node_count_, pattern);
+  options_.expectations.messages = all_.messages_most;
+  if (!all_.messages_most && !options_.has_sweep()) {
+    options_.expectations.messages = default_message_limit(node_count_, pattern);
+  }
   return options_;
 }
 

@@ -17,6 +17,9 @@ class PatternRunner {
   // Of the placement.
   const std::vector<TimedOperation>& load() const { return operations_; }
   SimulationResult run(const Pattern& pattern, EventLog* log = nullptr);
+  // Whether the run with this `result` would not have converged in the same time without the sweep
+  // of `rounds`. If it converged late, this runs the pattern again.
+  bool needed_sweep(const Pattern& pattern, const SimulationResult& result);
   // The options of this run; valid until the next call.
   const SimulationOptions& prepare(const Pattern& pattern);
 

@@ -58,6 +58,9 @@ void PatternWalker::Tally::add(Tally&& other, std::size_t failing_kept) {
   }
   sum.died_runs += more.died_runs;
   sum.died += more.died;
+  sum.gaps += more.gaps;
+  if (sum.needed_sweep == 0) sum.first_needed_sweep = std::move(more.first_needed_sweep);
+  sum.needed_sweep += more.needed_sweep;
   if (more.worst_recovery > sum.worst_recovery) {
     sum.worst_recovery = more.worst_recovery;
     sum.worst_recovery_of = std::move(more.worst_recovery_of);
@@ -152,7 +155,11 @@ void PatternWalker::record(const SimulationResult& result) {
     sum.most_messages = result.net.servers.send_count;
     sum.most_messages_of = pattern_;
   }
+  sum.gaps += result.invariants.gaps;
   const auto failure = failure_in(result);
+  if (!failure && runner_.needed_sweep(pattern_, result) && ++sum.needed_sweep == 1) {
+    sum.first_needed_sweep = pattern_;
+  }
   if (failure) {
     ++sum.failing;
     count(sum.failures, *failure);

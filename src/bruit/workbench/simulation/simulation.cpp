@@ -36,11 +36,14 @@ std::uint64_t count_broadcasts(const History& history) {
       }));
 }
 
-// A value that died with the only node that had it is no fault of the strategy. If all have, the
-// invariants have still seen whether the nodes agreed.
+// A value that died with the only node that had it is no fault of the strategy, nor is one in a
+// reported gap. If all lost values are such, the invariants have still seen whether the nodes
+// agreed.
 void drop_dead(SetFullResult& result, const Invariants& invariants) {
   if (result.lost.empty()) return;
-  std::erase_if(result.lost, [&](ElementId element) { return invariants.has_died(element); });
+  std::erase_if(result.lost, [&](ElementId element) {
+    return invariants.has_died(element) || invariants.lies_in_gaps(element);
+  });
   if (result.lost.empty()) result.validity = Validity::valid;
 }
 
@@ -161,14 +164,18 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   TraceHash hash;
   EventLogs logs;
   Engine engine(with_recovery(options), &logs);
-  Invariants invariants(options.test, with_silence(options), engine.scenario());
+  Invariants invariants(options.test, expectations_of(options), engine.scenario());
   logs.add(&hash);
   logs.add(&invariants);
   logs.add(log);
   std::optional<ConductLog> conduct;
   if (options.test.strict) logs.add(&conduct.emplace(options.test));
   const auto host = make_host(options, engine.host_context());
-  if (!host->tells_what_is_visible()) invariants.rely_on_clients();
+  if (host->tells_what_is_visible()) {
+    wait_for_sweep(options, invariants, engine);
+  } else {
+    invariants.rely_on_clients();
+  }
   run_virtual(engine, *host);
   const NodeStatistics nodes = host->statistics();
 
@@ -179,6 +186,7 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   result.counters = nodes.counters;
   result.trace_hash = hash.value();
   result.early_end = engine.early_end();
+  result.recovery_extension = engine.recovery_extension();
   if (!options.only_invariants) judge(engine, invariants, options.test, result);
   if (conduct) judge_strictly(engine, *conduct, result);
   return result;

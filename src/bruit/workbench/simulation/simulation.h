@@ -34,6 +34,11 @@ struct SimulationOptions {
   bool only_invariants = false;
   // What the nodes are. Without it strategies as objects, which is fastest by far.
   HostFactory host{};
+  // False if `host` runs other programs than `strategy`.
+  bool runs_strategy = true;
+
+  // Whether the nodes are `rounds`, whose sweep sends when idle and may converge late.
+  bool has_sweep() const { return runs_strategy && strategy.kind == core::StrategyKind::rounds; }
 };
 
 // The nodes that the options ask for.
@@ -71,7 +76,7 @@ struct SimulationResult {
   bool has_breach = false;
   std::uint64_t operations = 0;
   std::uint64_t broadcasts = 0;
-  std::size_t lost = 0;  // values, by the set-full checker; without those that died
+  std::size_t lost = 0;  // values, by the set-full checker; without those that died or lie in gaps
   NetStats net;
   // Maelstrom's: sampled by reads, whole milliseconds. Nothing if no value became stable.
   std::optional<SimulationQuantiles> stable;
@@ -82,6 +87,8 @@ struct SimulationResult {
   std::uint64_t trace_hash = 0;
   std::optional<EarlyEnd> early_end;  // the run is a failure of the workbench or of the options
   std::string why;                    // of a verdict that is not valid: the first reason, in words
+  // How much longer than the recovery the final reads waited for `rounds` to converge.
+  Duration recovery_extension{};
 
   SimulationOutcome outcome() const {
     if (early_end) return SimulationOutcome::ended_early;

@@ -80,6 +80,8 @@ SimulationSummary summarise(const std::vector<SimulationResult>& results) {
     summary.lost += result.lost;
     summary.violations += result.invariants.total();
     summary.died += result.invariants.died;
+    summary.gaps += result.invariants.gaps;
+    if (result.recovery_extension > Duration::zero()) ++summary.extended_runs;
     for (std::size_t i = 0; i < invariant_count; ++i) {
       summary.violations_of[i] += result.invariants.counts[i];
     }
@@ -109,6 +111,9 @@ SimulationSummary summarise(const std::vector<SimulationResult>& results) {
   });
   summary.silent_after = over(results, [](const SimulationResult& result) {
     return milliseconds_of(std::optional(result.invariants.silent_after));
+  });
+  summary.gaps_per_run = over(results, [](const SimulationResult& result) {
+    return std::optional(static_cast<double>(result.invariants.gaps));
   });
   return summary;
 }

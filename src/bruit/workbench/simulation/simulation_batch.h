@@ -57,6 +57,9 @@ struct SimulationSummary {
   std::optional<Aggregate> silent_after;
   std::array<std::uint64_t, invariant_count> violations_of{};
   std::uint64_t died = 0;
+  std::uint64_t gaps = 0;
+  std::optional<Aggregate> gaps_per_run;
+  std::uint64_t extended_runs = 0;  // whose final reads waited for convergence
   std::uint64_t trace_hash = 0;  // of all runs in the order given
 };
 

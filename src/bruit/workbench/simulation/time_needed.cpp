@@ -6,6 +6,7 @@
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::workbench {
 namespace {
@@ -31,6 +32,7 @@ Duration times(std::int64_t hops, Duration hop) {
 }
 
 Duration late_hop(const TestOptions& test) {
+  if (test.latency_replay != nullptr) return test.latency_replay->longest;
   if (test.latency_matrix == nullptr) {
     return late_hop(LatencyModel{test.latency_distribution, test.latency}) +
            (test.regions > 1 ? test.region_latency : Duration{});
@@ -89,12 +91,31 @@ Expectations with_silence(const SimulationOptions& options) {
   if (expectations.silence == usual) {
     expectations.silence = std::max(usual, 4 * longest_way(options));
   }
-  if (!expectations.idle_rate && options.strategy.kind == core::StrategyKind::rounds) {
+  if (!expectations.idle_rate && options.has_sweep()) {
     // A sweep is a request and a reply.
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
     expectations.idle_rate = 2 / interval.count();
   }
   return expectations;
+}
+
+Expectations expectations_of(const SimulationOptions& options) {
+  Expectations expectations = with_silence(options);
+  expectations.retention = options.strategy.rounds.retention;
+  return expectations;
+}
+
+Duration sweep_bound(const SimulationOptions& options) {
+  if (!options.has_sweep()) return {};
+  const auto count = static_cast<std::uint32_t>(options.test.nodes.size());
+  // Every link works after the last fault, so the diameter is 1.
+  return std::min(longest, core::convergence_bound(options.strategy.rounds, count, 1));
+}
+
+void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants,
+                    Engine& engine) {
+  engine.extend_recovery(sweep_bound(options),
+                         [&invariants] { return invariants.has_converged(); });
 }
 
 }  // namespace bruit::workbench

@@ -18,5 +18,14 @@ TestOptions with_recovery(const SimulationOptions& options);
 // options.expectations, with a longer time until silence in the same way, and with the idle rate of
 // the strategy unless one is set.
 Expectations with_silence(const SimulationOptions& options);
+// with_silence(), and the retention of the strategy.
+Expectations expectations_of(const SimulationOptions& options);
+
+// How long the sweep of `rounds` may take to bring every value to every node once all faults are
+// over. Zero for other strategies.
+Duration sweep_bound(const SimulationOptions& options);
+// Makes the final reads wait for values that are still missing, by up to sweep_bound(). Call it
+// only for hosts that report deliveries. `invariants` outlives the run.
+void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants, Engine& engine);
 
 }  // namespace bruit::workbench

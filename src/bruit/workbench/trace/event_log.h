@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/core/entry.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/lapse.h"
@@ -24,6 +25,14 @@ class EventLog {
   virtual void on_lost(const Packet&, Time /*now*/) {}
   // From now on clients of the node can read the value. Only in-process nodes tell.
   virtual void on_visible(std::uint32_t /*node*/, ElementId, Time /*now*/) {}
+  // A strategy starts. It `remembers` earlier runs if its journal holds a checkpoint or entries.
+  virtual void on_node_start(std::uint32_t /*node*/, bool /*remembers*/, Time /*now*/) {}
+  // Follows on_visible() with the origin and the sequence number of the value, which the strategy
+  // has delivered or which the node has restored from its journal.
+  virtual void on_entry(std::uint32_t /*node*/, ElementId, const core::Entry&, bool /*is_restored*/,
+                        Time /*now*/) {}
+  // The node reports values that it will never deliver.
+  virtual void on_gap(std::uint32_t /*node*/, const core::Gap&, Time /*now*/) {}
   // The value is on the disk of the node, where a kill leaves it. It was written at `since`:
   // between the two a kill could have left it or not. Only in-process nodes with journals tell.
   virtual void on_durable(std::uint32_t /*node*/, ElementId, Time /*since*/, Time /*now*/) {}
@@ -70,6 +79,16 @@ class EventLogs final : public EventLog {
   }
   void on_visible(std::uint32_t node, ElementId element, Time now) override {
     for (auto* log : logs_) log->on_visible(node, element, now);
+  }
+  void on_node_start(std::uint32_t node, bool remembers, Time now) override {
+    for (auto* log : logs_) log->on_node_start(node, remembers, now);
+  }
+  void on_entry(std::uint32_t node, ElementId element, const core::Entry& entry, bool is_restored,
+                Time now) override {
+    for (auto* log : logs_) log->on_entry(node, element, entry, is_restored, now);
+  }
+  void on_gap(std::uint32_t node, const core::Gap& gap, Time now) override {
+    for (auto* log : logs_) log->on_gap(node, gap, now);
   }
   void on_durable(std::uint32_t node, ElementId element, Time since, Time now) override {
     for (auto* log : logs_) log->on_durable(node, element, since, now);

@@ -6,8 +6,8 @@ namespace bruit::workbench {
 namespace {
 
 constexpr std::array<std::string_view, invariant_count> invariant_names = {
-    "validity",           "no loss", "no duplication", "monotonic reads", "convergence",
-    "component progress", "budget",  "silence",        "bounds"};
+    "validity", "no loss", "no duplication", "monotonic reads", "convergence", "component progress",
+    "budget",   "silence", "bounds",         "order",           "gaps"};
 
 }  // namespace
 

@@ -21,8 +21,10 @@ enum class Invariant : std::uint8_t {
   budget,
   silence,
   bounds,
+  order,
+  gaps,
 };
-inline constexpr std::size_t invariant_count = 9;
+inline constexpr std::size_t invariant_count = 11;
 
 // "validity", "no loss", ...
 std::string_view to_string(Invariant invariant);
