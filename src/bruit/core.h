@@ -2,6 +2,7 @@
 // is the guide.
 #pragma once
 
+#include "bruit/core/feed/feed.h"          // IWYU pragma: export
 #include "bruit/core/journal_queue.h"      // IWYU pragma: export
 #include "bruit/core/make_strategy.h"      // IWYU pragma: export
 #include "bruit/core/strategy.h"           // IWYU pragma: export

@@ -250,7 +250,7 @@ TEST_F(JournalFileTest, SaysHowToGoOnWithoutADamagedFile) {
   bytes.seekp(static_cast<std::streamoff>(content.find("value 50"))).put('V');
   bytes.close();
   EXPECT_THAT(error_of([&] { JournalFile(file, owner).read(); }),
-              AllOf(HasSubstr(file.string() + " is damaged: entry 51 is not what was written"),
+              AllOf(HasSubstr(file.string() + " is damaged: row 1 of its chunks is not what was written"),
                     HasSubstr("mv " + file.string())));
   std::ofstream(file) << std::string(5000, 'x');
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
@@ -323,7 +323,7 @@ TEST_F(JournalFileTest, NamesTheVersionThatItCannotRead) {
   bytes.seekp(place_of_user_version + 3).put(9);
   bytes.close();
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr("is a journal of version 9; expected version 1"));
+              HasSubstr("is a journal of version 9; expected version 1 or 2"));
 }
 
 TEST_F(JournalFileTest, ASecondProcessIsToldWhoHasIt) {

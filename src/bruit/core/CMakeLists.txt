@@ -6,6 +6,8 @@ bruit_library(bruit_core INSTALLED
   core/checkpoint.h
   core/wire/deprecated_messages.h
   core/entry.h
+  core/feed/cursor.h
+  core/feed/feed.h
   core/journal_queue.h
   core/make_strategy.h
   core/member.h

@@ -63,6 +63,8 @@ struct Outbox {
   // The age of each entry of `delivered` and of `learned`, by index (see AgedEntry).
   std::vector<Duration> delivered_ages{};
   std::vector<Duration> learned_ages{};
+  // For each of `gaps`, by index: no value of the gap is younger. Zero for a gap of unknown size.
+  std::vector<Duration> gap_ages{};
   // With a journal: the checkpoint has changed by more than new entries, so the journal should
   // write a transaction even if it has no entry to add.
   bool checkpoint_due = false;
@@ -82,6 +84,7 @@ struct Outbox {
     gaps.clear();
     delivered_ages.clear();
     learned_ages.clear();
+    gap_ages.clear();
     checkpoint_due = false;
   }
 };

@@ -1,9 +1,11 @@
 # A node's log on disk. A library of its own, so that nobody else needs SQLite.
 find_package(SQLite3 REQUIRED)
 bruit_library(bruit_journal INSTALLED
+  journal/data_directory.h
   journal/journal_file.h
   journal/journal_folder.h
-  journal/journal_writer.h)
+  journal/journal_writer.h
+  journal/transaction.h)
 target_sources(bruit_journal PRIVATE $<TARGET_OBJECTS:bruit_platform>)
 # Recent versions of CMake deprecate the old name of the target, but users of the package may know only that one.
 set(sqlite SQLite::SQLite3)

@@ -1,16 +1,17 @@
 #include "bruit/journal/journal_file.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <chrono>
-#include <cstring>
-#include <limits>
-#include <set>
 #include <string_view>
 #include <utility>
 
-#include "bruit/journal/checksum.h"
+#include "bruit/journal/damage.h"
 #include "bruit/journal/file_user.h"
 #include "bruit/journal/folder_lock.h"
+#include "bruit/journal/format1.h"
+#include "bruit/journal/format2.h"
 #include "bruit/journal/journal_place.h"
 #include "bruit/journal/sqlite.h"
 #include "bruit/journal/use_mark.h"
@@ -19,18 +20,10 @@ namespace bruit::journal {
 namespace {
 
 constexpr std::int64_t application_id = 0x62727574;  // "brut"
-constexpr std::int64_t version = 1;
+constexpr int current_format = 2;
 
-constexpr const char* schema = R"(
-  PRAGMA application_id = 1651668340;
-  PRAGMA user_version = 1;
-  CREATE TABLE members(id INTEGER PRIMARY KEY, name TEXT NOT NULL, owner INTEGER NOT NULL);
-  CREATE TABLE lives(id INTEGER PRIMARY KEY, node INTEGER NOT NULL, incarnation INTEGER NOT NULL,
-                     began INTEGER);
-  CREATE TABLE entries(position INTEGER PRIMARY KEY, life INTEGER NOT NULL,
-                       sequence INTEGER NOT NULL, value BLOB NOT NULL, checksum INTEGER NOT NULL);
-  CREATE TABLE summary(entries INTEGER NOT NULL, members_checksum INTEGER NOT NULL);
-)";
+constexpr const char* mark_as_current =
+    "PRAGMA application_id = 1651668340; PRAGMA user_version = 2";
 static_assert(application_id == 1651668340);
 
 std::string list(const std::vector<std::string>& names) {
@@ -48,11 +41,26 @@ std::int64_t number_of(const Database& database, const char* question) {
   return statement.integer(0);
 }
 
-// What is wrong with the content of the file.
-class Damage : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
+std::string hex_name(core::MemberId id) {
+  std::array<char, 16> digits{};
+  const auto written = std::to_chars(digits.data(), digits.data() + digits.size(), id, 16);
+  const std::string name(digits.data(), written.ptr);
+  return std::string(digits.size() - name.size(), '0') + name;
+}
+
+std::string name_in(const Identity& identity, core::MemberId id) {
+  const auto node = identity.is_open() ? std::nullopt : NodeMap(ids_of(identity.names)).node_of(id);
+  return node ? identity.names[node->index] : hex_name(id);
+}
+
+std::string cluster_in(const Identity& identity) {
+  return identity.is_open() ? "the cluster \"" + identity.cluster + "\""
+                            : "a cluster of " + list(identity.names);
+}
+
+Identity identity_of(const Owner& owner) {
+  return {.self = ids_of(owner.members).at(owner.node.index), .names = owner.members};
+}
 
 }  // namespace
 
@@ -60,28 +68,40 @@ struct JournalFile::Sql {
   Sql(JournalPlace found, int flags, const char* vfs)
       : place(std::move(found)), database(place.file().string(), flags, vfs) {}
 
+  // Translates an origin of format 1, which names a position in the stored list.
+  core::Origin translate(const core::Origin& origin) const {
+    const core::MemberId id = stored_ids.at(origin.node.index);
+    const auto node = nodes.node_of(id);
+    if (!node) throw UnlistedMember(id);
+    return {*node, origin.incarnation};
+  }
+
   JournalPlace place;
   Database database;
   std::optional<UseMark> use;
-  std::optional<Statement> add_entry;
-  std::optional<Statement> add_life;
-  std::optional<Statement> set_size;
+  Identity stored_identity;  // when the file was opened
+  std::vector<core::MemberId> stored_ids;
+  Identity identity;
+  NodeMap nodes;
+  std::unique_ptr<format2::Contents> contents;  // of format 2, once it has been read
+  std::vector<Life> format1_lives;
 };
 
+JournalFile::JournalFile(FileOptions options, std::filesystem::path file)
+    : file_(std::move(file)), options_(std::move(options)) {}
+
 JournalFile::JournalFile(std::filesystem::path file, const Owner& owner, const char* vfs)
-    : file_(std::move(file)) {
+    : JournalFile(std::move(file), owner, FileOptions{.vfs = vfs}) {}
+
+JournalFile::JournalFile(std::filesystem::path file, const Owner& owner, FileOptions options)
+    : JournalFile(std::move(options), std::move(file)) {
   try {
-    if (open(true, vfs)) create(owner);
-    owner_ = read_owner();
-    if (owner_.members != owner.members) {
-      throw JournalError(file_.string() + " belongs to a cluster of " + list(owner_.members) +
-                         "; expected one of " + list(owner.members));
+    if (open(true)) {
+      sql_->identity = identity_of(owner);
+      create();
     }
-    if (owner_.node != owner.node) {
-      throw JournalError(file_.string() + " is the journal of " +
-                         owner_.members[owner_.node.index] + "; expected that of " +
-                         owner.members[owner.node.index]);
-    }
+    read_identity();
+    adopt(owner);
   } catch (const std::exception& error) {
     throw explain(error);
   }
@@ -93,17 +113,46 @@ JournalFile::JournalFile(std::filesystem::path file) : file_(std::move(file)) {
     if (!std::filesystem::exists(file_, error)) {
       throw JournalError(file_.string() + (error ? ": " + error.message() : " does not exist"));
     }
-    open(false, nullptr);
-    owner_ = read_owner();
+    open(false);
+    read_identity();
+    if (!sql_->identity.is_open()) return;
+    std::vector<core::MemberId> ids = format2::read_members(sql_->database);
+    std::erase(ids, member());
+    ids.insert(ids.begin(), member());
+    owner_ = {};
+    for (const core::MemberId id : ids) owner_.members.push_back(hex_name(id));
+    sql_->nodes = NodeMap(std::move(ids));
   } catch (const std::exception& error) {
     throw explain(error);
   }
 }
 
+JournalFile JournalFile::of_cluster(std::filesystem::path file, const std::string& cluster,
+                                    core::MemberId new_member, FileOptions options) {
+  JournalFile journal(std::move(options), std::move(file));
+  try {
+    const Identity wanted{.self = new_member, .cluster = cluster};
+    if (journal.open(true)) {
+      journal.sql_->identity = wanted;
+      journal.create();
+    }
+    journal.read_identity();
+    if (journal.cluster() != cluster) {
+      throw JournalError(journal.file_.string() + " belongs to " +
+                         cluster_in(journal.sql_->identity) + "; expected " + cluster_in(wanted) +
+                         ". Correct the name of the cluster, or use another directory");
+    }
+  } catch (const std::exception& error) {
+    throw journal.explain(error);
+  }
+  return journal;
+}
+
 JournalFile::JournalFile(JournalFile&&) noexcept = default;
 JournalFile::~JournalFile() = default;
 
-bool JournalFile::open(bool may_create, const char* vfs) {
+bool JournalFile::open(bool may_create) {
+  const char* vfs = options_.vfs;
   JournalPlace place(file_);
   // Of processes that open it at the same time one gets it. The lock is of the folder, since
   // closing another descriptor of the file would release SQLite's.
@@ -122,6 +171,9 @@ bool JournalFile::open(bool may_create, const char* vfs) {
   database.execute(
       "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
       "PRAGMA temp_store = MEMORY");
+  // Some builds of SQLite overwrite deleted pages, which would double the writes. The write-ahead
+  // log shrinks again after a large transaction.
+  database.execute("PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608");
   // Before anything is written, and the mode is: the file may be another program's.
   const bool is_new = number_of(database, "SELECT count(*) FROM sqlite_schema") == 0;
   if (!is_new) check_kind();
@@ -146,31 +198,25 @@ void JournalFile::begin_use() {
   }
 }
 
-void JournalFile::create(const Owner& owner) {
+void JournalFile::create() {
   Database& database = sql_->database;
   database.execute("BEGIN IMMEDIATE");
-  database.execute(schema);
-  Statement add(database.get(), "INSERT INTO members VALUES(?1, CAST(?2 AS TEXT), ?3)");
-  for (std::size_t i = 0; i < owner.members.size(); ++i) {
-    add.bind(1, static_cast<std::int64_t>(i));
-    add.bind(2, std::string_view(owner.members[i]));
-    add.bind(3, std::int64_t{i == owner.node.index ? 1 : 0});
-    add.run();
-  }
-  Statement summary(database.get(), "INSERT INTO summary VALUES(0, ?1)");
-  summary.bind(1, checksum(owner));
-  summary.run();
+  database.execute(mark_as_current);
+  format2::create(database, sql_->identity);
   database.execute("COMMIT");
+  format_ = current_format;
 }
 
 void JournalFile::check_kind() {
   if (number_of(sql_->database, "PRAGMA application_id") != application_id) {
     throw JournalError(file_.string() + " is a database, but not a journal of bruit");
   }
-  if (const auto found = number_of(sql_->database, "PRAGMA user_version"); found != version) {
+  const std::int64_t found = number_of(sql_->database, "PRAGMA user_version");
+  if (found < 1 || found > current_format) {
     throw JournalError(file_.string() + " is a journal of version " + std::to_string(found) +
-                       "; expected version " + std::to_string(version));
+                       "; expected version 1 or 2. Use the release of bruit that wrote it");
   }
+  format_ = static_cast<int>(found);
 }
 
 // What can be read may still be where the next write goes wrong.
@@ -180,126 +226,129 @@ void JournalFile::check_pages() {
   if (check.bytes(0) != "ok") throw Damage(std::string(check.bytes(0)));
 }
 
-Owner JournalFile::read_owner() {
-  Owner owner;
-  std::optional<core::NodeId> node;
-  Statement members(sql_->database.get(), "SELECT id, name, owner FROM members ORDER BY id");
-  while (members.step()) {
-    const auto index = static_cast<std::uint32_t>(owner.members.size());
-    if (members.integer(0) != index) throw Damage("a member of the cluster is missing");
-    owner.members.emplace_back(members.bytes(1));
-    if (members.integer(2) == 0) continue;
-    if (node) throw Damage("it names two owners");
-    node = core::NodeId{index};
-  }
+void JournalFile::read_identity() {
+  Database& database = sql_->database;
+  const bool is_current = format_ == current_format;
+  sql_->identity =
+      is_current ? format2::read_identity(database) : identity_of(format1::read_owner(database));
+  size_ = is_current ? format2::read_size(database) : format1::read_size(database);
+  sql_->stored_identity = sql_->identity;
+  sql_->stored_ids = ids_of(sql_->identity.names);
+  sql_->nodes = NodeMap(sql_->stored_ids);
+  const auto node = sql_->nodes.node_of(member());
   if (!node) throw Damage("it names no owner");
-  owner.node = *node;
-  Statement summary(sql_->database.get(), "SELECT entries, members_checksum FROM summary");
-  if (!summary.step()) throw Damage("its summary is missing");
-  size_ = static_cast<std::uint64_t>(summary.integer(0));
-  if (summary.integer(1) != checksum(owner)) {
-    throw Damage("the names of the cluster are not what was written");
-  }
-  return owner;
+  owner_ = {.members = sql_->identity.names, .node = *node};
 }
 
-void JournalFile::read_lives() {
-  lives_.clear();
-  Statement rows(sql_->database.get(),
-                 "SELECT id, node, incarnation, began FROM lives ORDER BY id");
-  while (rows.step()) {
-    const std::int64_t node = rows.integer(1);
-    const std::int64_t incarnation = rows.integer(2);
-    if (rows.integer(0) != static_cast<std::int64_t>(lives_.size()) + 1 || node < 0 ||
-        node >= static_cast<std::int64_t>(owner_.members.size()) || incarnation == 0) {
-      throw Damage("life " + std::to_string(lives_.size() + 1) + " is not what was written");
-    }
-    Life life{.origin = {core::NodeId{static_cast<std::uint32_t>(node)},
-                         static_cast<core::Incarnation>(incarnation)},
-              .began = {}};
-    if (rows.type(3) == SQLITE_INTEGER) life.began = rows.integer(3);
-    lives_.push_back(life);
+void JournalFile::adopt(const Owner& owner) {
+  const Identity& stored = sql_->stored_identity;
+  const Identity wanted = identity_of(owner);
+  if (stored.is_open()) {
+    throw JournalError(file_.string() + " belongs to " + cluster_in(stored) + "; expected " +
+                       cluster_in(wanted) + ". Use another directory");
   }
+  if (stored.self != wanted.self) {
+    throw JournalError(file_.string() + " is the journal of " + name_in(stored, stored.self) +
+                       "; expected that of " + name_in(wanted, wanted.self));
+  }
+  if (stored == wanted) return;
+  owner_ = owner;
+  sql_->identity = wanted;
+  sql_->nodes = NodeMap(ids_of(owner.members));
+  load(nullptr);  // throws if the new list lacks a member with values
+}
+
+core::MemberId JournalFile::member() const { return sql_->identity.self; }
+
+std::optional<std::string> JournalFile::cluster() const {
+  if (!sql_->identity.is_open()) return std::nullopt;
+  return sql_->identity.cluster;
+}
+
+std::int64_t JournalFile::wall_time() const {
+  return options_.wall_clock().time_since_epoch() / std::chrono::microseconds(1);
+}
+
+void JournalFile::load(std::vector<core::Entry>* entries) {
+  check_pages();
+  stored_ = {};
+  if (format_ != current_format) {
+    load_format1(entries);
+    return;
+  }
+  sql_->contents = std::make_unique<format2::Contents>(sql_->database, sql_->identity, sql_->nodes,
+                                                       wall_time(), entries, stored_);
+  size_ = sql_->contents->size();
+}
+
+void JournalFile::load_format1(std::vector<core::Entry>* entries) {
+  std::vector<Life> lives = format1::scan(
+      sql_->database, [&](const Life& life, std::uint64_t sequence, std::string_view value) {
+        const core::Origin origin = sql_->translate(life.origin);
+        if (entries != nullptr) entries->push_back({origin, sequence, core::Value(value)});
+      });
+  for (Life& life : lives) life.origin = sql_->translate(life.origin);
+  sql_->format1_lives = std::move(lives);
 }
 
 std::vector<core::Entry> JournalFile::read() {
   try {
-    check_pages();
-    read_lives();
-    std::vector<std::set<std::int64_t>> held(lives_.size());
     std::vector<core::Entry> entries;
     // Of a damaged file it may be any number.
     constexpr std::uint64_t reserved_most = 10'000'000;
     entries.reserve(std::min(size_, reserved_most));
-    Statement rows(
-        sql_->database.get(),
-        "SELECT position, life, sequence, value, checksum FROM entries ORDER BY position");
-    while (rows.step()) {
-      const std::int64_t position = rows.integer(0);
-      const std::int64_t life = rows.integer(1);
-      const std::int64_t sequence = rows.integer(2);
-      const std::string_view value = rows.bytes(3);
-      const auto expected = static_cast<std::int64_t>(entries.size()) + 1;
-      if (position != expected) throw Damage("entry " + std::to_string(expected) + " is missing");
-      const bool known = life >= 1 && life <= static_cast<std::int64_t>(lives_.size());
-      if (!known || sequence < 0 || sequence == std::numeric_limits<std::int64_t>::max() ||
-          checksum(position, lives_[static_cast<std::size_t>(life - 1)].origin, sequence, value) !=
-              rows.integer(4)) {
-        throw Damage("entry " + std::to_string(position) + " is not what was written");
-      }
-      const auto place = static_cast<std::size_t>(life - 1);
-      if (!held[place].insert(sequence).second) {
-        throw Damage("entry " + std::to_string(position) + " is there twice");
-      }
-      ++lives_[place].values;
-      entries.push_back(
-          {lives_[place].origin, static_cast<std::uint64_t>(sequence), core::Value(value)});
-    }
-    if (entries.size() != size_) {
-      throw Damage("there are " + std::to_string(entries.size()) + " entries instead of " +
-                   std::to_string(size_));
-    }
+    load(&entries);
     return entries;
   } catch (const std::exception& error) {
     throw explain(error);
   }
 }
 
-std::vector<Life> JournalFile::lives() const { return lives_; }
+Stored JournalFile::take_stored() { return std::exchange(stored_, {}); }
 
-void JournalFile::begin_life(core::Incarnation incarnation) {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  own_life_ = Life{.origin = {owner_.node, incarnation},
-                   .began = std::chrono::duration_cast<std::chrono::seconds>(now).count()};
+std::vector<Life> JournalFile::lives() const {
+  return sql_->contents ? sql_->contents->lives() : sql_->format1_lives;
 }
 
-// Its number; a new one is written.
-std::int64_t JournalFile::life_of(const core::Origin& origin) {
-  // The latest are the busiest.
-  for (std::size_t i = lives_.size(); i-- > 0;) {
-    if (lives_[i].origin == origin) return static_cast<std::int64_t>(i) + 1;
-  }
-  Life life{.origin = origin, .began = {}};
-  if (own_life_ && own_life_->origin == origin) life.began = own_life_->began;
+void JournalFile::begin_life(core::Incarnation incarnation) {
+  starts_[{owner_.node, incarnation}] = wall_time() / 1'000'000;
+}
+
+// Format 1 has no times, so the ages of its entries count from the migration.
+void JournalFile::migrate(std::int64_t now) {
   Database& database = sql_->database;
-  if (!sql_->add_life) {
-    sql_->add_life.emplace(database.get(), "INSERT INTO lives VALUES(?1, ?2, ?3, ?4)");
-  }
-  const auto id = static_cast<std::int64_t>(lives_.size()) + 1;
-  sql_->add_life->bind(1, id);
-  sql_->add_life->bind(2, std::int64_t{origin.node.index});
-  sql_->add_life->bind(3, static_cast<std::int64_t>(origin.incarnation));
-  if (life.began) {
-    sql_->add_life->bind(4, *life.began);
-  } else {
-    sql_->add_life->bind_null(4);
-  }
-  sql_->add_life->run();
-  lives_.push_back(life);
-  return id;
+  database.execute("BEGIN IMMEDIATE");
+  format2::create(database, sql_->identity);
+  Stored nothing;
+  auto contents = std::make_unique<format2::Contents>(database, sql_->identity, sql_->nodes, now,
+                                                      nullptr, nothing);
+  Transaction part;
+  std::size_t bytes = 0;
+  std::map<core::Origin, std::int64_t> starts;
+  const auto copy_part = [&] {
+    contents->apply(contents->stage(std::exchange(part, {}), starts, now));
+    bytes = 0;
+  };
+  format1::scan(database, [&](const Life& life, std::uint64_t sequence, std::string_view value) {
+    const core::Origin origin = sql_->translate(life.origin);
+    if (life.began) starts[origin] = *life.began;
+    part.records.push_back({origin, sequence, std::string(value)});
+    bytes += sizeof(Record) + value.size();
+    if (bytes >= 16 * format2::chunk_bytes) copy_part();
+  });
+  copy_part();
+  format1::drop_tables(database);
+  database.execute(mark_as_current);
+  database.execute("COMMIT");
+  format_ = current_format;
+  sql_->contents = std::move(contents);
 }
 
 void JournalFile::append(std::span<const Record> records) {
+  commit({.records = {records.begin(), records.end()}});
+}
+
+void JournalFile::commit(const Transaction& transaction) {
   Database& database = sql_->database;
   if (!sql_->place.is_kept()) {
     throw JournalError(
@@ -308,33 +357,18 @@ void JournalFile::append(std::span<const Record> records) {
         "both stay. Put them back; or move both away, and restart the node to begin a "
         "new one");
   }
-  const std::size_t lives_before = lives_.size();
   bool is_committing = false;
   try {
+    const std::int64_t now = wall_time();
+    if (format_ == current_format && !sql_->contents) load(nullptr);
     begin_use();
-    if (!sql_->add_entry) {
-      sql_->add_entry.emplace(database.get(), "INSERT INTO entries VALUES(?1, ?2, ?3, ?4, ?5)");
-    }
+    if (format_ != current_format) migrate(now);
     database.execute("BEGIN IMMEDIATE");
-    auto position = static_cast<std::int64_t>(size_);
-    for (const Record& record : records) {
-      ++position;
-      const auto sequence = static_cast<std::int64_t>(record.sequence);
-      Statement& add = *sql_->add_entry;
-      add.bind(1, position);
-      add.bind(2, life_of(record.origin));
-      add.bind(3, sequence);
-      add.bind(4, std::string_view(record.value));
-      add.bind(5, checksum(position, record.origin, sequence, record.value));
-      add.run();
-    }
-    if (!sql_->set_size) sql_->set_size.emplace(database.get(), "UPDATE summary SET entries = ?1");
-    sql_->set_size->bind(1, position);
-    sql_->set_size->run();
+    format2::Contents::Change change = sql_->contents->stage(transaction, starts_, now);
     is_committing = true;
     database.execute("COMMIT");
+    sql_->contents->apply(std::move(change));
   } catch (const std::exception& error) {
-    lives_.resize(lives_before);
     // A full disk has not taken the last page, without which nothing counts.
     const auto* sqlite = dynamic_cast<const SqliteError*>(&error);
     const bool is_full = sqlite != nullptr && sqlite->primary_code() == SQLITE_FULL;
@@ -344,7 +378,7 @@ void JournalFile::append(std::span<const Record> records) {
       sqlite3_exec(database.get(), "ROLLBACK", nullptr, nullptr, nullptr);
     throw reason;
   }
-  size_ += records.size();
+  size_ = sql_->contents->size();
 }
 
 JournalError JournalFile::explain(const std::exception& error) const {
@@ -356,6 +390,13 @@ JournalError JournalFile::explain(const std::exception& error) const {
   };
   if (const auto* known = dynamic_cast<const JournalError*>(&error)) return *known;
   if (dynamic_cast<const Damage*>(&error) != nullptr) return damaged(error.what());
+  if (const auto* unlisted = dynamic_cast<const UnlistedMember*>(&error)) {
+    return JournalError(name + " belongs to " + cluster_in(sql_->stored_identity) +
+                        "; expected one of " + list(sql_->identity.names) +
+                        ". It holds values of " + name_in(sql_->stored_identity, unlisted->id()) +
+                        ": keep that member in the list until the log has dropped them, or move "
+                        "the journal away");
+  }
   const auto* sqlite = dynamic_cast<const SqliteError*>(&error);
   if (sqlite == nullptr) return JournalError(name + ": " + error.what());
   switch (sqlite->primary_code()) {

@@ -1,24 +1,23 @@
-// JournalFile: the log of one node, in one file of SQLite's. Whoever has it open has it alone.
+// JournalFile: the log of one member, in one SQLite file that one process has open at a time.
 //
-// What is promised:
-//   * What append() has returned from survives the death of the process, and a power cut as far as
-//     the disk keeps what it has synced (write-ahead log, synchronous=FULL).
-//   * All of one append() is there afterwards, or nothing.
-//   * Every entry has a checksum and a place in a row without gaps: a changed, lost or foreign one
-//     is found when the file is opened.
-//   * So is a write-ahead log that has gone missing after a kill. But its end may be torn without
-//     anybody noticing: SQLite takes what comes behind a bad checksum for never written.
-//     docs/journal.md says what then.
+//   * A write that has returned survives the death of the process, and a power cut as far as the
+//     disk keeps what it has synced (write-ahead log, synchronous=FULL).
+//   * A write is atomic. It adds entries and deletes those that its checkpoint has dropped.
+//   * read() detects changed, missing and foreign content.
+//   * Opening detects a write-ahead log that has gone missing after a kill. SQLite silently
+//   discards
+//     a damaged end of that log; docs/journal.md describes the consequences.
 //
-//     members  the cluster, in order, and whose journal this is
-//     lives    which lives of which node the entries are of
-//     entries  in the order in which they were learned
-//     summary  how many entries there are, so that none disappears from the end
-//     in_use   nothing; there is no such table after a clean end (use_mark.h)
+// The first write to a journal of format 1 migrates it to format 2, atomically. Reading changes
+// nothing.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -27,6 +26,7 @@
 #include <vector>
 
 #include "bruit/core/strategies/rounds/messages.h"
+#include "bruit/journal/transaction.h"
 
 namespace bruit::journal {
 
@@ -52,13 +52,6 @@ struct Owner {
   friend bool operator==(const Owner&, const Owner&) = default;
 };
 
-// An entry that may go to another thread.
-struct Record {
-  core::Origin origin;
-  std::uint64_t sequence = 0;
-  std::string value;
-};
-
 struct Life {
   core::Origin origin;
   std::uint64_t values = 0;
@@ -66,53 +59,93 @@ struct Life {
   std::optional<std::int64_t> began;
 };
 
+struct FileOptions {
+  const char* vfs = nullptr;  // the name of an SQLite VFS, for tests
+  // Ages are stored as times of this clock. The thread that reads or writes calls it.
+  std::function<std::chrono::system_clock::time_point()> wall_clock = [] {
+    return std::chrono::system_clock::now();
+  };
+};
+
+// What a journal holds in addition to its entries.
+struct Stored {
+  static constexpr std::size_t gaps_max = 256;
+
+  core::JournalState state;     // for StrategyOptions::journal_state
+  std::vector<core::Gap> gaps;  // the latest gaps_max, oldest first
+  FeedOrder feed;
+  std::string roster;
+  core::Duration roster_age{};
+};
+
 class JournalFile {
  public:
-  // Opens the journal of `owner`, or creates it; its folder must exist. `vfs`: one that SQLite
-  // knows by this name, for tests. Throws JournalError: if another process has the file open, it
-  // is another's or not a journal, or it cannot be read or written.
+  // Opens the journal of `owner`, or creates it; its directory must exist. The list may differ from
+  // the stored one, unless it lacks a member whose values the journal holds. Throws JournalError if
+  // another process has the file open, if it is another member's or not a journal, or if it cannot
+  // be read or written.
   JournalFile(std::filesystem::path file, const Owner& owner, const char* vfs = nullptr);
-  // Opens whoever's journal it is. Throws, too, if there is none.
+  JournalFile(std::filesystem::path file, const Owner& owner, FileOptions options);
+  // Opens any member's journal, and also throws if there is none. For a journal of an open cluster,
+  // owner() lists the ids of the members that it mentions, in hexadecimal.
   explicit JournalFile(std::filesystem::path file);
+  // Opens the journal of a member of the open cluster `cluster`, or creates it for `new_member`.
+  // NodeIds are stable ids, and owner() has no members.
+  static JournalFile of_cluster(std::filesystem::path file, const std::string& cluster,
+                                core::MemberId new_member, FileOptions options = {});
   JournalFile(JournalFile&&) noexcept;
   ~JournalFile();
 
-  // Every entry, in the order of append(). Throws JournalError if anything is damaged. Linear. To
-  // be called before the other functions below.
+  // Returns every retained entry in the order of writing, in linear time. Throws JournalError if
+  // anything is damaged. To be called before the functions below.
   std::vector<core::Entry> read();
-  // Those with entries. After read().
+  // Returns, once, what the latest read() found beside the entries. Ages are as of that call.
+  Stored take_stored();
+  // Returns the origins that have entries.
   std::vector<Life> lives() const;
 
-  // A life of the owner begins. Written with its first entry.
+  // Notes that a run of the owner starts now. The time is stored with its first entry.
   void begin_life(core::Incarnation incarnation);
-  // Durable on return, as one transaction. Throws JournalError: then nothing of it is there, but
-  // for is_there_perhaps(), and it may be tried again. Also if the file was moved or removed
-  // meanwhile.
+  // Writes one transaction, which is durable on return. Throws JournalError if the write fails, or
+  // if the file was moved or removed. Nothing of it is then stored, except as is_there_perhaps()
+  // says, and it may be tried again.
+  void commit(const Transaction& transaction);
+  // Commits records without a checkpoint, so it drops nothing.
   void append(std::span<const Record> records);
 
   const Owner& owner() const { return owner_; }
+  core::MemberId member() const;
+  // Returns the name of the open cluster, or nothing for a fixed list.
+  std::optional<std::string> cluster() const;
+  int format() const { return format_; }
   const std::filesystem::path& file() const { return file_; }
-  std::uint64_t size() const { return size_; }  // entries
+  std::uint64_t size() const { return size_; }  // retained entries
 
  private:
   struct Sql;
 
-  bool open(bool may_create, const char* vfs);  // true if nothing has been written to it yet
+  JournalFile(FileOptions options, std::filesystem::path file);
+  bool open(bool may_create);  // true if nothing has been written to it yet
   void begin_use();
-  void create(const Owner& owner);
+  void create();
   void check_kind();
   void check_pages();
-  Owner read_owner();
-  void read_lives();
-  std::int64_t life_of(const core::Origin& origin);
+  void read_identity();
+  void adopt(const Owner& owner);
+  void load(std::vector<core::Entry>* entries);
+  void load_format1(std::vector<core::Entry>* entries);
+  void migrate(std::int64_t now);
+  std::int64_t wall_time() const;
   // What a failure of SQLite means for who uses this file.
   JournalError explain(const std::exception& error) const;
 
   std::filesystem::path file_;
+  FileOptions options_;
   Owner owner_;
+  int format_ = 0;
   std::uint64_t size_ = 0;
-  std::vector<Life> lives_;  // by id, from 1 on
-  std::optional<Life> own_life_;
+  Stored stored_;
+  std::map<core::Origin, std::int64_t> starts_;  // see Life::began
   std::unique_ptr<Sql> sql_;
 };
 

@@ -18,17 +18,13 @@ JournalWriter::~JournalWriter() {
   thread_.join();
 }
 
-void JournalWriter::write(std::span<const core::Entry> entries) {
-  // Values belong to one thread; their bytes may go.
-  std::vector<Record> records;
-  records.reserve(entries.size());
-  for (const core::Entry& entry : entries) {
-    records.push_back({entry.origin, entry.sequence, std::string(entry.value.bytes())});
-  }
+void JournalWriter::write(std::span<const core::Entry> entries) { commit(transaction_of(entries)); }
+
+void JournalWriter::commit(Transaction transaction) {
   {
     const std::lock_guard lock(mutex_);
     BRUIT_CHECK(!has_work_ && !written_);
-    records_ = std::move(records);
+    transaction_ = std::move(transaction);
     has_work_ = true;
   }
   changed_.notify_all();
@@ -47,11 +43,11 @@ void JournalWriter::run() {
   for (;;) {
     changed_.wait(lock, [this] { return has_work_ || ends_; });
     if (!has_work_) return;
-    const std::vector<Record> records = std::exchange(records_, {});
+    const Transaction transaction = std::exchange(transaction_, {});
     lock.unlock();
     Written result{};
     try {
-      file_.append(records);
+      file_.commit(transaction);
     } catch (const JournalError& error) {
       result = {.error = error.what(), .is_there_perhaps = error.is_there_perhaps()};
     }

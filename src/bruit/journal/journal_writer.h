@@ -27,6 +27,8 @@ class JournalWriter {
 
   // Begins a transaction, and returns at once. Only when the last one has ended and was taken.
   void write(std::span<const core::Entry> entries);
+  // Does the same with a checkpoint and whatever else `transaction` holds (see transaction_of()).
+  void commit(Transaction transaction);
 
   // How the last one ended, once: with a text for people if it failed. Then nothing of it is there,
   // but for JournalError::is_there_perhaps(). Nothing while it goes on; waits for that at most for
@@ -45,7 +47,7 @@ class JournalWriter {
 
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::vector<Record> records_;  // to be written
+  Transaction transaction_;  // to be written
   bool has_work_ = false;
   bool ends_ = false;
   std::optional<Written> written_;

@@ -22,7 +22,7 @@ struct Skip {
   Origin origin;
   std::uint64_t first = 0;
   std::uint64_t end = 0;
-  Duration age{};  // of the origin's newest entry
+  Duration age{};  // of the entry at `end`, or else of the origin's newest entry
 };
 
 struct Exchange {

@@ -142,6 +142,7 @@ void Replica::merge_contacts(const std::vector<Contact>& theirs, Time as_of, Tim
   }
   if (!separated) return;
   BRUIT_MARK("rounds.K6.reports-a-gap-of-unknown-size");
+  effects_.gap_ages.emplace_back();
   effects_.gaps.push_back({.origin = {*separated}, .position = effects_.accepted.size()});
   effects_.checkpoint_due = true;
 }

@@ -97,6 +97,7 @@ void Store::skip(const Skip& skip, Time now) {
   const std::uint64_t count = count_of(skip.origin);
   if (count < skip.first || count >= skip.end) return;
   BRUIT_MARK("rounds.K3.reports-a-gap");
+  effects_.gap_ages.push_back(skip.age);
   effects_.gaps.push_back({skip.origin, count, skip.end, effects_.accepted.size()});
   effects_.checkpoint_due = true;
   advance(slot_of(skip.origin), skip.end, now - skip.age);
@@ -117,7 +118,8 @@ void Store::fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max,
     std::size_t i = log.index_of(first);
     while (i < log.held.size() && is_expired(i)) ++i;
     std::uint64_t next = i < log.held.size() ? log.held[i].sequence : log.count;
-    if (next > first) reply.skips.push_back({origin, first, next, now - log.newest});
+    const Time born = i < log.held.size() ? log.held[i].born : log.newest;
+    if (next > first) reply.skips.push_back({origin, first, next, now - born});
     const std::size_t until = bytes + (bytes_max - std::min(bytes, bytes_max) + left - 1) / left;
     for (; bytes < until && i < log.held.size() && log.held[i].sequence == next; ++i) {
       const Held& held = log.held[i];

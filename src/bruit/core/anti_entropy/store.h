@@ -23,7 +23,8 @@ struct Item {
 // What calls have caused. The caller carries it out and clears it.
 struct Effects {
   std::vector<Item> accepted;
-  std::vector<Gap> gaps;  // their positions count in `accepted`
+  std::vector<Gap> gaps;           // their positions count in `accepted`
+  std::vector<Duration> gap_ages;  // by index; see Outbox::gap_ages
   std::vector<Value> dropped;
   std::vector<std::pair<NodeId, Exchange>> sends;
   bool checkpoint_due = false;

@@ -293,6 +293,8 @@ void Rounds::deliver(Time now, Outbox& outbox) {
   // A shell that clears only the lists it knows must not make the others grow.
   outbox.delivered_ages.resize(outbox.delivered.size());
   outbox.learned_ages.resize(outbox.learned.size());
+  outbox.gap_ages.resize(outbox.gaps.size());
+  for (const Duration age : std::exchange(effects_.gap_ages, {})) outbox.gap_ages.push_back(age);
   auto gap = effects_.gaps.begin();
   for (std::size_t i = 0; i <= effects_.accepted.size(); ++i) {
     for (; gap != effects_.gaps.end() && gap->position == i; ++gap) {

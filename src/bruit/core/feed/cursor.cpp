@@ -1,0 +1,36 @@
+#include "bruit/core/feed/cursor.h"
+
+#include <algorithm>
+#include <charconv>
+#include <system_error>
+
+namespace bruit::core {
+
+std::string to_string(Cursor cursor) {
+  return std::to_string(cursor.run) + "-" + std::to_string(cursor.position);
+}
+
+std::optional<Cursor> parse_cursor(std::string_view text) {
+  const auto parse = [](std::string_view digits, std::uint64_t& number) {
+    const char* end = digits.data() + digits.size();
+    const auto [rest, error] = std::from_chars(digits.data(), end, number);
+    return error == std::errc{} && rest == end;
+  };
+  const std::size_t dash = text.find('-');
+  Cursor cursor;
+  if (dash == std::string_view::npos || !parse(text.substr(0, dash), cursor.run) ||
+      !parse(text.substr(dash + 1), cursor.position)) {
+    return std::nullopt;
+  }
+  return cursor;
+}
+
+std::uint64_t new_run(std::uint64_t unix_milliseconds, std::uint64_t random,
+                      std::uint64_t previous) {
+  // The result fits a signed 64-bit number, as some Redis clients require, until the year 2248.
+  constexpr int random_bits = 20;
+  const std::uint64_t time = std::max(unix_milliseconds, (previous >> random_bits) + 1);
+  return time << random_bits | random % (std::uint64_t{1} << random_bits);
+}
+
+}  // namespace bruit::core

@@ -1,0 +1,140 @@
+#include "bruit/core/feed/feed.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "bruit/core/check.h"
+
+namespace bruit::core {
+namespace {
+
+std::size_t feed_bytes(const Feed::Item& item) {
+  const Entry* entry = item.entry();
+  return Retention::entry_overhead + (entry != nullptr ? entry->value.bytes().size() : 0);
+}
+
+}  // namespace
+
+Feed::Feed(const Retention& retention, std::uint64_t run, Time now)
+    : Feed(retention, run, now, Stored{}) {}
+
+Feed::Feed(const Retention& retention, std::uint64_t run, Time now, Stored stored)
+    : retention_(retention),
+      started_(now),
+      runs_(std::move(stored.runs)),
+      first_(stored.first),
+      items_(std::move(stored.items)) {
+  BRUIT_CHECK(first_ > 0 && run > (runs_.empty() ? 0 : runs_.back().number));
+  for (const Item& item : items_) bytes_ += feed_bytes(item);
+  runs_.push_back({.number = run, .first = end()});
+  forget_empty_runs();
+}
+
+// The oldest run stays, because it names the place before the first item.
+void Feed::forget_empty_runs() {
+  std::size_t empty = 0;
+  for (std::size_t i = runs_.size() - 1; i-- > 1;) {
+    if (runs_[i].first == runs_[i + 1].first && ++empty > empty_runs_max) {
+      runs_.erase(runs_.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+  }
+}
+
+void Feed::append(const Outbox& outbox, Time now) {
+  const auto born = [now](const std::vector<Duration>& ages, std::size_t index) {
+    return index < ages.size() ? now - ages[index] : now;
+  };
+  std::size_t next = 0;
+  const auto append_entries = [&](std::size_t until) {
+    for (; next < std::min(until, outbox.delivered.size()); ++next) {
+      const Time published = born(outbox.delivered_ages, next);
+      append({outbox.delivered[next], published, published < started_});
+    }
+  };
+  for (std::size_t i = 0; i < outbox.gaps.size(); ++i) {
+    Gap gap = outbox.gaps[i];
+    append_entries(std::exchange(gap.position, 0));
+    append({gap, now, gap.has_known_size() && born(outbox.gap_ages, i) < started_});
+  }
+  append_entries(outbox.delivered.size());
+}
+
+void Feed::append(Item item) {
+  bytes_ += feed_bytes(item);
+  items_.push_back(std::move(item));
+}
+
+Time Feed::trim(Time now) {
+  const Duration age_max = std::min(retention_.age_max, retention_.horizon);
+  const auto expiry = [&] {
+    const bool expires = !items_.empty() && age_max != Retention::forever;
+    return expires ? items_.front().born + age_max : Time::max();
+  };
+  while (!items_.empty() && (bytes_ > retention_.bytes_max || expiry() <= now)) {
+    ++first_;
+    if (!items_.front().is_history) only_history_from_ = first_;
+    bytes_ -= feed_bytes(items_.front());
+    items_.pop_front();
+  }
+  // A run that ends exactly at first() stays: a reader at its end has missed nothing.
+  auto kept = runs_.cbegin();
+  while (end_of(kept) < first_) ++kept;
+  runs_.erase(runs_.cbegin(), kept);
+  return expiry();
+}
+
+std::uint64_t Feed::end_of(std::vector<Run>::const_iterator run) const {
+  return std::next(run) == runs_.end() ? end() : std::next(run)->first;
+}
+
+Feed::Reader Feed::open(Cursor cursor) const {
+  const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &Run::number);
+  if (run == runs_.end() || run->number != cursor.run) {
+    return {.position = first_, .has_missed = cursor != Cursor{}};
+  }
+  return {.position = std::min(cursor.position, end_of(run) - 1) + 1};
+}
+
+std::optional<Cursor> Feed::take_missed(Reader& reader) const {
+  const std::uint64_t harmless_from = reader.skips_history ? only_history_from_ : first_;
+  const bool has_missed =
+      std::exchange(reader.has_missed, false) || reader.position < harmless_from;
+  reader.position = std::max(reader.position, first_);
+  if (!has_missed) return std::nullopt;
+  return cursor_at(reader.position - 1);
+}
+
+std::optional<Feed::Event> Feed::next(Reader& reader) const {
+  if (const auto missed = take_missed(reader)) return Event{*missed, nullptr};
+  while (reader.position < end()) {
+    const std::uint64_t position = reader.position++;
+    const Item& item = at(position);
+    if (!reader.skips_history || !item.is_history) return Event{cursor_at(position), &item};
+  }
+  return std::nullopt;
+}
+
+const Feed::Item& Feed::at(std::uint64_t position) const {
+  BRUIT_CHECK(position >= first_ && position < end());
+  return items_[static_cast<std::size_t>(position - first_)];
+}
+
+Cursor Feed::cursor_at(std::uint64_t position) const {
+  const auto later = std::ranges::upper_bound(runs_, position, {}, &Run::first);
+  return {(later == runs_.begin() ? later : std::prev(later))->number, position};
+}
+
+std::uint64_t Feed::lower_bound(Cursor cursor) const {
+  const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &Run::number);
+  if (run == runs_.end()) return end();
+  const std::uint64_t wanted = run->number == cursor.run ? cursor.position : 0;
+  return std::max(first_, std::clamp(wanted, run->first, end_of(run)));
+}
+
+std::uint64_t Feed::upper_bound(Cursor cursor) const {
+  const std::uint64_t position = lower_bound(cursor);
+  return position < end() && cursor_at(position) == cursor ? position + 1 : position;
+}
+
+}  // namespace bruit::core

@@ -1,0 +1,172 @@
+#include "bruit/journal/data_directory.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <random>
+#include <utility>
+
+#include "bruit/core/check.h"
+#include "bruit/journal/journal_folder.h"
+
+namespace bruit::journal {
+namespace {
+
+std::uint64_t random_id() {
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>(1)(device);
+}
+
+// Finds the restored entries that the feed refers to.
+class RestoredEntries {
+ public:
+  RestoredEntries(const std::vector<core::Entry>& entries, const core::JournalState& state,
+                  core::Time now)
+      : entries_(entries), state_(state), now_(now) {
+    for (std::size_t i = 0; i < entries.size(); ++i) by_origin_[entries[i].origin].push_back(i);
+  }
+
+  // The entries of an origin are in ascending order, because only format 1 stored others.
+  std::optional<core::Feed::Item> find(const core::Origin& origin, std::uint64_t sequence) const {
+    const auto indexes = by_origin_.find(origin);
+    if (indexes == by_origin_.end()) return std::nullopt;
+    const auto sequence_of = [this](std::size_t index) { return entries_[index].sequence; };
+    const auto found = std::ranges::lower_bound(indexes->second, sequence, {}, sequence_of);
+    if (found == indexes->second.end() || sequence_of(*found) != sequence) return std::nullopt;
+    return item(*found);
+  }
+
+  // Appends the member's own values that became durable in the last transaction. The strategy had
+  // not delivered them when it began, so neither its checkpoint nor its feed counts them.
+  void append_undelivered(core::Feed& feed) const {
+    std::map<core::Origin, std::uint64_t> counts;
+    for (const core::Checkpoint::Log& log : state_.checkpoint.logs) counts[log.origin] = log.count;
+    for (std::size_t i = 0; i < entries_.size(); ++i) {
+      if (entries_[i].sequence >= counts[entries_[i].origin]) feed.append(item(i));
+    }
+  }
+
+ private:
+  core::Feed::Item item(std::size_t index) const {
+    return {.content = entries_[index], .born = now_ - state_.ages[index]};
+  }
+
+  const std::vector<core::Entry>& entries_;
+  const core::JournalState& state_;
+  core::Time now_;
+  std::map<core::Origin, std::vector<std::size_t>> by_origin_;
+};
+
+// If the log has dropped an entry of the feed, the feed starts after that entry.
+core::Feed::Stored restore_feed(const FeedOrder& order, const RestoredEntries& entries,
+                                core::Time now) {
+  core::Feed::Stored feed{.runs = order.runs, .first = order.first, .items = {}};
+  std::uint64_t position = order.spans_first;
+  for (const FeedOrder::Span& span : order.spans) {
+    for (std::uint64_t i = 0; i < span.items(); ++i) {
+      if (position++ < feed.first) continue;
+      if (span.is_gap) {
+        feed.items.push_back({core::Gap{span.origin, span.first, span.end}, now - span.age});
+      } else if (auto item = entries.find(span.origin, span.first + i)) {
+        feed.items.push_back(std::move(*item));
+      } else {
+        feed.items.clear();
+        feed.first = position;
+      }
+    }
+  }
+  return feed;
+}
+
+// Describes the feed, with the items from position `from` on.
+FeedOrder order_of(const core::Feed& feed, std::uint64_t from, core::Time now) {
+  FeedOrder order{.runs = feed.runs(),
+                  .first = feed.first(),
+                  .spans_first = std::max(from, feed.first()),
+                  .spans = {}};
+  for (std::uint64_t position = order.spans_first; position < feed.end(); ++position) {
+    const core::Feed::Item& item = feed.at(position);
+    if (const core::Gap* gap = item.gap()) {
+      order.spans.push_back({gap->origin, gap->first, gap->end, true, now - item.born});
+      continue;
+    }
+    const core::Entry& entry = *item.entry();
+    if (order.spans.empty() || order.spans.back().is_gap ||
+        order.spans.back().origin != entry.origin || order.spans.back().end != entry.sequence) {
+      order.spans.push_back({entry.origin, entry.sequence, entry.sequence});
+    }
+    ++order.spans.back().end;
+  }
+  return order;
+}
+
+std::uint64_t next_run(const FeedOrder& order, const FileOptions& options) {
+  using std::chrono::milliseconds;
+  const std::int64_t time = options.wall_clock().time_since_epoch() / milliseconds(1);
+  return core::new_run(static_cast<std::uint64_t>(std::max<std::int64_t>(time, 0)), random_id(),
+                       order.runs.empty() ? 0 : order.runs.back().number);
+}
+
+}  // namespace
+
+DataDirectory::DataDirectory(Options options, core::Time now)
+    : cluster_(std::move(options.cluster)) {
+  make_folder(options.path);
+  JournalFile file = JournalFile::of_cluster(
+      options.path / file_name, cluster_,
+      options.new_member != 0 ? options.new_member : random_id(), options.file);
+  member_ = file.member();
+  std::vector<core::Entry> entries = file.read();
+  Stored stored = file.take_stored();
+
+  const RestoredEntries lookup(entries, stored.state, now);
+  core::Feed feed(options.retention, next_run(stored.feed, options.file), now,
+                  restore_feed(stored.feed, lookup, now));
+  // The run must be durable before a cursor names it. The undelivered values must wait for a
+  // checkpoint that counts them, or another crash would append them twice.
+  file.commit({.feed = order_of(feed, feed.end(), now)});
+  submitted_ = durable_ = {.feed_end = feed.end()};
+  lookup.append_undelivered(feed);
+  feed.trim(now);
+
+  restored_.emplace(Restored{std::move(entries), std::move(stored.state), std::move(feed),
+                             std::move(stored.roster), stored.roster_age});
+  writer_ = std::make_unique<JournalWriter>(std::move(file), std::move(options.on_written));
+}
+
+DataDirectory::Restored DataDirectory::take_restored() {
+  BRUIT_CHECK(restored_.has_value());
+  return *std::exchange(restored_, std::nullopt);
+}
+
+void DataDirectory::set_roster(std::string roster) {
+  roster_ = std::move(roster);
+  ++roster_version_;
+}
+
+void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Feed& feed,
+                          core::Time now) {
+  BRUIT_CHECK(batch.checkpoint.has_value());
+  Transaction transaction = transaction_of(batch);
+  transaction.feed = order_of(feed, durable_.feed_end, now);
+  if (roster_version_ != durable_.roster_version) transaction.roster = roster_;
+  submitted_ = {.feed_end = feed.end(), .roster_version = roster_version_};
+  writer_->commit(std::move(transaction));
+}
+
+std::optional<JournalWriter::Written> DataDirectory::take_written(core::Duration timeout) {
+  auto written = writer_->take_written(timeout);
+  if (!written) return std::nullopt;
+  if (written->error.empty()) {
+    durable_ = submitted_;
+  } else {
+    submitted_ = durable_;
+  }
+  return written;
+}
+
+bool DataDirectory::has_unwritten(const core::Feed& feed) const {
+  return feed.end() != submitted_.feed_end || roster_version_ != submitted_.roster_version;
+}
+
+}  // namespace bruit::journal

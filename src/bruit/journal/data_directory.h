@@ -1,0 +1,100 @@
+// DataDirectory: the durable state of one member of an open cluster: its id, log, feed and roster.
+//
+//     DataDirectory directory({.path = path, .cluster = "shop", .retention = retention}, now);
+//     DataDirectory::Restored restored = directory.take_restored();
+//     options.journal = restored.entries;
+//     options.journal_state = &restored.state;
+//     strategy = make_strategy(options, Members::open(NodeId::from_bits(directory.member())), now);
+//
+// After every call of the strategy, in this order:
+//
+//     feed.append(outbox, now);
+//     queue.take(outbox, now);
+//     if (const auto* batch = queue.begin(now, *strategy)) directory.write(*batch, feed, now);
+//
+// When take_written() reports success, the driver calls strategy->confirm_checkpoint() and
+// strategy->confirm(queue.written(), ...). Otherwise it calls queue.failed() and withdraw().
+//
+// A value of this member enters the feed after its transaction, so its cursor becomes durable with
+// the next one. While has_unwritten() is true, the driver should call queue.request_write(), and
+// it should wait for that write before it shuts down. Otherwise readers see those values twice.
+//
+// All calls come from one thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bruit/core/feed/feed.h"
+#include "bruit/core/journal_queue.h"
+#include "bruit/journal/journal_writer.h"
+
+namespace bruit::journal {
+
+class DataDirectory {
+ public:
+  struct Options {
+    std::filesystem::path path;  // created if it does not exist
+    std::string cluster;
+    core::Retention retention{};  // of the feed; the same as the strategy's
+    // The id that the member takes if the directory is new. Zero selects a random one.
+    core::MemberId new_member = 0;
+    // Called on the writer's thread after each transaction, until the destructor returns.
+    std::function<void()> on_written{};
+    FileOptions file{};
+  };
+
+  struct Restored {
+    std::vector<core::Entry> entries;  // for StrategyOptions::journal
+    core::JournalState state;          // for StrategyOptions::journal_state
+    core::Feed feed;                   // its new run is already durable
+    std::string roster;                // empty if none was stored
+    core::Duration roster_age{};       // the wall-clock time since the roster was stored
+  };
+
+  // The name of the journal in the directory.
+  static constexpr const char* file_name = "member.journal";
+
+  // Locks, checks and reads the journal, in time linear in its size. Throws JournalError if it is
+  // in use, damaged, of another cluster or not writable.
+  DataDirectory(Options options, core::Time now);
+
+  core::MemberId member() const { return member_; }
+  const std::string& cluster() const { return cluster_; }
+  // May be called once.
+  Restored take_restored();
+
+  // Replaces the roster, an opaque string, in the next write().
+  void set_roster(std::string roster);
+  // Starts a transaction with the batch, the feed's new items and a changed roster, and returns at
+  // once. The result of the previous transaction must have been taken.
+  void write(const core::JournalQueue::Batch& batch, const core::Feed& feed, core::Time now);
+  // Returns the result of the transaction once, when it has ended. Waits up to `timeout`. If
+  // `is_there_perhaps` is set, the outcome of the batch's own values is unknown.
+  std::optional<JournalWriter::Written> take_written(core::Duration timeout = {});
+  // Whether the feed or the roster has changes that no successful or running write() holds.
+  bool has_unwritten(const core::Feed& feed) const;
+
+ private:
+  // How far the feed and the roster have been stored.
+  struct Progress {
+    std::uint64_t feed_end = 0;
+    std::uint64_t roster_version = 0;
+  };
+
+  std::string cluster_;
+  core::MemberId member_ = 0;
+  std::optional<Restored> restored_;
+  std::string roster_;
+  std::uint64_t roster_version_ = 0;
+  Progress durable_;
+  Progress submitted_;
+  std::unique_ptr<JournalWriter> writer_;
+};
+
+}  // namespace bruit::journal

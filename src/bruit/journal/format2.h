@@ -1,0 +1,81 @@
+// Contents: reads and writes a journal of format 2, and knows which of its rows are still needed.
+//
+// A write has two steps. stage() changes the database within the caller's transaction, and apply()
+// updates this object after the commit, so a failed transaction leaves both as they were.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "bruit/journal/chunk_index.h"
+#include "bruit/journal/format2_rows.h"
+#include "bruit/journal/journal_file.h"
+#include "bruit/journal/rows.h"
+
+namespace bruit::journal::format2 {
+
+// A chunk ends with the entry that takes it beyond this size. The journal deletes whole chunks.
+inline constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
+
+// Creates the tables in the current transaction.
+void create(Database& database, const Identity& identity);
+Identity read_identity(Database& database);
+std::uint64_t read_size(Database& database);
+// Returns the members that origins and gaps name, in ascending order.
+std::vector<core::MemberId> read_members(Database& database);
+
+class Contents {
+ public:
+  struct Change {
+    Head head;
+    std::map<std::uint64_t, OriginRow> origins{};  // the new and the changed ones, by id
+    std::map<OriginKey, std::uint64_t> new_ids{};
+    std::vector<std::uint64_t> expired{};
+    std::vector<ChunkIndex::Cut> cuts{};
+    std::vector<ChunkIndex::Piece> pieces{};
+    std::uint64_t next_chunk = 0;
+    std::optional<std::vector<GapRow>> gaps{};
+  };
+
+  // Checks the whole file, and throws Damage or UnlistedMember. It fills `stored`, and `entries`
+  // unless that is null. The next write stores `identity`.
+  Contents(Database& database, Identity identity, NodeMap nodes, WallTime now,
+           std::vector<core::Entry>* entries, Stored& stored);
+
+  // `starts` holds Life::began for origins that may be new.
+  Change stage(const Transaction& transaction, const std::map<core::Origin, std::int64_t>& starts,
+               WallTime now);
+  void apply(Change change);
+
+  std::uint64_t size() const { return head_.entries; }
+  std::vector<Life> lives() const;
+
+ private:
+  class Loader;
+  class Stager;
+
+  OriginKey key_of(const core::Origin& origin) const {
+    return {nodes_.id_of(origin.node), origin.incarnation};
+  }
+  std::optional<core::Origin> origin_of(const OriginKey& key) const;
+
+  Rows rows_;
+  Identity identity_;
+  bool is_identity_stored_ = false;
+  NodeMap nodes_;
+  Head head_;
+  std::map<std::uint64_t, OriginRow> origins_;
+  std::map<OriginKey, std::uint64_t> ids_;
+  std::vector<GapRow> gaps_;
+  ChunkIndex index_;
+  std::uint64_t next_chunk_ = 1;
+};
+
+// In the ChunkIndex, the stream of an origin is the id of its row.
+inline constexpr std::uint64_t feed_stream = 0;
+inline constexpr std::uint64_t whole_stream = ~std::uint64_t{0};  // as ChunkIndex::Cut::first
+
+}  // namespace bruit::journal::format2

@@ -1,0 +1,200 @@
+// The writing half of format2.h.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "bruit/journal/format2.h"
+
+namespace bruit::journal::format2 {
+
+void create(Database& database, const Identity& identity) {
+  Rows::create(database);
+  Rows rows(database);
+  rows.begin();
+  rows.put(Table::parts, part::identity, encode(identity));
+  rows.put(Table::parts, part::head, encode(Head{}));
+  rows.put(Table::parts, part::gaps, "");
+  rows.put(Table::parts, part::runs, "");
+  rows.put(Table::parts, part::roster, encode(RosterRow{}));
+  rows.finish();
+}
+
+class Contents::Stager {
+ public:
+  Stager(Contents& contents, const std::map<core::Origin, std::int64_t>& starts, WallTime now)
+      : contents_(contents),
+        rows_(contents.rows_),
+        starts_(starts),
+        now_(now),
+        change_{.head = contents.head_, .next_chunk = contents.next_chunk_} {}
+
+  Change run(const Transaction& transaction) {
+    rows_.begin();
+    if (transaction.checkpoint) take_checkpoint(*transaction.checkpoint);
+    if (transaction.feed) change_.cuts.push_back({feed_stream, transaction.feed->first});
+    // Deleting comes first, so that the new chunks take the freed pages.
+    for (const std::uint64_t chunk : contents_.index_.dead_after(change_.cuts)) {
+      rows_.erase(Table::chunks, chunk);
+    }
+    put_entries(transaction);
+    if (transaction.feed) put_feed(*transaction.feed);
+    if (!transaction.gaps.empty()) put_gaps(transaction.gaps);
+    for (const std::uint64_t id : change_.expired) rows_.erase(Table::origins, id);
+    for (const auto& [id, row] : change_.origins) rows_.put(Table::origins, id, encode(row));
+    if (transaction.roster) {
+      rows_.put(Table::parts, part::roster, encode(RosterRow{*transaction.roster, now_}));
+    }
+    if (!contents_.is_identity_stored_) {
+      rows_.put(Table::parts, part::identity, encode(contents_.identity_));
+    }
+    rows_.put(Table::parts, part::head, encode(change_.head));
+    rows_.finish();
+    return std::move(change_);
+  }
+
+ private:
+  WallTime time_of(core::Duration age) const { return now_ - age / std::chrono::microseconds(1); }
+
+  // Adds a row if the origin has none.
+  std::uint64_t id_of(const core::Origin& origin) {
+    const OriginKey key = contents_.key_of(origin);
+    if (const auto known = contents_.ids_.find(key); known != contents_.ids_.end()) {
+      return known->second;
+    }
+    const auto [added, is_new] = change_.new_ids.try_emplace(key, change_.head.next_origin);
+    if (is_new) {
+      OriginRow& row = change_.origins[change_.head.next_origin++] = {.key = key};
+      if (const auto start = starts_.find(origin); start != starts_.end())
+        row.began = start->second;
+    }
+    return added->second;
+  }
+
+  const OriginRow& row_of(std::uint64_t id) const {
+    const auto changed = change_.origins.find(id);
+    return changed != change_.origins.end() ? changed->second : contents_.origins_.at(id);
+  }
+
+  void cut(std::uint64_t id, std::uint64_t first) {
+    change_.cuts.push_back({id, first});
+    change_.head.entries -= contents_.index_.count_below({id, first});
+  }
+
+  void take_log(std::uint64_t id, const core::Checkpoint::Log& log) {
+    OriginRow row = row_of(id);
+    const std::uint64_t first = std::max(row.first, log.first);
+    if (row.is_listed && row.first == first && row.count == log.count &&
+        row.replicated == log.replicated) {
+      return;
+    }
+    if (first > row.first) cut(id, first);
+    row.is_listed = true;
+    row.first = first;
+    row.count = log.count;
+    row.replicated = log.replicated;
+    row.newest = time_of(log.age);
+    change_.origins[id] = row;
+  }
+
+  void take_checkpoint(const core::Checkpoint& checkpoint) {
+    std::vector<std::uint64_t> listed;
+    for (const core::Checkpoint::Log& log : checkpoint.logs) {
+      listed.push_back(id_of(log.origin));
+      take_log(listed.back(), log);
+    }
+    std::ranges::sort(listed);
+    for (const auto& [id, row] : contents_.origins_) {
+      // The strategy cannot list a member that has left the list. Its counts stay, so that its
+      // values are not delivered again if it returns.
+      if (!row.is_listed || std::ranges::binary_search(listed, id) ||
+          !contents_.origin_of(row.key)) {
+        continue;
+      }
+      change_.expired.push_back(id);
+      cut(id, whole_stream);
+    }
+    change_.head.contacts.clear();
+    for (const core::Contact& contact : checkpoint.contacts) {
+      change_.head.contacts.push_back({contents_.nodes_.id_of(contact.member),
+                                       time_of(contact.started), time_of(contact.heard)});
+    }
+  }
+
+  void put_entries(const Transaction& transaction) {
+    ChunkIndex::Pieces pieces;
+    Encoder chunk;
+    WallTime previous = 0;
+    const auto end_chunk = [&] {
+      rows_.put(Table::chunks, change_.next_chunk++, std::exchange(chunk, {}).bytes());
+      previous = 0;
+    };
+    for (std::size_t i = 0; i < transaction.records.size(); ++i) {
+      const Record& record = transaction.records[i];
+      const std::uint64_t id = id_of(record.origin);
+      // The log may have dropped an entry while it waited for this transaction.
+      if (record.sequence < row_of(id).first || std::ranges::binary_search(change_.expired, id)) {
+        continue;
+      }
+      const WallTime born = i < transaction.ages.size() ? time_of(transaction.ages[i]) : now_;
+      if (chunk.bytes().empty()) chunk.number(chunk_of_entries);
+      write(chunk, {id, record.sequence, born, record.value}, std::exchange(previous, born));
+      pieces.add(id, record.sequence, change_.next_chunk);
+      ++change_.head.entries;
+      if (chunk.bytes().size() >= chunk_bytes) end_chunk();
+    }
+    if (!chunk.bytes().empty()) end_chunk();
+    change_.pieces = pieces.all();
+  }
+
+  void put_feed(const FeedOrder& feed) {
+    change_.head.feed_first = feed.first;
+    const std::string runs = encode(feed.runs);
+    if (runs != rows_.get(Table::parts, part::runs)) rows_.put(Table::parts, part::runs, runs);
+    if (feed.spans.empty()) return;
+    Encoder chunk;
+    chunk.number(chunk_of_feed).number(feed.spans_first);
+    std::uint64_t end = feed.spans_first;
+    for (const FeedOrder::Span& span : feed.spans) {
+      FeedRow row{.range = {contents_.key_of(span.origin), span.first, span.end}};
+      if (span.is_gap) row.reported = time_of(span.age);
+      write(chunk, row);
+      end += span.items();
+    }
+    change_.pieces.push_back({feed_stream, feed.spans_first, end, change_.next_chunk});
+    rows_.put(Table::chunks, change_.next_chunk++, chunk.bytes());
+  }
+
+  void put_gaps(const std::vector<core::Gap>& gaps) {
+    std::vector<GapRow>& all = change_.gaps.emplace(contents_.gaps_);
+    for (const core::Gap& gap : gaps)
+      all.push_back({contents_.key_of(gap.origin), gap.first, gap.end});
+    const auto kept = static_cast<std::ptrdiff_t>(std::min(all.size(), Stored::gaps_max));
+    all.erase(all.begin(), all.end() - kept);
+    rows_.put(Table::parts, part::gaps, encode(all));
+  }
+
+  Contents& contents_;
+  Rows& rows_;
+  const std::map<core::Origin, std::int64_t>& starts_;
+  WallTime now_;
+  Change change_;
+};
+
+Contents::Change Contents::stage(const Transaction& transaction,
+                                 const std::map<core::Origin, std::int64_t>& starts, WallTime now) {
+  return Stager(*this, starts, now).run(transaction);
+}
+
+void Contents::apply(Change change) {
+  head_ = std::move(change.head);
+  for (const std::uint64_t id : change.expired) ids_.erase(origins_.extract(id).mapped().key);
+  for (const auto& [id, row] : change.origins) origins_[id] = row;
+  ids_.merge(change.new_ids);
+  for (const ChunkIndex::Cut& cut : change.cuts) index_.cut(cut);
+  for (const ChunkIndex::Piece& piece : change.pieces) index_.add(piece);
+  next_chunk_ = change.next_chunk;
+  if (change.gaps) gaps_ = std::move(*change.gaps);
+  is_identity_stored_ = true;
+}
+
+}  // namespace bruit::journal::format2

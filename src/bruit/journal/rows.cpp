@@ -1,0 +1,119 @@
+#include "bruit/journal/rows.h"
+
+#include "bruit/core/fnv.h"
+#include "bruit/journal/bytes.h"
+
+namespace bruit::journal {
+namespace {
+
+constexpr std::array all_tables{Table::parts, Table::origins, Table::chunks};
+constexpr std::uint64_t sum_row = 0;
+
+std::string table_name(Table table) {
+  return std::array{"parts", "origins", "chunks"}.at(static_cast<std::size_t>(table));
+}
+
+std::string row_name(Table table, std::uint64_t id) {
+  return "row " + std::to_string(id) + " of its " + table_name(table);
+}
+
+std::uint64_t row_checksum(Table table, std::uint64_t id, std::string_view bytes) {
+  return core::fnv1a(bytes, core::fnv1a(Encoder().text(table_name(table)).number(id).bytes()));
+}
+
+// `row` has the columns id, checksum and bytes.
+std::string_view checked_bytes(Table table, const Statement& row) {
+  const auto id = static_cast<std::uint64_t>(row.integer(0));
+  if (static_cast<std::uint64_t>(row.integer(1)) != row_checksum(table, id, row.bytes(2))) {
+    throw Damage(row_name(table, id) + " is not what was written");
+  }
+  return row.bytes(2);
+}
+
+}  // namespace
+
+void Rows::create(Database& database) {
+  for (const Table table : all_tables) {
+    const std::string columns =
+        "(id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, bytes BLOB NOT NULL)";
+    database.execute(("CREATE TABLE " + table_name(table) + columns).c_str());
+  }
+  Rows(database).finish();
+}
+
+Rows::Statements& Rows::statements(Table table) {
+  auto& prepared = statements_.at(static_cast<std::size_t>(table));
+  if (!prepared) {
+    const std::string name = table_name(table);
+    prepared = Statements{
+        .find = {database_.get(), "SELECT checksum FROM " + name + " WHERE id = ?1"},
+        .put = {database_.get(), "INSERT OR REPLACE INTO " + name + " VALUES(?1, ?2, ?3)"},
+        .erase = {database_.get(), "DELETE FROM " + name + " WHERE id = ?1"}};
+  }
+  return *prepared;
+}
+
+std::string Rows::get(Table table, std::uint64_t id) {
+  Statement row(database_.get(),
+                "SELECT id, checksum, bytes FROM " + table_name(table) + " WHERE id = ?1");
+  row.bind(1, static_cast<std::int64_t>(id));
+  if (!row.step()) throw Damage(row_name(table, id) + " is missing");
+  return std::string(checked_bytes(table, row));
+}
+
+void Rows::scan(Table table, const Visitor& visit) {
+  Statement row(database_.get(),
+                "SELECT id, checksum, bytes FROM " + table_name(table) + " ORDER BY id");
+  while (row.step()) visit(static_cast<std::uint64_t>(row.integer(0)), checked_bytes(table, row));
+}
+
+void Rows::verify() {
+  std::uint64_t sum = 0;
+  for (const Table table : all_tables) {
+    Statement row(database_.get(), "SELECT checksum FROM " + table_name(table));
+    while (row.step()) sum += static_cast<std::uint64_t>(row.integer(0));
+  }
+  sum_ = Decoder(get(Table::parts, sum_row)).number();
+  if (sum - stored_checksum(Table::parts, sum_row) != sum_) {
+    throw Damage("a row is missing, outdated or from another journal");
+  }
+}
+
+void Rows::begin() { sum_ = Decoder(get(Table::parts, sum_row)).number(); }
+
+std::uint64_t Rows::stored_checksum(Table table, std::uint64_t id) {
+  Statement& find = statements(table).find;
+  find.bind(1, static_cast<std::int64_t>(id));
+  const std::int64_t found = find.step() ? find.integer(0) : 0;
+  find.reset();
+  return static_cast<std::uint64_t>(found);
+}
+
+void Rows::store(Table table, std::uint64_t id, std::string_view bytes, std::uint64_t checksum) {
+  Statement& put = statements(table).put;
+  put.bind(1, static_cast<std::int64_t>(id));
+  put.bind(2, static_cast<std::int64_t>(checksum));
+  put.bind(3, bytes);
+  put.run();
+}
+
+void Rows::put(Table table, std::uint64_t id, std::string_view bytes) {
+  const std::uint64_t before = stored_checksum(table, id);
+  const std::uint64_t after = row_checksum(table, id, bytes);
+  store(table, id, bytes, after);
+  sum_ += after - before;
+}
+
+void Rows::erase(Table table, std::uint64_t id) {
+  sum_ -= stored_checksum(table, id);
+  Statement& erase = statements(table).erase;
+  erase.bind(1, static_cast<std::int64_t>(id));
+  erase.run();
+}
+
+void Rows::finish() {
+  const std::string bytes = Encoder().number(sum_).bytes();
+  store(Table::parts, sum_row, bytes, row_checksum(Table::parts, sum_row, bytes));
+}
+
+}  // namespace bruit::journal

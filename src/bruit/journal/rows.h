@@ -1,0 +1,53 @@
+// Rows: the tables of format 2. Each maps an id to bytes.
+//
+// Every row has a checksum of its table, id and bytes, and row 0 of `parts` holds the sum of all
+// other checksums. A changed, missing, stale or foreign row is therefore detected.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "bruit/journal/sqlite.h"
+
+namespace bruit::journal {
+
+enum class Table : std::uint8_t { parts, origins, chunks };
+
+class Rows {
+ public:
+  using Visitor = std::function<void(std::uint64_t id, std::string_view bytes)>;
+
+  // Creates the tables in the current transaction.
+  static void create(Database& database);
+  explicit Rows(Database& database) : database_(database) {}
+
+  // These throw Damage. verify() checks the sum, and relies on scan() for the rows themselves.
+  std::string get(Table table, std::uint64_t id);
+  void scan(Table table, const Visitor& visit);  // in the order of the ids
+  void verify();
+
+  // Changes stand between begin() and finish(), within one transaction of the database.
+  void begin();
+  void put(Table table, std::uint64_t id, std::string_view bytes);
+  void erase(Table table, std::uint64_t id);
+  void finish();
+
+ private:
+  struct Statements {
+    Statement find, put, erase;
+  };
+
+  Statements& statements(Table table);
+  std::uint64_t stored_checksum(Table table, std::uint64_t id);  // zero if there is no such row
+  void store(Table table, std::uint64_t id, std::string_view bytes, std::uint64_t checksum);
+
+  Database& database_;
+  std::array<std::optional<Statements>, 3> statements_;
+  std::uint64_t sum_ = 0;
+};
+
+}  // namespace bruit::journal

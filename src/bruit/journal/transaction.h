@@ -1,0 +1,58 @@
+// Transaction: everything that a journal stores in one atomic write. It holds no core::Value, so it
+// may pass to another thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "bruit/core/checkpoint.h"
+#include "bruit/core/entry.h"
+#include "bruit/core/feed/feed.h"
+#include "bruit/core/journal_queue.h"
+
+namespace bruit::journal {
+
+// An entry that may go to another thread.
+struct Record {
+  core::Origin origin;
+  std::uint64_t sequence = 0;
+  std::string value;
+};
+
+// The order of a core::Feed, without its values.
+struct FeedOrder {
+  // One gap, or the consecutive entries of `origin` from `first` until before `end`.
+  struct Span {
+    core::Origin origin;
+    std::uint64_t first = 0;
+    std::uint64_t end = 0;
+    bool is_gap = false;
+    core::Duration age{};  // of a gap
+
+    std::uint64_t items() const { return is_gap ? 1 : end - first; }
+  };
+
+  std::vector<core::Feed::Run> runs;
+  std::uint64_t first = 1;        // the feed has dropped the items below this position
+  std::uint64_t spans_first = 1;  // the position at which `spans` start
+  std::vector<Span> spans;        // in a transaction, only those that are not stored yet
+};
+
+struct Transaction {
+  std::vector<Record> records{};
+  std::vector<core::Duration> ages{};  // of `records`, by index; a missing age is zero
+  std::vector<core::Gap> gaps{};
+  // The journal keeps what it has stored of each of these unless a transaction sets it.
+  std::optional<core::Checkpoint> checkpoint{};
+  std::optional<FeedOrder> feed{};
+  std::optional<std::string> roster{};
+};
+
+// These copy the bytes of the values.
+Transaction transaction_of(std::span<const core::Entry> entries);
+Transaction transaction_of(const core::JournalQueue::Batch& batch);
+
+}  // namespace bruit::journal
