@@ -103,6 +103,11 @@ target_compile_definitions(journal_bench PRIVATE BRUIT_BIN_DIR="${CMAKE_RUNTIME_
 add_dependencies(journal_bench programs)
 add_custom_target(bench_journal COMMAND journal_bench USES_TERMINAL)
 
+# cmake --build build/release --target bench_journal_week builds it and runs it, for some minutes.
+add_executable(journal_week journal_week.cpp)
+target_link_libraries(journal_week PRIVATE bruit_journal)
+add_custom_target(bench_journal_week COMMAND journal_week USES_TERMINAL)
+
 add_custom_target(benchmarks)
 get_property(targets DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 foreach(target ${targets})

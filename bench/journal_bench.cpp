@@ -14,11 +14,13 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <future>
 #include <optional>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "bruit/journal/journal_file.h"
 #include "bruit/journal/journal_folder.h"
 #include "pipes.h"
 
@@ -119,6 +121,40 @@ struct Node {
   std::uint64_t next = 0;
 };
 
+// Returns values per second. The journal is trimmed to 64 MiB in each transaction of 256 KiB.
+double trimmed_throughput(const std::filesystem::path& file) {
+  constexpr std::uint64_t values = 1'500'000;
+  constexpr std::uint64_t counted_bytes = 128 + bruit::core::Retention::entry_overhead;
+  constexpr std::uint64_t retained = (64 << 20) / counted_bytes;
+  bruit::journal::JournalFile journal(file, {.members = {"n0"}, .node = {}});
+  const bruit::core::Origin origin{{}, 1};
+  const auto start = Clock::now();
+  for (std::uint64_t next = 0; next < values;) {
+    bruit::journal::Transaction transaction;
+    while (transaction.records.size() * counted_bytes < (256 << 10)) {
+      transaction.records.push_back({origin, next++, std::string(128, 'x')});
+    }
+    transaction.checkpoint = {{{origin, next - std::min(next, retained), next}}, {}};
+    journal.commit(transaction);
+  }
+  return values / Seconds(Clock::now() - start).count();
+}
+
+void report_three_journals(const std::filesystem::path& folder) {
+  std::vector<std::future<double>> runs;
+  for (const char* name : {"a", "b", "c"}) {
+    runs.push_back(std::async(std::launch::async, trimmed_throughput, folder / name));
+  }
+  std::vector<double> rates;
+  rates.reserve(runs.size());
+  for (auto& run : runs) rates.push_back(run.get());
+  const double slowest = quantile(rates, 0);
+  report("three trimmed journals, 128-byte values per second", "", fmt::format("{:.0f}", slowest),
+         limit_text(slowest, 100'000, true));
+  report("  each file, MB", "",
+         fmt::format("{}", std::filesystem::file_size(folder / "a") / 1'000'000));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -137,6 +173,7 @@ int main(int argc, char** argv) {
   fmt::print("the disk of {}: 8 kB and a sync take {:.2f} ms, 99 %: {:.2f} ms\n\n",
              std::filesystem::absolute(base).string(), sync, quantile(syncs, 0.99));
   report("one node", "no journal", "journal");
+  report_three_journals(folder);
 
   Node plain({});
   Node journaled(folder);

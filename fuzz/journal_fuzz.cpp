@@ -26,7 +26,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::size_t count = journal.read().size();
     // What is whole can be gone on with.
     journal.append(std::vector<Record>{{{journal.owner().node, 1'000'003}, 0, "x"}});
-    require(journal.read().size() == count + 1);
+    const auto entries = journal.read();
+    require(entries.size() == count + 1 && journal.format() == 2);
+    // A checkpoint that drops the new entry leaves no trace of it.
+    journal.commit({.checkpoint = bruit::core::Checkpoint{{{entries.back().origin, 1, 1}}, {}}});
+    for (const auto& entry : journal.read()) require(entry.origin != entries.back().origin);
   } catch (const JournalError& error) {
     require(std::string(error.what()).find(file.string()) != std::string::npos);
   }

@@ -63,7 +63,8 @@ class ScriptedStrategy : public core::Strategy {
 struct BroadcastNodeTest : testing::Test {
   Script script;
   DrivenNode node{broadcast_application(
-      [this](const core::Members& members, Time, std::optional<std::span<const core::Entry>>) {
+      [this](const core::Members& members, Time, std::optional<std::span<const core::Entry>>,
+             const core::JournalState*) {
         script.members = members;
         return std::make_unique<ScriptedStrategy>(script);
       })};

@@ -39,9 +39,9 @@ class TestJournal final : public Journal {
  public:
   explicit TestJournal(Disk& disk) : disk_(disk) {}
   std::vector<core::Entry> take_entries() override { return disk_.held; }
-  void write(const std::vector<core::Entry>& entries) override {
+  void write(const core::JournalQueue::Batch& batch) override {
     ASSERT_FALSE(std::exchange(disk_.is_writing, true));
-    disk_.writing = entries;
+    disk_.writing = batch.entries;
   }
   std::optional<Written> take_written(core::Duration timeout) override {
     if (timeout > core::Duration::zero() && disk_.is_writing) disk_.sync();

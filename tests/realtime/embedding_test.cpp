@@ -143,7 +143,7 @@ TEST(Embedding, SaysWhatIsWrongWithItsArguments) {
     EXPECT_EQ(program.wait(), 1);
     return program.errors();
   };
-  EXPECT_THAT(complaint({}), HasSubstr("usage: udp-broadcast [--journal FILE] SELF"));
+  EXPECT_THAT(complaint({}), HasSubstr("usage: udp-broadcast [--journal FILE]"));
   EXPECT_THAT(complaint({"0", "600", "400", "nowhere"}), HasSubstr("not an ADDRESS:PORT: nowhere"));
   EXPECT_THAT(complaint({"7", "600", "400", "127.0.0.1:7000"}), HasSubstr("SELF"));
 }

@@ -34,9 +34,11 @@ BroadcastNode::BroadcastNode(Node& node, const StrategyFactory& factory,
   const core::Members members(self_, static_cast<std::uint32_t>(names_.size()));
   if (storage.journal) {
     const std::vector<core::Entry> entries = open_journal(storage.journal);
-    strategy_ = factory(members, node_.now(), entries);
+    const std::optional<core::JournalState> state = journal_->take_state();
+    writes_checkpoints_ = state.has_value();
+    strategy_ = factory(members, node_.now(), entries, state ? &*state : nullptr);
   } else {
-    strategy_ = factory(members, node_.now(), std::nullopt);
+    strategy_ = factory(members, node_.now(), std::nullopt, nullptr);
   }
 
   node_.on("broadcast", [this](const Message& request) { broadcast(request); });
@@ -169,7 +171,7 @@ void BroadcastNode::write_journal() {
   if (queue_.is_writing()) {
     if (const auto written = journal_->take_written()) on_written(*written);
   }
-  if (const auto* batch = queue_.begin(node_.now())) journal_->write(batch->entries);
+  begin_write();
   const auto next = queue_.next();
   if (next == writes_at_) return;
   if (writes_at_) node_.cancel(write_timer_);
@@ -179,6 +181,13 @@ void BroadcastNode::write_journal() {
     writes_at_.reset();
     write_journal();
   });
+}
+
+bool BroadcastNode::begin_write() {
+  const auto* batch =
+      writes_checkpoints_ ? queue_.begin(node_.now(), *strategy_) : queue_.begin(node_.now());
+  if (batch != nullptr) journal_->write(*batch);
+  return batch != nullptr;
 }
 
 void BroadcastNode::on_written(const Journal::Written& written) {
@@ -200,6 +209,7 @@ void BroadcastNode::on_written(const Journal::Written& written) {
   }
   if (!disk_error_.empty()) node_.log(LogLevel::info, "the journal can be written again");
   disk_error_.clear();
+  if (writes_checkpoints_) strategy_->confirm_checkpoint();
   const std::size_t own = queue_.written();
   if (own == 0) return;
   strategy_->confirm(own, node_.now(), outbox_);
@@ -213,13 +223,9 @@ void BroadcastNode::on_written(const Journal::Written& written) {
 
 void BroadcastNode::end_journal() {
   // What came from peers last is due later; there is no later.
-  const Time last = node_.now() + core::JournalQueue::learned_wait;
   for (;;) {
-    if (!queue_.is_writing()) {
-      const auto* batch = queue_.begin(last);
-      if (batch == nullptr) return;
-      journal_->write(batch->entries);
-    }
+    if (queue_.next()) queue_.request_write(node_.now());
+    if (!queue_.is_writing() && !begin_write()) return;
     const auto written = journal_->take_written(last_write_timeout);
     if (!written) return;
     on_written(*written);
@@ -266,9 +272,11 @@ Application broadcast_application(StrategyFactory factory, StorageOptions storag
 Application broadcast_application(const core::StrategyOptions& options, StorageOptions storage) {
   return broadcast_application(
       [options](const core::Members& members, Time start,
-                std::optional<std::span<const core::Entry>> journal) {
+                std::optional<std::span<const core::Entry>> journal,
+                const core::JournalState* state) {
         core::StrategyOptions with_journal = options;
         with_journal.journal = journal;
+        with_journal.journal_state = state;
         return core::make_strategy(with_journal, members, start);
       },
       std::move(storage));

@@ -32,9 +32,10 @@
 namespace bruit::maelstrom {
 
 // Constructs the strategy of one node, given the time of its `init`, and what its journal holds if
-// it has one.
+// it has one. `state` is for StrategyOptions::journal_state.
 using StrategyFactory = std::function<std::unique_ptr<core::Strategy>(
-    const core::Members&, Time start, std::optional<std::span<const core::Entry>> journal)>;
+    const core::Members&, Time start, std::optional<std::span<const core::Entry>> journal,
+    const core::JournalState* state)>;
 
 // What a node needs of a disk. bruit/journal/ has one; a test may have another.
 class Journal {
@@ -43,10 +44,12 @@ class Journal {
 
   // What it held when it was opened, each entry once. The second call returns nothing.
   virtual std::vector<core::Entry> take_entries() = 0;
+  // Returns the stored checkpoint and ages, or nothing if this journal stores only entries.
+  virtual std::optional<core::JournalState> take_state() { return std::nullopt; }
 
-  // Begins to write the entries as one transaction, and returns at once. One at a time. Then
+  // Begins to write the batch as one transaction, and returns at once. One at a time. Then
   // whoever made the journal is told (Waker).
-  virtual void write(const std::vector<core::Entry>& entries) = 0;
+  virtual void write(const core::JournalQueue::Batch& batch) = 0;
 
   struct Written {
     std::string error;  // empty: it is durable. Else nothing of it is on the disk; for people
@@ -96,6 +99,7 @@ class BroadcastNode {
   std::vector<core::Entry> open_journal(const JournalFactory& factory);
   // Hands the journal what is due; to be called after whatever may have changed that.
   void write_journal();
+  bool begin_write();  // returns false if nothing is due
   void on_written(const Journal::Written& written);
   // All that can still be written is.
   void end_journal();
@@ -124,6 +128,7 @@ class BroadcastNode {
   bool log_full_ = false;
 
   std::unique_ptr<Journal> journal_;  // null if the node has none
+  bool writes_checkpoints_ = false;
   core::JournalQueue queue_;
   std::deque<Waiting> waiting_;  // in the order of their values
   std::uint64_t waiting_bytes_ = 0;

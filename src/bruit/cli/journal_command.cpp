@@ -41,6 +41,7 @@ struct JournalCommand {
         return exit_valid;
       }
       print(found, entries);
+      print_gaps(found.owner(), found.take_stored().gaps);
       return exit_valid;
     } catch (const journal::JournalError& error) {
       workbench::say("{}\n", error.what());
@@ -52,10 +53,14 @@ struct JournalCommand {
     std::uint64_t bytes = 0;
     for (const core::Entry& entry : entries) bytes += entry.value.bytes().size();
     const journal::Owner& owner = found.owner();
-    fmt::print("{}: the journal of {}, one of {} nodes\n", file, owner.members[owner.node.index],
-               owner.members.size());
+    const auto cluster = found.cluster();
+    fmt::print("{}: the journal of {}, {}\n", file, owner.members[owner.node.index],
+               cluster ? fmt::format("a member of the cluster \"{}\"", *cluster)
+                       : fmt::format("one of {} nodes", owner.members.size()));
     fmt::print("{} values of {} bytes in a file of {} bytes; all as they were written\n",
                entries.size(), bytes, std::filesystem::file_size(file));
+    fmt::print("format {}{}\n", found.format(),
+               found.format() == 1 ? "; the node migrates it when it next writes" : "");
     std::vector<journal::Life> lives = found.lives();
     if (lives.empty()) return;
     workbench::sort_by(lives, [](const journal::Life& life) { return life.origin.node; });
@@ -64,6 +69,18 @@ struct JournalCommand {
       table.add({owner.members[life.origin.node.index],
                  fmt::format("{:x}", life.origin.incarnation), fmt::format("{}", life.values),
                  time_text(life.began)});
+    }
+    fmt::print("\n{}", table.text());
+  }
+
+  static void print_gaps(const journal::Owner& owner, const std::vector<core::Gap>& gaps) {
+    if (gaps.empty()) return;
+    Table table({"latest gaps", "incarnation", "missed values"});
+    for (const core::Gap& gap : gaps) {
+      const bool is_known = gap.has_known_size();
+      table.add({owner.members[gap.origin.node.index],
+                 is_known ? fmt::format("{:x}", gap.origin.incarnation) : "",
+                 is_known ? fmt::format("{} to {}", gap.first, gap.end - 1) : "unknown"});
     }
     fmt::print("\n{}", table.text());
   }

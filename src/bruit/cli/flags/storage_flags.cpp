@@ -17,10 +17,14 @@ class FileJournal final : public maelstrom::Journal {
   FileJournal(journal::JournalFile file, std::vector<core::Entry> entries,
               std::shared_ptr<maelstrom::Waker> waker)
       : entries_(std::move(entries)),
+        state_(file.take_stored().state),
         writer_(std::move(file), [waker = std::move(waker)] { waker->wake(); }) {}
 
   std::vector<core::Entry> take_entries() override { return std::exchange(entries_, {}); }
-  void write(const std::vector<core::Entry>& entries) override { writer_.write(entries); }
+  std::optional<core::JournalState> take_state() override { return std::exchange(state_, {}); }
+  void write(const core::JournalQueue::Batch& batch) override {
+    writer_.commit(journal::transaction_of(batch));
+  }
   std::optional<Written> take_written(core::Duration timeout) override {
     auto written = writer_.take_written(timeout);
     if (!written) return std::nullopt;
@@ -30,6 +34,7 @@ class FileJournal final : public maelstrom::Journal {
 
  private:
   std::vector<core::Entry> entries_;
+  core::JournalState state_;
   journal::JournalWriter writer_;
 };
 

@@ -75,9 +75,11 @@ maelstrom::Application BroadcastPrograms::program(std::uint32_t node, std::uint6
                                                   LibraryHost& host) {
   return maelstrom::broadcast_application(
       [this, node, incarnation, &host](const core::Members& members, Time start,
-                                       std::optional<std::span<const core::Entry>> journal) {
+                                       std::optional<std::span<const core::Entry>> journal,
+                                       const core::JournalState* state) {
         core::StrategyOptions options = options_;
         options.journal = journal;
+        options.journal_state = state;
         options.incarnation = incarnation;
         return std::make_unique<Watched>(factory_(options, members, start), node, *this, host);
       });

@@ -1,0 +1,142 @@
+#include "bruit/journal/data_directory.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "bruit/core/make_strategy.h"
+#include "journal/test_records.h"
+
+namespace bruit::journal::data_directory_test {
+namespace {
+
+using DataDirectoryTest = JournalFileTest;
+
+// The only member of an open cluster. Destroying it is a crash.
+class Member {
+ public:
+  explicit Member(const std::filesystem::path& path, core::Retention retention = {})
+      : directory({.path = path, .cluster = "shop", .retention = retention}, now_),
+        restored(directory.take_restored()) {
+    core::StrategyOptions options{.journal = restored.entries,
+                                  .incarnation = restored.feed.runs().back().number,
+                                  .journal_state = &restored.state};
+    options.rounds.retention = retention;
+    const auto self = core::NodeId::from_bits(directory.member());
+    strategy_ = core::make_strategy(options, core::Members::open(self), now_);
+  }
+
+  void publish(const std::string& value) {
+    EXPECT_EQ(strategy_->publish(core::Value(value), now_, outbox_), core::PublishResult::accepted);
+    write();
+  }
+
+  void write() {
+    take_outbox();
+    queue_.request_write(now_);
+    directory.write(*queue_.begin(now_, *strategy_), restored.feed, now_);
+    EXPECT_EQ(directory.take_written(std::chrono::minutes(1)).value().error, "");
+    strategy_->confirm_checkpoint();
+    strategy_->confirm(queue_.written(), now_, outbox_);
+    take_outbox();
+  }
+
+  // "_" is a gap of the strategy, and "!" means that the reader has missed items.
+  std::string read(core::Cursor cursor = {}) const {
+    std::string text;
+    auto reader = restored.feed.open(cursor);
+    while (const auto event = restored.feed.next(reader)) {
+      const core::Entry* entry = event->item != nullptr ? event->item->entry() : nullptr;
+      text += entry != nullptr ? entry->value.bytes() : event->item != nullptr ? "_" : "!";
+    }
+    return text;
+  }
+  core::Cursor last() const { return restored.feed.cursor_at(restored.feed.end() - 1); }
+
+  DataDirectory directory;
+  DataDirectory::Restored restored;
+
+ private:
+  void take_outbox() {
+    restored.feed.append(outbox_, now_);
+    restored.feed.trim(now_);
+    queue_.take(outbox_, now_);
+    outbox_.clear();
+  }
+
+  static constexpr core::Time now_{};
+  std::unique_ptr<core::Strategy> strategy_;
+  core::JournalQueue queue_;
+  core::Outbox outbox_;
+};
+
+TEST_F(DataDirectoryTest, RestoresTheIdTheRosterAndTheCursors) {
+  auto member = std::make_unique<Member>(folder);
+  const core::MemberId id = member->directory.member();
+  member->publish("a");
+  const core::Cursor after_a = member->last();
+  member->restored.feed.append({core::Gap{{core::NodeId::from_bits(~id), 1}, 0, 4}, {}});
+  member->publish("b");
+  const core::Cursor after_b = member->last();
+  member->directory.set_roster("members");
+  EXPECT_TRUE(member->directory.has_unwritten(member->restored.feed));
+  member->write();
+  EXPECT_FALSE(member->directory.has_unwritten(member->restored.feed));
+  member.reset();
+
+  const Member again(folder);
+  EXPECT_EQ(again.directory.member(), id);
+  EXPECT_EQ(again.restored.roster, "members");
+  EXPECT_EQ(again.read(after_a), "_b");
+  EXPECT_EQ(again.last(), after_b);
+  EXPECT_EQ(Member(folder / "other").read(after_a), "!");
+}
+
+TEST_F(DataDirectoryTest, AValueWhoseCursorWasNotDurableEntersTheFeedOnce) {
+  core::Cursor cursor;
+  {
+    Member member(folder);
+    member.publish("a");
+    member.publish("b");
+    cursor = member.last();
+  }
+  for (int crash = 0; crash < 4; ++crash) {
+    Member member(folder);
+    EXPECT_EQ(member.read(), "ab");
+    EXPECT_EQ(member.read(cursor), "b");
+    if (crash == 2) member.write();
+  }
+}
+
+TEST_F(DataDirectoryTest, TheFeedIsTrimmedWithTheLog) {
+  const core::Retention retention{.bytes_max = 2 * (core::Retention::entry_overhead + 1)};
+  core::Cursor old;
+  {
+    Member member(folder, retention);
+    member.publish("a");
+    old = member.last();
+    for (const char* value : {"b", "c", "d"}) member.publish(value);
+    member.write();
+  }
+  const Member member(folder);
+  EXPECT_EQ(member.restored.entries.size(), 2U);
+  EXPECT_EQ(member.read(old), "!cd");
+}
+
+TEST_F(DataDirectoryTest, BelongsToOneClusterAndCanBeInspected) {
+  Member(folder).publish("a");
+  EXPECT_THAT(error_of([&] { DataDirectory({.path = folder, .cluster = "other"}, {}); }),
+              testing::HasSubstr(R"(belongs to the cluster "shop"; expected the cluster "other")"));
+  const auto path = folder / DataDirectory::file_name;
+  EXPECT_THAT(error_of([&] { JournalFile(path, owner); }), testing::HasSubstr("shop"));
+  JournalFile journal(path);
+  EXPECT_EQ(journal.read().at(0).origin.node, journal.owner().node);
+  EXPECT_EQ(journal.owner().members.size(), 1U);
+}
+
+}  // namespace
+}  // namespace bruit::journal::data_directory_test
