@@ -109,7 +109,7 @@ TEST_F(Format2, AFailedWriteDropsNothing) {
 }
 
 TEST_F(Format2, AMissingRowIsFound) {
-  for (const char* table : {"chunks", "origins", "parts"}) {
+  for (const char* table : {"chunks", "origins", "parts", "salt"}) {
     std::filesystem::remove(file);
     std::filesystem::remove(file.string() + "-wal");
     write(10);

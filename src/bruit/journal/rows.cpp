@@ -6,11 +6,11 @@
 namespace bruit::journal {
 namespace {
 
-constexpr std::array all_tables{Table::parts, Table::origins, Table::chunks};
+constexpr std::array all_tables{Table::parts, Table::origins, Table::chunks, Table::salt};
 constexpr std::uint64_t sum_row = 0;
 
 std::string table_name(Table table) {
-  return std::array{"parts", "origins", "chunks"}.at(static_cast<std::size_t>(table));
+  return std::array{"parts", "origins", "chunks", "salt"}.at(static_cast<std::size_t>(table));
 }
 
 std::string row_name(Table table, std::uint64_t id) {
@@ -38,7 +38,11 @@ void Rows::create(Database& database) {
         "(id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, bytes BLOB NOT NULL)";
     database.execute(("CREATE TABLE " + table_name(table) + columns).c_str());
   }
-  Rows(database).finish();
+  std::array<char, 16> salt{};
+  sqlite3_randomness(static_cast<int>(salt.size()), salt.data());
+  Rows rows(database);
+  rows.put(Table::salt, 1, {salt.data(), salt.size()});
+  rows.finish();
 }
 
 Rows::Statements& Rows::statements(Table table) {

@@ -2,6 +2,9 @@
 //
 // Every row has a checksum of its table, id and bytes, and row 0 of `parts` holds the sum of all
 // other checksums. A changed, missing, stale or foreign row is therefore detected.
+//
+// `salt` has one random row that is never written again. It is in the sum, so the write-ahead log
+// of another journal is detected even if it replaces all other rows.
 #pragma once
 
 #include <array>
@@ -15,7 +18,7 @@
 
 namespace bruit::journal {
 
-enum class Table : std::uint8_t { parts, origins, chunks };
+enum class Table : std::uint8_t { parts, origins, chunks, salt };
 
 class Rows {
  public:
@@ -46,7 +49,7 @@ class Rows {
   void store(Table table, std::uint64_t id, std::string_view bytes, std::uint64_t checksum);
 
   Database& database_;
-  std::array<std::optional<Statements>, 3> statements_;
+  std::array<std::optional<Statements>, 4> statements_;
   std::uint64_t sum_ = 0;
 };
 
