@@ -55,7 +55,7 @@ def open_tun(node):
     return tun
 
 
-def switch(count, delay, control):
+def switch(count, delay, control, loss=0.0):
     """Runs until `control` says quit. Answers "count" with (packets, bytes)."""
     os.sched_setscheduler(0, os.SCHED_RR, os.sched_param(2))
     tuns = [open_tun(node) for node in range(count)]
@@ -94,6 +94,8 @@ def switch(count, delay, control):
                     continue
                 packets += 1
                 size += len(packet)
+                if loss and random.random() < loss:
+                    continue
                 if border == 0 or (sender < border) == (to < border):
                     order += 1
                     heapq.heappush(waiting, (time.monotonic() + delay, order, to, packet))

@@ -28,6 +28,21 @@ macro(bruit_find_boost result)
   endif()
 endmacro()
 
+# bruit_find_openssl(RESULT): sets RESULT to whether bruit::mesh is built. Nothing else needs OpenSSL.
+macro(bruit_find_openssl result)
+  set(${result} FALSE)
+  if(NOT BRUIT_MESH STREQUAL "AUTO" AND BRUIT_MESH)
+    find_package(OpenSSL 3.0 REQUIRED)
+    set(${result} TRUE)
+  elseif(BRUIT_MESH AND BRUIT_PROGRAMS)
+    find_package(OpenSSL 3.0 QUIET)
+    set(${result} ${OpenSSL_FOUND})
+    if(NOT OpenSSL_FOUND)
+      message(STATUS "bruit::mesh is not built, because OpenSSL 3.0 or newer was not found")
+    endif()
+  endif()
+endmacro()
+
 # Defines fmt::fmt. Debian has no static fmt library, so a static build uses the headers alone.
 macro(bruit_find_fmt)
   if(BRUIT_STATIC)

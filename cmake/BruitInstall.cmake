@@ -54,8 +54,10 @@ install(FILES "${PROJECT_BINARY_DIR}/bruitConfig.cmake" "${PROJECT_BINARY_DIR}/b
 # From lib/pkgconfig, or lib/TRIPLET/pkgconfig, up to the prefix.
 file(RELATIVE_PATH BRUIT_PC_PREFIX "/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/")
 set(BRUIT_PC_PREFIX "\${pcfiledir}/${BRUIT_PC_PREFIX}")
-foreach(package bruit bruit-core)
-  configure_file("${CMAKE_CURRENT_LIST_DIR}/${package}.pc.in" "${PROJECT_BINARY_DIR}/${package}.pc" @ONLY)
+function(bruit_install_pkg_config package)
+  configure_file("${CMAKE_CURRENT_FUNCTION_LIST_DIR}/${package}.pc.in" "${PROJECT_BINARY_DIR}/${package}.pc" @ONLY)
   install(FILES "${PROJECT_BINARY_DIR}/${package}.pc" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig"
     COMPONENT library)
-endforeach()
+endfunction()
+bruit_install_pkg_config(bruit)
+bruit_install_pkg_config(bruit-core)

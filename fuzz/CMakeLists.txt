@@ -23,6 +23,9 @@ bruit_fuzz(trace bruit_workbench)
 bruit_fuzz(txn_history bruit_workbench)
 bruit_fuzz(kafka bruit_workbench)
 bruit_fuzz(journal bruit_journal)
+if(TARGET bruit_mesh)
+  bruit_fuzz(mesh_frames bruit_mesh)
+endif()
 
 # The language of the protocol's transcripts is part of the tests; its corpus is the transcripts.
 set(tests_of_core ${PROJECT_SOURCE_DIR}/tests/core/transcript)

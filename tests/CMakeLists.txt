@@ -42,6 +42,10 @@ foreach(part core journal maelstrom workbench simulation serve cli examples)
   endif()
 endforeach()
 
+if(TARGET bruit_mesh)
+  add_subdirectory(mesh)
+endif()
+
 foreach(part core simulation workbench)
   bruit_optimised_first(${part}_test)
 endforeach()

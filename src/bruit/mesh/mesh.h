@@ -52,13 +52,13 @@ struct Value {
   MemberId publisher = 0;
   std::uint64_t incarnation = 0;
   std::uint64_t sequence = 0;
-  bool is_history = false;  // published before this member joined
+  bool is_history = false;  // published before this member started
 };
 
 enum class GapReason {
   missed,          // the peers dropped values before this member received them
   cursor_expired,  // this member dropped values before the reader read them
-  cursor_unknown,  // the cursor is from another member, or from a run that left no journal
+  cursor_unknown,  // the cursor is from another member, or from a run of which nothing is left
 };
 
 // Values of any topic may be missing at this place.
@@ -113,7 +113,8 @@ class [[nodiscard]] Subscription {
   Subscription& operator=(Subscription&& other) noexcept;
   ~Subscription() { cancel(); }
 
-  // No callback starts after this call. It waits for a callback that runs on another thread.
+  // No callback starts after this call. It waits for a callback that runs on another thread,
+  // unless it is called on the member's thread.
   void cancel();
 
  private:
@@ -137,7 +138,8 @@ class Mesh {
 
   // Copies the value and returns. `done` is called once, on the member's thread, never within this
   // call, and in the order of the calls; it may be empty. Back-pressure delays `done`, so a caller
-  // should limit its pending calls (Options::publish_timeout, publish_queue_bytes_max).
+  // should limit its pending calls (Options::publish_timeout, publish_queue_bytes_max). If the
+  // member has its own thread, the call waits while that thread is 1 MiB of values behind.
   void async_publish(std::string_view topic, std::string_view bytes,
                      std::function<void(const PublishResult&)> done);
 

@@ -65,7 +65,7 @@ struct Options {
   std::size_t value_size_max = 64 << 10;
 
   // Publishing waits while this many bytes of the member's own values are held by no other member.
-  // At least 64 KiB. `retain_bytes` caps it.
+  // At least 64 KiB. Half of `retain_bytes` caps it.
   std::size_t unreplicated_bytes_max = 32 << 20;
   // A value that has waited this long is refused. Up to 1 hour.
   Duration publish_timeout = std::chrono::seconds(10);

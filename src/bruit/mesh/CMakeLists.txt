@@ -1,0 +1,8 @@
+# The broadcast between machines. It is the only library that needs OpenSSL.
+bruit_library(bruit_mesh INSTALLED
+  mesh.h
+  mesh/executor.h
+  mesh/mesh.h
+  mesh/options.h
+  mesh/status.h)
+target_link_libraries(bruit_mesh PUBLIC bruit_journal Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads)

@@ -1,0 +1,22 @@
+// Address: `host:port` as users write it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace bruit::mesh::detail {
+
+struct Address {
+  std::string host;  // without brackets
+  std::uint16_t port = 0;
+};
+
+// Ignores surrounding white space. Returns nothing unless `text` has that form.
+std::optional<Address> parse_address(std::string_view text);
+std::string to_string(const Address& address);
+
+std::string_view trim_space(std::string_view text);
+
+}  // namespace bruit::mesh::detail

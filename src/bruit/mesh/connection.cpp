@@ -1,0 +1,174 @@
+#include "bruit/mesh/connection.h"
+
+#include <fcntl.h>
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/write.hpp>
+#include <utility>
+
+#include "bruit/mesh/limits.h"
+
+namespace bruit::mesh::detail {
+namespace {
+
+// The read buffer doubles whenever an authenticated peer fills it.
+constexpr std::size_t read_size_min = 4 << 10;
+constexpr std::size_t read_size_max = 256 << 10;
+// Small frames share a chunk, and thus a TLS record and a system call.
+constexpr std::size_t chunk_size = 64 << 10;
+
+}  // namespace
+
+Connection::Connection(boost::asio::io_context& context, const TlsContext& tls,
+                       TlsSession::Role role, Observer& observer)
+    : context_(context),
+      observer_(&observer),
+      role_(role),
+      tls_(tls, role),
+      socket_(context),
+      incoming_(read_size_min),
+      active_at_(clock_now()) {}
+
+void Connection::dial(const Address& address) {
+  dialer_ =
+      std::make_shared<Dialer>(context_, [this](Tcp::socket* socket, const std::string& error) {
+        const auto self = shared_from_this();
+        if (socket == nullptr) {
+          fail(Failure::broken, error);
+        } else {
+          adopt(std::move(*socket));
+        }
+      });
+  dialer_->start(address);
+}
+
+void Connection::adopt(Tcp::socket socket) {
+  socket_ = std::move(socket);
+  // A socket that has failed already also fails the first read.
+  boost::system::error_code ignored;
+  ::fcntl(socket_.native_handle(), F_SETFD, FD_CLOEXEC);
+  socket_.set_option(Tcp::no_delay(true), ignored);
+  local_ = socket_.local_endpoint(ignored);
+  remote_ = socket_.remote_endpoint(ignored);
+  if (role_ == TlsSession::Role::client) tls_.receive({}, frames_.input());
+  flush();
+  read();
+}
+
+void Connection::close() {
+  observer_ = nullptr;
+  if (dialer_) dialer_->cancel();
+  boost::system::error_code ignored;
+  socket_.close(ignored);
+}
+
+void Connection::fail(Failure failure, const std::string& cause) {
+  Observer* observer = observer_;
+  close();
+  if (observer != nullptr) observer->on_failure(failure, cause);
+}
+
+void Connection::read() {
+  socket_.async_read_some(
+      boost::asio::buffer(incoming_),
+      [self = shared_from_this()](const boost::system::error_code& error, std::size_t size) {
+        if (error) self->fail(Failure::broken, error.message());
+        if (self->observer_ != nullptr) self->on_read(size);
+        if (self->observer_ != nullptr) self->read();
+      });
+}
+
+void Connection::on_read(std::size_t size) {
+  const core::Time now = clock_now();
+  const bool was_secured = is_secured();
+  std::string& plain = frames_.input();
+  const std::size_t plain_before = plain.size();
+  if (!tls_.receive({incoming_.data(), size}, plain)) {
+    flush();  // the alert
+    fail(is_secured() ? Failure::broken : Failure::handshake, tls_.error());
+    return;
+  }
+  active_at_ = now;
+  unanswered_since_.reset();
+  if (!is_secured()) {
+    handshake_bytes_ += size;
+    flush();
+    if (handshake_bytes_ > limits::handshake_bytes) fail(Failure::handshake, "it is too long");
+    return;
+  }
+  if (size == incoming_.size() && size < read_size_max) incoming_.resize(2 * size);
+  if (!was_secured) {
+    round_trip_ = now - first_written_at_.value_or(now);
+    observer_->on_secured();
+  }
+  take_frames(plain.size() > plain_before, now);
+}
+
+// All bytes but those of acknowledgements must be acknowledged, even a part of a frame.
+void Connection::take_frames(bool has_new_plain, core::Time now) {
+  const auto owe_acknowledgement = [&] {
+    unacknowledged_since_ = unacknowledged_since_.value_or(now);
+  };
+  while (observer_ != nullptr) {
+    const auto frame = frames_.next();
+    if (!frame) break;
+    if (frame->empty()) continue;
+    owe_acknowledgement();
+    observer_->on_frame(*frame);
+  }
+  if (!has_new_plain || frames_.has_partial_frame()) owe_acknowledgement();
+  if (frames_.is_oversized()) fail(Failure::oversized_frame, "is too long");
+}
+
+bool Connection::is_full() const { return queued_bytes_ >= limits::send_queue_bytes; }
+
+void Connection::send(std::string_view frame) {
+  if (is_full()) return;
+  if (queue_.empty() || queue_.back().size() + frame.size() > chunk_size) queue_.emplace_back();
+  const std::size_t size_before = queue_.back().size();
+  put_frame(queue_.back(), frame);
+  queued_bytes_ += queue_.back().size() - size_before;
+  unacknowledged_since_.reset();
+  if (frame.empty()) return;
+  active_at_ = clock_now();
+  unanswered_since_ = unanswered_since_.value_or(active_at_);
+}
+
+void Connection::flush() {
+  if (!outgoing_.empty() || !socket_.is_open()) return;
+  for (std::size_t bytes = 0; !queue_.empty() && bytes < limits::message_bytes;
+       queue_.pop_front()) {
+    tls_.send(queue_.front());  // after a failure the peer stays silent, and the connection stalls
+    bytes += queue_.front().size();
+    queued_bytes_ -= queue_.front().size();
+  }
+  tls_.take_output(outgoing_);
+  if (outgoing_.empty()) return;
+  if (!first_written_at_) first_written_at_ = clock_now();
+  const auto all_at_once = [](const boost::system::error_code& error, std::size_t) {
+    return error ? 0 : frame_size_max;
+  };
+  boost::asio::async_write(socket_, boost::asio::buffer(outgoing_), all_at_once,
+                           [self = shared_from_this()](const boost::system::error_code& error,
+                                                       std::size_t) { self->on_written(error); });
+}
+
+void Connection::on_written(const boost::system::error_code& error) {
+  outgoing_.clear();
+  if (error) fail(Failure::broken, error.message());
+  flush();
+}
+
+Connection::Health Connection::watch(core::Time now) {
+  if (unanswered_since_ && now - *unanswered_since_ > limits::stall_time + 4 * round_trip_) {
+    return Health::stalled;
+  }
+  if (unacknowledged_since_ && now - *unacknowledged_since_ >= limits::ack_delay) {
+    send({});
+    flush();
+  }
+  if (unanswered_since_ || unacknowledged_since_) return Health::busy;
+  return now - active_at_ > limits::idle_time ? Health::idle : Health::quiet;
+}
+
+}  // namespace bruit::mesh::detail

@@ -1,0 +1,83 @@
+// Connection: frames over TLS over one TCP socket, with a bounded send queue and its own liveness
+// check (limits.h). It knows nothing of the contents of the frames.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/core/time.h"
+#include "bruit/mesh/dialer.h"
+#include "bruit/mesh/frames.h"
+#include "bruit/mesh/tls.h"
+
+namespace bruit::mesh::detail {
+
+class Connection : public std::enable_shared_from_this<Connection> {
+ public:
+  enum class Failure { broken, handshake, oversized_frame };
+
+  // Called from the event loop, never within a call of the Connection, and never after close().
+  class Observer {
+   public:
+    virtual ~Observer() = default;
+    virtual void on_secured() = 0;  // the peer has proved that it holds a key
+    virtual void on_frame(std::string_view frame) = 0;
+    virtual void on_failure(Failure failure, const std::string& cause) = 0;  // it is closed
+  };
+
+  // `tls` and `observer` stay valid until close().
+  Connection(boost::asio::io_context& context, const TlsContext& tls, TlsSession::Role role,
+             Observer& observer);
+  void dial(const Address& address);
+  void adopt(Tcp::socket socket);
+  void close();
+
+  // Queues a frame, unless it is_full(). Requires is_secured().
+  void send(std::string_view frame);
+  bool is_full() const;
+  // Starts to write what is queued.
+  void flush();
+
+  enum class Health { quiet, busy, stalled, idle };
+  // Sends an acknowledgement if one is due. Must be called regularly while it returns `busy`.
+  Health watch(core::Time now);
+
+  bool is_secured() const { return tls_.is_established(); }
+  const std::optional<KeyIdentity>& key() const { return tls_.key(); }
+  Duration round_trip() const { return round_trip_; }  // of the handshake
+  const Tcp::endpoint& local() const { return local_; }
+  const Tcp::endpoint& remote() const { return remote_; }
+
+ private:
+  void read();
+  void on_read(std::size_t size);
+  void take_frames(bool has_new_plain, core::Time now);
+  void on_written(const boost::system::error_code& error);
+  void fail(Failure failure, const std::string& cause);
+
+  boost::asio::io_context& context_;
+  Observer* observer_;  // null after close()
+  TlsSession::Role role_;
+  TlsSession tls_;
+  std::shared_ptr<Dialer> dialer_;
+  Tcp::socket socket_;
+  Tcp::endpoint local_, remote_;
+
+  std::vector<char> incoming_;
+  FrameReader frames_;
+  std::size_t handshake_bytes_ = 0;
+  std::deque<std::string> queue_;  // chunks of frames, not encrypted yet
+  std::size_t queued_bytes_ = 0;
+  std::string outgoing_;  // being written, if not empty
+
+  core::Time active_at_;
+  std::optional<core::Time> first_written_at_, unanswered_since_, unacknowledged_since_;
+  Duration round_trip_{};
+};
+
+}  // namespace bruit::mesh::detail

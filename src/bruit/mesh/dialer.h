@@ -1,0 +1,46 @@
+// Dialer: resolves an address and opens one TCP connection, with staggered attempts (limits.h).
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "bruit/mesh/address.h"
+
+namespace bruit::mesh::detail {
+
+using Tcp = boost::asio::ip::tcp;
+
+class Dialer : public std::enable_shared_from_this<Dialer> {
+ public:
+  // Receives the connected socket, or null and the cause.
+  using Done = std::function<void(Tcp::socket* socket, const std::string& error)>;
+
+  Dialer(boost::asio::io_context& context, Done done);
+
+  // Tries until an attempt succeeds, every address of the host has failed, or cancel() is called.
+  // `done` is never called within this call.
+  void start(const Address& address);
+  // `done` is not called afterwards.
+  void cancel();
+
+ private:
+  void attempt();
+  void on_connect(const std::shared_ptr<Tcp::socket>& socket,
+                  const boost::system::error_code& error);
+  void finish(Tcp::socket* socket, const std::string& error);
+
+  Done done_;
+  Tcp::resolver resolver_;
+  boost::asio::steady_timer timer_;
+  std::vector<Tcp::endpoint> endpoints_;
+  std::vector<std::shared_ptr<Tcp::socket>> attempts_;
+  std::size_t started_ = 0;
+};
+
+}  // namespace bruit::mesh::detail

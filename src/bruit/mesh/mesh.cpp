@@ -1,0 +1,281 @@
+#include "bruit/mesh/mesh.h"
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <condition_variable>
+#include <future>
+#include <mutex>
+#include <stdexcept>
+#include <thread>
+#include <type_traits>
+#include <utility>
+
+#include "bruit/core/feed/cursor.h"
+#include "bruit/mesh/engine.h"
+#include "bruit/mesh/executor.h"
+
+namespace bruit::mesh {
+namespace detail {
+
+// Brings the calls of a Mesh to the engine's thread.
+class Driver {
+ public:
+  Driver(boost::asio::io_context& context, Options options)
+      : context_(context), engine_(std::make_shared<Engine>(context, std::move(options))) {
+    engine_->start();
+  }
+
+  explicit Driver(Options options)
+      : own_context_(std::make_unique<boost::asio::io_context>(1)),
+        context_(*own_context_),
+        engine_(std::make_shared<Engine>(context_, std::move(options))) {
+    engine_->start();
+    work_.emplace(context_.get_executor());
+    thread_ = std::thread([this] { context_.run(); });
+  }
+
+  void stop() {
+    std::unique_lock lock(mutex_);
+    is_stopping_ = true;
+    const auto readers = std::exchange(thread_readers_, {});
+    lock.unlock();
+    for (const auto& weak : readers) {
+      if (const auto reader = weak.lock()) reader->cancel();
+    }
+    call([](Engine& engine) { engine.stop(); });
+    work_.reset();
+    if (thread_.joinable()) thread_.join();
+  }
+
+  bool is_on_engine_thread() const {
+    return !own_context_ || context_.get_executor().running_in_this_thread();
+  }
+
+  void require_other_thread(const std::string& name) const {
+    if (!is_on_engine_thread()) return;
+    throw std::logic_error("Mesh::" + name + "() would block the member's own thread. Call async_" +
+                           name + "() instead.");
+  }
+
+  // Runs `body` on the engine's thread, and passes on its result or exception.
+  template <typename Body>
+  std::invoke_result_t<Body, Engine&> call(Body body) {
+    if (is_on_engine_thread()) return body(*engine_);
+    // The task stays on this thread, so that the result or exception is also destroyed here.
+    std::packaged_task<std::invoke_result_t<Body, Engine&>()> task([&] { return body(*engine_); });
+    auto result = task.get_future();
+    const auto finished = std::make_shared<std::promise<void>>();
+    const auto has_finished = finished->get_future();
+    boost::asio::post(context_, [&task, finished] {
+      task();
+      finished->set_value();
+    });
+    has_finished.wait();
+    return result.get();
+  }
+
+  void publish(std::string_view topic, std::string_view bytes, OnPublished done) {
+    if (is_on_engine_thread()) {
+      engine_->publish(topic, bytes, std::move(done));
+      return;
+    }
+    std::unique_lock lock(mutex_);
+    inbox_drained_.wait(lock, [this] {
+      return inbox_.bytes.size() + inbox_.calls.size() * sizeof(Inbox::Call) < inbox_bytes_max;
+    });
+    if (inbox_.calls.empty()) boost::asio::post(context_, [this] { drain_inbox(); });
+    inbox_.bytes.append(topic).append(bytes);
+    inbox_.calls.push_back({topic.size(), bytes.size(), std::move(done)});
+  }
+
+  std::shared_ptr<Reader> subscribe(ReaderSetup setup, Cursor cursor) {
+    return call([&](Engine& engine) {
+      setup.place = engine.feed().open(cursor, false);
+      std::shared_ptr<Reader> reader = own_context_
+                                           ? start_thread_reader(std::move(setup))
+                                           : std::make_shared<InlineReader>(std::move(setup));
+      if (reader) engine.add_reader(reader);
+      return reader;
+    });
+  }
+
+ private:
+  static constexpr std::size_t inbox_bytes_max = std::size_t{1} << 20;
+
+  // Values from other threads. They cross in batches, and become core::Values on the engine's
+  // thread.
+  struct Inbox {
+    struct Call {
+      std::size_t topic_size, payload_size;
+      OnPublished done;
+    };
+    std::vector<Call> calls;
+    std::string bytes;
+  };
+
+  void drain_inbox() {
+    std::unique_lock lock(mutex_);
+    Inbox inbox = std::exchange(inbox_, {});
+    lock.unlock();
+    inbox_drained_.notify_all();
+    std::string_view rest = inbox.bytes;
+    for (auto& [topic_size, payload_size, done] : inbox.calls) {
+      engine_->publish(rest.substr(0, topic_size), rest.substr(topic_size, payload_size),
+                       std::move(done));
+      rest.remove_prefix(topic_size + payload_size);
+    }
+  }
+
+  std::shared_ptr<Reader> start_thread_reader(ReaderSetup setup) {
+    const std::scoped_lock lock(mutex_);
+    if (is_stopping_) return nullptr;
+    const auto wake = [this] {
+      boost::asio::post(context_, [this] { engine_->request_settle(); });
+    };
+    auto reader =
+        std::make_shared<ThreadReader>(std::move(setup), std::this_thread::get_id(), wake);
+    reader->start();
+    std::erase_if(thread_readers_, [](const auto& weak) { return weak.expired(); });
+    thread_readers_.push_back(reader);
+    return reader;
+  }
+
+  std::unique_ptr<boost::asio::io_context> own_context_;
+  boost::asio::io_context& context_;
+  std::shared_ptr<Engine> engine_;
+  std::optional<boost::asio::executor_work_guard<boost::asio::io_context::executor_type>> work_;
+  std::thread thread_;
+
+  std::mutex mutex_;  // guards the following members
+  std::condition_variable inbox_drained_;
+  Inbox inbox_;
+  std::vector<std::weak_ptr<Reader>> thread_readers_;
+  bool is_stopping_ = false;
+};
+
+}  // namespace detail
+
+using detail::Engine;
+
+std::string format_member_id(MemberId id) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string text;
+  for (int shift = 60; shift >= 0; shift -= 4) text += digits[id >> shift & 15];
+  return text;
+}
+
+std::string to_string(Cursor cursor) {
+  return core::to_string(core::Cursor{cursor.run, cursor.position});
+}
+
+std::optional<Cursor> parse_cursor(std::string_view text) {
+  const auto cursor = core::parse_cursor(detail::trim_space(text));
+  if (!cursor) return std::nullopt;
+  return Cursor{cursor->run, cursor->position};
+}
+
+std::string_view to_string(GapReason reason) {
+  if (reason == GapReason::missed) return "missed";
+  return reason == GapReason::cursor_expired ? "cursor-expired" : "cursor-unknown";
+}
+
+Subscription& Subscription::operator=(Subscription&& other) noexcept {
+  if (this != &other) {
+    cancel();
+    reader_ = std::move(other.reader_);
+  }
+  return *this;
+}
+
+void Subscription::cancel() {
+  // The copy keeps the reader alive if its own callback destroys this Subscription.
+  if (const auto reader = reader_) reader->cancel();
+}
+
+Mesh start_on(boost::asio::io_context& context, Options options) {
+  return Mesh(std::make_shared<detail::Driver>(context, std::move(options)));
+}
+
+Mesh::Mesh(Options options) : driver_(std::make_shared<detail::Driver>(std::move(options))) {}
+
+Mesh::Mesh(std::shared_ptr<detail::Driver> driver) : driver_(std::move(driver)) {}
+
+Mesh::~Mesh() {
+  if (driver_) driver_->stop();
+}
+
+PublishResult Mesh::publish(std::string_view topic, std::string_view bytes) {
+  driver_->require_other_thread("publish");
+  const auto promise = std::make_shared<std::promise<PublishResult>>();
+  auto future = promise->get_future();
+  async_publish(topic, bytes,
+                [promise](const PublishResult& result) { promise->set_value(result); });
+  return future.get();
+}
+
+void Mesh::async_publish(std::string_view topic, std::string_view bytes,
+                         std::function<void(const PublishResult&)> done) {
+  driver_->publish(topic, bytes, std::move(done));
+}
+
+Subscription Mesh::subscribe(std::string_view topic, Cursor cursor, OnValue on_value,
+                             OnGap on_gap) {
+  return Subscription(
+      driver_->subscribe({std::string(topic), {}, std::move(on_value), std::move(on_gap)}, cursor));
+}
+
+Cursor Mesh::read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
+                  const OnGap& on_gap) const {
+  return driver_->call([&](Engine& engine) {
+    const detail::TopicFeed& feed = engine.feed();
+    if (options.limit == 0 && options.after != Cursor::now()) return options.after;
+    auto place = feed.open(options.after, options.skip_history);
+    for (std::size_t left = options.limit; left > 0 && feed.next(topic, place, on_value, on_gap);) {
+      --left;
+    }
+    return feed.cursor_before(place);
+  });
+}
+
+std::size_t Mesh::length(std::string_view topic) const {
+  return driver_->call([&](Engine& engine) { return engine.feed().length(topic); });
+}
+
+Cursor Mesh::end() const {
+  return driver_->call(
+      [](Engine& engine) { return engine.feed().cursor_at(engine.feed().feed().end() - 1); });
+}
+
+std::vector<Member> Mesh::members() const {
+  return driver_->call([](Engine& engine) { return engine.members(); });
+}
+
+bool Mesh::remove(MemberId id) {
+  return driver_->call([id](Engine& engine) { return engine.remove(id); });
+}
+
+bool Mesh::leave(Duration timeout) {
+  driver_->require_other_thread("leave");
+  const auto promise = std::make_shared<std::promise<bool>>();
+  auto future = promise->get_future();
+  async_leave(timeout, [promise](bool has_left) { promise->set_value(has_left); });
+  return future.get();
+}
+
+void Mesh::async_leave(Duration timeout, std::function<void(bool)> done) {
+  driver_->call([&](Engine& engine) { engine.leave(timeout, std::move(done)); });
+}
+
+std::size_t Mesh::reload_keys() {
+  return driver_->call([](Engine& engine) { return engine.reload_keys(); });
+}
+
+std::string Mesh::address() const {
+  return driver_->call([](Engine& engine) { return engine.address(); });
+}
+
+Status Mesh::status() const {
+  return driver_->call([](Engine& engine) { return engine.status(); });
+}
+
+}  // namespace bruit::mesh

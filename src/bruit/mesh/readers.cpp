@@ -1,0 +1,92 @@
+#include "bruit/mesh/readers.h"
+
+#include <string_view>
+
+namespace bruit::mesh::detail {
+namespace {
+
+// The size of one ThreadReader's copy. A larger one needs fewer switches between the threads.
+constexpr std::size_t batch_bytes = std::size_t{1} << 20;
+
+}  // namespace
+
+bool InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
+  ReaderSetup& reader = setup();
+  for (; limit > 0; --limit) {
+    if (is_cancelled() || !feed.next(reader.topic, reader.place, reader.on_value, reader.on_gap)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+ThreadReader::ThreadReader(ReaderSetup setup, std::thread::id member_thread,
+                           std::function<void()> wake)
+    : Reader(std::move(setup)), member_thread_(member_thread), wake_(std::move(wake)) {}
+
+// The thread shares ownership, so here it has ended or is the calling thread.
+ThreadReader::~ThreadReader() {
+  if (thread_.joinable()) thread_.detach();
+}
+
+void ThreadReader::start() {
+  const std::scoped_lock lock(join_mutex_);
+  thread_ = std::thread([self = shared_from_this()] { self->run(); });
+}
+
+bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
+  const std::scoped_lock lock(mutex_);
+  if (is_full_) return false;
+  items_.clear();
+  bytes_.clear();
+  const OnValue copy_value = [this](const Value& value) {
+    items_.emplace_back(Copy{value, bytes_.size()});
+    bytes_.append(value.topic).append(value.bytes);
+  };
+  const OnGap copy_gap = [this](const Gap& gap) { items_.emplace_back(gap); };
+  while (bytes_.size() + items_.size() * sizeof(Copy) < batch_bytes &&
+         feed.next(setup().topic, setup().place, copy_value, copy_gap)) {
+  }
+  is_full_ = !items_.empty();
+  if (is_full_) changed_.notify_one();
+  return false;
+}
+
+void ThreadReader::run() {
+  thread_id_ = std::this_thread::get_id();
+  std::unique_lock lock(mutex_);
+  while (true) {
+    changed_.wait(lock, [this] { return is_full_ || is_cancelled(); });
+    lock.unlock();
+    for (std::size_t i = 0; !is_cancelled() && i < items_.size(); ++i) deliver(items_[i]);
+    lock.lock();
+    if (is_cancelled()) return;
+    is_full_ = false;
+    wake_();
+  }
+}
+
+void ThreadReader::deliver(const std::variant<Copy, Gap>& item) {
+  if (const Gap* gap = std::get_if<Gap>(&item)) {
+    if (setup().on_gap) setup().on_gap(*gap);
+    return;
+  }
+  auto [value, offset] = std::get<Copy>(item);
+  value.topic = std::string_view(bytes_).substr(offset, value.topic.size());
+  value.bytes = std::string_view(bytes_).substr(offset + value.topic.size(), value.bytes.size());
+  if (setup().on_value) setup().on_value(value);
+}
+
+void ThreadReader::cancel() {
+  {
+    const std::scoped_lock lock(mutex_);
+    Reader::cancel();
+  }
+  changed_.notify_one();
+  const std::thread::id caller = std::this_thread::get_id();
+  if (caller == thread_id_.load() || caller == member_thread_) return;
+  const std::scoped_lock lock(join_mutex_);
+  if (thread_.joinable()) thread_.join();
+}
+
+}  // namespace bruit::mesh::detail

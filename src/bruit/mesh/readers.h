@@ -1,0 +1,87 @@
+// The two kinds of subscription. Each is a place in the feed, so a slow one costs no memory.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "bruit/mesh/topic_feed.h"
+
+namespace bruit::mesh::detail {
+
+struct ReaderSetup {
+  std::string topic;
+  TopicFeed::Place place;
+  OnValue on_value;
+  OnGap on_gap;
+};
+
+class Reader {
+ public:
+  explicit Reader(ReaderSetup setup) : setup_(std::move(setup)) {}
+  virtual ~Reader() = default;
+
+  // Called on the member's thread when the feed may have grown. Passes on up to `limit` items, and
+  // returns whether it should be called again at once.
+  virtual bool pump(const TopicFeed& feed, std::size_t limit) = 0;
+  virtual void cancel() { is_cancelled_ = true; }
+  bool is_cancelled() const { return is_cancelled_; }
+
+ protected:
+  ReaderSetup& setup() { return setup_; }
+
+ private:
+  ReaderSetup setup_;
+  std::atomic<bool> is_cancelled_ = false;
+};
+
+// Runs the callbacks on the member's thread.
+class InlineReader final : public Reader {
+ public:
+  using Reader::Reader;
+  bool pump(const TopicFeed& feed, std::size_t limit) override;
+};
+
+// Runs the callbacks on a thread of its own, from a copy of one batch of items.
+class ThreadReader final : public Reader, public std::enable_shared_from_this<ThreadReader> {
+ public:
+  // The reader's thread calls `wake` when it wants pump() to be called.
+  ThreadReader(ReaderSetup setup, std::thread::id member_thread, std::function<void()> wake);
+  ~ThreadReader() override;
+
+  void start();
+  bool pump(const TopicFeed& feed, std::size_t limit) override;
+  void cancel() override;
+
+ private:
+  struct Copy {
+    Value value;  // only the sizes of its views are valid
+    std::size_t offset;
+  };
+  void run();
+  void deliver(const std::variant<Copy, Gap>& item);
+
+  std::thread::id member_thread_;
+  std::function<void()> wake_;
+
+  // The batch belongs to the reader's thread while `is_full_`, and otherwise to the member's.
+  std::vector<std::variant<Copy, Gap>> items_;
+  std::string bytes_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  bool is_full_ = false;
+
+  std::mutex join_mutex_;
+  std::atomic<std::thread::id> thread_id_;
+  std::thread thread_;
+};
+
+}  // namespace bruit::mesh::detail

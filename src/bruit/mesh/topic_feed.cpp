@@ -1,0 +1,123 @@
+#include "bruit/mesh/topic_feed.h"
+
+#include <algorithm>
+#include <optional>
+
+namespace bruit::mesh::detail {
+
+void join_topic(std::string_view topic, std::string_view payload, std::string& bytes) {
+  bytes.assign(1, static_cast<char>(topic.size()));
+  bytes += topic;
+  bytes += payload;
+}
+
+std::pair<std::string_view, std::string_view> split_topic(std::string_view bytes) {
+  if (bytes.empty()) return {};
+  const std::string_view topic = bytes.substr(1, static_cast<unsigned char>(bytes[0]));
+  return {topic, bytes.substr(1 + topic.size())};
+}
+
+TopicFeed::TopicFeed(core::Feed feed) : feed_(std::move(feed)) { index_new_items(); }
+
+void TopicFeed::append(const core::Outbox& outbox, core::Time now) {
+  feed_.append(outbox, now);
+  index_new_items();
+}
+
+void TopicFeed::index_new_items() {
+  Topics::value_type* topic = nullptr;
+  for (std::uint64_t at = feed_.first() + topic_of_.size(); at < feed_.end(); ++at) {
+    const core::Entry* entry = feed_.at(at).entry();
+    if (entry == nullptr) {
+      gaps_.push(at);
+      topic_of_.push(nullptr);
+      continue;
+    }
+    const std::string_view name = split_topic(entry->value.bytes()).first;
+    if (topic == nullptr || topic->first != name) {
+      const auto known = topics_.find(name);
+      topic = &*(known != topics_.end() ? known : topics_.try_emplace(std::string(name)).first);
+    }
+    topic->second.push(at);
+    topic_of_.push(topic);
+  }
+}
+
+core::Time TopicFeed::trim(core::Time now) {
+  const core::Time next = feed_.trim(now);
+  while (topic_of_.size() > feed_.end() - feed_.first()) {
+    Topics::value_type* topic = topic_of_.pop();
+    (topic == nullptr ? gaps_ : topic->second).pop();
+    if (topic != nullptr && topic->second.empty()) topics_.erase(topics_.find(topic->first));
+  }
+  return next;
+}
+
+TopicFeed::Place TopicFeed::open(Cursor cursor, bool skips_history) const {
+  if (cursor == Cursor::now()) return feed_.open_from_now();
+  Place place = feed_.open({cursor.run, cursor.position});
+  place.skips_history = skips_history;
+  return place;
+}
+
+Cursor TopicFeed::cursor_at(std::uint64_t position) const {
+  const core::Cursor cursor = feed_.cursor_at(position);
+  return {cursor.run, cursor.position};
+}
+
+std::size_t TopicFeed::length(std::string_view topic) const {
+  if (topic == all_topics) return topic_of_.size() - gaps_.size();
+  const auto found = topics_.find(topic);
+  return found == topics_.end() ? 0 : found->second.size();
+}
+
+// Returns the first of `positions` that is at least `position`, or the end of the feed.
+std::uint64_t TopicFeed::first_from(const Positions& positions, std::uint64_t position) const {
+  std::size_t low = 0;
+  for (std::size_t high = positions.size(); low < high;) {
+    const std::size_t middle = low + (high - low) / 2;
+    if (positions[middle] < position) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low < positions.size() ? positions[low] : feed_.end();
+}
+
+std::uint64_t TopicFeed::next_position(std::string_view topic, std::uint64_t position) const {
+  if (topic == all_topics || position >= feed_.end()) return position;
+  const Topics::value_type* here = topic_of_[static_cast<std::size_t>(position - feed_.first())];
+  if (here == nullptr || here->first == topic) return position;
+  const auto found = topics_.find(topic);
+  const std::uint64_t gap = first_from(gaps_, position);
+  return found == topics_.end() ? gap : std::min(gap, first_from(found->second, position));
+}
+
+bool TopicFeed::next(std::string_view topic, Place& place, const OnValue& on_value,
+                     const OnGap& on_gap) const {
+  const GapReason reason = place.has_missed ? GapReason::cursor_unknown : GapReason::cursor_expired;
+  if (const auto missed = feed_.take_missed(place)) {
+    if (on_gap) on_gap({{missed->run, missed->position}, reason});
+    return true;
+  }
+  const core::Feed::Item* item = nullptr;
+  do {
+    place.position = next_position(topic, place.position);
+    if (place.position >= feed_.end()) return false;
+    item = &feed_.at(place.position++);
+  } while (item->is_history && place.skips_history);
+
+  if (const core::Gap* gap = item->gap()) {
+    const auto count = gap->has_known_size() ? std::optional(gap->end - gap->first) : std::nullopt;
+    if (on_gap) on_gap({cursor_before(place), GapReason::missed, count});
+  } else if (on_value) {
+    const core::Entry& entry = *item->entry();
+    const auto [name, payload] = split_topic(entry.value.bytes());
+    on_value({cursor_before(place), name, payload, entry.origin.node.bits(),
+              entry.origin.incarnation, entry.sequence, item->is_history});
+  }
+  return true;
+}
+
+}  // namespace bruit::mesh::detail

@@ -1,0 +1,68 @@
+// TopicFeed: a core::Feed with an index by topic.
+//
+// A value of the core is the topic's length in one byte, the topic, and the payload.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "bruit/core/feed/feed.h"
+#include "bruit/core/fifo.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::mesh::detail {
+
+// Replaces `bytes`. `topic` is at most topic_size_max bytes long.
+void join_topic(std::string_view topic, std::string_view payload, std::string& bytes);
+// Returns the topic and the payload. Any bytes are valid input.
+std::pair<std::string_view, std::string_view> split_topic(std::string_view bytes);
+
+class TopicFeed {
+ public:
+  using Place = core::Feed::Reader;
+
+  explicit TopicFeed(core::Feed feed);
+  TopicFeed(const TopicFeed&) = delete;
+  TopicFeed& operator=(const TopicFeed&) = delete;
+
+  void append(const core::Outbox& outbox, core::Time now);
+  // Returns when an item expires next.
+  core::Time trim(core::Time now);
+
+  Place open(Cursor cursor, bool skips_history) const;
+  // Passes the next value of `topic` or the next gap to its callback, if that is not empty. Returns
+  // false if there is none; `place` is then at the end. Logarithmic in the size of the topic.
+  bool next(std::string_view topic, Place& place, const OnValue& on_value,
+            const OnGap& on_gap) const;
+  // The cursor that resumes at `place`, after next() has been called with it.
+  Cursor cursor_before(const Place& place) const { return cursor_at(place.position - 1); }
+  Cursor cursor_at(std::uint64_t position) const;
+  std::size_t length(std::string_view topic) const;
+  const core::Feed& feed() const { return feed_; }
+
+ private:
+  struct TextHash {
+    using is_transparent = void;
+    std::size_t operator()(std::string_view text) const {
+      return std::hash<std::string_view>{}(text);
+    }
+  };
+  using Positions = core::Fifo<std::uint64_t>;
+  using Topics = std::unordered_map<std::string, Positions, TextHash, std::equal_to<>>;
+
+  void index_new_items();
+  std::uint64_t first_from(const Positions& positions, std::uint64_t position) const;
+  std::uint64_t next_position(std::string_view topic, std::uint64_t position) const;
+
+  core::Feed feed_;
+  Topics topics_;
+  Positions gaps_;
+  core::Fifo<Topics::value_type*> topic_of_;  // of each item of the feed; null for a gap
+};
+
+}  // namespace bruit::mesh::detail

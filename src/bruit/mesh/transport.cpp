@@ -1,0 +1,435 @@
+#include "bruit/mesh/transport.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/system/system_error.hpp>
+#include <chrono>
+#include <utility>
+#include <variant>
+
+#include "bruit/mesh/limits.h"
+
+namespace bruit::mesh::detail {
+namespace {
+
+// Each problem is logged once per peer. When this many are logged, the rest are only counted until
+// the period has passed.
+constexpr std::size_t logged_max = 256;
+constexpr Duration logged_period = std::chrono::hours(1);
+
+boost::asio::ip::address plain_address(const Tcp::endpoint& endpoint) {
+  const boost::asio::ip::address ip = endpoint.address();
+  if (!ip.is_v6() || !ip.to_v6().is_v4_mapped()) return ip;
+  return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
+}
+
+// Keeps the time that a message waited for a connection out of the RTT that it measures.
+void restamp(core::Message& message, Duration waited) {
+  std::visit(
+      [waited](auto& kind) {
+        if constexpr (requires { kind.header.echo_held; }) {
+          kind.header.sent_at += waited;
+          if (kind.header.echo) kind.header.echo_held += waited;
+        }
+      },
+      message);
+}
+
+Refusal malformed(const std::string& cause) {
+  return {&Counters::malformed,
+          "it sent a frame that " + cause + ". Check that it runs a release of bruit."};
+}
+
+}  // namespace
+
+Transport::Transport(boost::asio::io_context& context, const Options& options,
+                     std::vector<Key> keys, Hello hello, Counters& counters, Observer& observer)
+    : context_(context),
+      options_(options),
+      hello_(std::move(hello)),
+      counters_(counters),
+      observer_(&observer),
+      tls_(std::move(keys)),
+      codec_(core::NodeId::from_bits(hello_.member), hello_.cluster),
+      acceptor_(context),
+      logged_since_(clock_now()),
+      timer_(context) {
+  try {
+    listen();
+  } catch (const boost::system::system_error& error) {
+    throw Error("Cannot listen on " + options.listen + ": " + error.code().message() +
+                ". Choose a free port on an address of this host.");
+  }
+  learns_address_ = options.advertise.empty() && bound_.address().is_unspecified();
+  if (learns_address_) return;
+  const std::string& wanted = options.advertise.empty() ? options.listen : options.advertise;
+  Address address = parse_address(wanted).value_or(Address{});
+  if (address.port == 0) address.port = bound_.port();
+  advertised_ = to_string(address);
+}
+
+void Transport::listen() {
+  const Address address = parse_address(options_.listen).value_or(Address{});
+  const auto flags = Tcp::resolver::passive | Tcp::resolver::numeric_service;
+  const auto found =
+      Tcp::resolver(context_).resolve(address.host, std::to_string(address.port), flags);
+  const Tcp::endpoint endpoint = found.begin()->endpoint();
+  acceptor_.open(endpoint.protocol());
+  ::fcntl(acceptor_.native_handle(), F_SETFD, FD_CLOEXEC);
+  acceptor_.set_option(Tcp::acceptor::reuse_address(true));
+  boost::system::error_code ignored;
+  if (endpoint.address().is_v6()) acceptor_.set_option(boost::asio::ip::v6_only(false), ignored);
+  acceptor_.bind(endpoint);
+  acceptor_.listen();
+  bound_ = acceptor_.local_endpoint();
+}
+
+void Transport::start() { accept(); }
+
+void Transport::stop() {
+  flush();
+  observer_ = nullptr;
+  boost::system::error_code ignored;
+  acceptor_.close(ignored);
+  timer_.cancel();
+  routes_.clear();
+  for (const auto& link : std::exchange(links_, {})) link->connection->close();
+}
+
+std::string Transport::listening() const {
+  return to_string({bound_.address().to_string(), bound_.port()});
+}
+
+std::size_t Transport::connections() const {
+  return static_cast<std::size_t>(std::ranges::count(links_, true, &Link::is_greeted));
+}
+
+void Transport::set_keys(std::vector<Key> keys) {
+  tls_.set_keys(std::move(keys));
+  paused_.clear();
+  logged_.clear();
+  for (const auto& link : std::vector(links_.begin(), links_.end())) {
+    const auto& key = link->connection->key();
+    if (!key || tls_.find(*key) != nullptr) continue;
+    if (link->peer) troubled_[*link->peer] = clock_now();
+    drop(*link);
+  }
+}
+
+// --- Opening connections ---
+
+Transport::Link& Transport::add_link(TlsSession::Role role) {
+  Link& link = *links_.emplace_back(std::make_shared<Link>());
+  link.transport = this;
+  link.connection = std::make_shared<Connection>(context_, tls_, role, link);
+  link.opened = clock_now();
+  watch_within(limits::watch_interval);
+  return link;
+}
+
+void Transport::accept() {
+  is_accepting_ = true;
+  acceptor_.async_accept(
+      [self = shared_from_this()](const boost::system::error_code& error, Tcp::socket socket) {
+        if (self->observer_ == nullptr) return;
+        if (error) {
+          self->log_once("accept", "Cannot accept a connection: " + error.message() +
+                                       ". Check the limit on open files.");
+          self->is_accepting_ = false;
+          self->watch_within(limits::watch_interval);
+          return;
+        }
+        self->make_room();
+        self->add_link(TlsSession::Role::server).connection->adopt(std::move(socket));
+        self->accept();
+      });
+}
+
+// Closes the oldest incoming handshake, and prefers one that has not even named a key.
+void Transport::make_room() {
+  std::size_t handshakes = 0;
+  Link* victim = nullptr;
+  for (const auto& link : links_) {
+    if (link->is_greeted || !link->dialled.empty()) continue;
+    ++handshakes;
+    if (victim == nullptr || (victim->connection->key() && !link->connection->key())) {
+      victim = link.get();
+    }
+  }
+  if (victim == nullptr || handshakes < options_.handshakes_max) return;
+  ++counters_.handshakes_abandoned;
+  drop(*victim);
+}
+
+Transport::Link* Transport::dial_link(const std::string& address) {
+  const auto paused = paused_.find(address);
+  if (paused != paused_.end() && clock_now() < paused->second) return nullptr;
+  const auto parsed = parse_address(address);
+  if (!parsed) return nullptr;
+  Link& link = add_link(TlsSession::Role::client);
+  link.dialled = address;
+  link.connection->dial(*parsed);
+  return &link;
+}
+
+void Transport::dial(const std::string& address) {
+  const auto open = std::ranges::find(links_, address, &Link::dialled);
+  Link* link = open != links_.end() ? open->get() : dial_link(address);
+  if (link == nullptr) return;
+  link->reports_reached = true;
+  if (!link->is_greeted || !link->peer) return;
+  boost::asio::post(context_, [self = shared_from_this(), address, peer = *link->peer] {
+    if (self->observer_ != nullptr) self->observer_->on_reached(address, peer);
+  });
+}
+
+// --- Sending ---
+
+void Transport::send(core::NodeId to, std::string_view address, core::Message message) {
+  const auto route = routes_.find(to);
+  Link* link = route != routes_.end() ? route->second : nullptr;
+  if (link != nullptr && link->connection->is_secured()) {
+    transmit(*link, to, message);
+    return;
+  }
+  if (link == nullptr || (link->dialled != address && !address.empty())) {
+    link = dial_link(std::string(address));
+  }
+  if (link == nullptr) {
+    troubled_[to] = clock_now();
+    return;
+  }
+  link->peer = to;
+  routes_[to] = link;
+  if (link->waiting.size() == limits::waiting_messages) {
+    link->waiting.erase(link->waiting.begin());
+    troubled_[to] = clock_now();
+  }
+  link->waiting.push_back({std::move(message), clock_now()});
+}
+
+void Transport::transmit(Link& link, core::NodeId to, const core::Message& message) {
+  if (link.connection->is_full()) {
+    ++counters_.messages_dropped;
+    return;
+  }
+  codec_.encode(to, message, encoded_);
+  link.connection->send(encoded_);
+  ++counters_.messages_sent;
+  counters_.bytes_sent += encoded_.size();
+  watch_within(limits::watch_interval);
+}
+
+void Transport::flush() {
+  for (const auto& route : routes_) route.second->connection->flush();
+}
+
+// --- Events of a connection ---
+
+void Transport::Link::on_secured() {
+  const auto alive = shared_from_this();
+  transport->secure(*this);
+}
+
+void Transport::Link::on_frame(std::string_view frame) {
+  const auto alive = shared_from_this();
+  if (is_greeted) {
+    transport->receive(*this, frame);
+  } else {
+    transport->greet(*this, frame);
+  }
+}
+
+void Transport::Link::on_failure(Connection::Failure failure, const std::string& cause) {
+  const auto alive = shared_from_this();
+  if (failure == Connection::Failure::handshake) {
+    transport->refuse(*this, {&Counters::wrong_key,
+                              "the TLS handshake failed (" + cause +
+                                  "). If it is a member, add the first key of each side's key "
+                                  "file to the other's."});
+  } else if (failure == Connection::Failure::oversized_frame) {
+    transport->refuse(*this, malformed(cause));
+  } else {
+    transport->lose(*this, cause);
+  }
+}
+
+// Waiting messages follow the hello at once, which saves a round trip. The hello names their
+// receiver, so another member at that address closes the connection without reading them.
+void Transport::secure(Link& link) {
+  Hello hello = hello_;
+  hello.receiver = link.peer.value_or(core::NodeId{}).bits();
+  link.connection->send(encode_hello(hello));
+  link.connection->flush();
+  if (!link.peer) return;
+  send_waiting(link, link, *link.peer);
+  report_reconnection(*link.peer);
+}
+
+void Transport::send_waiting(Link& holder, Link& carrier, core::NodeId to) {
+  const core::Time now = clock_now();
+  for (Waiting& waiting : std::exchange(holder.waiting, {})) {
+    if (now - waiting.since > limits::waiting_time) {
+      troubled_[to] = now;
+      continue;
+    }
+    restamp(waiting.message, now - waiting.since);
+    transmit(carrier, to, waiting.message);
+  }
+  carrier.connection->flush();
+}
+
+void Transport::greet(Link& link, std::string_view frame) {
+  const auto hello = decode_hello(frame);
+  if (!hello) {
+    refuse(link, malformed("is not a hello"));
+    return;
+  }
+  if (const auto refusal = check_hello(hello_, *hello)) {
+    refuse(link, *refusal);
+    return;
+  }
+  const auto peer = core::NodeId::from_bits(hello->member);
+  const bool is_unexpected = (link.peer && link.peer != peer) ||
+                             (hello->receiver != 0 && hello->receiver != hello_.member);
+  if (is_unexpected || hello->member == hello_.member) {
+    drop(link);
+    if (link.dialled.empty()) return;
+    if (hello->member == hello_.member) {
+      observer_->on_reached(link.dialled, peer);
+    } else {
+      dial(link.dialled);  // the roster may not know the member that has taken over the address
+    }
+    paused_[link.dialled] = clock_now() + limits::refusal_pause;
+    return;
+  }
+  link.peer = peer;
+  link.is_greeted = true;
+  Link* const previous = std::exchange(routes_[peer], &link);
+  if (previous != nullptr && !previous->connection->is_secured())
+    send_waiting(*previous, link, peer);
+  learn_address(link);
+  if (link.reports_reached) observer_->on_reached(link.dialled, peer);
+  report_reconnection(peer);
+}
+
+void Transport::receive(Link& link, std::string_view frame) {
+  std::string cause = "names another sender";
+  const auto received = codec_.decode(frame, cause);
+  if (!received || received->from != link.peer) {
+    refuse(link, malformed(cause));
+    return;
+  }
+  ++counters_.messages_received;
+  counters_.bytes_received += frame.size();
+  watch_within(limits::watch_interval);
+  observer_->on_message(received->from, received->message, link.connection->round_trip());
+}
+
+// A loopback address serves only until a peer on another host is met.
+void Transport::learn_address(const Link& link) {
+  const boost::asio::ip::address ip = plain_address(link.connection->local());
+  if (!learns_address_ || (ip.is_v6() && bound_.address().is_v4())) return;
+  learns_address_ = ip.is_loopback();
+  if (learns_address_ && !advertised_.empty()) return;
+  advertised_ = to_string({ip.to_string(), bound_.port()});
+  observer_->on_new_address();
+}
+
+void Transport::report_reconnection(core::NodeId peer) {
+  if (troubled_.erase(peer) > 0) observer_->on_reconnected(peer);
+}
+
+// --- Closing connections ---
+
+void Transport::refuse(Link& link, const Refusal& refusal) {
+  ++(counters_.*refusal.counter);
+  const std::string peer =
+      link.dialled.empty() ? plain_address(link.connection->remote()).to_string() : link.dialled;
+  const std::string line = "Refused the peer at " + peer + ": " + refusal.text;
+  log_once(refusal.counter == &Counters::wrong_key ? "key " + peer : line, line);
+  if (!link.dialled.empty()) paused_[link.dialled] = clock_now() + limits::refusal_pause;
+  drop(link);
+}
+
+void Transport::lose(Link& link, const std::string& cause) {
+  if (link.peer) troubled_[*link.peer] = clock_now();
+  if (!link.dialled.empty() && !link.is_greeted) {
+    ++counters_.dials_failed;
+    paused_[link.dialled] = clock_now() + limits::redial_pause;
+    log_once("dial " + link.dialled,
+             "Cannot connect to " + link.dialled + ": " + cause + ". The member keeps trying.");
+  }
+  drop(link);
+}
+
+void Transport::drop(Link& link) {
+  link.connection->close();
+  unroute(link);
+  links_.remove_if([&](const auto& other) { return other.get() == &link; });
+}
+
+// Falls back on the newest other connection with the same member.
+void Transport::unroute(const Link& link) {
+  const auto route = link.peer ? routes_.find(*link.peer) : routes_.end();
+  if (route == routes_.end() || route->second != &link) return;
+  const auto other = std::find_if(links_.rbegin(), links_.rend(), [&](const auto& candidate) {
+    return candidate.get() != &link && candidate->is_greeted && candidate->peer == link.peer;
+  });
+  if (other == links_.rend()) {
+    routes_.erase(route);
+  } else {
+    route->second = other->get();
+  }
+}
+
+void Transport::log_once(const std::string& subject, const std::string& line) {
+  if (logged_.size() == logged_max && clock_now() - logged_since_ > logged_period) {
+    logged_.clear();
+    logged_since_ = clock_now();
+  }
+  if (logged_.size() < logged_max && logged_.insert(subject).second) {
+    options_.log(LogLevel::warning, line);
+  }
+}
+
+void Transport::watch_within(Duration delay) {
+  const core::Time at = clock_now() + delay;
+  if (at >= watch_at_) return;
+  watch_at_ = at;
+  timer_.expires_after(delay);
+  timer_.async_wait([self = shared_from_this()](const boost::system::error_code& error) {
+    if (!error && self->observer_ != nullptr) self->watch();
+  });
+}
+
+void Transport::watch() {
+  watch_at_ = core::Time::max();
+  const core::Time now = clock_now();
+  if (!is_accepting_) accept();
+  std::erase_if(paused_, [now](const auto& paused) { return paused.second <= now; });
+  std::erase_if(troubled_,
+                [now](const auto& peer) { return now - peer.second > limits::idle_time; });
+  bool is_busy = false;
+  for (const auto& link : std::vector(links_.begin(), links_.end())) is_busy |= watch(*link, now);
+  watch_within(is_busy ? limits::watch_interval : limits::watch_interval_idle);
+}
+
+// Returns whether one of the link's short timers is running.
+bool Transport::watch(Link& link, core::Time now) {
+  if (!link.is_greeted) {
+    if (now - link.opened < options_.handshake_timeout) return true;
+    if (link.dialled.empty()) ++counters_.handshakes_abandoned;
+    lose(link, "there was no answer in time");
+    return false;
+  }
+  const Connection::Health health = link.connection->watch(now);
+  if (health == Connection::Health::idle) drop(link);
+  if (health == Connection::Health::stalled) lose(link, "it stopped answering");
+  return health == Connection::Health::busy;
+}
+
+}  // namespace bruit::mesh::detail

@@ -1,0 +1,126 @@
+// Transport: carries messages between members. It listens, dials on demand, checks each peer's
+// hello, and closes connections that are stalled or idle. It may lose any message.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/core/wire/binary_codec.h"
+#include "bruit/mesh/connection.h"
+
+namespace bruit::mesh::detail {
+
+class Transport : public std::enable_shared_from_this<Transport> {
+ public:
+  // Called from the event loop, never within a call of the Transport, and never after stop().
+  class Observer {
+   public:
+    virtual ~Observer() = default;
+    virtual void on_message(core::NodeId from, const core::Message& message,
+                            Duration round_trip) = 0;
+    // dial() has reached `peer`, which may be this member.
+    virtual void on_reached(const std::string& address, core::NodeId peer) = 0;
+    // There is a connection with `peer` again, after messages to it may have been lost.
+    virtual void on_reconnected(core::NodeId peer) = 0;
+    // advertised() has changed.
+    virtual void on_new_address() = 0;
+  };
+
+  // Listens at once. `options` are checked; all references stay valid until stop(). Throws Error.
+  Transport(boost::asio::io_context& context, const Options& options, std::vector<Key> keys,
+            Hello hello, Counters& counters, Observer& observer);
+  void start();
+  void stop();
+
+  // Queues the message. Without a connection to the member it dials `address`, unless that is
+  // empty.
+  void send(core::NodeId to, std::string_view address, core::Message message);
+  // Starts to write what send() has queued.
+  void flush();
+  // Finds out which member is at `address`.
+  void dial(const std::string& address);
+  void set_keys(std::vector<Key> keys);
+
+  // Empty while a member that listens on a wildcard has met no peer.
+  const std::string& advertised() const { return advertised_; }
+  std::string listening() const;
+  std::size_t connections() const;
+
+ private:
+  struct Waiting {
+    core::Message message;
+    core::Time since;
+  };
+  // A connection, and what is known of the peer at its other end.
+  struct Link final : Connection::Observer, std::enable_shared_from_this<Link> {
+    Transport* transport = nullptr;
+    std::shared_ptr<Connection> connection;
+    core::Time opened;
+    std::string dialled;               // empty if the peer dialled
+    std::optional<core::NodeId> peer;  // until `is_greeted`, the member that is expected
+    bool is_greeted = false;           // the peer's hello was accepted
+    bool reports_reached = false;
+    std::vector<Waiting> waiting;  // for the TLS handshake
+
+    void on_secured() override;
+    void on_frame(std::string_view frame) override;
+    void on_failure(Connection::Failure failure, const std::string& cause) override;
+  };
+
+  void listen();
+  void accept();
+  void make_room();
+  Link& add_link(TlsSession::Role role);
+  Link* dial_link(const std::string& address);
+  void transmit(Link& link, core::NodeId to, const core::Message& message);
+  void secure(Link& link);
+  void send_waiting(Link& holder, Link& carrier, core::NodeId to);
+  void greet(Link& link, std::string_view frame);
+  void receive(Link& link, std::string_view frame);
+  void learn_address(const Link& link);
+  void report_reconnection(core::NodeId peer);
+  void refuse(Link& link, const Refusal& refusal);
+  void lose(Link& link, const std::string& cause);
+  void drop(Link& link);
+  void unroute(const Link& link);
+  void log_once(const std::string& subject, const std::string& line);
+  void watch_within(Duration delay);
+  void watch();
+  bool watch(Link& link, core::Time now);
+
+  boost::asio::io_context& context_;
+  const Options& options_;
+  Hello hello_;
+  Counters& counters_;
+  Observer* observer_;  // null after stop()
+  TlsContext tls_;
+  core::BinaryCodec codec_;
+  Tcp::acceptor acceptor_;
+  Tcp::endpoint bound_;
+  std::string advertised_;
+  bool learns_address_ = false;
+  bool is_accepting_ = false;
+
+  std::list<std::shared_ptr<Link>> links_;  // oldest first
+  std::map<core::NodeId, Link*> routes_;    // the link on which to send to each member
+  std::map<core::NodeId, core::Time>
+      troubled_;                              // members that may have missed messages, since when
+  std::map<std::string, core::Time> paused_;  // addresses that are not dialled until then
+  std::set<std::string> logged_;
+  core::Time logged_since_;
+  std::string encoded_;
+  boost::asio::steady_timer timer_;
+  core::Time watch_at_ = core::Time::max();
+};
+
+}  // namespace bruit::mesh::detail
