@@ -65,6 +65,12 @@ add_subdirectory(src/bruit/cli)  # ninja keeps this order, and the longer unit s
 add_subdirectory(src/bruit/serve)
 add_subdirectory(src/bruit/playground)
 add_subdirectory(nodes)
+find_path(BRUIT_TOML_INCLUDE_DIR toml++/toml.h)
+if(TARGET bruit_mesh AND BRUIT_TOML_INCLUDE_DIR)
+  add_subdirectory(src/bruit/agent)
+else()
+  message(STATUS "bruit-agent is not built, because it needs OpenSSL and toml++")
+endif()
 
 add_subdirectory(examples)
 

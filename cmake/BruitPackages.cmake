@@ -44,4 +44,17 @@ set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "C++ library for nodes that speak Maelst
 Handlers, typed messages, calls with a timeout, clients of the services, and a
 simulation that runs a cluster of one's own nodes in virtual time. Fault-tolerant
 broadcast for other programs, with a journal on disk.")
+if(TARGET bruit-agent)
+  list(APPEND CPACK_COMPONENTS_ALL agent)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_NAME bruit-agent)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_SECTION net)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_SHLIBDEPS ON)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_DEPENDS passwd)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_RECOMMENDS redis-tools)
+  set(scripts "${PROJECT_SOURCE_DIR}/src/bruit/agent/package")
+  set(CPACK_DEBIAN_AGENT_PACKAGE_CONTROL_EXTRA "${scripts}/postinst" "${scripts}/prerm")
+  set(CPACK_COMPONENT_AGENT_DESCRIPTION "Reliable broadcast between hosts, without a broker
+One daemon per host, used from a shell or from any Redis client. Every agent
+gets every value, or reports a gap.")
+endif()
 include(CPack)

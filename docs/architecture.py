@@ -13,7 +13,7 @@ CENTRE, WIDTH, HEIGHT, ROW = 430, 120, 26, 40
 # Where each stands: the middle of its box, and its row from below.
 PLACES = {
     "core": (CENTRE, 0), "maelstrom": (CENTRE, 1), "platform": (690, 1), "journal": (800, 2),
-    "broadcast_node": (190, 2),
+    "broadcast_node": (190, 2), "mesh": (800, 3), "agent": (800, 4),
     "workbench/basics": (CENTRE, 2), "workbench/options": (CENTRE, 3), "workbench/history": (CENTRE, 4),
     "workbench/network": (CENTRE, 5), "workbench/faults": (CENTRE, 6), "workbench/hosts": (190, 6),
     "workbench/trace": (CENTRE, 7), "workbench/processes": (85, 7), "workbench/hunt": (295, 7),

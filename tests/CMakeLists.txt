@@ -138,6 +138,9 @@ gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE)
 
 add_subdirectory(released)
+if(TARGET bruit-agent)
+  add_subdirectory(agent)
+endif()
 
 # Which room may use which, and how full one may be.
 add_test(NAME structure.rooms_use_only_what_their_readme_allows

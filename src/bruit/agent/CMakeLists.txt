@@ -1,0 +1,27 @@
+# The daemon and its clients. It links the mesh, and nothing of the workbench or of cli/.
+foreach(part protocol client server)
+  file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/*.cpp")
+  add_library(bruit_agent_${part} STATIC ${sources})
+  bruit_unite(bruit_agent_${part})
+endforeach()
+target_include_directories(bruit_agent_protocol PUBLIC "${PROJECT_SOURCE_DIR}/src")
+target_link_libraries(bruit_agent_protocol PUBLIC fmt::fmt)
+target_link_libraries(bruit_agent_client PUBLIC bruit_agent_protocol)
+target_link_libraries(bruit_agent_server PUBLIC bruit_agent_protocol bruit_mesh)
+target_compile_definitions(bruit_agent_server PUBLIC BRUIT_VERSION="${PROJECT_VERSION}")
+
+file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/program/*.cpp")
+add_executable(bruit-agent ${sources})
+bruit_unite(bruit-agent)
+# CLI11 and toml++ are slow to optimise, and run once.
+target_compile_options(bruit-agent PRIVATE $<$<CONFIG:Release>:-Og>)
+# The linker keeps the first copy of an inline function, so the optimised objects come first.
+foreach(library bruit_agent_server bruit_agent_protocol bruit_mesh bruit_core)
+  target_link_options(bruit-agent PRIVATE "$<TARGET_OBJECTS:${library}>")
+endforeach()
+target_include_directories(bruit-agent SYSTEM PRIVATE "${BRUIT_TOML_INCLUDE_DIR}")
+target_link_libraries(bruit-agent PRIVATE bruit_agent_client bruit_agent_server CLI11::CLI11)
+
+add_dependencies(programs bruit-agent)
+install(TARGETS bruit-agent RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT agent)
+add_subdirectory(package)

@@ -1,0 +1,32 @@
+#include "bruit/agent/client/commands.h"
+
+#include <cstdio>
+#include <stdexcept>
+
+#include "bruit/agent/client/connection.h"
+#include "bruit/agent/protocol/text.h"
+
+namespace bruit::agent {
+
+void report(std::string_view message) {
+  std::fputs(("bruit-agent: " + one_line(message) + "\n").c_str(), stderr);
+}
+
+void print(std::string_view text) {
+  if (std::fwrite(text.data(), 1, text.size(), stdout) != text.size() || std::fflush(stdout) != 0) {
+    throw std::runtime_error("cannot write to standard output: " + last_error());
+  }
+}
+
+int administer(const std::string& socket, std::string_view action, std::string_view member,
+               bool json) {
+  Connection connection(socket);
+  const std::string_view format = json ? "JSON" : "TEXT";
+  const Reply reply = action == "remove" ? connection.call({"BRUIT", action, member, format})
+                                         : connection.call({"BRUIT", action, format});
+  if (reply.is_error) throw std::runtime_error(reply.reason());
+  print(reply.text);
+  return 0;
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,39 @@
+// The client commands. Each returns its exit status, or throws an exception with the reason.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace bruit::agent {
+
+inline constexpr int exit_failed = 1;
+inline constexpr int exit_unknown_outcome = 2;
+inline constexpr int exit_gap = 3;
+inline constexpr int exit_usage = 254;
+
+// Writes one line to standard error.
+void report(std::string_view message);
+
+// Writes to standard output and flushes it. Throws if that fails.
+void print(std::string_view text);
+
+// Publishes `value`, or each line of standard input.
+int publish(const std::string& socket, const std::string& topic,
+            const std::optional<std::string>& value);
+
+struct SubscribeOptions {
+  std::string topic;
+  std::string cursor_file;
+  std::string from;  // "start", "now", or empty for the default.
+  std::string command;
+  std::string gap_command;
+  bool json = false;
+};
+int subscribe(const std::string& socket, const SubscribeOptions& options);
+
+// Sends "BRUIT action [member] TEXT|JSON" and prints the reply.
+int administer(const std::string& socket, std::string_view action, std::string_view member,
+               bool json);
+
+}  // namespace bruit::agent

@@ -1,0 +1,79 @@
+#include "bruit/agent/client/cursor_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+
+#include <array>
+#include <filesystem>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/agent/client/stop_request.h"
+
+namespace bruit::agent {
+
+CursorFile::CursorFile(std::string path, std::string topic)
+    : path_(std::move(path)),
+      topic_(std::move(topic)),
+      file_(::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666)) {
+  if (!file_) {
+    throw std::runtime_error(fmt::format("cannot open the cursor {}: {}", path_, last_error()));
+  }
+  lock();
+  load();
+}
+
+void CursorFile::lock() {
+  struct flock whole_file {};
+  whole_file.l_type = F_WRLCK;
+  whole_file.l_whence = SEEK_SET;
+  // A subscriber that was just killed may not have exited yet.
+  for (int attempt = 0; attempt < 20; ++attempt) {
+    if (::fcntl(file_.get(), F_SETLK, &whole_file) == 0) return;
+    if (errno != EACCES && errno != EAGAIN) return;  // The file system has no locks.
+    pause_for(std::chrono::milliseconds(50));
+  }
+  throw std::runtime_error(fmt::format(
+      "the cursor {} is in use by another process. Give each subscriber its own file", path_));
+}
+
+void CursorFile::load() {
+  std::array<char, 1024> bytes{};
+  const auto size = ::pread(file_.get(), bytes.data(), bytes.size(), 0);
+  if (size < 0) {
+    throw std::runtime_error(fmt::format("cannot read the cursor {}: {}", path_, last_error()));
+  }
+  const std::string_view text =
+      trimmed(without_byte_order_mark({bytes.data(), static_cast<std::size_t>(size)}));
+  if (text.empty()) return;
+  const std::string_view first_line = text.substr(0, text.find('\n'));
+  initial_ = StreamId::parse(trimmed(first_line));
+  if (!initial_) {
+    throw std::runtime_error(fmt::format(
+        "{} is not a cursor: its first line is not an id such as 17-42 in ASCII. Name a new file",
+        path_));
+  }
+  const std::string_view topic = trimmed(text.substr(first_line.size()));
+  if (!topic.empty() && topic != trimmed(topic_)) {
+    throw std::runtime_error(fmt::format(
+        "the cursor {} belongs to the topic \"{}\". Give each topic its own file", path_, topic));
+  }
+}
+
+void CursorFile::save(StreamId id) {
+  const std::string text =
+      fmt::format("{:<{}}\n{}\n", StreamIdText(id).view(), StreamId::text_size_max, topic_);
+  const auto size = static_cast<off_t>(text.size());
+  const bool is_first = !std::exchange(is_synchronized_, true);
+  if (::pwrite(file_.get(), text.data(), text.size(), 0) != size ||
+      (is_first && (::ftruncate(file_.get(), size) != 0 || ::fsync(file_.get()) != 0))) {
+    throw std::runtime_error(fmt::format("cannot write the cursor {}: {}", path_, last_error()));
+  }
+  if (!is_first) return;
+  const auto parent = std::filesystem::absolute(path_).parent_path();
+  if (const Descriptor directory(::open(parent.c_str(), O_RDONLY)); directory) {
+    ::fsync(directory.get());
+  }
+}
+
+}  // namespace bruit::agent

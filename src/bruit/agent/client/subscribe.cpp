@@ -1,0 +1,193 @@
+// `bruit-agent subscribe`.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <stdexcept>
+#include <vector>
+
+#include "bruit/agent/client/commands.h"
+#include "bruit/agent/client/connection.h"
+#include "bruit/agent/client/cursor_file.h"
+#include "bruit/agent/client/shell_command.h"
+#include "bruit/agent/client/stop_request.h"
+#include "bruit/agent/protocol/fields.h"
+
+namespace bruit::agent {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds first_retry{100};
+constexpr milliseconds command_retry_max{30'000};
+constexpr milliseconds connect_retry_max{1000};
+
+[[noreturn]] void fail_unexpected_reply() {
+  throw std::runtime_error("the server's reply is unexpected. Check that --socket names an agent");
+}
+
+StreamId id_of(const Reply& reply) {
+  const auto id = StreamId::parse(reply.text);
+  if (!id) fail_unexpected_reply();
+  return *id;
+}
+
+Reply checked(Reply reply) {
+  if (!reply.is_error) return reply;
+  if (reply.text.starts_with("ERR max number of clients")) throw ConnectionError(reply.reason());
+  throw std::runtime_error(reply.reason());
+}
+
+// An entry of XREAD EXTENDED. It refers to the reply.
+struct ReceivedEntry {
+  explicit ReceivedEntry(const Reply& reply) {
+    if (reply.elements.size() != 3 || reply.elements[1].elements.size() < 2) {
+      fail_unexpected_reply();
+    }
+    id = id_of(reply.elements[0]);
+    for (const Reply& item : reply.elements[1].elements) fields.emplace_back(item.text);
+    origin = reply.elements[2].text;
+  }
+  bool is_gap() const { return fields[0] == gap_field; }
+
+  StreamId id;
+  std::vector<std::string_view> fields;
+  std::string origin;
+};
+
+std::string describe_gap(const ReceivedEntry& gap) {
+  const std::string_view reason = gap.fields[1];
+  std::string_view cause = "the cursor is from another agent, or from a run without --data-dir";
+  if (reason == "missed") cause = "the other agents dropped values before this one received them";
+  if (reason == "expired") cause = "the agent dropped values before this subscriber read them";
+  const std::string count =
+      gap.fields.size() >= 4 ? fmt::format(" ({} in all topics)", gap.fields[3]) : "";
+  return fmt::format("gap at {}: {}{}", StreamIdText(gap.id).view(), cause, count);
+}
+
+class Subscriber {
+ public:
+  explicit Subscriber(const SubscribeOptions& options)
+      : options_(options),
+        is_from_now_(options.from.empty() ? options.cursor_file.empty() : options.from == "now") {
+    if (options.cursor_file.empty()) return;
+    cursor_ = file_.emplace(options.cursor_file, options.topic).initial();
+  }
+
+  // Returns false at a gap that no command handles.
+  bool handle_next_batch(Connection& connection) {
+    if (!cursor_) {
+      skips_history_ = is_from_now_;
+      advance(id_of(checked(connection.call({"BRUIT", "CURSOR", is_from_now_ ? "END" : "START"}))));
+    }
+    const Reply reply = checked(connection.call(
+        {"XREAD", "EXTENDED", skips_history_ ? "NOHISTORY" : "HISTORY", "COUNT", "256", "BLOCK",
+         "1000", "STREAMS", options_.topic, StreamIdText(*cursor_).view()}));
+    if (reply.elements.size() != 1 || reply.elements[0].elements.size() != 3) {
+      fail_unexpected_reply();
+    }
+    const std::vector<Reply>& stream = reply.elements[0].elements;
+    for (const Reply& entry : stream[1].elements) {
+      if (!handle(ReceivedEntry(entry))) return false;
+    }
+    advance(id_of(stream[2]));
+    return true;
+  }
+
+  // To a restarted agent, the values of its downtime are history, and the subscriber needs them.
+  void on_disconnect() { skips_history_ = false; }
+
+ private:
+  bool handle(const ReceivedEntry& entry) {
+    std::string buffer;
+    if (entry.is_gap()) {
+      advance(last_buffered_.value_or(*cursor_));
+      report(describe_gap(entry));
+      if (options_.gap_command.empty()) return false;
+      execute(options_.gap_command, entry, as_json(entry));
+      return true;
+    }
+    if (options_.json) buffer = as_json(entry);
+    const std::string_view value = options_.json ? buffer : fields_as_message(entry.fields, buffer);
+    if (options_.command.empty()) {
+      unprinted_.append(value).append("\n");
+      last_buffered_ = entry.id;
+    } else {
+      execute(options_.command, entry, value);
+    }
+    return true;
+  }
+
+  std::string as_json(const ReceivedEntry& entry) const {
+    return fmt::format(R"({{"id":"{}","topic":{},"origin":{},"fields":{}}})",
+                       StreamIdText(entry.id).view(), json_string(options_.topic),
+                       json_string(entry.origin), fields_as_json(entry.fields));
+  }
+
+  void execute(const std::string& command, const ReceivedEntry& entry, std::string_view input) {
+    const std::string id(StreamIdText(entry.id).view());
+    ::setenv("BRUIT_TOPIC", options_.topic.c_str(), 1);
+    ::setenv("BRUIT_ID", id.c_str(), 1);
+    ::setenv("BRUIT_ORIGIN", entry.origin.c_str(), 1);
+    for (auto delay = first_retry;; delay = std::min(2 * delay, command_retry_max)) {
+      throw_if_stop_requested();
+      const auto failure = run_shell_command(command, input);
+      if (!failure) return advance(entry.id);
+      report(fmt::format("the command for {} {}; retrying in {} ms", id, *failure, delay.count()));
+      pause_for(delay);
+    }
+  }
+
+  void advance(StreamId id) {
+    print(unprinted_);
+    unprinted_.clear();
+    last_buffered_.reset();
+    if (file_ && id != cursor_) file_->save(id);
+    cursor_ = id;
+  }
+
+  const SubscribeOptions& options_;
+  bool is_from_now_;
+  bool skips_history_ = false;
+  std::optional<CursorFile> file_;
+  std::optional<StreamId> cursor_;
+  std::string unprinted_;
+  std::optional<StreamId> last_buffered_;  // The id of the last value in `unprinted_`.
+};
+
+int follow(const std::string& socket, Subscriber& subscriber) {
+  // Zero while the connection works, so that each outage is reported once.
+  milliseconds delay{0};
+  while (true) {
+    try {
+      Connection connection(socket);
+      checked(connection.call({"PING"}));
+      if (delay.count() > 0) report("connected to the agent");
+      delay = {};
+      while (subscriber.handle_next_batch(connection)) {
+      }
+      report("values may be missing. Use --on-gap COMMAND to handle a gap and continue");
+      return exit_gap;
+    } catch (const ConnectionError& error) {
+      subscriber.on_disconnect();
+      if (delay.count() == 0) report(fmt::format("{}. Retrying until it answers", error.what()));
+      delay = std::clamp(2 * delay, first_retry, connect_retry_max);
+      pause_for(delay);
+    }
+  }
+}
+
+}  // namespace
+
+int subscribe(const std::string& socket, const SubscribeOptions& options) {
+  catch_stop_signals();
+  try {
+    Subscriber subscriber(options);
+    return follow(socket, subscriber);
+  } catch (const Stopped&) {
+    return 0;
+  }
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,88 @@
+#include "bruit/agent/program/config_file.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+
+#include "bruit/agent/protocol/limits.h"
+
+#define TOML_ENABLE_FORMATTERS 0
+#include <toml++/toml.h>
+
+namespace bruit::agent {
+namespace {
+
+std::string read_config_text(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::string text(mebibyte + 1, '\0');
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!file.is_open() || file.bad()) {
+    throw UsageError(fmt::format("cannot read the configuration {}: {}", path,
+                                 std::generic_category().message(errno)));
+  }
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  if (text.size() > mebibyte) throw UsageError(path + " is larger than 1 MiB");
+  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
+    throw UsageError(path + " is UTF-16. Save it as UTF-8");
+  }
+  return text;
+}
+
+toml::table parse_config(const std::string& path) {
+  try {
+    return toml::parse(read_config_text(path));
+  } catch (const toml::parse_error& error) {
+    throw UsageError(fmt::format(
+        "{}:{}: invalid TOML: {}. The file must be UTF-8, with lines such as retain-for = \"24h\"",
+        path, error.source().begin.line, error.description()));
+  }
+}
+
+// The next two functions throw std::invalid_argument.
+const Setting& setting_named(std::string key) {
+  std::ranges::replace(key, '_', '-');
+  const auto known = all_settings();
+  const auto found = std::ranges::find(known, key, &Setting::name);
+  if (found != known.end()) return *found;
+  throw std::invalid_argument(
+      "is not a setting. The keys are the flags of `bruit-agent run --help`, outside any [table]");
+}
+
+std::vector<std::string> values_of(const Setting& setting, const toml::node& node) {
+  const auto text_of = [](const toml::node& item) {
+    if (const auto* text = item.as_string()) return text->get();
+    if (const auto* number = item.as_integer()) return std::to_string(number->get());
+    throw std::invalid_argument("must be a string or a whole number");
+  };
+  if (!node.is_array() || !setting.is_repeatable()) return {text_of(node)};
+  std::vector<std::string> values;
+  for (const toml::node& item : *node.as_array()) values.push_back(text_of(item));
+  return values;
+}
+
+}  // namespace
+
+SettingValues read_config_file(const std::string& path) {
+  SettingValues all;
+  for (const auto& [key, node] : parse_config(path)) {
+    try {
+      const Setting& setting = setting_named(std::string(key.str()));
+      std::vector<std::string> values = values_of(setting, node);
+      if (setting.is_path() && !values[0].empty()) {
+        values[0] = (std::filesystem::path(path).parent_path() / values[0]).string();
+      }
+      if (!all.emplace(setting.name, std::move(values)).second) {
+        throw std::invalid_argument("is given twice");
+      }
+    } catch (const std::invalid_argument& error) {
+      throw UsageError(
+          fmt::format("{}:{}: \"{}\" {}", path, node.source().begin.line, key.str(), error.what()));
+    }
+  }
+  return all;
+}
+
+}  // namespace bruit::agent

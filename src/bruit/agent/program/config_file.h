@@ -1,0 +1,14 @@
+// The TOML file of `bruit-agent run --config`.
+#pragma once
+
+#include <string>
+
+#include "bruit/agent/program/settings.h"
+
+namespace bruit::agent {
+
+// Keys may have underscores in place of dashes. A relative path in the file is relative to the
+// file's directory. Throws UsageError, also for an unknown key.
+SettingValues read_config_file(const std::string& path);
+
+}  // namespace bruit::agent

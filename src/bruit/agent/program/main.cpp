@@ -1,0 +1,198 @@
+// The command line of bruit-agent.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <csignal>
+#include <exception>
+#include <optional>
+#include <string>
+
+#include "bruit/agent/client/commands.h"
+#include "bruit/agent/program/reference.h"
+#include "bruit/agent/program/settings.h"
+#include "bruit/agent/server/daemon.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::agent {
+namespace {
+
+constexpr const char* program_description =
+    "Broadcast values between hosts without a broker. Every agent gets every value, or reports a "
+    "gap. Any Redis client can use it.";
+
+constexpr const char* program_footer = R"(Example, with each run and subscribe in its own terminal:
+  bruit-agent keygen > cluster.key
+  bruit-agent run --name a --listen 127.0.0.1:7401 --key-file cluster.key --data-dir a --socket a.sock
+  bruit-agent run --name b --listen 127.0.0.1:7402 --key-file cluster.key --data-dir b --socket b.sock --join 127.0.0.1:7401
+  bruit-agent subscribe --socket b.sock bans
+  bruit-agent publish --socket a.sock bans 203.0.113.7
+
+Exit status: 0 success, 1 failure, 2 unknown outcome of a publish, 3 gap, 254 invalid arguments.)";
+
+constexpr const char* run_footer =
+    R"(Each flag is also a key in the file of --config, and an environment variable:
+--key-file is key-file and BRUIT_AGENT_KEY_FILE. A flag overrides the variable,
+which overrides the file. SIGHUP reloads the keys and the password. SIGTERM
+stops the agent, which remains a member.)";
+
+constexpr const char* subscribe_footer =
+    R"(A command runs in /bin/sh, with the value on its standard input and with
+BRUIT_TOPIC, BRUIT_ID and BRUIT_ORIGIN in its environment. It is retried until
+it succeeds, and may see a value again after a crash. Example:
+  bruit-agent subscribe bans --cursor bans.cursor --exec 'cat >> bans; echo >> bans')";
+
+class CommandLine {
+ public:
+  CommandLine() {
+    app_.footer(program_footer);
+    app_.set_version_flag("--version", "bruit-agent " BRUIT_VERSION);
+    app_.require_subcommand(0, 1);
+    app_.add_subcommand("keygen", "Print a new cluster key")->callback([] {
+      print(mesh::generate_key() + "\n");
+    });
+    add_run();
+    add_publish();
+    add_subscribe();
+    add_administration("members", "List the members of the cluster");
+    add_administration("status", "Print the state and the counters of the agent");
+    add_administration("leave",
+                       "Hand over the agent's values, leave the cluster and stop the agent");
+    add_administration("remove", "Remove a member that will not return")
+        ->add_option("member", member_, "Remove the member with this name or id")
+        ->required();
+    add_reference();
+  }
+
+  int run(int count, char** words) {
+    try {
+      app_.parse(count, words);
+    } catch (const CLI::ParseError& error) {
+      if (error.get_exit_code() == 0) return app_.exit(error);
+      const auto chosen = app_.get_subcommands();
+      throw UsageError(fmt::format("{} (try: bruit-agent {}--help)", error.what(),
+                                   chosen.empty() ? "" : chosen[0]->get_name() + " "));
+    }
+    if (app_.get_subcommands().empty()) print(app_.help());
+    return status_;
+  }
+
+ private:
+  void add_run() {
+    CLI::App* command = app_.add_subcommand("run", "Run an agent")->footer(run_footer);
+    command->add_option("--config", config_file_, "Read settings from this TOML file")
+        ->type_name("FILE")
+        ->envname("BRUIT_AGENT_CONFIG");
+    for (const Setting& setting : all_settings()) {
+      command
+          ->add_option(fmt::format("--{}", setting.name), flags_[setting.name],
+                       std::string(setting.description))
+          ->group(std::string(setting.group))
+          ->type_name(std::string(setting.value_name))
+          ->default_str(std::string(setting.default_value))
+          ->expected(1)
+          ->allow_extra_args(false)
+          ->multi_option_policy(setting.is_repeatable() ? CLI::MultiOptionPolicy::TakeAll
+                                                        : CLI::MultiOptionPolicy::TakeLast);
+    }
+    command->callback([this] { run_daemon(load_config(flags_, config_file_)); });
+  }
+
+  CLI::App* add_client(const std::string& name, const std::string& description) {
+    CLI::App* command = app_.add_subcommand(name, description);
+    command->add_option("--socket", socket_, "Use the agent at this Unix socket")
+        ->type_name("FILE")
+        ->envname("BRUIT_AGENT_SOCKET")
+        ->capture_default_str();
+    return command;
+  }
+
+  void add_publish() {
+    CLI::App* command = add_client("publish", "Publish a value, or each line of standard input");
+    command->add_option("topic", subscription_.topic, "Publish to this topic")->required();
+    const CLI::Option* value = command->add_option(
+        "value", value_, "Publish this value; put -- before it if it starts with a dash");
+    command->callback([this, value] {
+      status_ = publish(socket_, subscription_.topic,
+                        value->count() > 0 ? std::optional(value_) : std::nullopt);
+    });
+  }
+
+  void add_subscribe() {
+    CLI::App* command =
+        add_client("subscribe", "Print the values of a topic, or run a command for each");
+    SubscribeOptions& options = subscription_;
+    const CLI::Validator is_not_empty(
+        [](const std::string& text) {
+          return std::string(text.empty() ? "must not be empty" : "");
+        },
+        "");
+    command->footer(subscribe_footer);
+    command->add_option("topic", options.topic, "Read this topic")->required();
+    command
+        ->add_option("--cursor", options.cursor_file,
+                     "Keep the position in this file, and resume there")
+        ->type_name("FILE")
+        ->check(is_not_empty);
+    command->add_option("--exec", options.command, "Run this command for each value, in order")
+        ->type_name("COMMAND")
+        ->check(is_not_empty);
+    command
+        ->add_option("--on-gap", options.gap_command,
+                     "Run this command at a gap instead of exiting")
+        ->type_name("COMMAND")
+        ->check(is_not_empty);
+    command
+        ->add_option("--from", options.from,
+                     "Begin at the `start` of the log or `now`, unless the cursor file has a "
+                     "position (default: start with --cursor, otherwise now)")
+        ->type_name("WHERE")
+        ->check(CLI::IsMember({"start", "now"}));
+    command->add_flag("--json", options.json, "Give each value as JSON, with its id and fields");
+    command->callback([this] { status_ = subscribe(socket_, subscription_); });
+  }
+
+  CLI::App* add_administration(const std::string& name, const std::string& description) {
+    CLI::App* command = add_client(name, description);
+    command->add_flag("--json", json_, "Print JSON");
+    return command->callback([this, name] { status_ = administer(socket_, name, member_, json_); });
+  }
+
+  void add_reference() {
+    app_.add_subcommand("manual", "Print the manual page")->callback([this] {
+      print(manual_page(app_));
+    });
+    app_.add_subcommand("completion", "Print the completion script for a shell")
+        ->callback([this] { print(completion_script(app_, shell_)); })
+        ->add_option("shell", shell_, "Write the script for bash or zsh")
+        ->required()
+        ->check(CLI::IsMember({"bash", "zsh"}));
+  }
+
+  CLI::App app_{program_description, "bruit-agent"};
+  SettingValues flags_;
+  std::string config_file_;
+  std::string socket_{default_socket};
+  SubscribeOptions subscription_;
+  std::string value_;
+  std::string member_;
+  std::string shell_;
+  bool json_ = false;
+  int status_ = 0;
+};
+
+}  // namespace
+}  // namespace bruit::agent
+
+int main(int argc, char** argv) {
+  using namespace bruit::agent;
+  std::signal(SIGPIPE, SIG_IGN);
+  try {
+    return CommandLine().run(argc, argv);
+  } catch (const UsageError& error) {
+    report(error.what());
+    return exit_usage;
+  } catch (const std::exception& error) {
+    report(error.what());
+    return exit_failed;
+  }
+}

@@ -1,0 +1,200 @@
+#include "bruit/agent/program/settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include "bruit/agent/program/config_file.h"
+#include "bruit/agent/protocol/limits.h"
+#include "bruit/agent/protocol/text.h"
+#include "bruit/core/duration.h"
+
+namespace bruit::agent {
+namespace {
+
+using Text = const std::string&;
+
+std::string without_spaces(std::string text) {
+  std::erase(text, ' ');
+  return text;
+}
+
+std::chrono::nanoseconds duration_value(Text spaced) {
+  const std::string text = without_spaces(spaced);
+  const std::string_view number = std::string_view(text).substr(0, text.size() - 1);
+  if (const auto days = to_integer<unsigned short>(number); days && text.ends_with('d')) {
+    return std::chrono::hours(24) * *days;
+  }
+  try {
+    return core::parse_duration(text);
+  } catch (const std::invalid_argument&) {
+    throw std::invalid_argument(
+        "expected a number with a unit, such as 50ms, 30s, 5min, 24h or 7d");
+  }
+}
+
+std::size_t size_value(Text spaced) {
+  constexpr std::array<std::pair<std::string_view, std::size_t>, 8> units{{
+      {"", 1},
+      {"b", 1},
+      {"kb", 1000},
+      {"mb", 1'000'000},
+      {"gb", 1'000'000'000},
+      {"kib", kibibyte},
+      {"mib", mebibyte},
+      {"gib", 1024 * mebibyte},
+  }};
+  constexpr std::size_t size_max = mebibyte * mebibyte;
+  const std::string text = without_spaces(spaced);
+  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+  const auto number = to_integer<std::size_t>(text.substr(0, digits));
+  for (const auto& [unit, factor] : units) {
+    if (number && is_word(text.substr(digits), unit) && *number <= size_max / factor) {
+      return *number * factor;
+    }
+  }
+  throw std::invalid_argument(
+      "expected a whole number of bytes, kB, MB, GB, KiB, MiB or GiB, such as 64MiB, up to "
+      "1024GiB");
+}
+
+void set_clients_max(Config& config, Text text) {
+  config.clients_max = to_integer<std::size_t>(text).value_or(0);
+  if (config.clients_max < 1 || config.clients_max > 1'000'000) {
+    throw std::invalid_argument("expected a number from 1 to 1000000");
+  }
+}
+
+void set_client_timeout(Config& config, Text text) {
+  config.client_timeout = duration_value(text);
+  if (config.client_timeout < std::chrono::milliseconds(100) ||
+      config.client_timeout > std::chrono::hours(24)) {
+    throw std::invalid_argument("expected a duration from 100ms to 24h");
+  }
+}
+
+constexpr auto settings = std::to_array<Setting>({
+    {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
+     [](Config& config, Text text) { config.mesh.name = text; }},
+    {"listen", "Cluster", "HOST:PORT", "0.0.0.0:7400", "Accept other agents at this address",
+     [](Config& config, Text text) { config.mesh.listen = text; }},
+    {"advertise", "Cluster", "HOST:PORT", "", "Tell other agents to dial this address instead",
+     [](Config& config, Text text) { config.mesh.advertise = text; }},
+    {"join", "Cluster", "HOST:PORT", "",
+     "Join through this agent; may be repeated, and may name the agent itself",
+     [](Config& config, Text text) { config.mesh.seeds.push_back(text); }},
+    {"key-file", "Cluster", "FILE", "", "Read the cluster's keys from this file (required)",
+     [](Config& config, Text text) { config.mesh.key_file = text; }},
+    {"cluster", "Cluster", "NAME", "bruit", "Refuse agents that have another cluster name",
+     [](Config& config, Text text) { config.mesh.cluster = text; }},
+    {"max-latency", "Cluster", "DURATION", "100ms",
+     "Batch messages only as far as values arrive within this time",
+     [](Config& config, Text text) { config.mesh.max_latency = duration_value(text); }},
+    {"remove-after", "Cluster", "DURATION", "1h", "Remove a member that is absent for this long",
+     [](Config& config, Text text) { config.mesh.remove_after = duration_value(text); }},
+    {"data-dir", "Storage", "DIR", "", "Keep values in this directory (default: in memory only)",
+     [](Config& config, Text text) { config.mesh.data_dir = text; }},
+    {"retain-for", "Storage", "DURATION", "24h", "Drop values that are older than this",
+     [](Config& config, Text text) { config.mesh.retain_for = duration_value(text); }},
+    {"retain-bytes", "Storage", "SIZE", "64MiB", "Drop the oldest values beyond this total size",
+     [](Config& config, Text text) { config.mesh.retain_bytes = size_value(text); }},
+    {"horizon", "Storage", "DURATION", "7d",
+     "Limit all retention to this age; it must be the same on every agent",
+     [](Config& config, Text text) { config.mesh.horizon = duration_value(text); }},
+    {"max-value-bytes", "Storage", "SIZE", "64KiB", "Refuse to publish larger values (up to 1MiB)",
+     [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
+    {"socket", "Clients", "FILE", default_socket, "Accept clients at this Unix socket",
+     [](Config& config, Text text) { config.socket = text; }},
+    {"client-listen", "Clients", "HOST:PORT", "",
+     "Also accept clients over TCP; needs a password unless it is on loopback",
+     [](Config& config, Text text) { config.client_listen = text; }},
+    {"password-file", "Clients", "FILE", "", "Require the password in this file from TCP clients",
+     [](Config& config, Text text) { config.password_file = text; }},
+    {"max-clients", "Clients", "N", "10000", "Refuse clients beyond this number", set_clients_max},
+    {"client-timeout", "Clients", "DURATION", "30s",
+     "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
+    {"metrics-listen", "Clients", "HOST:PORT", "", "Serve /metrics and /ready at this address",
+     [](Config& config, Text text) { config.metrics_listen = text; }},
+});
+
+std::string variable_of(const Setting& setting) {
+  std::string name = "BRUIT_AGENT_";
+  for (const char letter : setting.name) {
+    name += letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
+  }
+  return name;
+}
+
+// The values of one setting, and their source as an error message names it.
+struct Choice {
+  std::vector<std::string> values;
+  std::string source;
+};
+
+Choice choose(const Setting& setting, const SettingValues& flags, const SettingValues& file_values,
+              const std::string& file) {
+  if (const auto flag = flags.find(setting.name); flag != flags.end() && !flag->second.empty()) {
+    return {flag->second, fmt::format("--{}", setting.name)};
+  }
+  const std::string variable = variable_of(setting);
+  if (const char* const text = std::getenv(variable.c_str()); text != nullptr && *text != '\0') {
+    return {{std::string(trimmed(text))}, variable};
+  }
+  if (const auto key = file_values.find(setting.name); key != file_values.end()) {
+    return {key->second, fmt::format("{} in {}", setting.name, file)};
+  }
+  if (setting.default_value.empty()) return {};
+  return {{std::string(setting.default_value)}, "the default"};
+}
+
+// Each value of a repeatable setting may be a list with commas or spaces.
+std::vector<std::string> split_lists(const std::vector<std::string>& lists) {
+  std::vector<std::string> items;
+  for (std::string_view list : lists) {
+    while (!list.empty()) {
+      const std::string_view item = list.substr(0, list.find_first_of(", \t\r\n"));
+      if (!item.empty()) items.emplace_back(item);
+      list.remove_prefix(std::min(item.size() + 1, list.size()));
+    }
+  }
+  return items;
+}
+
+}  // namespace
+
+std::span<const Setting> all_settings() { return settings; }
+
+Config load_config(const SettingValues& flags, const std::string& file) {
+  const SettingValues file_values = file.empty() ? SettingValues{} : read_config_file(file);
+  Config config;
+  for (const Setting& setting : settings) {
+    const auto [values, source] = choose(setting, flags, file_values, file);
+    for (const std::string& value : setting.is_repeatable() ? split_lists(values) : values) {
+      try {
+        if (value.empty()) throw std::invalid_argument("expected a value");
+        setting.apply(config, value);
+      } catch (const std::invalid_argument& error) {
+        throw UsageError(
+            fmt::format("invalid value \"{}\" for {}: {}", value, source, error.what()));
+      }
+    }
+  }
+  if (config.mesh.key_file.empty()) {
+    throw UsageError(
+        "--key-file is required. Create one with `bruit-agent keygen > cluster.key`, and copy it "
+        "to "
+        "every member");
+  }
+  if (config.mesh.retain_for > config.mesh.horizon &&
+      config.mesh.retain_for > mesh::Options{}.retain_for) {
+    throw UsageError("--retain-for is longer than --horizon. Raise --horizon on every agent");
+  }
+  return config;
+}
+
+}  // namespace bruit::agent

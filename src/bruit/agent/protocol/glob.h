@@ -1,0 +1,13 @@
+// The patterns of PSUBSCRIBE.
+#pragma once
+
+#include <string_view>
+
+namespace bruit::agent {
+
+// Returns whether `pattern` matches all of `text`. `*` matches any bytes, `?` one byte, `[a-c]` and
+// `[^a-c]` one byte of a set, and a backslash quotes the next byte. The cost is at most the product
+// of the two lengths.
+bool glob_matches(std::string_view pattern, std::string_view text);
+
+}  // namespace bruit::agent

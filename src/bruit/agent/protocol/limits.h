@@ -1,0 +1,35 @@
+// The fixed limits of the client protocol. docs/agent.md lists them for users.
+#pragma once
+
+#include <cstddef>
+
+namespace bruit::agent {
+
+inline constexpr std::size_t kibibyte = 1024;
+inline constexpr std::size_t mebibyte = 1024 * kibibyte;
+
+struct RequestLimits {
+  std::size_t bytes_max = 2 * mebibyte;
+  std::size_t arguments_max = 4096;
+};
+inline constexpr RequestLimits unauthenticated_limits{.bytes_max = 16 * kibibyte,
+                                                      .arguments_max = 10};
+inline constexpr std::size_t inline_bytes_max = 64 * kibibyte;
+
+// Also the limit of a pattern.
+inline constexpr std::size_t topic_bytes_max = 255;
+inline constexpr std::size_t subscriptions_max = 65536;  // Per client.
+inline constexpr std::size_t patterns_max = 1024;        // Per client.
+
+// The agent reads no further request from a client that has reached one of these three limits.
+inline constexpr std::size_t pending_publishes_max = 8192;
+inline constexpr std::size_t pending_bytes_max = 4 * mebibyte;
+inline constexpr std::size_t unread_bytes_max = 8 * mebibyte;
+
+// A subscriber with this much unread output continues from the log when it has read that output.
+inline constexpr std::size_t subscriber_bytes_max = 256 * kibibyte;
+
+// The unread output of all clients, beyond which the agent closes the largest connections.
+inline constexpr std::size_t total_unread_bytes_max = 256 * mebibyte;
+
+}  // namespace bruit::agent

@@ -1,0 +1,205 @@
+#include "bruit/agent/server/channels.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "bruit/agent/protocol/fields.h"
+#include "bruit/agent/protocol/glob.h"
+#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+namespace {
+
+std::string_view literal_prefix(std::string_view pattern) {
+  return pattern.substr(0, pattern.find_first_of("*?[\\"));
+}
+
+TopicSet& names_of(Session& session, Channels::Kind kind) {
+  Subscriptions& subscriptions = session.state().subscriptions;
+  return kind == Channels::Kind::topic ? subscriptions.topics : subscriptions.patterns;
+}
+
+void confirm_subscription(Session& session, std::string_view action,
+                          std::optional<std::string_view> name) {
+  Writer reply = session.reply();
+  reply.push(3);
+  reply.bulk(action);
+  name ? reply.bulk(*name) : reply.null_bulk();
+  reply.integer(session.state().subscriptions.size());
+}
+
+// `pattern` is null for a subscription to the topic itself.
+void write_message(Session& session, const std::string* pattern, std::string_view topic,
+                   std::string_view message) {
+  Writer output = session.reply();
+  output.push(pattern == nullptr ? 3 : 4);
+  output.bulk(pattern == nullptr ? "message" : "pmessage");
+  if (pattern != nullptr) output.bulk(*pattern);
+  output.bulk(topic);
+  output.bulk(message);
+}
+
+bool is_output_full(const Session& session) {
+  return session.unread_bytes() >= subscriber_bytes_max;
+}
+
+}  // namespace
+
+template <typename Visit>
+void Channels::for_each_match(std::string_view topic, const Visit& visit) const {
+  if (const auto found = by_topic_.find(topic); found != by_topic_.end()) {
+    visit(nullptr, found->second);
+  }
+  for (const auto& [length, count] : prefix_lengths_) {
+    if (length > topic.size()) break;
+    const auto found = by_prefix_.find(topic.substr(0, length));
+    if (found == by_prefix_.end()) continue;
+    for (const auto& [pattern, sessions] : found->second) {
+      if (glob_matches(pattern, topic)) visit(&pattern, sessions);
+    }
+  }
+}
+
+void Channels::subscribe(Session& session, Kind kind, Arguments names) {
+  if (!std::ranges::all_of(names, is_topic)) return session.reply().error(invalid_topic_error());
+  const TopicSet& existing = names_of(session, kind);
+  const std::size_t limit = kind == Kind::topic ? subscriptions_max : patterns_max;
+  const auto added =
+      std::ranges::count_if(names, [&](std::string_view name) { return !existing.contains(name); });
+  if (existing.size() + static_cast<std::size_t>(added) > limit) {
+    return session.reply().error(
+        fmt::format("ERR a client can have at most {} subscriptions of this kind", limit));
+  }
+  for (const std::string_view name : names) {
+    add(session, kind, name);
+    confirm_subscription(session, kind == Kind::topic ? "subscribe" : "psubscribe", name);
+  }
+}
+
+void Channels::unsubscribe(Session& session, Kind kind, Arguments names) {
+  const std::string_view action = kind == Kind::topic ? "unsubscribe" : "punsubscribe";
+  const TopicSet& existing = names_of(session, kind);
+  const std::vector<std::string> ending =
+      names.empty() ? std::vector<std::string>(existing.begin(), existing.end())
+                    : std::vector<std::string>(names.begin(), names.end());
+  if (ending.empty()) confirm_subscription(session, action, std::nullopt);
+  for (const std::string& name : ending) {
+    remove(session, kind, name);
+    confirm_subscription(session, action, name);
+  }
+}
+
+void Channels::forget(Session& session) {
+  for (const Kind kind : {Kind::topic, Kind::pattern}) {
+    for (const std::string& name : TopicSet(names_of(session, kind))) remove(session, kind, name);
+  }
+}
+
+void Channels::add(Session& session, Kind kind, std::string_view name) {
+  if (subscribers_.empty()) delivered_ = server_.mesh().end();
+  subscribers_.insert(&session);
+  names_of(session, kind).emplace(name);
+  if (kind == Kind::topic) {
+    by_topic_[std::string(name)].insert(&session);
+    return;
+  }
+  const auto [entry, is_new] = by_prefix_.try_emplace(std::string(literal_prefix(name)));
+  if (is_new) ++prefix_lengths_[entry->first.size()];
+  entry->second[std::string(name)].insert(&session);
+}
+
+void Channels::remove(Session& session, Kind kind, std::string_view name) {
+  if (names_of(session, kind).erase(std::string(name)) == 0) return;
+  if (session.state().subscriptions.empty()) subscribers_.erase(&session);
+  if (kind == Kind::topic) return remove_from(by_topic_, name, session);
+  const auto entry = by_prefix_.find(literal_prefix(name));
+  remove_from(entry->second, name, session);
+  if (!entry->second.empty()) return;
+  if (--prefix_lengths_[entry->first.size()] == 0) prefix_lengths_.erase(entry->first.size());
+  by_prefix_.erase(entry);
+}
+
+std::size_t Channels::count_subscribers(std::string_view topic) const {
+  const auto found = by_topic_.find(topic);
+  return found == by_topic_.end() ? 0 : found->second.size();
+}
+
+std::size_t Channels::count_receivers(std::string_view topic) const {
+  std::size_t count = 0;
+  for_each_match(topic,
+                 [&](const std::string*, const auto& sessions) { count += sessions.size(); });
+  return count;
+}
+
+std::string_view Channels::message_of(const mesh::Value& value) {
+  decode_fields(value.bytes, fields_);
+  return fields_as_message(fields_, buffer_);
+}
+
+void Channels::deliver() {
+  if (subscribers_.empty()) return;
+  delivered_ = server_.mesh().read(
+      mesh::all_topics, {.after = delivered_, .skip_history = true},
+      [this](const mesh::Value& value) { deliver_value(value); },
+      [this](const mesh::Gap&) {
+        for (Session* session : subscribers_) {
+          if (!session->state().subscriptions.behind) disconnect_at_gap(*session);
+        }
+      });
+}
+
+void Channels::deliver_value(const mesh::Value& value) {
+  std::optional<std::string_view> message;
+  for_each_match(value.topic, [&](const std::string* pattern, const auto& sessions) {
+    if (!message) message = message_of(value);
+    for (Session* session : sessions) {
+      // A session that falls behind at this value still gets it for its other subscriptions.
+      auto& behind = session->state().subscriptions.behind;
+      if (session->is_finishing() || (behind && *behind != value.cursor)) continue;
+      write_message(*session, pattern, value.topic, *message);
+      if (is_output_full(*session)) behind = value.cursor;
+      session->schedule_turn();
+    }
+  });
+}
+
+void Channels::catch_up(Session& session) {
+  // These limit the work of one turn, however few of the values are for this subscriber.
+  constexpr std::size_t chunk_size = 64;
+  constexpr int chunks_max = 256;
+
+  deliver();  // The end of the log is now also where delivery to this session would resume.
+  auto& behind = session.state().subscriptions.behind;
+  const auto is_stopped = [&] { return session.is_finishing() || is_output_full(session); };
+  for (int chunk = 0; chunk < chunks_max && behind && !is_stopped(); ++chunk) {
+    std::size_t count = 0;
+    server_.mesh().read(
+        mesh::all_topics, {.after = *behind, .limit = chunk_size, .skip_history = true},
+        [&](const mesh::Value& value) {
+          if (is_stopped()) return;
+          send_missed(session, value);
+          behind = value.cursor;
+          ++count;
+        },
+        [&](const mesh::Gap&) { disconnect_at_gap(session); });
+    if (count < chunk_size && !is_stopped()) behind.reset();
+  }
+}
+
+void Channels::send_missed(Session& session, const mesh::Value& value) {
+  for_each_match(value.topic, [&](const std::string* pattern, const auto& sessions) {
+    if (sessions.contains(&session))
+      write_message(session, pattern, value.topic, message_of(value));
+  });
+}
+
+void Channels::disconnect_at_gap(Session& session) {
+  if (session.is_finishing()) return;
+  ++server_.counters().reader_gaps;
+  session.drop("it has subscriptions, and values are missing");
+}
+
+}  // namespace bruit::agent

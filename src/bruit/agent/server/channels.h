@@ -1,0 +1,72 @@
+// SUBSCRIBE and PSUBSCRIBE: values are pushed as they arrive.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/agent/protocol/request_parser.h"
+#include "bruit/agent/server/topic_map.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::agent {
+
+class Server;
+
+struct Subscriptions {
+  TopicSet topics;
+  TopicSet patterns;
+  // Set while the client reads too slowly to be sent values as they arrive: the last value that it
+  // was sent. Its requests wait until it has caught up.
+  std::optional<mesh::Cursor> behind;
+
+  std::size_t size() const { return topics.size() + patterns.size(); }
+  bool empty() const { return size() == 0; }
+};
+
+// A value costs one lookup, one more for each distinct length of the patterns' literal prefixes,
+// and the patterns whose prefix it has. Other subscriptions cost nothing.
+class Channels {
+ public:
+  enum class Kind { topic, pattern };
+
+  explicit Channels(Server& server) : server_(server) {}
+
+  void subscribe(Session& session, Kind kind, Arguments names);
+  // Without names, ends all subscriptions of that kind.
+  void unsubscribe(Session& session, Kind kind, Arguments names);
+  void forget(Session& session);
+
+  std::size_t count_subscribers(std::string_view topic) const;
+  // Also counts subscriptions to patterns.
+  std::size_t count_receivers(std::string_view topic) const;
+
+  // Sends the values that have arrived to the subscribers that are not behind.
+  void deliver();
+  // Sends values from the log to a subscriber that is behind, until its output is full again.
+  void catch_up(Session& session);
+
+ private:
+  template <typename Visit>
+  void for_each_match(std::string_view topic, const Visit& visit) const;
+  void add(Session& session, Kind kind, std::string_view name);
+  void remove(Session& session, Kind kind, std::string_view name);
+  void deliver_value(const mesh::Value& value);
+  void send_missed(Session& session, const mesh::Value& value);
+  void disconnect_at_gap(Session& session);
+  std::string_view message_of(const mesh::Value& value);
+
+  Server& server_;
+  SessionIndex by_topic_;
+  TopicMap<SessionIndex> by_prefix_;                   // Literal prefix, then pattern.
+  std::map<std::size_t, std::size_t> prefix_lengths_;  // The number of prefixes of each length.
+  std::unordered_set<Session*> subscribers_;
+  mesh::Cursor delivered_;
+  std::vector<std::string_view> fields_;
+  std::string buffer_;
+};
+
+}  // namespace bruit::agent

@@ -1,0 +1,22 @@
+// The settings of `bruit-agent run`.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+
+#include "bruit/mesh/options.h"
+
+namespace bruit::agent {
+
+struct Config {
+  mesh::Options mesh;
+  std::string socket;
+  std::string client_listen;  // Empty: no TCP listener for clients.
+  std::string password_file;
+  std::string metrics_listen;  // Empty: no HTTP listener.
+  std::size_t clients_max = 0;
+  std::chrono::nanoseconds client_timeout{};
+};
+
+}  // namespace bruit::agent

@@ -1,0 +1,155 @@
+#include "bruit/agent/server/connection_commands.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+
+#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/log.h"
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+namespace {
+
+void authenticate(Server& server, Session& session, std::string_view user,
+                  std::string_view password) {
+  if (user != "default" || (server.has_password() && !server.is_password(password))) {
+    ++server.counters().wrong_passwords;
+    log_client_event(fmt::format("client {} gave a wrong user or password", session.state().id));
+    throw CommandError("WRONGPASS invalid username-password pair or user is disabled.");
+  }
+  session.state().is_authenticated = true;
+}
+
+void set_client_name(Session& session, std::string_view name) {
+  if (std::ranges::any_of(name, [](char byte) { return byte < '!' || byte > '~'; })) {
+    throw CommandError("ERR Client names cannot contain spaces, newlines or special characters.");
+  }
+  if (name.size() > kibibyte) throw CommandError("ERR a client's name has at most 1024 bytes");
+  session.state().name = name;
+}
+
+Resp protocol_argument(std::string_view text) {
+  const auto version = to_integer<std::int64_t>(text);
+  if (!version) throw CommandError("ERR Protocol version is not an integer or out of range");
+  if (*version != 2 && *version != 3) throw CommandError("NOPROTO unsupported protocol version");
+  return static_cast<Resp>(*version);
+}
+
+void apply_hello_options(Server& server, Session& session, Arguments options) {
+  while (!options.empty()) {
+    if (is_word(options[0], "auth") && options.size() >= 3) {
+      authenticate(server, session, options[1], options[2]);
+      options = options.subspan(3);
+    } else if (is_word(options[0], "setname") && options.size() >= 2) {
+      set_client_name(session, options[1]);
+      options = options.subspan(2);
+    } else {
+      throw CommandError(
+          fmt::format("ERR Syntax error in HELLO option '{}'", options[0].substr(0, 128)));
+    }
+  }
+}
+
+}  // namespace
+
+void run_auth(Server& server, Session& session, Arguments arguments) {
+  if (arguments.size() > 3) throw CommandError(syntax_error);
+  if (arguments.size() == 2 && !server.has_password()) {
+    throw CommandError(
+        "ERR AUTH <password> called without any password configured for the default user. Are you "
+        "sure your configuration is correct?");
+  }
+  authenticate(server, session, arguments.size() == 3 ? arguments[1] : "default", arguments.back());
+  session.reply().simple("OK");
+}
+
+void run_hello(Server& server, Session& session, Arguments arguments) {
+  ClientState& state = session.state();
+  const Resp protocol = arguments.size() > 1 ? protocol_argument(arguments[1]) : state.protocol;
+  if (arguments.size() > 2) apply_hello_options(server, session, arguments.subspan(2));
+  if (!state.is_authenticated) {
+    throw CommandError(
+        "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
+        "AUTH <user> <pass> option can be used to authenticate the client and select the RESP "
+        "protocol version at the same time");
+  }
+  state.protocol = protocol;
+  Writer reply = session.reply();
+  const auto add = [&](std::initializer_list<std::string_view> items) {
+    for (const std::string_view item : items) reply.bulk(item);
+  };
+  reply.map(7);
+  add({"server", "bruit-agent", "version", redis_version, "proto"});
+  reply.integer(static_cast<std::size_t>(protocol));
+  add({"id"});
+  reply.integer(state.id);
+  add({"mode", "standalone", "role", "master", "modules"});
+  reply.array(0);
+}
+
+void run_client(Server& /*server*/, Session& session, Arguments arguments) {
+  const auto is = [&](std::string_view name, std::size_t size) {
+    if (!is_word(arguments[1], name)) return false;
+    if (arguments.size() != size) throw CommandError(arity_error(fmt::format("client|{}", name)));
+    return true;
+  };
+  const ClientState& state = session.state();
+  Writer reply = session.reply();
+  if (is("setname", 3)) {
+    set_client_name(session, arguments[2]);
+    reply.simple("OK");
+  } else if (is("getname", 2)) {
+    state.name.empty() ? reply.null_bulk() : reply.bulk(state.name);
+  } else if (is("id", 2)) {
+    reply.integer(state.id);
+  } else if (is("setinfo", 4)) {
+    reply.simple("OK");  // Only CLIENT LIST would show it.
+  } else {
+    throw CommandError(unknown_subcommand_error(arguments));
+  }
+}
+
+// Interactive clients ask for the descriptions of commands, and work without them.
+void run_command(Server& /*server*/, Session& session, Arguments arguments) {
+  if (arguments.size() == 1) return session.reply().array(0);
+  if (!is_word(arguments[1], "docs")) throw CommandError(unknown_subcommand_error(arguments));
+  session.reply().map(0);
+}
+
+void run_echo(Server& /*server*/, Session& session, Arguments arguments) {
+  session.reply().bulk(arguments[1]);
+}
+
+void run_ping(Server& /*server*/, Session& session, Arguments arguments) {
+  if (arguments.size() > 2) throw CommandError(arity_error("ping"));
+  const ClientState& state = session.state();
+  const std::string_view message = arguments.size() == 2 ? arguments[1] : "";
+  if (state.protocol == Resp::two && !state.subscriptions.empty()) {
+    return session.reply().bulks({"pong", message});
+  }
+  arguments.size() == 2 ? session.reply().bulk(message) : session.reply().simple("PONG");
+}
+
+void run_quit(Server& /*server*/, Session& session, Arguments /*arguments*/) {
+  session.reply().simple("OK");
+  session.finish();
+}
+
+void run_reset(Server& server, Session& session, Arguments /*arguments*/) {
+  server.channels().forget(session);
+  ClientState& state = session.state();
+  state.protocol = Resp::two;
+  state.name.clear();
+  state.is_authenticated = !state.needs_password;
+  session.reply().simple("RESET");
+}
+
+void run_select(Server& /*server*/, Session& session, Arguments arguments) {
+  if (integer_argument(arguments[1]) != 0) throw CommandError("ERR DB index is out of range");
+  session.reply().simple("OK");
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,206 @@
+#include "bruit/agent/server/daemon.h"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/local/datagram_protocol.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/agent/protocol/text.h"
+#include "bruit/agent/server/log.h"
+#include "bruit/agent/server/metrics_endpoint.h"
+#include "bruit/agent/server/server.h"
+#include "bruit/mesh/executor.h"
+
+namespace bruit::agent {
+namespace {
+
+// Implements the protocol of sd_notify(3): one datagram to the socket that systemd names.
+void notify_supervisor(asio::io_context& context, std::string_view message) {
+  const char* const variable = std::getenv("NOTIFY_SOCKET");
+  if (variable == nullptr || *variable == '\0') return;
+  std::string path = variable;
+  if (path.front() == '@') path.front() = '\0';
+  try {
+    using Datagrams = asio::local::datagram_protocol;
+    Datagrams::socket(context, Datagrams())
+        .send_to(asio::buffer(message), Datagrams::endpoint(path));
+  } catch (const std::exception& error) {
+    log_event(LogLevel::warning, fmt::format("cannot notify {}: {}", variable, error.what()));
+  }
+}
+
+void warn_if_public(const std::filesystem::path& file) {
+  using std::filesystem::perms;
+  std::error_code error;
+  const auto status = std::filesystem::status(file, error);
+  if (error || (status.permissions() & perms::others_read) == perms::none) return;
+  log_event(
+      LogLevel::warning,
+      fmt::format("the secret in {0} is world-readable. Run: chmod o-rwx {0}", file.string()));
+}
+
+std::string read_password(const std::string& path) {
+  if (path.empty()) return {};
+  std::ifstream file(path, std::ios::binary);
+  std::array<char, kibibyte + 1> bytes{};
+  file.read(bytes.data(), bytes.size());
+  if (!file.is_open() || file.bad()) {
+    throw std::runtime_error(fmt::format("cannot read the password file {}: {}", path,
+                                         std::generic_category().message(errno)));
+  }
+  const std::string_view text(bytes.data(), static_cast<std::size_t>(file.gcount()));
+  const std::string_view password = trimmed(without_byte_order_mark(text));
+  if (password.empty() || text.size() > kibibyte || one_line(password) != password) {
+    throw std::runtime_error(fmt::format(
+        "the password file {} must hold one line of UTF-8, of at most {} bytes", path, kibibyte));
+  }
+  warn_if_public(path);
+  return std::string(password);
+}
+
+// Raises the limit of open files, and returns how many clients fit beside the peers and the
+// journal.
+std::size_t fit_clients(std::size_t wanted) {
+  constexpr rlim_t reserved = 384;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted + reserved) return wanted;
+  const rlimit raised{.rlim_cur = std::min<rlim_t>(wanted + reserved, limit.rlim_max),
+                      .rlim_max = limit.rlim_max};
+  if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  if (limit.rlim_cur >= wanted + reserved) return wanted;
+  const auto fitting = std::min<std::size_t>(
+      wanted, limit.rlim_cur - std::min<rlim_t>(reserved, limit.rlim_cur / 2));
+  log_event(LogLevel::warning,
+            fmt::format("accepting at most {} clients, because the limit of open files is {}",
+                        fitting, limit.rlim_cur));
+  return fitting;
+}
+
+class Daemon {
+ public:
+  // The listeners open first, so that an agent with a wrong setting never joins the cluster.
+  explicit Daemon(Config config) : config_(std::move(config)) {
+    const std::string password = read_password(config_.password_file);
+    config_.clients_max = fit_clients(config_.clients_max);
+    config_.mesh.log = log_event;
+    open_listeners(!password.empty());
+    mesh_.emplace(mesh::start_on(context_, config_.mesh));
+    server_.emplace(context_, *mesh_, config_).set_password(password);
+    metrics_.emplace(*server_);
+    warn_if_public(config_.mesh.key_file);
+  }
+  Daemon(const Daemon&) = delete;
+  Daemon& operator=(const Daemon&) = delete;
+
+  // The mesh completes the pending publishes as it ends, so their replies can still be written.
+  ~Daemon() {
+    mesh_.reset();
+    if (server_) server_->close_sessions();
+  }
+
+  void run() {
+    await_signal();
+    log_start();
+    notify_supervisor(context_, "READY=1");
+    context_.run();
+    notify_supervisor(context_, "STOPPING=1");
+  }
+
+ private:
+  void open_listeners(bool has_password) {
+    if (!config_.client_listen.empty()) {
+      const auto endpoint =
+          resolve_listen_address(context_, "--client-listen", config_.client_listen);
+      if (!has_password && !endpoint.address().is_loopback()) {
+        throw std::runtime_error(
+            fmt::format("--client-listen {} is not on loopback, so clients need a password. Add "
+                        "--password-file",
+                        config_.client_listen));
+      }
+      tcp_.emplace(context_, endpoint,
+                   [this](Socket socket) { server_->accept(std::move(socket), true); });
+    }
+    if (!config_.metrics_listen.empty()) {
+      http_.emplace(context_,
+                    resolve_listen_address(context_, "--metrics-listen", config_.metrics_listen),
+                    [this](Socket socket) { metrics_->accept(std::move(socket)); });
+    }
+    // The socket may be inside the data directory, which the mesh has not created yet.
+    const auto parent = std::filesystem::path(config_.socket).parent_path();
+    if (std::error_code ignored; !parent.empty())
+      std::filesystem::create_directories(parent, ignored);
+    local_.emplace(context_, config_.socket,
+                   [this](Socket socket) { server_->accept(std::move(socket), false); });
+  }
+
+  void log_start() const {
+    if (config_.mesh.data_dir.empty()) {
+      log_event(LogLevel::info, "running in memory; --data-dir keeps values across restarts");
+    }
+    if (http_) log_event(LogLevel::info, "serving metrics on " + http_->name());
+    if (tcp_) log_event(LogLevel::info, "accepting TCP clients on " + tcp_->name());
+    log_event(LogLevel::info, "accepting clients on " + local_->name());
+  }
+
+  void await_signal() {
+    signals_.async_wait([this](ErrorCode error, int number) {
+      if (error) return;
+      if (number == SIGHUP) {
+        reload_secrets();
+        return await_signal();
+      }
+      log_event(LogLevel::info, number == SIGTERM ? "stopping on SIGTERM" : "stopping on SIGINT");
+      context_.stop();
+    });
+  }
+
+  void reload_secrets() {
+    const auto attempt = [](std::string_view what, const auto& reload) {
+      try {
+        log_event(LogLevel::info, reload());
+      } catch (const std::exception& error) {
+        log_event(LogLevel::error, fmt::format("keeping the previous {}: {}", what, error.what()));
+      }
+    };
+    attempt("keys", [&] {
+      warn_if_public(config_.mesh.key_file);
+      return fmt::format("reloaded the key file; number of keys: {}", mesh_->reload_keys());
+    });
+    if (config_.password_file.empty()) return;
+    attempt("password", [&] {
+      server_->set_password(read_password(config_.password_file));
+      return "reloaded the password";
+    });
+  }
+
+  Config config_;
+  asio::io_context context_{1};
+  asio::signal_set signals_{context_, SIGTERM, SIGINT, SIGHUP};
+  std::optional<Listener> local_;
+  std::optional<Listener> tcp_;
+  std::optional<Listener> http_;
+  std::optional<mesh::Mesh> mesh_;
+  std::optional<Server> server_;
+  std::optional<MetricsEndpoint> metrics_;
+};
+
+}  // namespace
+
+void run_daemon(Config config) {
+  // A write beyond the limit of file size then fails like one to a full disk.
+  std::signal(SIGXFSZ, SIG_IGN);
+  Daemon(std::move(config)).run();
+  log_event(LogLevel::info, "stopped");
+}
+
+}  // namespace bruit::agent

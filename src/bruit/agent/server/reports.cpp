@@ -1,0 +1,171 @@
+#include "bruit/agent/server/reports.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include "bruit/agent/protocol/text.h"
+#include "bruit/agent/server/server.h"
+
+namespace bruit::agent {
+namespace {
+
+// A number in `status`, in INFO and in the metrics. Counters have names that end in "_total".
+struct Figure {
+  template <typename Number>
+  Figure(std::string_view figure_name, Number number, std::string_view figure_help)
+      : name(figure_name), value(fmt::to_string(number)), help(figure_help) {}
+
+  std::string_view name;
+  std::string value;
+  std::string_view help;
+};
+
+double in_seconds(mesh::Duration duration) {
+  return std::chrono::duration<double>(duration).count();
+}
+
+std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters& clients) {
+  const mesh::Counters& counters = status.counters;
+  const auto oldest = std::chrono::floor<std::chrono::milliseconds>(status.oldest_age);
+  return {
+      {"members", status.members, "Members in the roster, including this one."},
+      {"suspected_members", status.suspected, "Members that were unreachable at the last attempt."},
+      {"retained_values", status.retained_values, "Values in the log."},
+      {"retained_bytes", status.retained_bytes, "Size of the log, as --retain-bytes counts it."},
+      {"oldest_retained_seconds", in_seconds(oldest), "Age of the oldest value in the log."},
+      {"backlog_bytes", status.unreplicated_bytes, "Own values that no other member holds yet."},
+      {"publish_queue_bytes", status.publish_queue_bytes, "Publishes that await their reply."},
+      {"published_total", counters.published, "Values published through this agent."},
+      {"publishes_failed_total", counters.publishes_failed, "Publishes that got an error."},
+      {"delivered_total", counters.delivered, "Values added to the log, from all members."},
+      {"late_values_total", counters.late, "Values that arrived later than --max-latency."},
+      {"gaps_total", counters.gaps, "Gaps in what this agent has received."},
+      {"missed_values_total", counters.values_missed, "Values in those gaps, where known."},
+      {"reader_gaps_total", clients.reader_gaps, "Gaps reported to clients."},
+      {"peer_sent_bytes_total", counters.bytes_sent, "Bytes sent to members, without TLS."},
+      {"peer_received_bytes_total", counters.bytes_received, "Bytes received from members."},
+      {"peer_dials_failed_total", counters.dials_failed, "Failed connections to members."},
+      {"peer_wrong_key_total", counters.wrong_key, "Failed TLS handshakes."},
+      {"peer_foreign_cluster_total", counters.foreign_cluster, "Peers of another cluster."},
+      {"peer_duplicate_id_total", counters.duplicate_id, "Peers with an id that is in use."},
+      {"peer_unknown_version_total", counters.unknown_version, "Peers with no common version."},
+      {"clients", clients.connected, "Connected clients."},
+      {"clients_refused_total", clients.clients_refused, "Clients refused at --max-clients."},
+      {"clients_dropped_total", clients.clients_dropped, "Clients that the agent disconnected."},
+      {"wrong_passwords_total", clients.wrong_passwords, "Failed attempts to authenticate."},
+  };
+}
+
+std::string_view state_name(mesh::MemberState state) {
+  if (state == mesh::MemberState::alive) return "alive";
+  return state == mesh::MemberState::suspected ? "suspected" : "gone";
+}
+
+std::string member_json(const mesh::Member& member) {
+  return fmt::format(R"({{"name":{},"id":"{}","address":{},"state":"{}","self":{},"hub":{}}})",
+                     json_string(member.name), mesh::format_member_id(member.id),
+                     json_string(member.address), state_name(member.state), member.is_self,
+                     member.is_hub);
+}
+
+std::string members_table(const std::vector<mesh::Member>& members) {
+  std::size_t name_width = 4;
+  std::size_t address_width = 7;
+  for (const mesh::Member& member : members) {
+    name_width = std::max(name_width, member.name.size());
+    address_width = std::max(address_width, member.address.size());
+  }
+  const auto row = [&](std::string_view name, std::string_view id, std::string_view address,
+                       std::string_view state) {
+    return one_line(fmt::format("{:{}}  {:16}  {:{}}  {}", name, name_width, id, address,
+                                address_width, state)) +
+           '\n';
+  };
+  std::string table = row("NAME", "ID", "ADDRESS", "STATE");
+  for (const mesh::Member& member : members) {
+    table += row(member.name, mesh::format_member_id(member.id), member.address,
+                 fmt::format("{}{}{}", state_name(member.state), member.is_hub ? ", hub" : "",
+                             member.is_self ? ", this agent" : ""));
+  }
+  return table;
+}
+
+std::string metric_header(std::string_view name, std::string_view type, std::string_view help) {
+  return fmt::format("# HELP bruit_{0} {2}\n# TYPE bruit_{0} {1}\n", name, type, help);
+}
+
+std::string latency_histogram(const mesh::Counters& counters) {
+  std::string text = metric_header("latency_seconds", "histogram",
+                                   "Estimated time from publishing on a peer to arrival here.");
+  std::uint64_t count = 0;
+  for (std::size_t index = 0; index < counters.latency_buckets.size(); ++index) {
+    count += counters.latency_buckets[index];
+    const std::string bound = index < mesh::latency_bounds.size()
+                                  ? fmt::to_string(in_seconds(mesh::latency_bounds[index]))
+                                  : "+Inf";
+    text += fmt::format("bruit_latency_seconds_bucket{{le=\"{}\"}} {}\n", bound, count);
+  }
+  return text + fmt::format("bruit_latency_seconds_sum {}\nbruit_latency_seconds_count {}\n",
+                            in_seconds(counters.latency_sum), count);
+}
+
+}  // namespace
+
+std::string reason_not_ready(const mesh::Status& status) {
+  if (!status.journal_error.empty()) return status.journal_error;
+  if (status.is_leaving) return "the agent is leaving the cluster";
+  return status.has_joined ? "" : "the agent has not reached any address of --join";
+}
+
+std::string members_report(const std::vector<mesh::Member>& members, Format format) {
+  if (format != Format::json) return members_table(members);
+  std::vector<std::string> items;
+  items.reserve(members.size());
+  for (const mesh::Member& member : members) items.push_back(member_json(member));
+  return fmt::format("[{}]\n", fmt::join(items, ","));
+}
+
+std::string status_report(const mesh::Status& status, const ClientCounters& clients,
+                          Format format) {
+  const auto text = [&](std::string_view value) {
+    return format == Format::json ? json_string(value) : one_line(value);
+  };
+  const std::string problem = reason_not_ready(status);
+  std::vector<Figure> figures{
+      {"name", text(status.name), ""},       {"id", text(mesh::format_member_id(status.id)), ""},
+      {"cluster", text(status.cluster), ""}, {"address", text(status.address), ""},
+      {"version", text(BRUIT_VERSION), ""},  {"durable", status.is_durable, ""},
+      {"ready", problem.empty(), ""},
+  };
+  if (!problem.empty()) figures.emplace_back("problem", text(problem), "");
+  for (Figure& figure : figures_of(status, clients)) figures.push_back(std::move(figure));
+
+  std::string report;
+  for (const auto& [name, value, help] : figures) {
+    if (format == Format::text) report += fmt::format("{:28}{}\n", name, value);
+    if (format == Format::info) report += fmt::format("bruit_{}:{}\r\n", name, value);
+    if (format == Format::json) {
+      report += fmt::format("{}\"{}\":{}", report.empty() ? '{' : ',', name, value);
+    }
+  }
+  return format == Format::json ? report + "}\n" : report;
+}
+
+std::string metrics_report(const mesh::Status& status, const ClientCounters& clients) {
+  std::vector<Figure> figures = figures_of(status, clients);
+  figures.emplace_back("ready", reason_not_ready(status).empty() ? 1 : 0, "1 if /ready succeeds.");
+  std::string report;
+  for (const auto& [name, value, help] : figures) {
+    report += metric_header(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    report += fmt::format("bruit_{} {}\n", name, value);
+  }
+  return report + latency_histogram(status.counters);
+}
+
+}  // namespace bruit::agent

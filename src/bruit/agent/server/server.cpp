@@ -1,0 +1,129 @@
+#include "bruit/agent/server/server.h"
+
+#include <fmt/format.h>
+#include <openssl/crypto.h>
+#include <openssl/sha.h>
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <utility>
+#include <vector>
+
+#include "bruit/agent/server/log.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+namespace {
+
+constexpr int checks_per_timeout = 4;
+
+std::string digest_of(std::string_view text) {
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  if (::SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+               reinterpret_cast<unsigned char*>(digest.data())) == nullptr) {
+    throw std::runtime_error("OpenSSL cannot compute SHA-256");
+  }
+  return digest;
+}
+
+}  // namespace
+
+Server::Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config)
+    : context_(context),
+      mesh_(mesh),
+      config_(config),
+      channels_(*this),
+      streams_(*this),
+      publishes_(*this),
+      stall_timer_(context),
+      arrivals_(mesh.subscribe(
+          mesh::all_topics, mesh.end(), [this](const mesh::Value&) { schedule_delivery(); },
+          [this](const mesh::Gap&) { schedule_delivery(); })) {}
+
+void Server::set_password(std::string_view password) {
+  password_digest_ = password.empty() ? "" : digest_of(password);
+}
+
+bool Server::is_password(std::string_view text) const {
+  return has_password() && ::CRYPTO_memcmp(digest_of(text).data(), password_digest_.data(),
+                                           password_digest_.size()) == 0;
+}
+
+void Server::accept(Socket socket, bool is_tcp) {
+  if (sessions_.size() >= config_.clients_max) {
+    ++counters_.clients_refused;
+    log_client_event(
+        fmt::format("refused a client: {} are connected. Raise --max-clients", sessions_.size()));
+    ErrorCode ignored;
+    socket.write_some(asio::buffer(std::string_view("-ERR max number of clients reached\r\n")),
+                      ignored);
+    return;
+  }
+  const bool needs_password = is_tcp && has_password();
+  const auto session = std::make_shared<Session>(*this, std::move(socket),
+                                                 ClientState{.id = ++counters_.clients_accepted,
+                                                             .needs_password = needs_password,
+                                                             .is_authenticated = !needs_password});
+  sessions_.emplace(session.get(), session);
+  counters_.connected = sessions_.size();
+  session->schedule_turn();
+  schedule_stall_check();
+}
+
+void Server::forget(Session& session) {
+  channels_.forget(session);
+  streams_.unblock(session);
+  sessions_.erase(&session);
+  counters_.connected = sessions_.size();
+}
+
+void Server::limit_unread_output(const Session& spared) {
+  std::size_t total = 0;
+  for (const auto& [key, session] : sessions_) total += session->unread_bytes();
+  while (total - spared.unread_bytes() > total_unread_bytes_max) {
+    const auto size_of = [&](const auto& entry) {
+      return entry.first == &spared ? 0 : entry.second->unread_bytes();
+    };
+    const auto largest = std::ranges::max_element(sessions_, {}, size_of)->second;
+    total -= largest->unread_bytes();
+    largest->drop("it has the most unread replies, and their total is above the limit");
+    largest->close();
+  }
+}
+
+void Server::close_sessions() {
+  for (const auto& [key, session] : std::exchange(sessions_, {})) {
+    session->write_output();
+    session->close();
+  }
+}
+
+// A batch of values causes one pass over the log, and one write to each subscriber.
+void Server::schedule_delivery() {
+  if (std::exchange(is_delivery_scheduled_, true)) return;
+  asio::post(context_, [this] {
+    is_delivery_scheduled_ = false;
+    channels_.deliver();
+    streams_.wake_readers();
+  });
+}
+
+void Server::schedule_stall_check() {
+  if (sessions_.empty() || std::exchange(is_stall_check_scheduled_, true)) return;
+  stall_timer_.expires_after(config_.client_timeout / checks_per_timeout);
+  stall_timer_.async_wait([this](ErrorCode error) {
+    if (error) return;
+    is_stall_check_scheduled_ = false;
+    std::vector<std::shared_ptr<Session>> stalled;
+    for (const auto& [key, session] : sessions_) {
+      if (session->count_stalled_check() > checks_per_timeout) stalled.push_back(session);
+    }
+    for (const auto& session : stalled) {
+      session->drop("it made no progress within --client-timeout");
+      session->close();
+    }
+    schedule_stall_check();
+  });
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,79 @@
+// The Redis-compatible server: its sessions and what they share.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "bruit/agent/server/channels.h"
+#include "bruit/agent/server/config.h"
+#include "bruit/agent/server/listener.h"
+#include "bruit/agent/server/publishes.h"
+#include "bruit/agent/server/streams.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::agent {
+
+struct ClientCounters {
+  std::size_t connected = 0;
+  std::uint64_t clients_accepted = 0;
+  std::uint64_t clients_refused = 0;
+  std::uint64_t clients_dropped = 0;
+  std::uint64_t wrong_passwords = 0;
+  std::uint64_t reader_gaps = 0;
+};
+
+// All calls are made on the thread of `context`. The Mesh may be destroyed first if the context has
+// stopped: only close_sessions() may follow.
+class Server {
+ public:
+  Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config);
+
+  // An empty password means that there is none.
+  void set_password(std::string_view password);
+  bool has_password() const { return !password_digest_.empty(); }
+  // The time that this takes does not depend on the password.
+  bool is_password(std::string_view text) const;
+
+  // Clients of the Unix socket need no password, since file permissions admit them.
+  void accept(Socket socket, bool is_tcp);
+  void forget(Session& session);
+
+  // Closes the connections with the most unread output, except `spared`, until the total is within
+  // its limit.
+  void limit_unread_output(const Session& spared);
+
+  // Writes the replies that can be written without waiting, and closes every connection.
+  void close_sessions();
+
+  asio::io_context& context() { return context_; }
+  mesh::Mesh& mesh() { return mesh_; }
+  Channels& channels() { return channels_; }
+  Streams& streams() { return streams_; }
+  Publishes& publishes() { return publishes_; }
+  ClientCounters& counters() { return counters_; }
+
+ private:
+  void schedule_delivery();
+  void schedule_stall_check();
+
+  asio::io_context& context_;
+  mesh::Mesh& mesh_;
+  const Config& config_;
+  std::string password_digest_;
+  ClientCounters counters_;
+  std::unordered_map<const Session*, std::shared_ptr<Session>> sessions_;
+  Channels channels_;
+  Streams streams_;
+  Publishes publishes_;
+  asio::steady_timer stall_timer_;
+  bool is_stall_check_scheduled_ = false;
+  bool is_delivery_scheduled_ = false;
+  mesh::Subscription arrivals_;
+};
+
+}  // namespace bruit::agent

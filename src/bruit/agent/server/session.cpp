@@ -1,0 +1,192 @@
+#include "bruit/agent/server/session.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/log.h"
+#include "bruit/agent/server/server.h"
+
+namespace bruit::agent {
+namespace {
+
+// The input buffer doubles whenever a read fills it, up to the second size unless one request is
+// larger.
+constexpr std::size_t input_size_min = kibibyte;
+constexpr std::size_t input_size_usual_max = 256 * kibibyte;
+// An empty output buffer above this capacity is released.
+constexpr std::size_t output_capacity_kept = 2 * subscriber_bytes_max;
+
+}  // namespace
+
+Session::Session(Server& server, Socket socket, ClientState state)
+    : server_(server),
+      socket_(std::move(socket)),
+      state_(std::move(state)),
+      input_(input_size_min) {}
+
+void Session::append(std::string&& bytes) {
+  const bool is_large = bytes.size() > subscriber_bytes_max;
+  if (is_large && output_.size() < bytes.size()) {
+    bytes.insert(0, output_);
+    output_ = std::move(bytes);
+  } else {
+    output_ += bytes;
+  }
+  if (is_large) server_.limit_unread_output(*this);
+}
+
+void Session::schedule_turn() {
+  if (std::exchange(is_turn_scheduled_, true)) return;
+  asio::post(server_.context(), [self = shared_from_this()] {
+    self->is_turn_scheduled_ = false;
+    self->take_turn();
+  });
+}
+
+void Session::finish() {
+  is_finishing_ = true;
+  schedule_turn();
+}
+
+void Session::drop(std::string_view reason) {
+  ++server_.counters().clients_dropped;
+  log_client_event(fmt::format("closing the connection of client {}: {}", state_.id, reason));
+  finish();
+}
+
+void Session::close() {
+  if (!socket_.is_open()) return;
+  is_finishing_ = true;
+  ErrorCode ignored;
+  socket_.close(ignored);
+  std::string().swap(output_);
+  written_ = 0;
+  server_.forget(*this);
+}
+
+int Session::count_stalled_check() {
+  const bool has_partial_request = needs_input_ && input_begin_ < input_end_;
+  // A subscriber may pause for any time, since it costs no more memory as it falls behind.
+  const bool owes_reading = awaits_writable_ && (is_finishing_ || state_.subscriptions.empty());
+  const bool is_awaited = !state_.is_authenticated || has_partial_request || owes_reading;
+  stalled_checks_ = is_awaited ? stalled_checks_ + 1 : 0;
+  return stalled_checks_;
+}
+
+void Session::take_turn() {
+  if (!socket_.is_open()) return;
+  if (state_.subscriptions.behind) server_.channels().catch_up(*this);
+  execute_requests();
+  const bool was_full = unread_bytes() >= unread_bytes_max;
+  write_output();
+  if (has_input_ended_) handle_end_of_input();
+  if (is_finishing_) {
+    if (unread_bytes() == 0 && state_.pending_publishes == 0) close();
+    return;
+  }
+  if (!awaits_writable_ && (was_full || state_.subscriptions.behind)) schedule_turn();
+  read_input();
+}
+
+// A client that has only shut down its sending side still gets the replies to its requests.
+void Session::handle_end_of_input() {
+  const bool would_wait = state_.reader.blocked || !state_.subscriptions.empty();
+  if (needs_input_ || would_wait) is_finishing_ = true;
+}
+
+bool Session::can_execute() const {
+  return !is_finishing_ && !state_.reader.blocked && !state_.subscriptions.behind &&
+         !state_.awaits_leave && unread_bytes() < unread_bytes_max;
+}
+
+void Session::execute_requests() {
+  needs_input_ = input_begin_ == input_end_;
+  while (!needs_input_ && can_execute() && execute_next()) {
+    needs_input_ = input_begin_ == input_end_;
+  }
+}
+
+bool Session::execute_next() {
+  const std::string_view input(input_.data() + input_begin_, input_end_ - input_begin_);
+  switch (
+      parser_.parse(input, state_.is_authenticated ? RequestLimits{} : unauthenticated_limits)) {
+    case RequestParser::Status::incomplete:
+      needs_input_ = true;
+      return false;
+    case RequestParser::Status::http:
+      drop("it speaks HTTP. Metrics are served at --metrics-listen");
+      return false;
+    case RequestParser::Status::malformed:
+      if (state_.pending_publishes > 0) return false;
+      reply().error(fmt::format("ERR Protocol error: {}", parser_.error()));
+      drop(parser_.error());
+      return false;
+    case RequestParser::Status::complete:
+      break;
+  }
+  if (!parser_.arguments().empty() && !try_execute(server_, *this, parser_.arguments())) {
+    return false;
+  }
+  input_begin_ += parser_.size();
+  parser_.reset();
+  if (state_.is_authenticated && !awaits_writable_) stalled_checks_ = 0;
+  return true;
+}
+
+void Session::write_output() {
+  if (unread_bytes() == 0 || awaits_writable_) return;
+  ErrorCode error;
+  written_ += socket_.write_some(asio::buffer(output_) + written_, error);
+  if (error && error != asio::error::would_block) return close();
+  if (!error && state_.is_authenticated) stalled_checks_ = 0;
+  if (written_ >= unread_bytes()) output_.erase(0, std::exchange(written_, 0));
+  if (output_.empty()) {
+    if (output_.capacity() > output_capacity_kept) std::string().swap(output_);
+    return;
+  }
+  awaits_writable_ = true;
+  socket_.async_wait(Socket::wait_write, [self = shared_from_this()](ErrorCode) {
+    self->awaits_writable_ = false;
+    self->take_turn();
+  });
+}
+
+void Session::prepare_input_buffer() {
+  const std::size_t used = input_end_ - input_begin_;
+  // Moving costs no more than the bytes that were consumed, or happens once for a request.
+  if (input_begin_ > 0 && (needs_input_ || input_begin_ >= used)) {
+    std::copy(input_.begin() + input_begin_, input_.begin() + input_end_, input_.begin());
+    input_begin_ = 0;
+    input_end_ = used;
+  }
+  const bool is_request_larger = needs_input_ && used == input_.size();
+  const bool is_busy = has_filled_input_ && state_.is_authenticated;
+  if (is_request_larger || (is_busy && input_.size() < input_size_usual_max)) {
+    input_.resize(2 * input_.size());
+  } else if (used == 0 && input_.size() > input_size_usual_max) {
+    input_ = std::vector<char>(input_size_usual_max);
+  }
+  has_filled_input_ = false;
+}
+
+void Session::read_input() {
+  if (is_reading_ || has_input_ended_) return;
+  prepare_input_buffer();
+  const std::size_t space = input_.size() - input_end_;
+  if (space == 0) return;
+  is_reading_ = true;
+  socket_.async_read_some(asio::buffer(input_.data() + input_end_, space),
+                          [self = shared_from_this(), space](ErrorCode error, std::size_t size) {
+                            self->is_reading_ = false;
+                            self->input_end_ += size;
+                            self->has_filled_input_ = size == space;
+                            self->has_input_ended_ = error.failed();
+                            self->take_turn();
+                          });
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,98 @@
+// One client's connection: buffers, the order of replies, and flow control.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/agent/protocol/request_parser.h"
+#include "bruit/agent/protocol/writer.h"
+#include "bruit/agent/server/channels.h"
+#include "bruit/agent/server/listener.h"
+#include "bruit/agent/server/streams.h"
+
+namespace bruit::agent {
+
+class Server;
+
+// What commands remember about a client.
+struct ClientState {
+  std::uint64_t id = 0;
+  bool needs_password = false;  // It has connected to a listener that requires one.
+  bool is_authenticated = false;
+  Resp protocol = Resp::two;
+  std::string name{};
+  std::size_t pending_publishes = 0;
+  std::size_t pending_bytes = 0;
+  Subscriptions subscriptions{};
+  StreamReader reader{};
+  bool awaits_leave = false;
+};
+
+// Works in turns. A turn executes every buffered request that can proceed, and then writes all
+// output with one system call. Replies are in the order of requests: publishes overlap and complete
+// in order, and any other command waits for the publishes before it.
+class Session : public std::enable_shared_from_this<Session> {
+ public:
+  Session(Server& server, Socket socket, ClientState state);
+
+  ClientState& state() { return state_; }
+
+  // Returns a writer of output. Outside the session's own turn, call schedule_turn() as well.
+  Writer reply() { return Writer(output_, state_.protocol); }
+  // Appends output that is already RESP.
+  void append(std::string&& bytes);
+  std::size_t unread_bytes() const { return output_.size() - written_; }
+
+  // Arranges for one turn after the current handler, however often it is called.
+  void schedule_turn();
+
+  // Executes no further request, and closes the connection when the output is written.
+  void finish();
+  // Like finish(), and logs the reason.
+  void drop(std::string_view reason);
+  bool is_finishing() const { return is_finishing_; }
+
+  // Writes what the socket accepts without waiting.
+  void write_output();
+  void close();
+
+  // Returns the number of consecutive calls at which the client had made no progress although the
+  // agent was waiting for it: to complete a request, to authenticate, or to read replies.
+  int count_stalled_check();
+
+ private:
+  void take_turn();
+  void execute_requests();
+  bool can_execute() const;
+  bool execute_next();
+  void read_input();
+  void prepare_input_buffer();
+  void handle_end_of_input();
+
+  Server& server_;
+  Socket socket_;
+  ClientState state_;
+  RequestParser parser_;
+
+  std::vector<char> input_;
+  std::size_t input_begin_ = 0;
+  std::size_t input_end_ = 0;
+  std::string output_;
+  std::size_t written_ = 0;
+
+  bool is_turn_scheduled_ = false;
+  bool is_reading_ = false;
+  bool awaits_writable_ = false;
+  bool needs_input_ = true;  // No complete request is buffered.
+  bool has_filled_input_ = false;
+  bool has_input_ended_ = false;
+  bool is_finishing_ = false;
+  int stalled_checks_ = 0;
+};
+
+}  // namespace bruit::agent

@@ -1,0 +1,78 @@
+// XREAD and XRANGE: clients read the log from a cursor.
+#pragma once
+
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <cstddef>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/agent/protocol/request_parser.h"
+#include "bruit/agent/protocol/stream_id.h"
+#include "bruit/agent/server/topic_map.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::agent {
+
+class Server;
+
+inline constexpr std::string_view invalid_id_error =
+    "ERR Invalid stream ID specified as stream command argument";
+
+inline StreamIdText id_text(mesh::Cursor cursor) {
+  return StreamIdText({.run = cursor.run, .position = cursor.position});
+}
+
+// The arguments of XREAD.
+struct ReadRequest {
+  struct Stream {
+    std::string topic;
+    mesh::Cursor after;
+    bool skip_history = false;
+  };
+  std::vector<Stream> streams;
+  std::size_t count = std::numeric_limits<std::size_t>::max();
+  std::optional<std::chrono::milliseconds> block;  // Zero: forever.
+  bool is_extended = false;
+  bool skip_history = false;
+};
+
+// A client's state as a reader of streams.
+struct StreamReader {
+  struct Blocked {
+    ReadRequest request;
+    boost::asio::steady_timer timeout;
+  };
+  std::shared_ptr<Blocked> blocked;
+  // For each topic that the client began to read at "$", the last id that it was given. A read from
+  // that id continues to leave out history.
+  TopicMap<mesh::Cursor> from_now;
+};
+
+// A blocked reader costs nothing until a value of one of its topics, or a gap, arrives.
+class Streams {
+ public:
+  explicit Streams(Server& server) : server_(server) {}
+
+  void xread(Session& session, Arguments arguments);
+  void xrange(Session& session, Arguments arguments);
+
+  // Replies to the blocked readers for which entries have arrived.
+  void wake_readers();
+  void unblock(Session& session);
+
+ private:
+  bool try_reply(Session& session, ReadRequest& request, bool is_final);
+  void block(Session& session, ReadRequest request);
+  void resume(Session& session, mesh::Cursor quiet_until, bool is_final);
+
+  Server& server_;
+  SessionIndex blocked_;
+  mesh::Cursor examined_;  // No blocked reader has an entry up to here.
+};
+
+}  // namespace bruit::agent

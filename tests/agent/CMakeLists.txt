@@ -1,0 +1,21 @@
+# Real processes of bruit-agent, used by Redis clients. The interpreter is the one for Debian's packages.
+find_program(BRUIT_AGENT_PYTHON NAMES python3 HINTS /usr/bin DOC "A Python that has redis-py")
+find_program(BRUIT_REDIS_CLI redis-cli)
+if(NOT BRUIT_AGENT_PYTHON)
+  return()
+endif()
+set(suites server subscribe)
+if(BRUIT_REDIS_CLI)
+  list(APPEND suites clients conformance)
+else()
+  message(STATUS "bruit-agent is not tested with Redis clients: that needs redis-tools and python3-redis")
+endif()
+set(environment "BRUIT_AGENT=$<TARGET_FILE:bruit-agent>" PYTHONDONTWRITEBYTECODE=1
+    "NODE_PATH=${PROJECT_SOURCE_DIR}/build/node-redis/node_modules")
+foreach(suite IN LISTS suites)
+  add_test(NAME agent.${suite} COMMAND "${BRUIT_AGENT_PYTHON}" -m unittest -v ${suite}_test
+           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  set_tests_properties(agent.${suite} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
+endforeach()
+add_test(NAME agent.demonstration COMMAND "${PROJECT_SOURCE_DIR}/scripts/mesh-demo" $<TARGET_FILE:bruit-agent>)
+set_tests_properties(agent.subscribe agent.demonstration PROPERTIES LABELS slow TIMEOUT 600)

@@ -1,0 +1,62 @@
+"""Unchanged Redis clients publish on one agent, subscribe on another, and resume from a cursor."""
+import os
+import subprocess
+import unittest
+from pathlib import Path
+
+import redis
+
+from harness import PATIENCE, AgentTest, wait_for
+
+
+class Clients(AgentTest):
+    def setUp(self):
+        super().setUp()
+        self.a, self.b = self.cluster("ab")
+
+    def test_redis_cli(self):
+        def run(agent, *words):
+            return subprocess.run(["redis-cli", "-s", agent.socket, *words], capture_output=True, text=True,
+                                  timeout=PATIENCE, check=True).stdout.split()
+
+        self.spawn("redis-cli", "-s", self.b.socket, "SUBSCRIBE", "bans", log=self.directory / "live")
+        wait_for(lambda: "1" in self.lines("live"))
+        run(self.a, "PUBLISH", "bans", "203.0.113.7")
+        wait_for(lambda: "203.0.113.7" in self.lines("live"))
+        _, cursor, *fields = run(self.b, "XREAD", "STREAMS", "bans", "0")
+        self.assertEqual(fields, ["value", "203.0.113.7"])
+        self.b.process.terminate()
+        self.assertEqual(self.b.process.wait(PATIENCE), 0)
+        run(self.a, "XADD", "bans", "*", "ip", "203.0.113.8")
+        self.b.start()
+        self.assertEqual(run(self.b, "XREAD", "BLOCK", "0", "STREAMS", "bans", cursor)[2:], ["ip", "203.0.113.8"])
+
+    def test_redis_py(self):
+        a, b = (redis.Redis(unix_socket_path=str(agent.socket), client_name="test", socket_timeout=PATIENCE)
+                for agent in (self.a, self.b))
+        live = b.pubsub()
+        live.psubscribe("ba*")
+        messages = live.listen()
+        self.assertEqual(next(messages)["type"], "psubscribe")
+        binary = b"\xffBF\x01\x01a\x01b"  # It looks like encoded fields.
+        a.publish("bans", binary)
+        self.assertEqual(next(messages)["data"], binary)
+        [[_, [(cursor, fields)]]] = b.xread({"bans": 0})
+        self.assertEqual(fields, {b"value": binary})
+        pipeline = a.pipeline(transaction=False)
+        for number in range(3):
+            pipeline.xadd("bans", {"n": number, "by": "me"})
+        pipeline.execute()
+        self.assertEqual(next(messages)["data"], b'{"n":"0","by":"me"}')
+        for number in range(3):
+            [[_, [(cursor, fields)]]] = b.xread({"bans": cursor}, count=1, block=0)
+            self.assertEqual(int(fields[b"n"]), number)
+        self.assertEqual(b.info()["bruit_members"], 2)
+        with self.assertRaisesRegex(redis.ResponseError, "this is bruit-agent"):
+            a.get("key")
+        live.close()
+
+    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/redis"), "./check installs node-redis")
+    def test_node_redis(self):
+        subprocess.run(["node", Path(__file__).parent / "node/client.js", self.a.socket, self.b.socket],
+                       timeout=PATIENCE, check=True)

@@ -1,0 +1,171 @@
+"""Processes and a minimal RESP client for the tests of bruit-agent. BRUIT_AGENT names the program."""
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+AGENT = os.path.abspath(os.environ.get("BRUIT_AGENT", "build/release/bin/bruit-agent"))
+PATIENCE = 90  # Seconds. Only a failing test waits this long.
+
+
+def wait_for(condition, what="the condition"):
+    deadline = time.monotonic() + PATIENCE
+    while not (result := condition()):
+        if time.monotonic() > deadline:
+            raise AssertionError(f"timed out waiting for {what}")
+        time.sleep(0.02)
+    return result
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]
+
+
+def request(*words):
+    parts = [word if isinstance(word, bytes) else str(word).encode() for word in words]
+    return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts)
+
+
+def lines_of(path):
+    return path.read_text().splitlines() if path.exists() else []
+
+
+class Client:
+    """An error is a string that starts with "-". Types that only RESP3 has are tagged with their first byte."""
+
+    def __init__(self, address):
+        self.socket = socket.socket(socket.AF_INET if isinstance(address, tuple) else socket.AF_UNIX)
+        self.socket.settimeout(PATIENCE)
+        self.file = self.socket.makefile("rb")
+        try:
+            self.socket.connect(address if isinstance(address, tuple) else str(address))
+        except OSError:
+            self.close()
+            raise
+
+    def close(self):
+        self.file.close()
+        self.socket.close()
+
+    def send(self, *words):
+        self.socket.sendall(request(*words))
+
+    def call(self, *words):
+        self.send(*words)
+        return self.read()
+
+    def pipeline(self, requests):
+        self.socket.sendall(b"".join(request(*words) for words in requests))
+        return [self.read() for _ in requests]
+
+    def read(self):
+        line = self.file.readline().decode("latin-1")
+        if not line.endswith("\r\n"):
+            raise ConnectionError("closed")
+        kind, text = line[0], line[1:-2]
+        if kind in "+-_" or text == "-1":
+            return kind + text
+        if kind == ":":
+            return int(text)
+        if kind in "$=":
+            return self.file.read(int(text) + 2)[:-2].decode("latin-1")
+        items = [self.read() for _ in range(int(text) * (2 if kind == "%" else 1))]
+        return items if kind == "*" else [kind, *items]
+
+    def rest(self):
+        """Returns what arrives until the server closes the connection."""
+        try:
+            return self.file.read()
+        except ConnectionResetError:
+            return b""
+
+
+class Agent:
+    def __init__(self, test, name, flags):
+        self.test, self.name, self.flags = test, name, flags
+        self.socket = test.directory / f"{name}.sock"
+        self.log = test.directory / f"{name}.log"
+        self.listen = "127.0.0.1:0"
+        self.start()
+        self.listen = self.status()["address"]
+
+    def start(self):
+        self.process = self.test.spawn(AGENT, "run", "--name", self.name, "--listen", self.listen, "--key-file", "key",
+                                       "--socket", self.socket, *self.flags, log=self.log)
+        wait_for(self.answers, f"agent {self.name}")
+
+    def answers(self):
+        assert self.process.poll() is None, self.log.read_text()
+        return self.test.cli("status", "--socket", self.socket, check=False).returncode == 0
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def cli(self, command, *words, **options):
+        return self.test.cli(command, "--socket", self.socket, *words, **options)
+
+    def subscribe(self, *words):
+        return self.test.spawn(AGENT, "subscribe", "--socket", self.socket, *words)
+
+    def status(self):
+        return json.loads(self.cli("status", "--json").stdout)
+
+    def client(self):
+        return self.test.connect(self.socket)
+
+    def port_of(self, what):
+        line = wait_for(lambda: [line for line in lines_of(self.log) if what in line])[-1]
+        return int(line.rsplit(":", 1)[1])
+
+
+class AgentTest(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        self.directory = Path(tempfile.mkdtemp(prefix="bruit-agent-"))
+        self.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
+        self.write_secret("key", self.cli("keygen").stdout)
+
+    def write_secret(self, name, text):
+        (self.directory / name).write_text(text)
+        (self.directory / name).chmod(0o600)
+
+    def cli(self, *words, check=True, **options):
+        ended = subprocess.run([AGENT, *map(str, words)], cwd=self.directory, capture_output=True, text=True,
+                               timeout=PATIENCE, check=False, **options)
+        if check:
+            self.assertEqual(ended.returncode, 0, ended.stderr)
+        return ended
+
+    def spawn(self, *words, log=None, **options):
+        with open(log or self.directory / "others.log", "ab") as output:
+            process = subprocess.Popen(list(map(str, words)), cwd=self.directory, stdin=subprocess.DEVNULL,
+                                       stdout=output, stderr=output, **options)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def connect(self, address):
+        client = Client(address)
+        self.addCleanup(client.close)
+        return client
+
+    def agent(self, name="a", *flags, durable=True):
+        return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])])
+
+    def cluster(self, names, *flags):
+        first = self.agent(names[0], *flags)
+        agents = [first, *(self.agent(name, "--join", first.listen, *flags) for name in names[1:])]
+        wait_for(lambda: all(agent.status()["members"] == len(names) for agent in agents), "the roster")
+        return agents
+
+    def lines(self, name):
+        return lines_of(self.directory / name)

@@ -1,0 +1,130 @@
+"""Limits, bad requests, gaps and operations."""
+import json
+import os
+import resource
+import signal
+import socket
+import sys
+import unittest
+import urllib.request
+
+from harness import AGENT, PATIENCE, AgentTest, request, wait_for
+
+
+class Requests(AgentTest):
+    def test_pipelined_replies_keep_their_order(self):
+        batch = [("XADD", "t", "*", "n", 1), ("PUBLISH", "t", "x" * 70000), ("PUBLISH", "t", 2), ("NO",), ("XLEN", "t")]
+        replies = self.agent().client().pipeline(batch * 3)
+        self.assertEqual([str(reply)[:4] for reply in replies[1::5] + replies[3::5]], ["-ERR"] * 6)
+        self.assertEqual(replies[2::5] + replies[4::5], [0, 0, 0, 2, 4, 6])
+
+    def test_bad_and_stalled_requests_close_only_their_connection(self):
+        agent = self.agent("a", "--client-timeout", "1s")
+        good = agent.client()
+        for data, reply in [(b"*1\r\n$99999999\r\n", b"at most"), (b"*99999\r\n", b"at most"), (b"*x\r\n", b"invalid"),
+                            (b"*1\r\n:1\r\n", b"expected '$'"), (b'ECHO "a\n', b"unbalanced"), (b"*2\r\n$4\r\nEC", b""),
+                            (b"POST / HTTP/1.1\r\n\r\nPUBLISH t x\r\n", b""),
+                            (b"GET / HTTP/1.1\r\nPUBLISH t x\r\n", b"")]:
+            bad = agent.client()
+            bad.socket.sendall(data)
+            self.assertIn(reply, bad.rest())
+            self.assertEqual(good.call("XLEN", "t"), 0)
+        self.assertIn("1 to 255", good.call("SUBSCRIBE", "t" * 256))
+        self.assertIn("reserved", good.call("XADD", "t", "*", "gap", "forged"))
+
+    def test_a_half_closed_client_gets_its_replies(self):
+        client = self.agent().client()
+        client.socket.sendall(b'PUBLISH t "a\\x41 b"\n' + request("XLEN", "t"))
+        client.socket.shutdown(socket.SHUT_WR)
+        self.assertEqual(client.rest(), b":0\r\n:1\r\n")
+
+    def test_clients_beyond_the_limit_are_refused(self):
+        agent = self.agent("a", "--max-clients", "3")
+        clients = [agent.client() for _ in range(4)]
+        self.assertEqual(clients[3].read(), "-ERR max number of clients reached")
+
+
+class Readers(AgentTest):
+    def test_a_slow_subscriber_catches_up_from_the_log(self):
+        agent = self.agent(durable=False)
+        slow = agent.client()
+        slow.call("SUBSCRIBE", "t")
+        values = [f"{number:01000}" for number in range(3000)]
+        agent.client().pipeline([("PUBLISH", topic, value) for value in values for topic in "tu"])
+        self.assertEqual([slow.read()[2] for _ in values], values)
+        self.assertEqual(slow.call("PING"), ["pong", ""])
+
+    def test_overtaken_readers_learn_of_the_gap(self):
+        agent = self.agent("a", "--retain-bytes", "256KiB", durable=False)
+        slow, client = agent.client(), agent.client()
+        slow.call("SUBSCRIBE", "t")
+        first = client.call("XADD", "t", "*", "n", 0)
+        for _ in range(100):
+            client.pipeline([("PUBLISH", "t", "x" * 1000)] * 50)
+        self.assertLess(slow.rest().count(b"message"), 5000)
+        [[_, [[gap, fields], [_, value]]]] = client.call("XREAD", "COUNT", 2, "STREAMS", "t", first)
+        self.assertEqual((fields, value[0]), (["gap", "expired"], "value"))
+        self.assertEqual(client.call("XREAD", "COUNT", 1, "STREAMS", "t", gap)[0][1][0][1][0], "value")
+        self.assertEqual(client.call("XREAD", "COUNT", 1, "STREAMS", "t", "5-5")[0][1][0][1], ["gap", "unknown-cursor"])
+
+
+class Operations(AgentTest):
+    def test_metrics_members_remove_and_leave(self):
+        a, b, c = self.cluster("abc", "--metrics-listen", "127.0.0.1:0")
+        self.assertEqual(a.socket.stat().st_mode & 0o777, 0o660)
+        a.cli("publish", "t", input="\ufeffone\r\n\r\ntwo", encoding="utf-8")
+        wait_for(lambda: b.status()["retained_values"] == 2)
+        self.assertEqual([entry[1][1] for entry in b.client().call("XRANGE", "t", "-", "+")], ["one", "two"])
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        site = f"http://127.0.0.1:{b.port_of('metrics')}"
+        self.assertIn(b"\nbruit_latency_seconds_count 2\n", opener.open(site + "/metrics").read())
+        self.assertEqual(opener.open(site + "/ready").read(), b"ready\n")
+        c.kill()
+        self.assertEqual(json.loads(a.cli("remove", "c", "--json").stdout)["name"], "c")
+        self.assertEqual(json.loads(b.cli("leave", "--json").stdout), {"left": True})
+        self.assertEqual(b.process.wait(PATIENCE), 0)
+        self.assertFalse(b.socket.exists())
+        states = {member["name"]: member["state"] for member in json.loads(a.cli("members", "--json").stdout)}
+        self.assertEqual(states, {"a": "alive", "b": "gone", "c": "gone"})
+
+    def test_sighup_reloads_keys_and_survives_a_bad_file(self):
+        agent = self.agent()
+        for text, logged in [("nonsense", "previous keys"), (self.cli("keygen").stdout, "number of keys: 1")]:
+            (self.directory / "key").write_text(text)
+            (self.directory / "key").chmod(0o644)
+            agent.process.send_signal(signal.SIGHUP)
+            wait_for(lambda: logged in agent.log.read_text(), logged)
+        self.assertIn("world-readable", agent.log.read_text())
+
+    @unittest.skipUnless(sys.platform == "linux", "needs prlimit")
+    def test_a_journal_that_cannot_grow_refuses_publishes_while_reads_go_on(self):
+        agent = self.agent()
+        client = agent.client()
+        client.call("PUBLISH", "t", "kept")
+        resource.prlimit(agent.process.pid, resource.RLIMIT_FSIZE, (200_000, resource.RLIM_INFINITY))
+        self.assertIn("journal", wait_for(lambda: client.call("PUBLISH", "t", "x" * 60000)))
+        self.assertEqual(client.call("XRANGE", "t", "-", "+")[0][1], ["value", "kept"])
+        self.assertFalse(agent.status()["ready"])
+
+    def test_flags_override_the_environment_which_overrides_the_file(self):
+        (self.directory / "a.toml").write_bytes(b'\xef\xbb\xbfname = "file"\r\ncluster = "file"\r\nkey_file = "key"\r\n'
+                                                b'socket = "a.sock"\r\nlisten = "127.0.0.1:0"\r\njoin = []\r\n')
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as supervisor:
+            supervisor.bind(str(self.directory / "notify"))
+            supervisor.settimeout(PATIENCE)
+            self.spawn(AGENT, "run", "--config", "a.toml", "--name", "flag",
+                       env=dict(os.environ, BRUIT_AGENT_NAME="env", BRUIT_AGENT_CLUSTER="env", NOTIFY_SOCKET="notify"))
+            self.assertEqual(supervisor.recv(100), b"READY=1")
+        status = json.loads(self.cli("status", "--json", "--socket", "a.sock").stdout)
+        self.assertEqual((status["name"], status["cluster"]), ("flag", "env"))
+
+    def test_invalid_settings_name_their_cause(self):
+        (self.directory / "a.toml").write_text('\nretain = "1h"\n')
+        self.agent("taken")
+        for flags, cause in [(["--config", "a.toml"], 'a.toml:2: "retain"'), (["--retain-for", "5"], "--retain-for"),
+                             (["--client-listen", "0.0.0.0:0"], "--password-file"),
+                             (["--socket", "key"], "not a socket"), (["--socket", "taken.sock"], "another process")]:
+            ended = self.cli("run", "--key-file", "key", "--listen", "127.0.0.1:0", "--socket", "x", *flags,
+                             check=False)
+            self.assertNotEqual(ended.returncode, 0)
+            self.assertIn(cause, ended.stderr)

@@ -1,0 +1,127 @@
+"""`subscribe --exec`, the recipes of docs/agent.md, and crashes. BRUIT_CRASH_SECONDS prolongs the crash test."""
+import os
+import random
+import re
+import threading
+import time
+from pathlib import Path
+
+from harness import AGENT, PATIENCE, AgentTest, Client, wait_for
+
+APPEND = 'printf "%s\\n" "$(cat)" >> '
+
+
+class Subscribe(AgentTest):
+    def test_a_failing_command_is_retried_and_values_stay_text(self):
+        agent = self.agent()
+        values = ["$(touch injected); `touch injected`", "second"]
+        agent.cli("publish", "t", input="\n".join(values))
+        words = ["t", "--cursor", "cursor", "--exec", f"test -e open && {APPEND} seen"]
+        subscriber = agent.subscribe(*words)
+        wait_for(lambda: any("retrying in 200 ms" in line for line in self.lines("others.log")))
+        (self.directory / "open").touch()
+        wait_for(lambda: self.lines("seen") == values)
+        self.assertIn("in use", agent.cli("subscribe", *words, check=False).stderr)
+        subscriber.terminate()
+        self.assertEqual(subscriber.wait(PATIENCE), 0)
+        agent.cli("publish", "t", "third")
+        agent.subscribe(*words)
+        wait_for(lambda: self.lines("seen") == [*values, "third"])
+        self.assertFalse((self.directory / "injected").exists())
+
+    def test_a_subscriber_from_now_gets_the_values_of_its_agents_downtime(self):
+        a, b = self.cluster("ab")
+        b.subscribe("t", "--from", "now", "--cursor", "cursor", "--exec", f"{APPEND} seen")
+        wait_for(lambda: self.lines("cursor"))
+        b.kill()
+        a.cli("publish", "t", "meanwhile")
+        b.start()
+        wait_for(lambda: self.lines("seen") == ["meanwhile"])
+
+    def recipe(self, name, agent):
+        """Runs the block of docs/agent.md that has this mark."""
+        page = (Path(__file__).parents[2] / "docs/agent.md").read_text()
+        script = re.search(rf"<!-- test: not here, recipe {name} -->\n```sh\n(.*?)```", page, re.S)[1]
+        path = f"{os.path.dirname(AGENT)}:{os.environ['PATH']}"
+        return self.spawn("sh", "-c", "exec " + script,
+                          env=dict(os.environ, PATH=path, BRUIT_AGENT_SOCKET=str(agent.socket)))
+
+    def test_recipe_shared_bans(self):
+        a, b = self.cluster("ab")
+        a.cli("publish", "bans", "203.0.113.7")
+        self.recipe("bans", b)
+        a.cli("publish", "bans", input="203.0.113.7\nall; allow x\n2001:db8::1\n")
+        wait_for(lambda: self.lines("bans.conf") == ["deny 203.0.113.7;", "deny 2001:db8::1;"])
+
+    def test_recipe_purges_flushes_after_an_absence_longer_than_the_retention(self):
+        a, b, _ = self.cluster("abc", "--retain-for", "2s")
+        cache = self.directory / "cache"
+        cache.mkdir()
+        for name in ("one", "two", "three"):
+            (cache / name).touch()
+        strict = b.subscribe("purges", "--cursor", "strict.cursor")
+        self.recipe("purges", b)
+        wait_for(lambda: self.lines("purges.cursor") and self.lines("strict.cursor"))
+        a.cli("publish", "purges", "one")
+        wait_for(lambda: not (cache / "one").exists())
+        b.kill()
+        a.cli("publish", "purges", "two")
+        wait_for(lambda: a.status()["retained_values"] == 0)
+        time.sleep(1)
+        b.start()
+        wait_for(lambda: not any(cache.iterdir()), "the flush")
+        self.assertEqual(strict.wait(PATIENCE), 3)
+
+
+class Crashes(AgentTest):
+    def publish(self, agent, acknowledged, done):
+        number = 0
+        while not done.wait(0.05):
+            try:
+                client = Client(agent.socket)
+            except OSError:
+                continue
+            try:
+                while not done.wait(0.1):
+                    number += 1
+                    if isinstance(client.call("PUBLISH", "t", f"{agent.name}{number}"), int):
+                        acknowledged.append(f"{agent.name}{number}")
+            except OSError:
+                pass
+            finally:
+                client.close()
+
+    def test_commands_see_every_acknowledged_value(self):
+        def subscribe(agent):
+            return agent.subscribe("t", "--cursor", f"{agent.name}.cursor", "--exec", f"{APPEND} {agent.name}.seen")
+
+        agents = self.cluster("abc")
+        subscribers = [subscribe(agent) for agent in agents]
+        acknowledged, done, kills = [], threading.Event(), 0
+        self.addCleanup(done.set)
+        publishers = [threading.Thread(target=self.publish, args=(agent, acknowledged, done)) for agent in agents]
+        for publisher in publishers:
+            publisher.start()
+        end = time.monotonic() + float(os.environ.get("BRUIT_CRASH_SECONDS", 8))
+        while time.monotonic() < end or kills < 6 or len(acknowledged) < 30:
+            time.sleep(random.uniform(0.1, 1))
+            index = random.randrange(len(agents))
+            kills += 1
+            if kills % 2:
+                agents[index].kill()
+                time.sleep(random.uniform(0, 0.5))
+                agents[index].start()
+            else:
+                self.assertIsNone(subscribers[index].poll(), self.lines("others.log")[-5:])
+                subscribers[index].kill()
+                subscribers[index].wait()
+                subscribers[index] = subscribe(agents[index])
+        done.set()
+        for publisher in publishers:
+            publisher.join()
+        for agent in agents:
+            wait_for(lambda: set(acknowledged) <= set(self.lines(f"{agent.name}.seen")), f"the values at {agent.name}")
+            seen = self.lines(f"{agent.name}.seen")
+            self.assertEqual([value for value in seen if not re.fullmatch(r"[abc]\d+", value)], [])
+            print(f"{agent.name}: {kills} kills, saw all {len(acknowledged)} acknowledged values, "
+                  f"{len(seen) - len(set(seen))} repeats")
