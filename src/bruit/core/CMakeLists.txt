@@ -14,7 +14,7 @@ bruit_library(bruit_core INSTALLED
   core/member_ids.h
   core/message.h
   core/retention.h
-  core/roster_update.h
+  core/wire/roster_update.h
   core/shared.h
   core/strategies/rounds/messages.h
   core/strategy.h

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "bruit/core/member.h"
-#include "bruit/core/roster_update.h"
+#include "bruit/core/wire/roster_update.h"
 #include "bruit/core/shared.h"
 #include "bruit/core/strategies/rounds/messages.h"
 #include "bruit/core/value.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/core/roster_update.h"
+#include "bruit/core/wire/roster_update.h"
 
 namespace bruit::mesh::detail {
 

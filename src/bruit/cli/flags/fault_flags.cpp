@@ -143,7 +143,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
       ->delimiter(',');
   app.add_option("--schedule", schedule_,
                  "Inject the faults and operations of this schedule instead of random ones (- for "
-                 "stdin); see docs/faults.md")
+                 "stdin); see docs/simulator.md")
       ->type_name("FILE");
   app.add_option("--regions", regions_, "Divide the nodes into N regions of equal size")
       ->check(whole_number(1, 1'000'000))
@@ -155,7 +155,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
       ->capture_default_str();
   app.add_option("--latency-matrix", latency_matrix_,
                  "Read the latencies within and between regions from this table or CSV file, "
-                 "instead of --latency; see docs/faults.md")
+                 "instead of --latency; see docs/simulator.md")
       ->type_name("FILE");
 }
 

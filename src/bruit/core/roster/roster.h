@@ -17,7 +17,7 @@
 #include <map>
 #include <vector>
 
-#include "bruit/core/roster_update.h"
+#include "bruit/core/wire/roster_update.h"
 
 namespace bruit::core::roster {
 

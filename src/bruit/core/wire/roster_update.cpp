@@ -1,4 +1,4 @@
-#include "bruit/core/roster_update.h"
+#include "bruit/core/wire/roster_update.h"
 
 #include "bruit/core/retention.h"
 
