@@ -28,7 +28,7 @@ summarise() {
       ++runs; passed += figure("passed") == "true"; lost += figure("lost"); died += figure("died")
       add("msgs_per_op_servers"); add("propagation_median_ms"); add("propagation_max_ms")
       add("converged_after_last_heal_ms"); add("backlog_after_last_heal_ms")
-      add("component_progress_ms"); add("silent_after_ms")
+      add("component_progress_ms"); swept += figure("recovery_extension_ms") + 0 > 0
     }
     END {
       ratio = sum["msgs_per_op_servers"] / count["msgs_per_op_servers"]
@@ -36,7 +36,7 @@ summarise() {
              lost, died, ratio, worst["msgs_per_op_servers"], mean("propagation_median_ms"),
              ms("propagation_max_ms"), ms("converged_after_last_heal_ms"),
              mean("backlog_after_last_heal_ms"), ms("backlog_after_last_heal_ms"),
-             ms("component_progress_ms"), ms("silent_after_ms")
+             ms("component_progress_ms"), swept
     }'
 }
 
@@ -62,13 +62,13 @@ after heal  from the end of the last fault until all that was broadcast before i
 backlog     the same for values that were more than 2 s old then
 component   while nodes are cut off, until those that can reach each other share all values
             (the first 1 to 2.5 s after each change are not counted)
-silent      from the last broadcast, arrival or fault to the last message between nodes
+sweep       runs that had not converged after the recovery time, and waited for the sweep
 
 END
 printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' '' '' '' '' msgs/op msgs/op 'true 0.5' \
-  'true 1' 'after' 'backlog' 'backlog' 'component' 'silent'
+  'true 1' 'after' 'backlog' 'backlog' 'component' 'sweep'
 printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' 'challenge and fault' passed lost died \
-  mean worst mean worst 'heal' mean worst worst worst
+  mean worst mean worst 'heal' mean worst worst runs
 row '3b' --challenge 3b
 row '3d' --challenge 3d
 row '3e' --challenge 3e
@@ -117,7 +117,7 @@ for nodes in 2 3 100; do
     --faults chaos
 done
 
-# Halves that cannot reach each other for long. Each has one value for the other, and is silent.
+# Halves that cannot reach each other for long. Each has one value for the other, and is idle.
 schedule=$(mktemp)
 trap 'rm -f "$schedule"' EXIT
 for nodes in 5 25 100; do

@@ -21,8 +21,8 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/core.h"
 #include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/core.h"
 
 namespace {
 
@@ -145,7 +145,8 @@ void rounds_on_3e(benchmark::State& state) {
 BENCHMARK(rounds_on_3e)->UseManualTime()->Unit(benchmark::kMillisecond);
 
 void bytes_on_3d(benchmark::State& state) {
-  const std::vector<std::string> names(node_count);
+  std::vector<std::string> names;
+  for (std::uint32_t node = 0; node < node_count; ++node) names.push_back(std::to_string(node));
   std::size_t json = 0;
   std::size_t binary = 0;
   constexpr int values = 1000;

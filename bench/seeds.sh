@@ -19,7 +19,7 @@ for faults in '--nemesis kill --nemesis-interval 1' '--nemesis partition,kill,pa
       # shellcheck disable=SC2086  # several words each
       result=$("$bin/bruit" sim --challenge "$challenge" $faults $rate --seeds "0..$((seeds - 1))" "$@" 2> /dev/null) ||
         [[ $? == 2 ]] || code=1  # 2: some runs had too little in them to tell
-      printf '%-50s %s\n' "$challenge $faults $rate" "$(grep 'runs passed' <<< "$result")"
+      printf '%-50s %s\n' "$challenge $faults $rate" "$(grep -E 'runs passed|waited for the sweep' <<< "$result")"
     done
   done
 done

@@ -1,12 +1,14 @@
 // A node of `rounds` that hears whatever the bytes say: messages that are right, nearly right and
 // wrong, from peers that contradict themselves and each other; time, its own timers, clients. It
-// must keep its invariants after each, and never want to be called again at once for ever.
+// must deliver in order and send valid messages, and never want to be called again at once for
+// ever.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
-#include <variant>
 
-#include "bruit/core/strategies/rounds/rounds.h"
+#include "bruit/core/make_strategy.h"
 #include "fuzz/require.h"
 #include "fuzz/rounds_messages.h"
 
@@ -32,21 +34,27 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   Time now{std::chrono::seconds(100)};
   options.log_limit = 1000;
   options.message_size_max = 2 + budget % 32;  // so that much comes in parts
-  Rounds rounds(options, own_life, members, now);
+  const std::uint8_t limits = bytes.byte();
+  options.sweep_interval = std::chrono::seconds(1 + limits % 8);
+  if ((limits & 0x10) != 0) options.retention.age_max = milliseconds(300);
+  if ((limits & 0x20) != 0) options.retention.bytes_max = 200;
+  if ((limits & 0x40) != 0) options.retention.horizon = std::chrono::seconds(2);
+  const auto strategy = make_strategy({.rounds = options, .incarnation = own_life}, members, now);
+  Strategy& rounds = *strategy;
   Outbox outbox;
+  std::map<Origin, std::uint64_t> next;
   const auto check = [&] {
-    rounds.sanity_check();
     for (const auto& send : outbox.sends) {
       require(send.to.index < count && send.to != members.self());
-      std::visit(
-          [&](const auto& sent) {
-            if constexpr (is_rounds_message<std::decay_t<decltype(sent)>>) {
-              require(!validate(sent, members.self(), Members(send.to, count)));
-            }
-          },
-          send.message);
+      require(!validate(send.message, members.self(), Members(send.to, count)));
     }
-    outbox.sends.clear();
+    // With a horizon, a peer that lies about ages can bring back a forgotten origin.
+    if (options.retention.horizon != Retention::forever) next.clear();
+    for (const Entry& entry : outbox.delivered) {
+      require(entry.sequence >= next[entry.origin]);
+      next[entry.origin] = entry.sequence + 1;
+    }
+    outbox.clear();
   };
   while (!bytes.empty()) {
     const std::uint8_t what = bytes.byte();
@@ -56,7 +64,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       rounds.publish(Value(std::to_string(what % 8)), now, outbox);
     } else if (const NodeId from{what % count}; what < 0xd0) {
       if (from != members.self())
-        rounds.receive(from, any_message(bytes, from, members, now), now, outbox);
+        rounds.receive(from, any_message(bytes, members, now), now, outbox);
     } else {
       // Its own timers, as far as they come within a while.
       const Time until = now + milliseconds(50) * (what % 16);

@@ -1,10 +1,10 @@
-// Messages of `rounds` from bytes: right, nearly right and wrong ones. For fuzz targets, and for
-// tests of properties that hold for every message.
+// Messages of `rounds` from bytes: right, nearly right and wrong ones. For fuzz targets.
 #pragma once
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/core/described.h"
 #include "bruit/core/message.h"
-#include "bruit/core/strategies/rounds/described.h"
 
 namespace bruit::core::fuzz {
 
@@ -48,7 +48,10 @@ class Filler {
   void fill(bool& flag) { flag = bytes_.byte() % 2 == 1; }
   void fill(std::uint64_t& number) { number = small_or_any(); }
   void fill(std::uint32_t& number) { number = static_cast<std::uint32_t>(small_or_any()); }
-  void fill(NodeId& node) { node.index = bytes_.byte() % (members_ + 1); }
+  void fill(NodeId& node) {
+    const std::uint8_t byte = bytes_.byte();
+    node.index = byte < 0xf8 ? byte % members_ : members_;
+  }
   void fill(Duration& duration) { duration = time_span(); }
   void fill(Time& time) { time = now_ - time_span(); }
   void fill(Value& value) { value = Value(std::to_string(bytes_.byte() % 16)); }
@@ -58,16 +61,21 @@ class Filler {
     optional = T{};
     fill(*optional);
   }
-  void fill(Entry& entry) {
-    fill(entry.origin);
-    fill(entry.sequence);
-    fill(entry.value);
+  void fill(Origin& origin) {
+    fill(origin.node);
+    origin.incarnation = 1 + small_or_any() % 4;
+  }
+  void fill(AgedEntry& aged) {
+    fill(aged.entry.origin);
+    aged.entry.sequence = small_or_any() / 4;
+    fill(aged.entry.value);
+    fill(aged.age);
   }
   template <typename T>
   void fill(std::vector<T>& list) {
     for (std::size_t left = bytes_.byte() % 6; left > 0; --left) {
-      if constexpr (std::is_same_v<T, Entry>) {
-        list.push_back(Entry{.origin = {}, .sequence = 0, .value = Value("")});
+      if constexpr (std::is_same_v<T, AgedEntry>) {
+        list.push_back({{.origin = {}, .sequence = 0, .value = Value("")}, {}});
       } else {
         list.emplace_back();
       }
@@ -94,7 +102,7 @@ class Filler {
   Duration time_span() {
     const std::uint8_t byte = bytes_.byte();
     if (byte >= 0xf0) return Duration(static_cast<std::int64_t>(bytes_.word() >> 8));
-    return milliseconds(10) * (byte % 64) - milliseconds(20);
+    return milliseconds(10) * (byte % 64) - milliseconds(byte >= 0xe8 ? 1000 : 0);
   }
 
   Bytes& bytes_;
@@ -102,43 +110,40 @@ class Filler {
   Time now_;
 };
 
+// Makes the version vector valid, which random bytes seldom are.
+inline void repair_versions(anti_entropy::Exchange& body) {
+  std::map<Origin, anti_entropy::Version> by_origin;
+  if (body.versions) {
+    for (const auto& version : *body.versions) by_origin[version.origin] = version;
+  }
+  anti_entropy::Versions versions;
+  for (auto& [origin, version] : by_origin) {
+    version.unsynced = std::min(version.unsynced, version.count);
+    versions.push_back(version);
+  }
+  body.versions = Shared<anti_entropy::Versions>(std::move(versions));
+}
+
 template <typename Kind>
-Message message(Bytes& bytes, NodeId from, const Members& members, Time now) {
+Message message(Bytes& bytes, const Members& members, Time now) {
   Kind message;
   Filler(bytes, members.count(), now).fill(message);
-  // Most should be right enough to be read.
-  const bool mended = bytes.byte() % 8 != 0;
-  if (mended) {
-    message.envelope.sender = 10 + message.envelope.sender % 4;
-    if (message.envelope.receiver % 2 == 1) message.envelope.receiver = own_life;
-    if constexpr (requires { message.standing; }) {
-      Path path;
-      for (std::uint32_t node = 0; node < members.count(); ++node) {
-        const bool last = node == from.index || node == members.self().index;
-        if (!last && message.standing.epoch.incarnation >> node & 1) path.push_back(NodeId{node});
-      }
-      if (std::is_same_v<Kind, Gather>) path.push_back(members.self());
-      path.push_back(from);
-      message.standing.path = path;
-      message.sync.to = std::max(message.sync.from, message.sync.to);
-      if (message.sync.entries) message.sync.to += message.sync.entries->size();
-    }
+  if constexpr (std::is_same_v<Kind, rounds::Exchange>) {
+    if (bytes.byte() % 8 != 1) repair_versions(message.body);
   }
   return message;
 }
 
-inline Message any_message(Bytes& bytes, NodeId from, const Members& members, Time now) {
+inline Message any_message(Bytes& bytes, const Members& members, Time now) {
   switch (bytes.byte() % 5) {
     case 0:
-      return message<Gather>(bytes, from, members, now);
+      return message<rounds::Gather>(bytes, members, now);
     case 1:
-      return message<Scatter>(bytes, from, members, now);
+      return message<rounds::Scatter>(bytes, members, now);
     case 2:
-      return message<Hello>(bytes, from, members, now);
-    case 3:
-      return message<Push>(bytes, from, members, now);
+      return message<rounds::Push>(bytes, members, now);
     default:
-      return message<Seek>(bytes, from, members, now);
+      return message<rounds::Exchange>(bytes, members, now);
   }
 }
 

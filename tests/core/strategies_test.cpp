@@ -61,12 +61,15 @@ TEST(Strategies, batched_tree_costs_no_more_for_many_values_at_once) {
   EXPECT_EQ(cluster.delivered(24).size(), 1000u);
 }
 
-// Two minutes after its last news each node of `rounds` asks after its parent, once (M12).
-bool is_silent_then(Cluster& cluster, StrategyKind kind) {
-  return cluster.run_for(kind == StrategyKind::rounds ? Duration(2min) : Duration(0));
+// An idle `rounds` node sends only its sweep: one request per interval, which gets one reply.
+bool is_idle(Cluster& cluster, StrategyKind kind) {
+  if (kind != StrategyKind::rounds) return cluster.run_for(Duration(0));
+  const std::uint64_t before = cluster.sent();
+  cluster.run_for(10 * RoundsOptions{}.sweep_interval);
+  return cluster.sent() - before <= 2 * 11 * std::uint64_t{cluster.count()};
 }
 
-TEST(Strategies, without_faults_nothing_is_repeated_and_all_fall_silent) {
+TEST(Strategies, without_faults_nothing_is_repeated_and_all_become_idle) {
   for (const StrategyKind kind : all_strategies) {
     SCOPED_TRACE(to_string(kind));
     Cluster cluster({.kind = kind}, 13);
@@ -78,10 +81,10 @@ TEST(Strategies, without_faults_nothing_is_repeated_and_all_fall_silent) {
     for (std::uint32_t node = 0; node < 13; ++node) {
       EXPECT_EQ(cluster.delivered(node).size(), 100u);
     }
-    ASSERT_TRUE(is_silent_then(cluster, kind));
+    ASSERT_TRUE(is_idle(cluster, kind));
     for (std::uint32_t node = 0; node < 13; ++node) {
       EXPECT_EQ(cluster.node(node).pending(), 0u);
-      EXPECT_EQ(cluster.node(node).next_tick(), std::nullopt);
+      EXPECT_EQ(cluster.node(node).next_tick().has_value(), kind == StrategyKind::rounds);
       EXPECT_EQ(cluster.node(node).counters().retried, 0u);
     }
   }
@@ -113,11 +116,12 @@ TEST(Strategies, publishing_twice_is_a_duplicate_wherever_the_value_came_from) {
     EXPECT_EQ(cluster.publish(0, "a"), PublishResult::accepted);
     EXPECT_EQ(cluster.publish(0, "a"), PublishResult::duplicate);
     cluster.run_for(10s);
-    ASSERT_TRUE(is_silent_then(cluster, kind));
+    ASSERT_TRUE(is_idle(cluster, kind));
     const std::uint64_t sent = cluster.sent();
     EXPECT_EQ(cluster.publish(3, "a"), PublishResult::duplicate);
-    EXPECT_TRUE(cluster.run_for(10s));
     EXPECT_EQ(cluster.sent(), sent);
+    EXPECT_EQ(cluster.node(3).pending(), 0u);
+    EXPECT_TRUE(is_idle(cluster, kind));
   }
 }
 
@@ -139,7 +143,7 @@ TEST(Strategies, flood_loses_values_to_a_partition_and_the_reliable_ones_do_not)
         EXPECT_EQ(cluster.delivered(node).size(), 50u);
       }
     }
-    EXPECT_TRUE(is_silent_then(cluster, kind));
+    EXPECT_TRUE(is_idle(cluster, kind));
   }
 }
 
@@ -208,8 +212,10 @@ std::string random_run(StrategyKind kind, std::uint64_t seed) {
   EXPECT_EQ(accepted, values);
   cluster.connected = nullptr;
   cluster.run_for(2min);
-  cluster.network.loss = 0;  // nobody who doubts that others live can be silent
-  EXPECT_TRUE(cluster.run_for(30min));
+  cluster.network.loss = 0;  // a node that suspects a peer is not idle
+  cluster.network.duplication = 0;
+  cluster.run_for(30min);
+  EXPECT_TRUE(is_idle(cluster, kind));
   for (std::uint32_t node = 0; node < count; ++node) {
     EXPECT_EQ(cluster.delivered(node).size(), values) << "node " << node << " of " << count;
   }

@@ -139,7 +139,13 @@ TEST_F(BroadcastNodeTest, MessagesBetweenNodesAreAcceptedFromPeersOnly) {
         << stranger;
   }
   EXPECT_EQ(node.give("n2", R"("type":"batch","id":1,"values":7)"), "") << "malformed; no reply";
-  EXPECT_EQ(node.give("n2", R"("type":"seek","sender":7,"nodes":[77])"), "") << "no such member";
+  EXPECT_EQ(node.give("n2", R"("type":"gather","wire":3,"hub":77)"), "") << "no such member";
+  EXPECT_EQ(asked(), "");
+}
+
+TEST_F(BroadcastNodeTest, LogsThatAPeerUsesAnEarlierWireVersion) {
+  node.give("n2", R"("type":"hello","sender":7,"times":[1000,null,null],"path":[1])");
+  EXPECT_THAT(node.take_log(), HasSubstr("the peer runs an incompatible version of bruit"));
   EXPECT_EQ(asked(), "");
 }
 
@@ -168,12 +174,12 @@ TEST_F(BroadcastNodeTest, AnEarlierTickReplacesALaterOne) {
 TEST_F(BroadcastNodeTest, ABudgetThatCannotBeKeptIsLoggedOnce) {
   script.budget_met = false;
   node.give("n2", R"("type":"ack","id":1)");
-  EXPECT_THAT(node.take_log(), HasSubstr("the latency budget cannot be kept"));
+  EXPECT_THAT(node.take_log(), HasSubstr("the latency budget is not met"));
   node.give("n2", R"("type":"ack","id":2)");
   EXPECT_EQ(node.take_log(), "");
   script.budget_met = true;
   node.give("n2", R"("type":"ack","id":3)");
-  EXPECT_THAT(node.take_log(), HasSubstr("the latency budget can be kept again"));
+  EXPECT_THAT(node.take_log(), HasSubstr("the latency budget is met again"));
 }
 
 // With the real thing, so that the seam is tested from the other side as well.

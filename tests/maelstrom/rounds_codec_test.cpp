@@ -13,139 +13,99 @@
 namespace bruit::maelstrom::rounds_codec_test {
 namespace {
 
-using std::chrono::milliseconds;
+namespace rounds = core::rounds;
+using core::NodeId;
 using std::chrono::nanoseconds;
 
 core::Time at(std::int64_t count) { return core::Time{nanoseconds(count)}; }
 
-core::EntryList three_runs() {
-  const core::Origin first{core::NodeId{3}, 18446744073709551615U};
-  const core::Origin second{core::NodeId{4}, 0};
-  return core::EntryList(std::vector<core::Entry>{{first, 7, core::Value("1")},
-                                                  {first, 8, core::Value("[null]")},
-                                                  {first, 10, core::Value("2")},
-                                                  {second, 11, core::Value("\"x\"")}});
+const core::Origin large_origin{NodeId::from_bits(4294967299U), 18446744073709551615U};
+
+std::vector<core::AgedEntry> three_runs() {
+  return {{{large_origin, 7, core::Value("1")}, nanoseconds(5)},
+          {{large_origin, 8, core::Value("[null]")}, nanoseconds(0)},
+          {{large_origin, 10, core::Value("2")}, nanoseconds(6)},
+          {{{NodeId{4}, 1}, 11, core::Value("\"x\"")}, nanoseconds(7)}};
 }
 
-core::EntryNames two_origins() {
-  return core::EntryNames(
-      std::vector<core::OriginRanges>{{{core::NodeId{0}, 5}, {{0, 3}, {9, 18446744073709551615U}}},
-                                      {{core::NodeId{2}, 6}, {{4, 6}}}});
-}
+const rounds::Header full_header{.hub = NodeId{2},
+                                 .sent_at = at(1000),
+                                 .echo = at(-2000),
+                                 .echo_held = nanoseconds(3),
+                                 .roster = 4};
 
-core::Envelope first_word() {
-  return {.sender = 7, .receiver = 0, .times = {.sent_at = at(1000), .echo = {}, .echo_held = {}}};
-}
-
-core::Envelope fullest_envelope() {
-  return {.sender = 7,
-          .receiver = 18446744073709551615U,
-          .times = {.sent_at = at(1000), .echo = at(-2000), .echo_held = milliseconds(3)}};
-}
-
-core::Sync fullest_sync() {
-  return {.from = 2,
-          .to = 5,
-          .entries = three_runs(),
-          .named = two_origins(),
-          .digest = two_origins(),
-          .received = 9,
-          .gap = true,
-          .awaited = true};
-}
-
-core::Standing root() { return {.path = {core::NodeId{0}}, .epoch = {7, at(-1)}}; }
-core::Standing deep() {
-  return {.path = {core::NodeId{0}, core::NodeId{7}, core::NodeId{4294967295U}},
-          .epoch = {4, at(12)}};
-}
-
-constexpr std::string_view smallest_members =
-    R"("sender":7,"times":[1000,null,null],"path":[0],"epoch":[7,-1])";
-constexpr std::string_view entries = R"("entries":[[[3,18446744073709551615],7,[1,[null]]],)"
-                                     R"([[3,18446744073709551615],10,[2]],[[4,0],11,["x"]]])";
-constexpr std::string_view names = R"([[[0,5],[[0,3],[9,18446744073709551615]]],[[2,6],[[4,6]]]])";
-
-std::string fullest_envelope_members() {
-  return R"("sender":7,"receiver":18446744073709551615,"times":[1000,-2000,3000000],)";
-}
-std::string fullest_members() {
-  return fullest_envelope_members() + R"("from":2,"to":5,)" + std::string(entries) +
-         R"(,"named":)" + std::string(names) + R"(,"digest":)" + std::string(names) +
-         R"(,"received":9,"gap":true,"awaited":true,"path":[0,7,4294967295],"epoch":[4,12])";
+// Each message with the members of its body.
+std::vector<std::pair<core::Message, std::string>> examples() {
+  const std::string header =
+      R"("wire":3,"hub":2,"sent_at":1000,"echo":-2000,"echo_held":3,"roster":4,)";
+  const std::string entries =
+      R"("entries":[[[4294967299,18446744073709551615],7,[1,[null]],[5,0]],)"
+      R"([[4294967299,18446744073709551615],10,[2],[6]],[[4,1],11,["x"],[7]]])";
+  const rounds::Entries shared(three_runs());
+  using Versions = core::Shared<core::anti_entropy::Versions>;
+  const core::Origin origin{NodeId{1}, 9};
+  return {
+      {rounds::Gather{}, R"("type":"gather","wire":3,"hub":0,"sent_at":0)"},
+      {rounds::Gather{.header = full_header, .entries = shared, .digest = 18446744073709551615U},
+       R"("type":"gather",)" + header + entries + R"(,"digest":18446744073709551615)"},
+      {rounds::Scatter{
+           .header = full_header,
+           .entries = shared,
+           .digest = 5,
+           .schedule = {nanoseconds(1), nanoseconds(2), 3, nanoseconds(4)},
+           .direct = true,
+           .wants_ack = true,
+           .suspected = core::Shared<std::vector<NodeId>>(std::vector{NodeId{3}, NodeId{0}})},
+       R"("type":"scatter",)" + header + entries +
+           R"(,"digest":5,"schedule":[1,2,3,4],"direct":true,"wants_ack":true,"suspected":[3,0])"},
+      {rounds::Push{.header = full_header, .entries = shared},
+       R"("type":"push",)" + header + entries},
+      {rounds::Exchange{
+           .header = {},
+           .body = {.requested_at = at(0), .versions = Versions(core::anti_entropy::Versions{})}},
+       R"("type":"exchange","wire":3,"hub":0,"sent_at":0,"requested_at":0,"versions":[])"},
+      {rounds::Exchange{.header = full_header,
+                        .body = {.requested_at = at(1),
+                                 .bytes_max = 2,
+                                 .reply_to = at(3),
+                                 .more = true,
+                                 .versions = Versions(core::anti_entropy::Versions{{origin, 5, 1}}),
+                                 .contacts = {{NodeId{1}, nanoseconds(6), nanoseconds(7)}},
+                                 .skips = {{origin, 0, 2, nanoseconds(8)}},
+                                 .entries = three_runs()}},
+       R"("type":"exchange",)" + header +
+           R"("requested_at":1,"bytes_max":2,"reply_to":3,"more":true,"versions":[[[1,9],5,1]],)"
+           R"("contacts":[[1,6,7]],"skips":[[[1,9],0,2,8]],)" +
+           entries}};
 }
 
 TEST(RoundsCodec, WritesWhatItsHeaderSays) {
-  EXPECT_EQ(members_of(core::Gather{.envelope = first_word(), .sync = {}, .standing = root()}),
-            R"("type":"gather",)" + std::string(smallest_members));
-  EXPECT_EQ(members_of(core::Gather{.envelope = fullest_envelope(),
-                                    .sync = fullest_sync(),
-                                    .standing = deep(),
-                                    .oldest_age = milliseconds(2),
-                                    .late = 4294967295U,
-                                    .asks = true}),
-            R"("type":"gather",)" + fullest_members() +
-                R"(,"oldest_age":2000000,"late":4294967295,"asks":true)");
-  EXPECT_EQ(members_of(core::Scatter{
-                .envelope = first_word(), .sync = {}, .standing = root(), .phase = {}}),
-            R"("type":"scatter",)" + std::string(smallest_members));
-  EXPECT_EQ(members_of(core::Scatter{
-                .envelope = fullest_envelope(),
-                .sync = fullest_sync(),
-                .standing = deep(),
-                .phase = core::Scatter::Phase{nanoseconds(1), nanoseconds(2), nanoseconds(3)}}),
-            R"("type":"scatter",)" + fullest_members() + R"(,"phase":[1,2,3])");
-  EXPECT_EQ(members_of(core::Hello{
-                .envelope = fullest_envelope(), .sync = fullest_sync(), .standing = deep()}),
-            R"("type":"hello",)" + fullest_members());
-  EXPECT_EQ(members_of(core::Hello{
-                .envelope = first_word(), .sync = {}, .standing = root(), .asks = true}),
-            R"("type":"hello",)" + std::string(smallest_members) + R"(,"asks":true)");
-  EXPECT_EQ(members_of(core::Push{.envelope = first_word(), .entries = three_runs()}),
-            R"("type":"push","sender":7,"times":[1000,null,null],)" + std::string(entries));
-  EXPECT_EQ(members_of(core::Seek{.envelope = fullest_envelope(),
-                                  .nodes = {core::NodeId{3}, core::NodeId{1}},
-                                  .hops_left = 2}),
-            R"("type":"seek",)" + fullest_envelope_members() + R"("nodes":[3,1],"hops_left":2)");
+  for (const auto& [message, members] : examples()) EXPECT_EQ(members_of(message), members);
 }
 
 TEST(RoundsCodec, EveryMessageSurvives) {
-  const core::Message messages[] = {
-      core::Gather{.envelope = first_word(), .sync = {}, .standing = root()},
-      core::Gather{.envelope = fullest_envelope(),
-                   .sync = fullest_sync(),
-                   .standing = deep(),
-                   .oldest_age = milliseconds(2),
-                   .late = 3,
-                   .asks = true},
-      core::Scatter{.envelope = first_word(), .sync = {}, .standing = root(), .phase = {}},
-      core::Scatter{.envelope = fullest_envelope(),
-                    .sync = fullest_sync(),
-                    .standing = deep(),
-                    .phase = core::Scatter::Phase{nanoseconds(-1), nanoseconds(2), nanoseconds(3)}},
-      core::Hello{
-          .envelope = fullest_envelope(), .sync = fullest_sync(), .standing = deep(), .asks = true},
-      core::Push{.envelope = fullest_envelope(), .entries = three_runs()},
-      core::Push{.envelope = {}, .entries = nullptr},
-      core::Seek{.envelope = {}, .nodes = {}, .hops_left = 0},
-      core::Seek{.envelope = fullest_envelope(),
-                 .nodes = {core::NodeId{4294967295U}},
-                 .hops_left = 4294967295U}};
-  for (const auto& message : messages) {
-    const std::string members = members_of(message);
+  for (const auto& [message, members] : examples()) {
     EXPECT_EQ(decode_members(members).index(), message.index()) << members;
     EXPECT_EQ(members_of(decode_members(members)), members);
   }
 }
 
-TEST(RoundsCodec, ReadsWhatItNeedNotWrite) {
-  const auto gather = std::get<core::Gather>(
-      decode_members(R"("type":"gather",)" + std::string(smallest_members) +
-                     R"(,"oldest_age":0,"asks":false,"entries":[[[1,2],3,[]]],"digest":[])"));
-  EXPECT_FALSE(gather.asks);
-  EXPECT_EQ(gather.sync.entries, nullptr) << "an empty list is none";
-  ASSERT_NE(gather.sync.digest, nullptr) << "a node that holds nothing compares, too";
-  EXPECT_TRUE(gather.sync.digest->empty());
+TEST(RoundsCodec, ReadsAnEmptyRunAsNoEntries) {
+  const auto gather = std::get<rounds::Gather>(
+      decode_members(R"("type":"gather","wire":3,"entries":[[[1,2],3,[],[]]])"));
+  EXPECT_EQ(gather.entries, nullptr);
+}
+
+TEST(RoundsCodec, RefusesAPeerOfAnotherWireVersion) {
+  for (const std::string type : {"gather", "scatter", "push", "hello", "seek"}) {
+    EXPECT_EQ(decoding_error(R"("type":")" + type + R"(","sender":7,"times":[1000,null,null])"),
+              "10 the peer runs an incompatible version of bruit: it uses an earlier wire version, "
+              "and this node uses version 3; run the same release on all nodes");
+  }
+  EXPECT_NE(decoding_error(R"("type":"exchange","wire":4)").find("it uses wire version 4"),
+            std::string::npos);
+  EXPECT_EQ(decoding_error(R"("type":"hello","wire":3)"),
+            "10 wire version 3 has no message of this type");
 }
 
 TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
@@ -154,41 +114,27 @@ TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
     std::string text;
     std::string expected;
   };
-  const Bad bad[] = {
-      {"sender", "-1", "made of integers from 0"},
-      {"sender", "1.5", "made of integers from 0"},
-      {"times", "7", "made of arrays"},
-      {"times", "[1,2]", "made of arrays that have a echo_held"},
-      {"times", "[1,2,3,4]", "made of shorter arrays"},
-      {"times", R"([1,2,"3"])", "made of nanoseconds"},
-      {"received", R"("1")", "made of integers from 0"},
-      {"path", "[-1]", "made of integers from 0"},
-      {"path", "[4294967296]", "below 4294967296"},
-      {"path", "{}", "made of arrays"},
-      {"epoch", "[1]", "made of arrays that have a spoken"},
-      {"epoch", "[1,0.5]", "made of nanoseconds"},
-      {"oldest_age", "[]", "made of nanoseconds"},
-      {"late", "4294967296", "below 4294967296"},
-      {"gap", "1", "true or false"},
-      {"asks", "null", "true or false"},
-      {"entries", "[[[1,2],3]]", "made of [origin, sequence number, [values]]"},
-      {"entries", "[[[1,2],3,4]]", "made of arrays"},
-      {"entries", "[[[4294967296,2],3,[]]]", "below 4294967296"},
-      {"entries", "[[[1,2],-3,[]]]", "made of integers from 0"},
-      {"digest", "[[[1,2]]]", "made of arrays that have a ranges"},
-      {"digest", "[[[1,2],[[3]]]]", "made of arrays that have a end"},
-      {"digest", "[7]", "made of arrays"},
-      {"named", "[[[1,2],[[3,-5]]]]", "made of integers from 0"},
+  const std::vector<Bad> bad = {
+      {"hub", "-1", "made of integers from 0"},
+      {"digest", "1.5", "made of integers from 0"},
+      {"sent_at", R"("3")", "made of nanoseconds"},
+      {"schedule", "7", "made of arrays"},
+      {"schedule", "[1,2]", "made of arrays that have a rounds"},
+      {"schedule", "[1,2,3,4,5]", "made of shorter arrays"},
+      {"schedule", "[1,2,4294967296,4]", "below 4294967296"},
+      {"suspected", R"(["n0"])", "made of integers from 0"},
+      {"direct", "1", "true or false"},
+      {"entries", "[[[1,2],3,[4]]]", "made of [origin, sequence number, [values], [ages]]"},
+      {"entries", "[[[1,2],3,4,[]]]", "made of arrays"},
+      {"entries", "[[[1,2],-3,[],[]]]", "made of integers from 0"},
+      {"entries", "[[[1,2],3,[4,5],[6]]]", "made of runs with one age for each value"},
+      {"entries", "[[[1,2],3,[4],[0.5]]]", "made of nanoseconds"},
   };
   for (const auto& [field, text, expected] : bad) {
-    EXPECT_EQ(decoding_error(R"("type":"gather",")" + field + "\":" + text),
+    EXPECT_EQ(decoding_error(R"("type":"scatter","wire":3,")" + field + "\":" + text),
               "12 field \"" + field + "\" must be " + expected)
         << text;
   }
-  EXPECT_EQ(decoding_error(R"("type":"scatter","phase":[1,2])"),
-            "12 field \"phase\" must be made of arrays that have a period");
-  EXPECT_EQ(decoding_error(R"("type":"seek","nodes":["n0"])"),
-            "12 field \"nodes\" must be made of integers from 0");
 }
 
 }  // namespace

@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <concepts>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
-#include "bruit/core/strategies/rounds/described.h"
+#include "bruit/core/described.h"
 
 namespace bruit::core::transcript {
 namespace {
@@ -18,7 +17,7 @@ namespace {
 constexpr std::size_t most_values_listed = 8;
 
 const Value& value_of(const Value& value) { return value; }
-const Value& value_of(const Entry& entry) { return entry.value; }
+const Value& value_of(const AgedEntry& aged) { return aged.entry.value; }
 
 template <typename Item>
 std::string list(const std::vector<Item>& items) {
@@ -47,41 +46,44 @@ class FieldWriter {
   std::string text() const { return text_; }
 
  private:
-  // Who is who and when: it would be other words in each script, and is tested elsewhere.
-  void add(std::string_view, const Envelope&) {}
-  void add(std::string_view, const RootEpoch&) {}
-  // Their fields lie beside the others.
-  void add(std::string_view, const Sync& sync) { write_fields(sync); }
-  void add(std::string_view, const Standing& standing) { write_fields(standing); }
+  // Timestamps, digests and contacts differ in each script, and are tested elsewhere.
+  void add(std::string_view, const rounds::Header&) {}
+  void add(std::string_view, const std::vector<Contact>&) {}
+  void add(std::string_view, std::uint64_t) {}
+  void add(std::string_view, const anti_entropy::Exchange& body) { write_fields(body); }
   void add(std::string_view name, bool flag) {
     if (flag) append(name, "");
   }
-  template <std::integral Number>
-  void add(std::string_view name, Number number) {
-    if (number != 0) append(name, fmt::format(" {}", number));
+  void add(std::string_view name, const std::optional<Time>& time) {
+    if (time) append(name == "reply_to" ? "reply" : "request", "");
   }
-  void add(std::string_view name, Duration duration) {
-    if (duration != Duration::zero()) append(name, " " + in_milliseconds(duration));
+  void add(std::string_view, const std::vector<AgedEntry>& entries) {
+    if (!entries.empty()) append(list(entries), "");
   }
-  void add(std::string_view name, const EntryList& entries) {
-    if (entries) append(name, " " + list(*entries));
-  }
-  void add(std::string_view name, const EntryNames& names) {
-    if (!names) return;
+  void add(std::string_view, const anti_entropy::Versions& versions) {
     std::string all;
-    for (const auto& [origin, ranges] : *names) {
-      all += fmt::format("{}n{}", all.empty() ? "" : " ", origin.node.index);
-      for (const auto& range : ranges) all += fmt::format(" {}..{}", range.first, range.end);
+    for (const auto& version : versions) {
+      all +=
+          fmt::format("{}n{}:{}", all.empty() ? "" : " ", version.origin.node.index, version.count);
     }
-    append(name, " {" + all + "}");
+    append("{" + all + "}", "");
+  }
+  void add(std::string_view, const std::vector<anti_entropy::Skip>& skips) {
+    for (const auto& skip : skips) {
+      append("skip", fmt::format(" n{}:{}..{}", skip.origin.node.index, skip.first, skip.end));
+    }
   }
   void add(std::string_view name, const std::vector<NodeId>& nodes) {
     std::string all;
     for (const NodeId node : nodes) all += fmt::format(" n{}", node.index);
     append(name, all);
   }
-  void add(std::string_view, const std::optional<Scatter::Phase>& phase) {
-    if (phase) append("next in", " " + in_milliseconds(phase->scatter_in));
+  void add(std::string_view, const rounds::Schedule& schedule) {
+    if (schedule.rounds > 0) append("next in", " " + in_milliseconds(schedule.collect_in));
+  }
+  template <typename T>
+  void add(std::string_view name, const Shared<T>& shared) {
+    if (shared) add(name, *shared);
   }
   void append(std::string_view name, const std::string& value) {
     text_ += fmt::format("{}{}{}", is_first_ ? " " : ", ", name, value);
@@ -100,6 +102,7 @@ struct Describer {
     return fmt::format("batch #{} {}", batch.id, list(*batch.values));
   }
   std::string operator()(const Ack& ack) const { return fmt::format("ack #{}", ack.id); }
+  std::string operator()(const roster::Update&) const { return "roster"; }
   template <Described RoundsMessage>
   std::string operator()(const RoundsMessage& message) const {
     FieldWriter writer(RoundsMessage::name);

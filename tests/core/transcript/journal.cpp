@@ -82,6 +82,7 @@ void Journal::learned(Time now, NodeId node, std::span<const Entry> entries) {
 
 void Journal::note(Time now, std::string_view text) {
   finish_sending();
+  finish_moment();
   add(at(now, text));
 }
 

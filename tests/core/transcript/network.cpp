@@ -21,6 +21,14 @@ std::string list_in_brackets(const std::vector<std::string>& values) {
   return fmt::format("[{}]", list_values(values));
 }
 
+std::string describe_status(const Status& status) {
+  std::string text = fmt::format(", retains {}, origins {}, hub n{}", status.retained_entries,
+                                 status.origins, status.hub.index);
+  if (!status.suspected.empty()) text += ", suspects";
+  for (const NodeId node : status.suspected) text += fmt::format(" n{}", node.index);
+  return text;
+}
+
 }  // namespace
 
 Network::Network(const StartCluster& cluster, Journal& journal)
@@ -105,6 +113,12 @@ void Network::run_moment() {
 }
 
 void Network::take_outbox(NodeId from) {
+  for (const Gap& gap : outbox_.gaps) {
+    const std::string range =
+        gap.has_known_size() ? fmt::format(":{}..{}", gap.first, gap.end) : " of unknown size";
+    journal_.note(
+        now_, fmt::format("n{} reports the gap n{}{}", from.index, gap.origin.node.index, range));
+  }
   journal_.learned(now_, from, outbox_.delivered);
   for (const Entry& entry : outbox_.delivered) {
     std::string text(entry.value.bytes());
@@ -241,7 +255,9 @@ void Network::carry_out(const ShowState& show) {
     }
     std::string text = fmt::format("n{}  has {}", id.index, list_in_brackets(node(id).known));
     if (strategy->pending() > 0) text += fmt::format(", pending {}", strategy->pending());
-    if (const auto tick = strategy->next_tick()) {
+    if (cluster_.options.kind == StrategyKind::rounds) {
+      text += describe_status(strategy->status(now_));
+    } else if (const auto tick = strategy->next_tick()) {
       text += fmt::format(", next tick {}", in_milliseconds(tick->time_since_epoch()));
     }
     journal_.note(text);

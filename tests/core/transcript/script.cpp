@@ -180,13 +180,27 @@ void set_option(StartCluster& cluster, std::string_view name, std::string_view v
   } else if (name == "fan-out") {
     cluster.options.rounds.fan_out =
         parse_number<std::uint32_t>(value, 1, most_nodes, "a number of children");
+  } else if (name == "sweep-interval") {
+    cluster.options.rounds.sweep_interval = parse_duration(value, std::chrono::seconds(1), name);
+  } else if (name == "retain-for") {
+    cluster.options.rounds.retention.age_max = parse_duration(value, Duration::zero(), name);
+  } else if (name == "retain-bytes") {
+    cluster.options.rounds.retention.bytes_max =
+        parse_number<std::size_t>(value, 1, 1'000'000, "a size");
+  } else if (name == "horizon") {
+    cluster.options.rounds.retention.horizon =
+        parse_duration(value, Retention::shortest_horizon, name);
+  } else if (name == "message-size") {
+    cluster.options.rounds.message_size_max =
+        parse_number<std::size_t>(value, 1, 1'000'000, "a size");
   } else if (name == "uptime") {
     parse_uptimes(cluster, value);
   } else {
     fail(
         fmt::format("\"{}\" is not an option of a cluster; expected strategy, latency, "
                     "flush-interval, retry-first, retry-longest, queue-limit, budget-worst, "
-                    "budget-median, fan-out or uptime",
+                    "budget-median, fan-out, sweep-interval, retain-for, retain-bytes, horizon, "
+                    "message-size or uptime",
                     name));
   }
 }

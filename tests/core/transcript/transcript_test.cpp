@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <regex>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -80,6 +81,27 @@ TEST(Transcripts, tell_of_every_strategy_in_three_scenarios_or_more) {
     }
     EXPECT_GE(count, 3u) << to_string(kind);
   }
+}
+
+// The first line of a transcript of `rounds` names its rules, as in "# rounds S2, P1: ...".
+TEST(Transcripts, cover_every_rule_of_rounds) {
+  std::string titles;
+  for (const std::string& name : scenarios()) {
+    const std::string text = read(folder / (name + ".txt"));
+    if (name.starts_with("rounds-")) titles += text.substr(0, text.find(':'));
+  }
+  const std::regex rule("^// ([SKFP][0-9]) ");
+  std::size_t rules = 0;
+  for (const char* header : {"anti_entropy/replica.h", "strategies/rounds/rounds.h"}) {
+    std::ifstream file(folder / "../../../src/bruit/core" / header);
+    std::smatch match;
+    for (std::string line; std::getline(file, line);) {
+      if (!std::regex_search(line, match, rule)) continue;
+      ++rules;
+      EXPECT_NE(titles.find(match.str(1)), std::string::npos) << "no transcript shows " << line;
+    }
+  }
+  EXPECT_GT(rules, 0U);
 }
 
 }  // namespace

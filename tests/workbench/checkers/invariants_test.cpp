@@ -135,6 +135,7 @@ SimulationOptions strict(StrategyFactory factory) {
                           .pending = 50,
                           .messages = {}};
   options.factory = std::move(factory);
+  options.runs_strategy = false;
   return options;
 }
 

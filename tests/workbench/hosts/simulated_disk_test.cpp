@@ -19,7 +19,7 @@ struct SimulatedDiskTest : testing::Test {
     for (const char value : values) {
       entries.push_back({{core::NodeId{0}, 1}, next++, core::Value(std::string_view(&value, 1))});
     }
-    disk.write(entries, now);
+    disk.write({.entries = entries, .checkpoint = checkpoint}, now);
   }
   std::string journal() const {
     std::string text;
@@ -27,6 +27,7 @@ struct SimulatedDiskTest : testing::Test {
     return text;
   }
   SimulatedDisk disk{sync};
+  std::optional<core::Checkpoint> checkpoint;  // of the next write
   std::uint64_t next = 0;
 };
 
@@ -37,6 +38,24 @@ TEST_F(SimulatedDiskTest, IsDurableWhenTheSyncIsBack) {
   EXPECT_EQ(journal(), "");
   EXPECT_TRUE(disk.finish().durable);
   EXPECT_EQ(journal(), "ab");
+}
+
+TEST_F(SimulatedDiskTest, ACheckpointTrimsTheEntriesAndAgesWhileTheNodeIsDown) {
+  checkpoint = {.logs = {{.origin = {core::NodeId{0}, 1}, .first = 2, .count = 3}}, .contacts = {}};
+  write("abc");
+  disk.kill(2, start);
+  EXPECT_EQ(journal(), "ab") << "a torn transaction has no checkpoint";
+  next = 2;
+  write("c");
+  disk.finish();
+  EXPECT_EQ(journal(), "c");
+  const core::JournalState state = disk.state(start + milliseconds(70));
+  EXPECT_EQ(state.checkpoint.logs.at(0).age, milliseconds(70));
+  EXPECT_EQ(state.ages, std::vector<core::Duration>{milliseconds(70)});
+  checkpoint = core::Checkpoint{};
+  write("");
+  disk.finish();
+  EXPECT_EQ(journal(), "") << "the origin has expired";
 }
 
 TEST_F(SimulatedDiskTest, AKillLeavesAnyPrefixOfWhatWasNotSynced) {

@@ -37,6 +37,8 @@ TEST(BodyValues, AreNotTakenFromIdentifiersTimesAndOtherFields) {
 TEST(BodyValues, OfARunAreNotItsNodeIncarnationAndSequence) {
   EXPECT_EQ(values_of(R"({"type":"push","entries":[[[13,0],26,[656,674]],[[2,1],5,[8]]]})"),
             "656 674 8");
+  EXPECT_EQ(values_of(R"({"type":"push","wire":3,"entries":[[[13,1],26,[656,674],[7,9]]]})"),
+            "656 674");
 }
 
 }  // namespace
