@@ -214,6 +214,7 @@ std::string random_run(StrategyKind kind, std::uint64_t seed) {
   cluster.run_for(2min);
   cluster.network.loss = 0;  // a node that suspects a peer is not idle
   cluster.network.duplication = 0;
+  cluster.network.latency_min = network.latency_max;  // nor is one that retransmits
   cluster.run_for(30min);
   EXPECT_TRUE(is_idle(cluster, kind));
   for (std::uint32_t node = 0; node < count; ++node) {

@@ -129,7 +129,7 @@ constexpr std::array<NamedFlags, 9> flag_topics{{
      "--nemesis --nemesis-shape --nemesis-interval --faults --schedule --recovery --reach"},
     {"Checks", "--consistency-models --availability --strict --failover-grace"},
     {"Built-in strategies",
-     "--strategy --max-latency --median-latency --latency-hint --fan-out --latency-hint "
+     "--strategy --max-latency --median-latency --latency-hint --fan-out "
      "--sweep-interval --retain-for --retain-bytes --horizon --unreplicated-bytes --flush-interval "
      "--retry-first --retry-longest --queue-limit --log-limit --journal --sync --through-codec"},
     {"Execution",

@@ -173,7 +173,7 @@ void add_expectations_to(CLI::App& app, workbench::Expectations& expectations) {
                       "for strategies whose values may take long");
   app.add_option("--expect-idle-rate", expectations.idle_rate,
                  "Fail if idle nodes send more messages per node and second than this. Default: "
-                 "two per --sweep-interval for rounds, otherwise none")
+                 "the rate of the sweep for rounds, otherwise none")
       ->check(decimal_number(Bound::from, 0, 1'000'000));
   app.add_option("--expect-pending", expectations.pending,
                  "Fail if a node ever holds more than N unacknowledged values")

@@ -92,9 +92,12 @@ Expectations with_silence(const SimulationOptions& options) {
     expectations.silence = std::max(usual, 4 * longest_way(options));
   }
   if (!expectations.idle_rate && options.has_sweep()) {
-    // A sweep is a request and a reply.
+    // A sweep is a request and a reply. If latencies vary, a late reply may cause a second pair.
+    const TestOptions& test = options.test;
+    const bool varies = test.latency_distribution != LatencyDistribution::constant ||
+                        test.latency_matrix != nullptr || test.latency_replay != nullptr;
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
-    expectations.idle_rate = 2 / interval.count();
+    expectations.idle_rate = (varies ? 4 : 2) / interval.count();
   }
   return expectations;
 }
