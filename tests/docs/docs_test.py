@@ -1,6 +1,6 @@
 """Runs the commands that the README and the pages of docs/ show, and compares what they print. Follows their links too,
 looks for the functions that they name behind a link to a source, [clients.cpp](...) `Clients::start()`, and at their tables.
-docs/simulator.md must have every fault that the program knows, and docs/protocol.md every rule of `rounds` with its marks.
+docs/simulator.md must have every fault that the program knows, and docs/protocol.md every rule of `rounds`.
 
     docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE...]
 
@@ -216,17 +216,19 @@ class Tester:
             if not re.search(rf"^\| `--faults {name}[=`]", text, re.MULTILINE):
                 self.fail(page, 1, f"the table of faults lacks {name}")
 
-    def rules(self, page="docs/protocol.md", code="src/bruit/core/strategies/rounds"):
-        """Headers number the rules, "// M5  If nobody ...", and BRUIT_MARK("rounds.M5.a-stall") marks them."""
-        sources = "\n".join(path.read_text() for path in sorted((self.source / code).iterdir()))
-        text = (self.source / page).read_text()
-        for what, there, told in [
-                ("rule", re.findall(r"^// ([LMR]\d+) +\w", sources, re.MULTILINE), re.findall(r"^\* \*\*([LMR]\d+)\*\*", text, re.MULTILINE)),
-                ("mark", re.findall(r'BRUIT_MARK\("rounds\.([^"]+)"\)', sources), re.findall(r"`([LMR]\d+\.[a-z-]+)`", text))]:
-            for name in sorted(set(there) - set(told)):
-                self.fail(page, 1, f"lacks the {what} {name}")
-            for name in sorted(set(told) - set(there)):
-                self.fail(page, 1, f"has a {what} {name}, which {code} has not")
+    def rules(self, page="docs/protocol.md", code=("anti_entropy", "strategies/rounds")):
+        """The page's table indexes the rules that the headers number, and each coverage mark names such a rule."""
+        core = self.source / "src/bruit/core"
+        sources = "\n".join(path.read_text() for folder in code for path in sorted((core / folder).iterdir()))
+        rules = set(re.findall(r"^// ([SKFP]\d+) [A-Z]\w+  ", sources, re.MULTILINE))
+        table = "\n".join(re.findall(r"^\|.*", (self.source / page).read_text(), re.MULTILINE))
+        indexed = {f"{letter}{number}" for letter, first, last in re.findall(r"\b([SKFP])(\d+)(?: to \1(\d+))?\b", table)
+                   for number in range(int(first), int(last or first) + 1)}
+        marked = set(re.findall(r'BRUIT_MARK\("rounds\.(\w+)\.', sources))
+        for name in sorted(rules - indexed):
+            self.fail(page, 1, f"lacks the rule {name}")
+        for name in sorted((indexed | marked) - rules):
+            self.fail(page, 1, f"the page or a coverage mark names the rule {name}, which no header defines")
 
 
 def main():
