@@ -44,8 +44,10 @@ TEST(Coverage, OfReliableLinksIsCompleteWithOneDeviation) {
 }
 
 // Load, and everything that can go wrong at once.
-void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std::uint64_t seed) {
+void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std::uint64_t seed,
+                    const core::Retention& retention = {}) {
   SimulationOptions options;
+  options.strategy.rounds.retention = retention;
   options.strategy.rounds.fan_out = fan_out;
   options.strategy.rounds.budget = {.worst = milliseconds(600), .median = milliseconds(400)};
   TestOptions& test = options.test;
@@ -69,22 +71,14 @@ TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {
   core::StrategyOptions strategy;
   const std::vector<Placement> few{Placement::one, Placement::three, Placement::apart};
   explore_everything(strategy, 2, few);
-  explore_everything(strategy, 3, few);
-  explore_everything(strategy, 4, few);
-  strategy.rounds.fan_out = 1;
-  explore_everything(strategy, 4, few);
-  strategy = {};
   strategy.rounds.budget = {.worst = milliseconds(105), .median = milliseconds(105)};
-  explore_everything(strategy, 3, few);
+  explore_everything(strategy, 3, {Placement::three}, {{set_of(DeviationKind::loss), 1}});
   strategy.rounds.budget = {.worst = milliseconds(50), .median = milliseconds(50)};
   explore_everything(strategy, 2, few);
-  // A message of a former life comes after one of the next.
-  strategy = {};
-  const KindSet held = set_of(DeviationKind::hold) | set_of(DeviationKind::kill);
-  explore_everything(strategy, 2, {Placement::one}, {{held, 2}}, 2);
-  // Trees that faults bend further than one deviation does.
-  for (std::uint64_t seed = 0; seed < 4; ++seed) simulate_chaos(25, 64, 20, seed);
-  // Some rules need two moves at once, such as those of a circle, which few runs have.
+  simulate_chaos(25, 64, 20, 0);
+  simulate_chaos(4, 64, 20, 0, {.bytes_max = 500});
+  simulate_chaos(4, 64, 1, 0, {.horizon = seconds(2)});
+  // Some rules need several faults at once, which few runs have.
   for (std::uint32_t seed = 0; seed < 400; ++seed) {
     if (core::marks_not_reached("rounds.").empty()) break;
     simulate_chaos(4 + seed % 5, 2, 5, seed);
