@@ -29,9 +29,9 @@ std::optional<Duration> parse_named_time(std::string_view text) {
   const auto seconds = take_leading_number(text);
   if (!seconds || !text.starts_with('.')) return std::nullopt;
   text.remove_prefix(1);
-  const auto milliseconds = take_leading_number(text);
-  if (!milliseconds || !text.starts_with(" s")) return std::nullopt;
-  return std::chrono::seconds(*seconds) + std::chrono::milliseconds(*milliseconds) +
+  const auto millis = take_leading_number(text);
+  if (!millis || !text.starts_with(" s")) return std::nullopt;
+  return std::chrono::seconds(*seconds) + std::chrono::milliseconds(*millis) +
          std::chrono::microseconds(500);
 }
 
