@@ -41,6 +41,10 @@ class Network:
         wait_for(self.members, lambda: self.members[-1].lines, 30)
         return self.members[-1]
 
+    def kill(self) -> None:
+        for member in self.members:
+            member.process.kill()
+
     def cut(self, border: int) -> int:
         """Cuts off the nodes below `border`, and returns the bytes of all packets so far."""
         self.control.send(border)
@@ -67,7 +71,7 @@ def network(program: str, count: int, loss: float) -> Iterator[Network]:
     with contextlib.ExitStack() as stack:
         for node in range(count):
             subprocess.run(["ip", "netns", "add", wan.namespace(node)], check=True)
-            stack.callback(subprocess.run, ["ip", "netns", "delete", wan.namespace(node)])
+            stack.callback(subprocess.call, ["ip", "netns", "delete", wan.namespace(node)])
         key = stack.enter_context(tempfile.NamedTemporaryFile("w"))
         print(secrets.token_hex(32), file=key, flush=True)
         ours, theirs = multiprocessing.Pipe()
@@ -77,7 +81,7 @@ def network(program: str, count: int, loss: float) -> Iterator[Network]:
         stack.callback(switch.kill)
         ours.recv()
         result = Network(program, key.name, ours)
-        stack.callback(lambda: [member.process.kill() for member in result.members])
+        stack.callback(result.kill)
         yield result
 
 

@@ -56,7 +56,7 @@ TEST(IdleFlags, OfRelease01AreNotedWithWhatTheyNeed) {
       {{"--log-stderr"}, "note: --log-stderr: without effect: it applies only to programs"},
   };
   for (const auto& [words, said] : commands) {
-    Words line{"sim", "--seed", "1", "--time-limit", "3"};
+    Words line{"sim", "--seed", "2", "--time-limit", "3"};
     line.insert(line.end(), words.begin(), words.end());
     const Finished finished = run_bruit(line);
     EXPECT_EQ(finished.code, 0) << testing::PrintToString(words);

@@ -96,7 +96,7 @@ TEST(OriginalsFlags, ForSshAreTakenWithANote) {
   const Finished finished =
       BruitCommand("test", {"--time-limit", "1", "--no-ssh", "--username", "root"}).finish();
   EXPECT_EQ(finished.code, 0);
-  EXPECT_THAT(finished.err, HasSubstr("note: --no-ssh, --username: without effect"));
+  EXPECT_THAT(finished.err, HasSubstr("note: --no-ssh, --username: ignored"));
 }
 
 TEST(OriginalsFlags, NameTheNodes) {

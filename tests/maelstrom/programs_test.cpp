@@ -163,7 +163,7 @@ TEST(Program, BadArgumentsAreExplained) {
     std::string expected;
   } cases[] = {
       {{"node", "--strategy", "carrier-pigeon"}, "expected one of flood, reliable-flood, tree"},
-      {{"node", "--flush-interval", "200"}, "the unit is missing"},
+      {{"node", "--flush-interval", "200x"}, "is not a duration"},
       {{"node", "--flush-interval", "0ms"}, "too short"},
       {{"node", "--strategy", "tree", "--retry-first", "3s", "--retry-longest", "1s"},
        "--retry-longest"},

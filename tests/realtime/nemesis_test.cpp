@@ -85,12 +85,12 @@ TEST(Nemesis, AFrozenNodeAnswersWhenItThaws) {
 
 TEST(Nemesis, SingleMessagesOfProgramsAreLostHeldAndDoubledAndLinksStall) {
   const ScheduledRun run(
-      "0s lose n1 -> n0 message 1\n0s double n0 -> n1 message 1\n0s hold n2 -> n0 message 2\n"
+      "0s lose n1 -> n0 message 1\n0s double n0 -> n1 message 2\n0s hold n2 -> n0 message 2\n"
       "0s lose n0 -> n1 message 1000000\n1s stall 300ms\n2s release n2 -> n0 message 2\n",
       {"--bin", program("broadcast-3c"), "--latency", "20"});
   EXPECT_EQ(run.finished.code, 0) << run.finished.err.substr(0, 2000);
   const std::string history = run.command.file("history.txt");
-  for (const std::string fault : {"lose n1 -> n0 message 1", "double n0 -> n1 message 1",
+  for (const std::string fault : {"lose n1 -> n0 message 1", "double n0 -> n1 message 2",
                                   "hold n2 -> n0 message 2", "stall 300ms"}) {
     EXPECT_THAT(history, HasSubstr('"' + fault + '"'));
   }

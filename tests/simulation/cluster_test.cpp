@@ -412,6 +412,7 @@ TEST_F(ServiceTest, LwwKvNeverMergesItsReplicas) {
   for (int i = 0; i < 40; ++i) found += run("n1", "lww-kv", "read") == "7" ? 1 : 0;
   EXPECT_GT(found, 0);
   EXPECT_LT(found, 40);
+  for (int i = 0; i < 40; ++i) run("n0", "lww-kv", "write", 0, 7);  // to every replica
   EXPECT_EQ(run("n0", "lww-kv", "create", 9, 6), "false");
 }
 

@@ -21,7 +21,7 @@ constexpr std::size_t logged_max = 256;
 constexpr Duration logged_period = std::chrono::hours(1);
 
 boost::asio::ip::address plain_address(const Tcp::endpoint& endpoint) {
-  const boost::asio::ip::address ip = endpoint.address();
+  boost::asio::ip::address ip = endpoint.address();
   if (!ip.is_v6() || !ip.to_v6().is_v4_mapped()) return ip;
   return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
 }

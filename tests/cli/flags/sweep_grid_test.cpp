@@ -143,7 +143,7 @@ TEST(SweepGrid, ABadValueIsNamedWithItsFlag) {
   EXPECT_THAT(refusal({"--rate", "10,-1"}), HasSubstr("--rate"));
   EXPECT_THAT(refusal({"--rate", "10,,20"}), HasSubstr("--rate: a value is empty"));
   EXPECT_THAT(refusal({"--strategy", "tree,oak"}), HasSubstr("\"oak\" is not a strategy"));
-  EXPECT_THAT(refusal({"--flush-interval", "1,2"}), HasSubstr("--flush-interval"));
+  EXPECT_THAT(refusal({"--flush-interval", "1x,2"}), HasSubstr("--flush-interval"));
   EXPECT_THAT(refusal({"--rate", "1,2,...,1000", "--latency", "1,2,...,1000"}),
               HasSubstr("more than 100000 points"));
   EXPECT_THAT(refusal({"--seed", "1"}), HasSubstr("--seed"));

@@ -68,7 +68,7 @@ TEST(TestFlags, NodesThatAreNamedInSeveralWaysAreAllThere) {
   EXPECT_THAT(parsed({"-n", "a", "--nodes", "b,d"}).nodes, ElementsAre("b", "d", "a"));
   EXPECT_THAT(parsed({"--nodes", "a,b,d", "--node-count", "2"}).nodes, ElementsAre("n0", "n1"));
   EXPECT_THAT(parsed({"--node-count", "1", "-n", "a"}).nodes, ElementsAre("n0", "a"));
-  EXPECT_THAT(refusal({"--node-count", "1", "-n", "n0"}), HasSubstr("\"n0\" twice"));
+  EXPECT_THAT(refusal({"--node-count", "1", "-n", "n0"}), HasSubstr("\"n0\" is given twice"));
 }
 
 TEST(TestFlags, ListsMayHaveSpacesAroundTheirCommas) {

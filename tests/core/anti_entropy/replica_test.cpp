@@ -33,6 +33,7 @@ struct Site {
   }
   std::vector<std::string> accepted() const {
     std::vector<std::string> texts;
+    texts.reserve(effects.accepted.size());
     for (const Item& item : effects.accepted) texts.emplace_back(item.entry.value.bytes());
     return texts;
   }

@@ -40,12 +40,13 @@ std::string to_utf16(const std::string& ascii, bool big_endian) {
 }
 
 class ForeignHistory : public testing::Test {
- protected:
+ public:
   ForeignHistory()
       : path_(testing::TempDir() + "/foreign-" +
               testing::UnitTest::GetInstance()->current_test_info()->name()) {}
   ~ForeignHistory() override { std::filesystem::remove(path_); }
 
+ protected:
   Judgement judge(const std::string& text, const JudgeOptions& options = {}) {
     std::ofstream(path_, std::ios::binary) << text;
     return judge_history_file(path_, options);

@@ -231,7 +231,9 @@ TEST_F(JudgedText, SaysOfTransactionsAndLogsTooThatTooFewSucceeded) {
   const Judgement half =
       judge("txn-list-append", txns + "{:type :fail, :process 0, :value [[:r 1 nil]]}", total);
   EXPECT_EQ(validity_of(half.results), Validity::invalid);
-  EXPECT_EQ(half.words, "50 % of the operations succeeded; --availability requires all.\n");
+  EXPECT_EQ(half.words,
+            "50 % of the operations succeeded; --availability requires all.\n"
+            "No successful transaction has a read, so no value was compared.\n");
 
   const std::string none =
       "{:type :invoke, :process 0, :value [[:w 1 1]]}\n"

@@ -51,6 +51,8 @@ SimulationResult run(std::uint32_t nodes, Duration time_limit, const std::string
                      core::Budget budget = challenge_3d) {
   SimulationOptions options;
   options.strategy.rounds.budget = budget;
+  // After a long partition a root notices the heal within 10 s, and then the trees merge.
+  if (time_limit > seconds(300)) options.expectations.silence = seconds(15);
   TestOptions& test = options.test;
   test.nodes = numbered_nodes(nodes);
   test.concurrency = nodes;

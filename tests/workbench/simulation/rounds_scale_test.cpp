@@ -11,6 +11,7 @@
 
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/core/strategies/rounds/planner.h"
+#include "bruit/core/timing.h"
 #include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/simulation/simulation.h"
@@ -124,7 +125,9 @@ void check(const Scale& scale, Duration time_limit) {
   ASSERT_EQ(plan.mode, core::Plan::Mode::rounds);
   // The margin of the plan is for timers: a gather arrives a little before the cut.
   const Duration planned = plan.period + 2 * static_cast<std::int64_t>(layout.depth()) * latency;
-  EXPECT_LE(result.propagation->back(), planned + milliseconds(10));
+  // Until the RTT is confirmed, each level of the tree adds a 64th of it.
+  const Duration early = core::timing::early_arrival + 2 * latency / 64;
+  EXPECT_LE(result.propagation->back(), planned + std::int64_t{layout.depth()} * early);
   EXPECT_LE(result.propagation->back(), budget.worst);
 
   const std::uint64_t others = scale.nodes - 1;

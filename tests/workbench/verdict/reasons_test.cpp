@@ -260,10 +260,14 @@ TEST(Reasons, ACounterIsToldAlikeFromAFile) {
 
 TEST(Reasons, AKeyWhoseSearchGaveUpIsNotCalledWrong) {
   HistoryBuilder builder;
-  for (std::int64_t process = 0; process < 300; ++process) {
-    builder.append(OpType::invoke, {process}, "write", parse_edn("[0 1]"));
-    builder.append(OpType::info, {process}, "write", parse_edn("[0 1]"));
+  // Neither search can try all orders of these writes, and the read fits none of them.
+  for (const OpType type : {OpType::invoke, OpType::ok}) {
+    for (std::int64_t process = 0; process < 300; ++process) {
+      builder.append(type, {process}, "write", parse_edn("[0 " + std::to_string(process) + "]"));
+    }
   }
+  builder.append(OpType::invoke, {0}, "read", parse_edn("[0 nil]"));
+  builder.append(OpType::ok, {0}, "read", parse_edn("[0 -1]"));
   EXPECT_THAT(reasons(Workload::lin_kv, builder),
               ElementsAre("It is unknown whether the key is linearizable. The search reached its "
                           "limit: more than 256 operations are open at once."));

@@ -41,11 +41,11 @@ Versions Store::versions(bool writes_checkpoints) const {
   return versions;
 }
 
-bool Store::add(Item item) {
+bool Store::add(const Item& item) {
   const std::uint64_t count = count_of(item.entry.origin);
   if (item.entry.sequence < count) return false;
   if (item.entry.sequence == count) {
-    accept(slot_of(item.entry.origin), std::move(item));
+    accept(slot_of(item.entry.origin), item);
   } else if (early_bytes_ < timing::early_bytes_max || item.source == Item::Source::journal) {
     BRUIT_MARK("rounds.S1.buffers-an-early-entry");
     if (early_.try_emplace({item.entry.origin, item.entry.sequence}, item).second) {

@@ -42,7 +42,7 @@ class Store {
       : self_(self), retention_(retention), effects_(effects) {}
 
   // Accepts, buffers or ignores the entry. Returns false if the vector counts it already.
-  bool add(Item item);
+  bool add(const Item& item);
   void skip(const Skip& skip, Time now);
   // Adds to `reply` what `theirs` lacks, sharing `bytes_max` evenly among the origins.
   void fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max, Time now) const;

@@ -51,9 +51,11 @@ std::strong_ordering compare_numbers(const Edn::Data& a, const Edn::Data& b) {
 
 std::strong_ordering compare_sequences(std::span<const Edn> a, std::span<const Edn> b) {
   // LLVM's library has std::lexicographical_compare_three_way since version 17.
-  const auto [in_a, in_b] = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
-  if (in_a == a.end() || in_b == b.end()) return a.size() <=> b.size();
-  return *in_a <=> *in_b;
+  // Each pair is compared once: twice would double the work at every level of nesting.
+  for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
+    if (const auto order = a[i] <=> b[i]; order != 0) return order;
+  }
+  return a.size() <=> b.size();
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ namespace {
 class OperationSurvey final : public OpReader {
  public:
   OperationSurvey(std::istream& in, std::string_view file)
-      : OpReader(in, file, Form::sparse, txn_history_entries_max) {
+      : OpReader(in, file, Form::survey, txn_history_entries_max) {
     read_all();
   }
 

@@ -286,7 +286,7 @@ TEST_P(TxnTruthSlow, WhatIsFoundInvalidHasNoOrder) {
 }
 
 // Every cycle that there is, is found by the complete search; the verdict is the same.
-TEST_P(TxnTruthSlow, TheCompleteSearchComesToTheSameVerdicts) {
+TEST_P(TxnTruthSlow, TheCompleteSearchAddsOnlyTrueAnomalies) {
   const Values values = GetParam();
   std::mt19937_64 random(77);
   for (int i = 0; i < histories / 10; ++i) {
@@ -298,7 +298,12 @@ TEST_P(TxnTruthSlow, TheCompleteSearchComesToTheSameVerdicts) {
                                      ? check_list_append(as_checked, models, CycleSearch::complete)
                                      : check_rw_register(as_checked, models, CycleSearch::complete);
       const TxnResult original = check(as_checked, question.model);
-      ASSERT_EQ(to_edn(complete.validity), to_edn(original.validity)) << to_text(history);
+      if (complete.validity != original.validity) {
+        // Real time also orders the values of registers, which reveals further anomalies.
+        ASSERT_TRUE(values == Values::registers && complete.validity == Validity::invalid)
+            << to_text(history);
+        ASSERT_NE(question.truth(history), std::optional(true)) << to_text(history);
+      }
       ASSERT_TRUE(complete.findings.limits.empty()) << to_text(history);
     }
   }

@@ -73,10 +73,7 @@ void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
   const bool is_round = is_idle || state.collect_at <= now;
   if (!is_round && state.flush_at > now && !is_full() && !has_to_report && !at_once) return;
   if (!has_news()) {
-    if (is_round && !is_idle) {
-      state.rounds_left -= state.rounds_left > 0 ? 1 : 0;
-      state.collect_at = state.rounds_left > 0 ? state.collect_at + state.period : timing::never;
-    }
+    if (is_round && !is_idle) skip_round();
     state.flush_at = state.collect_at;
     return;
   }
@@ -94,6 +91,11 @@ void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
   const auto in_flight = 2 * state.hop.late / std::max(state.period, timing::period_min);
   state.rounds_left = static_cast<std::uint32_t>(2 + std::min<std::int64_t>(in_flight, 1000));
   scatter({state.collect_at - now, state.period, state.rounds_left}, now, outbox);
+}
+
+void Hub::skip_round() {
+  state.rounds_left -= state.rounds_left > 0 ? 1 : 0;
+  state.collect_at = state.rounds_left > 0 ? state.collect_at + state.period : timing::never;
 }
 
 void Hub::account_for_median(Time now) {

@@ -51,6 +51,7 @@ class Hub {
   bool is_full() const { return state.fresh.bytes() >= options_.message_size_max; }
 
  private:
+  void skip_round();
   void account_for_median(Time now);
   void expect_ack(Peer& peer, Time now);
 

@@ -228,22 +228,31 @@ void Peers::probe_next_candidates() {
   });
 }
 
-void Peers::update_search(Time now) {
+// A node suspects a peer only while it probes it, so that no suspicion goes stale.
+std::vector<NodeId> Peers::review_suspicions() {
   const bool has_hub = !is_root() && at(hub()).reply_due == timing::never && requests_.empty();
   std::vector<NodeId> targets;
-  state.bridge.reset();
   state.has_followers = false;
   for (auto& [node, peer] : state.peers) {
-    // A node suspects a peer only while it probes it, so that no suspicion goes stale.
     const bool is_wanted = is_root() || peer.follows || has(state.skipped, node);
     if (!members_.contains(node) || (has_hub && !is_wanted)) peer.is_suspected = false;
     if (peer.is_suspected && is_wanted) targets.push_back(node);
     state.has_followers = state.has_followers || peer.is_served();
-    const bool may_bridge = node != hub() && (is_root() || has(state.unreachable, node));
-    if (may_bridge && !peer.is_suspected && peer.hub && has(state.skipped, *peer.hub)) {
-      state.bridge = state.bridge.value_or(node);
-    }
   }
+  return targets;
+}
+
+std::optional<NodeId> Peers::find_bridge() const {
+  for (const auto& [node, peer] : state.peers) {
+    const bool may_bridge = node != hub() && (is_root() || has(state.unreachable, node));
+    if (may_bridge && !peer.is_suspected && peer.hub && has(state.skipped, *peer.hub)) return node;
+  }
+  return std::nullopt;
+}
+
+void Peers::update_search(Time now) {
+  std::vector<NodeId> targets = review_suspicions();
+  state.bridge = find_bridge();
   if (is_root()) {
     state.unreachable = state.bridge ? std::vector<NodeId>() : targets;
   } else {

@@ -97,6 +97,8 @@ class Peers {
   void suspect(NodeId node, Peer& peer);
   void choose_hub();
   void probe_next_candidates();
+  std::vector<NodeId> review_suspicions();
+  std::optional<NodeId> find_bridge() const;
   void update_search(Time now);
   void search(Time now);
 

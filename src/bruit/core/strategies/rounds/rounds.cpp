@@ -281,7 +281,8 @@ void Rounds::send_exchanges(Time now, Outbox& outbox) {
 void Rounds::watch_lateness(Route route, NodeId from, Time now) {
   const Peer& peer = peers_.at(from);
   const std::int64_t hops = route == Route::scatter ? 2 * peers_.layout().depth() : 1;
-  const Duration transit = (hops - 2) * peer.round_trip.one_way() + peer.sample;
+  const Duration transit =
+      std::max((hops - 2) * peer.round_trip.one_way() + peer.sample, Duration::zero());
   for (const Item& item : effects_.accepted) note_age(now - item.born + transit, now);
 }
 

@@ -65,7 +65,7 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
   expect(fields.type.has_value(), ":type to be :invoke, :ok, :fail or :info");
   expect(fields.process.has_value(), ":process to be a number or a name");
   if (form_ == Form::whole) expect(!fields.f.empty(), ":f to be a keyword");
-  if (fields.process == Process::nemesis()) return;
+  if (form_ == Form::survey || fields.process == Process::nemesis()) return;
   // Jepsen omits :value where it carries no information: a read has none until it succeeds, and an
   // operation that failed or timed out keeps the value of its invocation.
   const bool has_no_argument = fields.f == "read" || fields.f == "generate" || fields.f == "crash";
@@ -134,7 +134,7 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
     return std::nullopt;
   }
   if (open == open_.end()) {
-    if (form_ == Form::sparse) return std::nullopt;
+    if (form_ != Form::whole) return std::nullopt;
     text_.fail(begin,
                fmt::format("process {} completes a :{} that it did not invoke", process, entry.f));
   }

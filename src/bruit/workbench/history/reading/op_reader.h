@@ -34,6 +34,7 @@ class OpReader {
   enum class Form : std::uint8_t {
     whole,   // :f, and no completion is without its invocation
     sparse,  // :value
+    survey,  // nothing more: the reader of the workload checks the rest
   };
 
   // What an operation says of itself, in whatever order. Nothing for what it does not say.
