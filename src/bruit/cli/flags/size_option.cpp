@@ -20,7 +20,7 @@ std::size_t parse_size(std::string_view text) {
                                                                       {"kib", 1 << 10},
                                                                       {"mib", 1 << 20},
                                                                       {"gib", 1 << 30}}};
-  constexpr auto bytes_max = static_cast<double>(std::numeric_limits<std::size_t>::max() / 4);
+  constexpr auto bytes_max = static_cast<double>(std::numeric_limits<std::size_t>::max()) / 4;
   text = workbench::trim(text);
   const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789."));
   const std::string unit = workbench::ascii_lower(workbench::trim(text.substr(digits.size())));
