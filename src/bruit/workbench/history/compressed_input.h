@@ -20,7 +20,7 @@ inline constexpr std::uint64_t results_size_max = std::uint64_t{256} << 20U;
 inline constexpr std::size_t entry_size_max = std::size_t{128} << 20U;
 // Entries (invocations and completions) of a history. Transactions are stored more compactly.
 inline constexpr std::uint64_t history_entries_max = 4'000'000;
-inline constexpr std::uint64_t txn_history_entries_max = 32'000'000;
+inline constexpr std::uint64_t txn_history_entries_max = 16'000'000;
 
 // A file that cannot be opened, or that ends or is damaged within its compressed data. what() says
 // why, without the file's name.
