@@ -17,7 +17,7 @@
 // Maelstrom. The services lin-kv, seq-kv, lww-kv and lin-tso are there. The same options and calls
 // give the same run, to the bit, on every machine (see fingerprint()).
 //
-// What would silence a node in Maelstrom, a message to somebody who does not exist, throws
+// What would silence a node in Maelstrom, a message to an unknown destination, throws
 // std::logic_error here, from whatever call runs the simulation.
 #pragma once
 
@@ -95,7 +95,7 @@ class Simulation {
   // --- Faults ---
 
   // Nodes in different groups do not reach each other from now on, messages on their way included.
-  // A node or service in no group reaches everybody.
+  // A node or service in no group reaches every other one.
   void partition(const std::vector<std::vector<std::string>>& groups);
   // No message from `from` reaches `to` from now on.
   void cut(const std::string& from, const std::string& to);

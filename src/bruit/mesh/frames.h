@@ -35,7 +35,7 @@ class FrameReader {
  public:
   // The caller appends to this buffer, which ends the views that next() returned.
   std::string& input();
-  // Returns the next complete frame. Returns nothing for good once is_oversized().
+  // Returns the next complete frame. After is_oversized() it always returns nothing.
   std::optional<std::string_view> next();
   bool is_oversized() const { return is_oversized_; }
   bool has_partial_frame() const { return taken_ < buffer_.size(); }
