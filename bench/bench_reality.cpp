@@ -5,7 +5,7 @@
 //
 // A real run takes 30 seconds, so all of them take 25 minutes divided by N (1). Both sides get the
 // same seed, and so the same load and the same partitions, and simulated nodes start as long after
-// each other as the processes did (docs/simulator.md says why that matters). Beside that stands the
+// each other as the processes did, which sets the phases of their timers. Beside that stands the
 // mean of 50 seeds in virtual time. The figures agree if messages per operation differ by at most
 // 3 %, and latencies by at most 5 % or 10 ms. Where chance decides much (few values, timers that
 // are out of step by less than a pipe takes), a real run that is not that close but between the

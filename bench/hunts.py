@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What `bruit hunt` finds, and how fast: the tables of docs/hunt.md.
+"""What `bruit hunt` finds, and how fast: see docs/benchmarks.md.
 
     bench/hunts.py BIN                     wrong nodes; each is hunted --tries times, and tested --tests times for 20 s
     bench/hunts.py BIN --right 10min       right nodes, hunted so long: whatever is found there is a false alarm

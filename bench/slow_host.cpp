@@ -3,7 +3,7 @@
 //
 //     slow_host [SEEDS]
 //
-// Prints the mean over SEEDS (20) runs. docs/compatibility.md discusses the figures.
+// Prints the mean over SEEDS (20) runs. See docs/benchmarks.md.
 #include <fmt/format.h>
 
 #include <algorithm>

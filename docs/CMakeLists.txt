@@ -13,7 +13,7 @@ add_custom_target(frontier
   VERBATIM USES_TERMINAL)
 
 # cmake --build build/release --target batch-timeout does the same for docs/batch-timeout.svg: how stable
-# latency grows with the flush interval of batched-tree, with the lines that fit. docs/sweep.md explains.
+# latency grows with the flush interval of batched-tree, with the lines that fit. docs/benchmarks.md explains.
 add_custom_target(batch-timeout
   COMMAND bruit sweep --challenge 3e --strategy batched-tree --flush-interval 50ms,100ms,...,1s
           --start-spread 0s,5s --seeds 0..99 --fit flush-interval

@@ -1,4 +1,4 @@
-// All that tests of nodes need: a cluster to drive by hand, and whole runs. docs/node-library.md is
+// Everything that tests of nodes need: a scripted cluster, and whole runs. docs/testing-nodes.md is
 // the guide.
 #pragma once
 

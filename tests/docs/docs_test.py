@@ -1,6 +1,6 @@
 """Runs the commands that the README and the pages of docs/ show, and compares what they print. Follows their links too,
 looks for the functions that they name behind a link to a source, [clients.cpp](...) `Clients::start()`, and at their tables.
-docs/simulator.md must have every fault that the program knows, and docs/protocol.md every rule of `rounds`.
+docs/faults.md must have every fault that the program knows, and docs/protocol.md every rule of `rounds`.
 
     docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE...]
 
@@ -207,7 +207,7 @@ class Tester:
             self.fail(page, line, f"prints something else: {command}\n{difference}")
         return None
 
-    def faults(self, page="docs/simulator.md"):
+    def faults(self, page="docs/faults.md"):
         """The program lists its faults when it is asked for one that does not exist."""
         said = subprocess.run(["bruit", "sim", "--faults", "?"], env=self.environment, capture_output=True, text=True, check=False).stderr
         names = re.findall(r"[a-z-]+(?==|,| or|$)", said.partition("expected ")[2].splitlines()[0])

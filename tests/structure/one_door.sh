@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # One door: nothing below SOURCE_FOLDER parses JSON but maelstrom/json.cpp, since Boost's own way from text
-# to value changes numbers (docs/decisions/0011-one-door-for-json.md).
+# to value changes numbers (docs/decisions/0011-exact-numbers-in-json.md).
 #
 #   one_door.sh SOURCE_FOLDER
 set -euo pipefail

@@ -15,7 +15,7 @@
 // what happened. hunt() looks for a small test that fails, and explore() searches small clusters
 // exhaustively.
 //
-// Load, faults and checkers are those of `bruit test` and `bruit sim`; docs/node-library.md shows
+// Load, faults and checkers are those of `bruit test` and `bruit sim`; docs/testing-nodes.md shows
 // all of it on an example. What a test does by hand is in cluster.h.
 #pragma once
 
@@ -134,7 +134,7 @@ struct Simulation {
   FaultOptions faults{};
   Duration fault_interval = std::chrono::seconds(10);  // between faults of a kind, on average
   // If set, exactly this happens instead, and if it lists operations there is no random load:
-  // "0s kill n1", a line each (docs/simulator.md).
+  // "0s kill n1", a line each (docs/faults.md).
   std::string schedule{};
   // Of the operations that the seed draws only these, if there are any, counted from 1. Ascending.
   std::vector<std::uint32_t> only_operations{};

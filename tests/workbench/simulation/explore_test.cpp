@@ -73,7 +73,7 @@ std::vector<std::string> all_patterns(const ExploreOptions& options) {
 // --- How many there are ---
 
 // A flood of one value between two nodes has two messages, and five moments: two starts, the
-// client's operation, two arrivals. docs/explorer.md counts this by hand.
+// client's operation, two arrivals.
 TEST(PatternCount, OfATinyClusterIsAsByHand) {
   ExploreOptions options = cluster(core::StrategyKind::flood, 2, 1);
   const auto count = [&](DeviationKind kind) {

@@ -1,4 +1,4 @@
-// How the latency of batched-tree grows with its interval: what docs/sweep.md says of the
+// How the latency of batched-tree grows with its interval: what docs/benchmarks.md says of the
 // tutorial's line, with fewer seeds.
 #include <gtest/gtest.h>
 
