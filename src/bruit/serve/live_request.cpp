@@ -77,8 +77,8 @@ class Reader {
   bool has(std::string_view name) const { return members_.contains(name); }
   void refuse_others() const {
     for (const auto& member : members_) {
-      if (!asked_.contains(std::string(member.key()))) {
-        throw LiveRequestError(fmt::format("\"{}\" is not a known field", member.key()));
+      if (const std::string key(member.key()); !asked_.contains(key)) {
+        throw LiveRequestError(fmt::format("\"{}\" is not a known field", key));
       }
     }
   }
