@@ -256,8 +256,12 @@ look_for_tools() {
 
 # --- configure and build ----------------------------------------------------------------------------
 
-# parallel_jobs: one for each core, fewer where memory is short.
+# parallel_jobs: CMAKE_BUILD_PARALLEL_LEVEL if it is set. Otherwise one for each core, fewer where memory is short.
 parallel_jobs() {
+  if [[ ${CMAKE_BUILD_PARALLEL_LEVEL:-} =~ ^[1-9][0-9]*$ ]]; then
+    printf '%d\n' "$CMAKE_BUILD_PARALLEL_LEVEL"
+    return
+  fi
   local cores memory_kib jobs
   cores=$(getconf _NPROCESSORS_ONLN 2> /dev/null || echo 1)
   command -v nproc > /dev/null && cores=$(nproc)
