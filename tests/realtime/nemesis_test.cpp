@@ -76,8 +76,10 @@ TEST(Nemesis, ANodeIsNotSilentForWhatItWasAskedBeforeItWasKilled) {
 }
 
 TEST(Nemesis, AFrozenNodeAnswersWhenItThaws) {
-  const ScheduledRun run("500ms pause n1\n1200ms resume n1\n",
-                         {"-w", "lin-kv", "--bin", program("kv-node"), "--latency", "200"});
+  // A valid run needs a successful cas. The default six clients try so few that all can fail.
+  const ScheduledRun run(
+      "500ms pause n1\n1200ms resume n1\n",
+      {"-w", "lin-kv", "--bin", program("kv-node"), "--latency", "200", "--concurrency", "10n"});
   EXPECT_EQ(run.finished.code, 0) << run.finished.err;
   // Clients wait two seconds: none gives up.
   EXPECT_EQ(count(run.command.file("history.txt"), ":net-timeout"), 0U);
