@@ -8,6 +8,7 @@
 // million times. To hand a value to another thread, build a new one from bytes().
 #pragma once
 
+#include <atomic>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -35,10 +36,14 @@ class Value {
   std::string_view bytes() const noexcept {
     return {reinterpret_cast<const char*>(block_ + 1), block_->size};
   }
-  std::uint64_t hash() const noexcept { return block_->hash; }
+  // The first call for these bytes is linear in their size.
+  std::uint64_t hash() const noexcept {
+    const std::uint64_t known = block_->hash.load(std::memory_order_relaxed);
+    return known != 0 ? known : compute_hash();
+  }
 
   friend bool operator==(const Value& a, const Value& b) noexcept {
-    return a.block_ == b.block_ || (a.block_->hash == b.block_->hash && a.bytes() == b.bytes());
+    return a.block_ == b.block_ || a.bytes() == b.bytes();
   }
   // By bytes, so that an order never depends on an address.
   friend std::strong_ordering operator<=>(const Value& a, const Value& b) noexcept {
@@ -47,11 +52,12 @@ class Value {
 
  private:
   struct Block {
-    std::uint64_t hash;  // FNV-1a of the bytes, which follow the block
+    std::atomic<std::uint64_t> hash;  // FNV-1a of the bytes, which follow the block; or zero
     std::uint32_t references;
     std::uint32_t size;
   };
   static void destroy(Block* block) noexcept;
+  std::uint64_t compute_hash() const noexcept;
 
   friend class ValueSet;
   Value() noexcept : block_(nullptr) {}  // an empty slot of a ValueSet
