@@ -96,10 +96,25 @@ void JournalQueue::failed(Time now) {
   own_.clear();
   move_to_end(learned_, again);
   learned_ = std::move(again);
+  if (writing_->checkpoint) discard_dropped(*writing_->checkpoint);
   gaps_.insert(gaps_.begin(), writing_->gaps.begin(), writing_->gaps.end());
   if (!learned_.empty() || writing_->checkpoint) request_write(now);
   writing_.reset();
   retry_at_ = now + retry_after;
+}
+
+// Without this, a node whose disk is full would keep every entry that it receives.
+void JournalQueue::discard_dropped(const Checkpoint& checkpoint) {
+  const std::vector<Time> born = std::exchange(born_, {});
+  std::size_t index = 0;
+  for (Entry& entry : std::exchange(learned_, {})) {
+    const Time at = born[index++];
+    const auto& logs = checkpoint.logs;
+    const auto log = std::ranges::lower_bound(logs, entry.origin, {}, &Checkpoint::Log::origin);
+    if (log != logs.end() && log->origin == entry.origin && entry.sequence < log->first) continue;
+    learned_.push_back(std::move(entry));
+    born_.push_back(at);
+  }
 }
 
 std::size_t JournalQueue::size() const {

@@ -11,7 +11,8 @@
 // J2  A value of a client is written at once. What came from peers goes with it, or by itself after
 //     a while: its origin has it on disk.
 // J3  If a write fails, all values of clients that wait are given up: what follows one that is
-//     missing cannot be numbered. What came from peers stays, and is tried again.
+//     missing cannot be numbered. What came from peers stays while the log retains it, and is
+//     tried again.
 // J4  After a failure clients are refused for a moment, so that a full disk is not asked again for
 //     each of them.
 // J5  Gaps and a due checkpoint wait like learned entries. Learned entries are written at once when
@@ -81,6 +82,7 @@ class JournalQueue {
  private:
   bool is_due(Time now) const;
   Batch& start_batch();
+  void discard_dropped(const Checkpoint& checkpoint);
 
   std::vector<Entry> own_;
   std::vector<Entry> learned_;
