@@ -90,7 +90,7 @@ class Driver {
 
   std::shared_ptr<Reader> subscribe(ReaderSetup setup, Cursor cursor) {
     return call([&](Engine& engine) {
-      setup.place = engine.feed().open(cursor, false);
+      setup.place = engine.feed().open(setup.topic, cursor, false);
       std::shared_ptr<Reader> reader = own_context_
                                            ? start_thread_reader(std::move(setup))
                                            : std::make_shared<InlineReader>(std::move(setup));
@@ -229,7 +229,7 @@ Cursor Mesh::read(std::string_view topic, const ReadOptions& options, const OnVa
   return driver_->call([&](Engine& engine) {
     const detail::TopicFeed& feed = engine.feed();
     if (options.limit == 0 && options.after != Cursor::now()) return options.after;
-    auto place = feed.open(options.after, options.skip_history);
+    auto place = feed.open(topic, options.after, options.skip_history);
     for (std::size_t left = options.limit; left > 0 && feed.next(topic, place, on_value, on_gap);) {
       --left;
     }

@@ -24,8 +24,9 @@
 namespace bruit::mesh {
 
 // A place in one member's sequence of values and gaps. The cursors that a member hands out rise
-// strictly, across all topics, and stay valid across restarts. A cursor that is too old, from
-// another member, or from an earlier run without a data directory yields a gap first.
+// strictly, across all topics, and stay valid across restarts. A cursor yields a gap first if the
+// member has dropped later values of the reader's topic, or if it is from another member or from an
+// earlier run without a data directory.
 struct Cursor {
   std::uint64_t run = 0;
   std::uint64_t position = 0;
@@ -129,7 +130,8 @@ class Mesh {
   Mesh(Mesh&&) noexcept = default;
   Mesh& operator=(Mesh&&) = delete;
   // Writes the journal, completes every pending call, and closes the connections. The member stays
-  // in the roster: use leave() first if it will not return.
+  // in the roster: use leave() first if it will not return, or its latest values may be lost. A
+  // member without a data directory never returns.
   ~Mesh();
 
   // Publishes a value and waits until it is durable, or without a data directory until it is
@@ -152,9 +154,10 @@ class Mesh {
   Subscription subscribe(std::string_view topic, Cursor cursor, OnValue on_value, OnGap on_gap);
 
   // Passes what the member holds of `topic` to the callbacks, without copying, and returns the
-  // cursor to continue from. That cursor also moves past other topics, so it expires later than
-  // that of the last value. The callbacks run on the member's thread before the call returns, and
-  // must not call the Mesh. The cost does not depend on other topics.
+  // cursor to continue from. That cursor also moves past other topics, so unlike that of the last
+  // value it does not become older than the log, which after a restart yields a gap. The callbacks
+  // run on the member's thread before the call returns, and must not call the Mesh. The cost does
+  // not depend on other topics.
   Cursor read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
               const OnGap& on_gap) const;
   // The number of retained values of `topic`.

@@ -1,6 +1,7 @@
 #include "bruit/mesh/topic_feed.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 
 namespace bruit::mesh::detail {
@@ -17,7 +18,10 @@ std::pair<std::string_view, std::string_view> split_topic(std::string_view bytes
   return {topic, bytes.substr(1 + topic.size())};
 }
 
-TopicFeed::TopicFeed(core::Feed feed) : feed_(std::move(feed)) { index_new_items(); }
+TopicFeed::TopicFeed(core::Feed feed)
+    : feed_(std::move(feed)), runs_(feed_.runs()), drops_(feed_.first() - 1) {
+  index_new_items();
+}
 
 void TopicFeed::append(const core::Outbox& outbox, core::Time now) {
   feed_.append(outbox, now);
@@ -47,15 +51,25 @@ core::Time TopicFeed::trim(core::Time now) {
   const core::Time next = feed_.trim(now);
   while (topic_of_.size() > feed_.end() - feed_.first()) {
     Topics::value_type* topic = topic_of_.pop();
-    (topic == nullptr ? gaps_ : topic->second).pop();
-    if (topic != nullptr && topic->second.empty()) topics_.erase(topics_.find(topic->first));
+    if (topic == nullptr) {
+      drops_.add_for_any_topic(gaps_.pop());
+      continue;
+    }
+    drops_.add(topic->first, topic->second.pop());
+    if (topic->second.empty()) topics_.erase(topics_.find(topic->first));
   }
   return next;
 }
 
-TopicFeed::Place TopicFeed::open(Cursor cursor, bool skips_history) const {
+TopicFeed::Place TopicFeed::open(std::string_view topic, Cursor cursor, bool skips_history) const {
+  if (topic != all_topics) drops_.latest(topic);  // from now on the record of the topic is exact
   if (cursor == Cursor::now()) return feed_.open_from_now();
   Place place = feed_.open({cursor.run, cursor.position});
+  const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &core::Feed::Run::number);
+  if (place.has_missed && run != runs_.end() && run->number == cursor.run) {
+    // The feed never forgets its current run, so this one has a successor.
+    place = {.position = std::min(cursor.position, std::next(run)->first - 1) + 1};
+  }
   place.skips_history = skips_history;
   return place;
 }
@@ -94,13 +108,22 @@ std::uint64_t TopicFeed::next_position(std::string_view topic, std::uint64_t pos
   return found == topics_.end() ? gap : std::min(gap, first_from(found->second, position));
 }
 
+// Moves `place` to a retained position, and reports a gap if that skips anything of `topic`.
+bool TopicFeed::report_missed(std::string_view topic, Place& place, const OnGap& on_gap) const {
+  const Place before = place;
+  const auto missed = feed_.take_missed(place);
+  if (!missed) return false;
+  if (!before.has_missed && topic != all_topics && drops_.latest(topic) < before.position) {
+    return false;
+  }
+  const auto reason = before.has_missed ? GapReason::cursor_unknown : GapReason::cursor_expired;
+  if (on_gap) on_gap({{missed->run, missed->position}, reason});
+  return true;
+}
+
 bool TopicFeed::next(std::string_view topic, Place& place, const OnValue& on_value,
                      const OnGap& on_gap) const {
-  const GapReason reason = place.has_missed ? GapReason::cursor_unknown : GapReason::cursor_expired;
-  if (const auto missed = feed_.take_missed(place)) {
-    if (on_gap) on_gap({{missed->run, missed->position}, reason});
-    return true;
-  }
+  if (report_missed(topic, place, on_gap)) return true;
   const core::Feed::Item* item = nullptr;
   do {
     place.position = next_position(topic, place.position);

@@ -10,9 +10,11 @@
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "bruit/core/feed/feed.h"
 #include "bruit/core/fifo.h"
+#include "bruit/mesh/drop_record.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::mesh::detail {
@@ -34,7 +36,7 @@ class TopicFeed {
   // Returns when an item expires next.
   core::Time trim(core::Time now);
 
-  Place open(Cursor cursor, bool skips_history) const;
+  Place open(std::string_view topic, Cursor cursor, bool skips_history) const;
   // Passes the next value of `topic` or the next gap to its callback, if that is not empty. Returns
   // false if there is none; `place` is then at the end. Logarithmic in the size of the topic.
   bool next(std::string_view topic, Place& place, const OnValue& on_value,
@@ -46,20 +48,17 @@ class TopicFeed {
   const core::Feed& feed() const { return feed_; }
 
  private:
-  struct TextHash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const {
-      return std::hash<std::string_view>{}(text);
-    }
-  };
   using Positions = core::Fifo<std::uint64_t>;
   using Topics = std::unordered_map<std::string, Positions, TextHash, std::equal_to<>>;
 
   void index_new_items();
+  bool report_missed(std::string_view topic, Place& place, const OnGap& on_gap) const;
   std::uint64_t first_from(const Positions& positions, std::uint64_t position) const;
   std::uint64_t next_position(std::string_view topic, std::uint64_t position) const;
 
   core::Feed feed_;
+  std::vector<core::Feed::Run> runs_;  // also those that the feed has forgotten since the start
+  mutable DropRecord drops_;           // reading makes it more exact
   Topics topics_;
   Positions gaps_;
   core::Fifo<Topics::value_type*> topic_of_;  // of each item of the feed; null for a gap
