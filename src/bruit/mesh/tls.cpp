@@ -60,11 +60,12 @@ TlsSession::TlsSession(const TlsContext& context, Role role)
     : context_(context), ssl_(SSL_new(context.native()), SSL_free) {
   SSL* ssl = ssl_.get();
   if (ssl == nullptr) throw std::bad_alloc();
-  SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
-  if (SSL_get_rbio(ssl) == nullptr || SSL_get_wbio(ssl) == nullptr ||
-      SSL_set_ex_data(ssl, 0, this) != 1) {
-    throw std::bad_alloc();
-  }
+  BIO* bio = BIO_new(bio_method());
+  if (bio == nullptr) throw std::bad_alloc();
+  BIO_set_data(bio, this);
+  BIO_set_init(bio, 1);
+  SSL_set_bio(ssl, bio, bio);
+  if (SSL_set_ex_data(ssl, 0, this) != 1) throw std::bad_alloc();
   if (role == Role::server) {
     SSL_set_psk_find_session_callback(ssl, find_key);
     SSL_set_accept_state(ssl);
@@ -73,6 +74,35 @@ TlsSession::TlsSession(const TlsContext& context, Role role)
     SSL_set_verify(ssl, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 0; });
     SSL_set_connect_state(ssl);
   }
+}
+
+// OpenSSL's memory BIO would copy and clear every byte once more.
+const BIO_METHOD* TlsSession::bio_method() {
+  static const BIO_METHOD* const shared = [] {
+    BIO_METHOD* method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "bruit session");
+    if (method == nullptr) throw std::bad_alloc();
+    BIO_meth_set_read_ex(method, read_input);
+    BIO_meth_set_write_ex(method, write_output);
+    BIO_meth_set_ctrl(
+        method, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
+    return method;
+  }();
+  return shared;
+}
+
+int TlsSession::read_input(BIO* bio, char* bytes, std::size_t size, std::size_t* count) {
+  std::string_view& input = static_cast<TlsSession*>(BIO_get_data(bio))->input_;
+  BIO_clear_retry_flags(bio);
+  if (input.empty()) BIO_set_retry_read(bio);
+  *count = input.copy(bytes, size);
+  input.remove_prefix(*count);
+  return *count > 0 ? 1 : 0;
+}
+
+int TlsSession::write_output(BIO* bio, const char* bytes, std::size_t size, std::size_t* count) {
+  static_cast<TlsSession*>(BIO_get_data(bio))->output_.append(bytes, size);
+  *count = size;
+  return 1;
 }
 
 int TlsSession::use_key(SSL* ssl, const EVP_MD* /*digest*/, const unsigned char** identity,
@@ -102,6 +132,7 @@ int TlsSession::find_key(SSL* ssl, const unsigned char* identity, std::size_t si
 
 // Returns whether the call that returned `result` only needs more input.
 bool TlsSession::is_waiting(int result) {
+  input_ = {};
   if (SSL_get_error(ssl_.get(), result) == SSL_ERROR_WANT_READ) return true;
   const char* reason = ERR_reason_error_string(ERR_peek_error());
   error_ = reason != nullptr ? reason : "the peer ended the session";
@@ -112,20 +143,19 @@ bool TlsSession::is_waiting(int result) {
 bool TlsSession::receive(std::string_view bytes, std::string& plain) {
   SSL* ssl = ssl_.get();
   ERR_clear_error();
-  std::size_t size = 0;
-  if (!bytes.empty() && BIO_write_ex(SSL_get_rbio(ssl), bytes.data(), bytes.size(), &size) != 1) {
-    return false;
-  }
+  input_ = bytes;
   if (!is_established_) {
     const int result = SSL_do_handshake(ssl);
     if (result != 1) return is_waiting(result);
     is_established_ = key_.has_value() && SSL_session_reused(ssl) == 1;
     if (!is_established_) {
+      input_ = {};
       error_ = "the handshake did not use the key";
       return false;
     }
   }
   std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> record;
+  std::size_t size = 0;
   while (SSL_read_ex(ssl, record.data(), record.size(), &size) == 1)
     plain.append(record.data(), size);
   return is_waiting(0);
@@ -138,12 +168,9 @@ bool TlsSession::send(std::string_view plain) {
 }
 
 void TlsSession::take_output(std::string& bytes) {
-  BIO* output = SSL_get_wbio(ssl_.get());
-  const std::size_t pending = BIO_ctrl_pending(output);
-  if (pending == 0) return;
-  bytes.resize(bytes.size() + pending);
-  std::size_t size = 0;
-  BIO_read_ex(output, bytes.data() + bytes.size() - pending, pending, &size);
+  if (bytes.empty()) return bytes.swap(output_);
+  bytes += output_;
+  output_.clear();
 }
 
 }  // namespace bruit::mesh::detail

@@ -56,10 +56,15 @@ class TlsSession {
                      std::size_t* size, SSL_SESSION** session);
   static int find_key(SSL* ssl, const unsigned char* identity, std::size_t size,
                       SSL_SESSION** session);
+  static const BIO_METHOD* bio_method();
+  static int read_input(BIO* bio, char* bytes, std::size_t size, std::size_t* count);
+  static int write_output(BIO* bio, const char* bytes, std::size_t size, std::size_t* count);
   bool is_waiting(int result);
 
   const TlsContext& context_;
   std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
+  std::string_view input_;  // what OpenSSL has not read yet; valid during receive()
+  std::string output_;
   std::optional<KeyIdentity> key_;
   bool is_established_ = false;
   std::string error_;
