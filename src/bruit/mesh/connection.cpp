@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
@@ -27,7 +28,8 @@ Connection::Connection(boost::asio::io_context& context, const TlsContext& tls,
       tls_(tls, role),
       socket_(context),
       incoming_(read_size_min),
-      active_at_(clock_now()) {}
+      active_at_(clock_now()),
+      advanced_at_(active_at_) {}
 
 void Connection::dial(const Address& address) {
   dialer_ =
@@ -44,6 +46,7 @@ void Connection::dial(const Address& address) {
 
 void Connection::adopt(Tcp::socket socket) {
   socket_ = std::move(socket);
+  advanced_at_ = clock_now();
   // A socket that has failed already also fails the first read.
   boost::system::error_code ignored;
   ::fcntl(socket_.native_handle(), F_SETFD, FD_CLOEXEC);
@@ -99,6 +102,7 @@ void Connection::on_read(std::size_t size) {
   if (size == incoming_.size() && size < read_size_max) incoming_.resize(2 * size);
   if (!was_secured) {
     round_trip_ = now - first_written_at_.value_or(now);
+    advanced_at_ = now;
     observer_->on_secured();
   }
   take_frames(plain.size() > plain_before, now);
@@ -157,6 +161,11 @@ void Connection::on_written(const boost::system::error_code& error) {
   outgoing_.clear();
   if (error) fail(Failure::broken, error.message());
   flush();
+}
+
+void Connection::excuse(Duration pause, core::Time now) {
+  advanced_at_ = std::min(advanced_at_ + pause, now);
+  if (unanswered_since_) unanswered_since_ = std::min(*unanswered_since_ + pause, now);
 }
 
 Connection::Health Connection::watch(core::Time now) {

@@ -46,6 +46,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   enum class Health { quiet, busy, stalled, idle };
   // Sends an acknowledgement if one is due. Must be called regularly while it returns `busy`.
   Health watch(core::Time now);
+  // Does not count `pause`, during which this process did not run, against the peer.
+  void excuse(Duration pause, core::Time now);
+  // When the connection was last created, connected or secured.
+  core::Time advanced_at() const { return advanced_at_; }
 
   bool is_secured() const { return tls_.is_established(); }
   const std::optional<KeyIdentity>& key() const { return tls_.key(); }
@@ -75,7 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t queued_bytes_ = 0;
   std::string outgoing_;  // being written, if not empty
 
-  core::Time active_at_;
+  core::Time active_at_, advanced_at_;
   std::optional<core::Time> first_written_at_, unanswered_since_, unacknowledged_since_;
   Duration round_trip_{};
 };

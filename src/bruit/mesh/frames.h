@@ -4,10 +4,11 @@
 // later one is a message of core::BinaryCodec, or is empty and acknowledges bytes. A hello is
 //
 //     "bruit-mesh"       10 bytes
-//     versions           1 byte each: the lowest and the highest wire version that the sender
-//     speaks member, run        8 bytes each receiver           8 bytes: the member that a dialling
-//     sender expects, or zero horizon            8 bytes, in nanoseconds cluster            a
-//     length of 2 bytes, and the name
+//     versions           1 byte each: the lowest and the highest wire version of the sender
+//     member, run        8 bytes each
+//     receiver           8 bytes: the member that a dialling sender expects, or zero
+//     horizon            8 bytes, in nanoseconds
+//     cluster            a length of 2 bytes, and the name
 //
 // Numbers are little-endian. Later releases may only append fields, which this one ignores. The two
 // sides use the highest version that both speak.

@@ -77,7 +77,8 @@ struct Options {
   Duration remove_after = std::chrono::hours(1);
   // Limits the connections that have not authenticated yet. At the limit, the oldest one is closed.
   std::size_t handshakes_max = 128;
-  // Limits the time to connect and authenticate. From 10 ms to 1 minute.
+  // Limits each of the three round trips in which a connection opens and authenticates, so it must
+  // exceed the RTT. From 10 ms to 1 minute.
   Duration handshake_timeout = std::chrono::seconds(5);
 
   // Receives one line per event, on the member's thread. It must not block or call the Mesh.

@@ -125,7 +125,6 @@ Transport::Link& Transport::add_link(TlsSession::Role role) {
   Link& link = *links_.emplace_back(std::make_shared<Link>());
   link.transport = this;
   link.connection = std::make_shared<Connection>(context_, tls_, role, link);
-  link.opened = clock_now();
   watch_within(limits::watch_interval);
   return link;
 }
@@ -308,6 +307,9 @@ void Transport::greet(Link& link, std::string_view frame) {
   }
   link.peer = peer;
   link.is_greeted = true;
+  if (!link.dialled.empty() && logged_.erase("dial " + link.dialled) > 0) {
+    options_.log(LogLevel::info, "Connected to " + link.dialled + ".");
+  }
   Link* const previous = std::exchange(routes_[peer], &link);
   if (previous != nullptr && !previous->connection->is_secured())
     send_waiting(*previous, link, peer);
@@ -406,9 +408,11 @@ void Transport::watch_within(Duration delay) {
   });
 }
 
+// A starved process that counted its own pauses would close each connection before it could use it.
 void Transport::watch() {
-  watch_at_ = core::Time::max();
   const core::Time now = clock_now();
+  const Duration pause = now - std::min(std::exchange(watch_at_, core::Time::max()), now);
+  for (const auto& link : links_) link->connection->excuse(pause, now);
   if (!is_accepting_) accept();
   std::erase_if(paused_, [now](const auto& paused) { return paused.second <= now; });
   std::erase_if(troubled_,
@@ -421,7 +425,7 @@ void Transport::watch() {
 // Returns whether one of the link's short timers is running.
 bool Transport::watch(Link& link, core::Time now) {
   if (!link.is_greeted) {
-    if (now - link.opened < options_.handshake_timeout) return true;
+    if (now - link.connection->advanced_at() < options_.handshake_timeout) return true;
     if (link.dialled.empty()) ++counters_.handshakes_abandoned;
     lose(link, "there was no answer in time");
     return false;

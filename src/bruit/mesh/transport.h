@@ -65,7 +65,6 @@ class Transport : public std::enable_shared_from_this<Transport> {
   struct Link final : Connection::Observer, std::enable_shared_from_this<Link> {
     Transport* transport = nullptr;
     std::shared_ptr<Connection> connection;
-    core::Time opened;
     std::string dialled;               // empty if the peer dialled
     std::optional<core::NodeId> peer;  // until `is_greeted`, the member that is expected
     bool is_greeted = false;           // the peer's hello was accepted
