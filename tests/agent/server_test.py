@@ -1,4 +1,5 @@
 """Limits, bad requests, gaps and operations."""
+import contextlib
 import json
 import os
 import resource
@@ -43,8 +44,31 @@ class Requests(AgentTest):
         clients = [agent.client() for _ in range(4)]
         self.assertEqual(clients[3].read(), "-ERR max number of clients reached")
 
+    def test_the_unread_replies_of_all_clients_are_limited(self):
+        agent = self.agent("a", "--client-timeout", "1h", durable=False)
+        for _ in range(40):
+            with contextlib.suppress(ConnectionError):
+                agent.client().socket.sendall(request("ECHO", "x" * 2_000_000) * 4)
+        wait_for(lambda: "the most unread replies" in agent.log.read_text())
+        self.assertEqual(agent.client().call("PING"), "+PONG")
+
+    def test_publish_reports_the_refusal_of_very_many_short_lines(self):
+        agent = self.agent("a", "--max-value-bytes", "0", "--client-timeout", "5s", durable=False)
+        (self.directory / "lines").write_text("x\n" * 200_000)
+        with open(self.directory / "lines") as lines:
+            ended = agent.cli("publish", "t", stdin=lines, check=False)
+        self.assertEqual((ended.returncode, ended.stderr[:40]), (1, "bruit-agent: line 1: The value has 1 byt"))
+
 
 class Readers(AgentTest):
+    def test_the_last_id_of_a_quiet_topic_outlasts_the_values_of_other_topics(self):
+        client = self.agent("a", "--retain-bytes", "256KiB", durable=False).client()
+        last = client.call("XADD", "quiet", "*", "n", 0)
+        client.pipeline([("PUBLISH", "busy", "x" * 1000)] * 1000)
+        self.assertEqual(client.call("XREAD", "BLOCK", 10, "STREAMS", "quiet", last), "*-1")
+        added = client.call("XADD", "quiet", "*", "n", 1)
+        self.assertEqual(client.call("XREAD", "STREAMS", "quiet", last), [["quiet", [[added, ["n", "1"]]]]])
+
     def test_a_slow_subscriber_catches_up_from_the_log(self):
         agent = self.agent(durable=False)
         slow = agent.client()
@@ -87,9 +111,19 @@ class Operations(AgentTest):
         states = {member["name"]: member["state"] for member in json.loads(a.cli("members", "--json").stdout)}
         self.assertEqual(states, {"a": "alive", "b": "gone", "c": "gone"})
 
+    def test_an_agent_in_memory_hands_over_its_values_on_sigterm(self):
+        a = self.agent("a", "--max-latency", "60s")
+        b = self.agent("b", "--max-latency", "60s", "--join", a.listen, durable=False)
+        wait_for(lambda: b.status()["members"] == 2)
+        for count in range(1, 4):
+            b.cli("publish", "t", count)
+        b.process.terminate()
+        self.assertEqual(b.process.wait(PATIENCE), 0)
+        wait_for(lambda: (a.status()["retained_values"], a.status()["members"]) == (3, 1))
+
     def test_sighup_reloads_keys_and_survives_a_bad_file(self):
         agent = self.agent()
-        for text, logged in [("nonsense", "previous keys"), (self.cli("keygen").stdout, "number of keys: 1")]:
+        for text, logged in [("nonsense", "previous keys"), (self.cli("keygen").stdout, "Keys: 1")]:
             (self.directory / "key").write_text(text)
             (self.directory / "key").chmod(0o644)
             agent.process.send_signal(signal.SIGHUP)
@@ -123,6 +157,7 @@ class Operations(AgentTest):
         self.agent("taken")
         for flags, cause in [(["--config", "a.toml"], 'a.toml:2: "retain"'), (["--retain-for", "5"], "--retain-for"),
                              (["--client-listen", "0.0.0.0:0"], "--password-file"),
+                             (["--retain-bytes", "64KiB"], "twice --max-value-bytes"),
                              (["--socket", "key"], "not a socket"), (["--socket", "taken.sock"], "another process")]:
             ended = self.cli("run", "--key-file", "key", "--listen", "127.0.0.1:0", "--socket", "x", *flags,
                              check=False)

@@ -27,6 +27,9 @@ class Publisher {
     lines_.push_back(line);
   }
 
+  // The agent stops reading from a client that does not read, so the replies must fit its limit.
+  bool is_full() const { return lines_.size() >= pending_publishes_max; }
+
   // Sends the batch and waits for its replies. Reports every failure and returns the exit status.
   int flush() {
     int status = 0;
@@ -91,6 +94,8 @@ int publish_lines(Publisher& publisher) {
           value_of_line(std::string_view(input).substr(start, end - start), ++number);
       if (!value.empty()) publisher.add(value, number);
       start = end + 1;
+      if (const int status = publisher.is_full() ? publisher.flush() : 0; status != 0)
+        return status;
     }
     input.erase(0, start);
     if (const int status = publisher.flush(); status != 0) return status;

@@ -33,7 +33,7 @@ constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
 --key-file is key-file and BRUIT_AGENT_KEY_FILE. A flag overrides the variable,
 which overrides the file. SIGHUP reloads the keys and the password. SIGTERM
-stops the agent, which remains a member.)";
+stops the agent, which remains a member if it has a data directory.)";
 
 constexpr const char* subscribe_footer =
     R"(A command runs in /bin/sh, with the value on its standard input and with

@@ -187,8 +187,10 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   if (config.mesh.key_file.empty()) {
     throw UsageError(
         "--key-file is required. Create one with `bruit-agent keygen > cluster.key`, and copy it "
-        "to "
-        "every member");
+        "to every member");
+  }
+  if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {
+    throw UsageError("--retain-bytes must be at least 64KiB and at least twice --max-value-bytes");
   }
   if (config.mesh.retain_for > config.mesh.horizon &&
       config.mesh.retain_for > mesh::Options{}.retain_for) {

@@ -29,7 +29,8 @@ inline constexpr std::size_t unread_bytes_max = 8 * mebibyte;
 // A subscriber with this much unread output continues from the log when it has read that output.
 inline constexpr std::size_t subscriber_bytes_max = 256 * kibibyte;
 
-// The unread output of all clients, beyond which the agent closes the largest connections.
+// The sum of what all clients have unread above `subscriber_bytes_max` each. Beyond it the agent
+// closes the largest connections.
 inline constexpr std::size_t total_unread_bytes_max = 256 * mebibyte;
 
 }  // namespace bruit::agent

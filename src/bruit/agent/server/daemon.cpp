@@ -7,6 +7,7 @@
 #include <array>
 #include <boost/asio/local/datagram_protocol.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
@@ -23,6 +24,8 @@
 
 namespace bruit::agent {
 namespace {
+
+constexpr std::chrono::seconds handover_timeout{3};
 
 // Implements the protocol of sd_notify(3): one datagram to the socket that systemd names.
 void notify_supervisor(asio::io_context& context, std::string_view message) {
@@ -160,6 +163,16 @@ class Daemon {
         return await_signal();
       }
       log_event(LogLevel::info, number == SIGTERM ? "stopping on SIGTERM" : "stopping on SIGINT");
+      stop();
+      await_signal();
+    });
+  }
+
+  // An agent in memory returns as another member, so its latest values would be lost with it.
+  void stop() {
+    if (!config_.mesh.data_dir.empty() || std::exchange(is_stopping_, true)) return context_.stop();
+    mesh_->async_leave(handover_timeout, [this](bool has_left) {
+      if (!has_left) log_event(LogLevel::warning, "no other member has confirmed the handover");
       context_.stop();
     });
   }
@@ -167,19 +180,19 @@ class Daemon {
   void reload_secrets() {
     const auto attempt = [](std::string_view what, const auto& reload) {
       try {
-        log_event(LogLevel::info, reload());
+        reload();
       } catch (const std::exception& error) {
         log_event(LogLevel::error, fmt::format("keeping the previous {}: {}", what, error.what()));
       }
     };
     attempt("keys", [&] {
       warn_if_public(config_.mesh.key_file);
-      return fmt::format("reloaded the key file; number of keys: {}", mesh_->reload_keys());
+      mesh_->reload_keys();
     });
     if (config_.password_file.empty()) return;
     attempt("password", [&] {
       server_->set_password(read_password(config_.password_file));
-      return "reloaded the password";
+      log_event(LogLevel::info, "reloaded the password");
     });
   }
 
@@ -192,6 +205,7 @@ class Daemon {
   std::optional<mesh::Mesh> mesh_;
   std::optional<Server> server_;
   std::optional<MetricsEndpoint> metrics_;
+  bool is_stopping_ = false;
 };
 
 }  // namespace

@@ -55,6 +55,8 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"peer_foreign_cluster_total", counters.foreign_cluster, "Peers of another cluster."},
       {"peer_duplicate_id_total", counters.duplicate_id, "Peers with an id that is in use."},
       {"peer_unknown_version_total", counters.unknown_version, "Peers with no common version."},
+      {"peer_malformed_total", counters.malformed, "Invalid frames from authenticated peers."},
+      {"peer_handshakes_abandoned_total", counters.handshakes_abandoned, "Stalled handshakes."},
       {"clients", clients.connected, "Connected clients."},
       {"clients_refused_total", clients.clients_refused, "Clients refused at --max-clients."},
       {"clients_dropped_total", clients.clients_dropped, "Clients that the agent disconnected."},

@@ -73,19 +73,18 @@ void Server::accept(Socket socket, bool is_tcp) {
 void Server::forget(Session& session) {
   channels_.forget(session);
   streams_.unblock(session);
+  unread_bytes_ -= session.counted_bytes();
   sessions_.erase(&session);
   counters_.connected = sessions_.size();
 }
 
-void Server::limit_unread_output(const Session& spared) {
-  std::size_t total = 0;
-  for (const auto& [key, session] : sessions_) total += session->unread_bytes();
-  while (total - spared.unread_bytes() > total_unread_bytes_max) {
+void Server::limit_unread_output(const Session& changed, std::size_t before) {
+  unread_bytes_ = unread_bytes_ - before + changed.counted_bytes();
+  while (unread_bytes_ - changed.counted_bytes() > total_unread_bytes_max) {
     const auto size_of = [&](const auto& entry) {
-      return entry.first == &spared ? 0 : entry.second->unread_bytes();
+      return entry.first == &changed ? 0 : entry.second->counted_bytes();
     };
     const auto largest = std::ranges::max_element(sessions_, {}, size_of)->second;
-    total -= largest->unread_bytes();
     largest->drop("it has the most unread replies, and their total is above the limit");
     largest->close();
   }

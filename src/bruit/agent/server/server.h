@@ -43,9 +43,9 @@ class Server {
   void accept(Socket socket, bool is_tcp);
   void forget(Session& session);
 
-  // Closes the connections with the most unread output, except `spared`, until the total is within
-  // its limit.
-  void limit_unread_output(const Session& spared);
+  // Notes that the counted bytes of `changed` are no longer `before`. Closes the other connections
+  // with the most unread output until their total is within its limit.
+  void limit_unread_output(const Session& changed, std::size_t before);
 
   // Writes the replies that can be written without waiting, and closes every connection.
   void close_sessions();
@@ -67,6 +67,7 @@ class Server {
   std::string password_digest_;
   ClientCounters counters_;
   std::unordered_map<const Session*, std::shared_ptr<Session>> sessions_;
+  std::size_t unread_bytes_ = 0;  // The sum of Session::counted_bytes().
   Channels channels_;
   Streams streams_;
   Publishes publishes_;

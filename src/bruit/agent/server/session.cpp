@@ -28,15 +28,10 @@ Session::Session(Server& server, Socket socket, ClientState state)
       state_(std::move(state)),
       input_(input_size_min) {}
 
-void Session::append(std::string&& bytes) {
-  const bool is_large = bytes.size() > subscriber_bytes_max;
-  if (is_large && output_.size() < bytes.size()) {
-    bytes.insert(0, output_);
-    output_ = std::move(bytes);
-  } else {
-    output_ += bytes;
-  }
-  if (is_large) server_.limit_unread_output(*this);
+void Session::count_unread() {
+  if (!socket_.is_open()) return;
+  const std::size_t excess = unread_bytes() - std::min(unread_bytes(), subscriber_bytes_max);
+  server_.limit_unread_output(*this, std::exchange(counted_bytes_, excess));
 }
 
 void Session::schedule_turn() {
@@ -83,6 +78,7 @@ void Session::take_turn() {
   execute_requests();
   const bool was_full = unread_bytes() >= unread_bytes_max;
   write_output();
+  count_unread();
   if (has_input_ended_) handle_end_of_input();
   if (is_finishing_) {
     if (unread_bytes() == 0 && state_.pending_publishes == 0) close();

@@ -45,8 +45,12 @@ class Session : public std::enable_shared_from_this<Session> {
   // Returns a writer of output. Outside the session's own turn, call schedule_turn() as well.
   Writer reply() { return Writer(output_, state_.protocol); }
   // Appends output that is already RESP.
-  void append(std::string&& bytes);
+  void append(std::string_view bytes) { output_ += bytes; }
   std::size_t unread_bytes() const { return output_.size() - written_; }
+  // Brings this session's share of the server's total of unread output up to date. That may close
+  // other sessions.
+  void count_unread();
+  std::size_t counted_bytes() const { return counted_bytes_; }
 
   // Arranges for one turn after the current handler, however often it is called.
   void schedule_turn();
@@ -84,6 +88,7 @@ class Session : public std::enable_shared_from_this<Session> {
   std::size_t input_end_ = 0;
   std::string output_;
   std::size_t written_ = 0;
+  std::size_t counted_bytes_ = 0;
 
   bool is_turn_scheduled_ = false;
   bool is_reading_ = false;

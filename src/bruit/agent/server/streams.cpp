@@ -22,7 +22,7 @@ std::string_view gap_name(mesh::GapReason reason) {
   return reason == mesh::GapReason::cursor_expired ? "expired" : "unknown-cursor";
 }
 
-// Builds an array of entries, whose length is known only at its end, at the end of `output`.
+// Builds an array of entries at the end of `output`. Its header is known only at its end.
 class EntryArray {
  public:
   EntryArray(std::string& output, ClientCounters& counters, bool with_origins)
@@ -30,10 +30,9 @@ class EntryArray {
 
   void add(const mesh::Value& value) {
     decode_fields(value.bytes, fields_);
-    add_entry(value.cursor);
-    if (!with_origins_) return;
-    Writer(output_).bulk(
-        fmt::format("{:016x}-{:x}-{}", value.publisher, value.incarnation, value.sequence));
+    if (!with_origins_) return add_entry(value.cursor, {});
+    add_entry(value.cursor,
+              fmt::format("{:016x}-{:x}-{}", value.publisher, value.incarnation, value.sequence));
   }
 
   void add(const mesh::Gap& gap) {
@@ -41,21 +40,19 @@ class EntryArray {
     const std::string count = std::to_string(gap.count.value_or(0));
     fields_.assign({gap_field, gap_name(gap.reason)});
     if (gap.count) fields_.insert(fields_.end(), {std::string_view("count"), count});
-    add_entry(gap.cursor);
-    if (with_origins_) Writer(output_).bulk("");
+    add_entry(gap.cursor, {});
   }
 
-  void close() {
-    std::string header;
-    Writer(header).array(size_);
-    output_.insert(start_, header);
+  void reply_to(Session& session) const {
+    session.reply().array(size_);
+    session.append(std::string_view(output_).substr(start_, bytes_));
   }
 
   std::size_t size() const { return size_; }
   mesh::Cursor last() const { return last_; }
 
  private:
-  void add_entry(mesh::Cursor cursor) {
+  void add_entry(mesh::Cursor cursor, std::string_view origin) {
     ++size_;
     last_ = cursor;
     Writer writer(output_);
@@ -63,6 +60,8 @@ class EntryArray {
     writer.bulk(id_text(cursor).view());
     writer.array(fields_.size());
     for (const std::string_view item : fields_) writer.bulk(item);
+    if (with_origins_) writer.bulk(origin);
+    bytes_ = output_.size() - start_;
   }
 
   std::string& output_;
@@ -70,6 +69,7 @@ class EntryArray {
   ClientCounters& counters_;
   bool with_origins_;
   std::size_t size_ = 0;
+  std::size_t bytes_ = 0;
   mesh::Cursor last_;
   std::vector<std::string_view> fields_;
 };
@@ -131,6 +131,21 @@ ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::C
   return request;
 }
 
+using FoundStreams = std::vector<std::pair<const ReadRequest::Stream*, EntryArray>>;
+
+void write_streams(Session& session, const FoundStreams& found, bool is_extended) {
+  Writer reply = session.reply();
+  if (found.empty()) return reply.null_array();
+  const bool is_map = session.state().protocol == Resp::three && !is_extended;
+  is_map ? reply.map(found.size()) : reply.array(found.size());
+  for (const auto& [stream, entries] : found) {
+    if (!is_map) reply.array(is_extended ? 3 : 2);
+    reply.bulk(stream->topic);
+    entries.reply_to(session);
+    if (is_extended) reply.bulk(id_text(stream->after).view());
+  }
+}
+
 // A bound of XRANGE.
 struct Bound {
   mesh::Cursor cursor;
@@ -179,16 +194,20 @@ void Streams::xrange(Session& session, Arguments arguments) {
   const std::size_t count = xrange_count(arguments.subspan(4));
   if (count == 0) return session.reply().null_array();
 
-  std::string output;
-  EntryArray entries(output, server_.counters(), false);
+  EntryArray entries(entries_, server_.counters(), false);
   // An exclusive start is a reader's cursor, which yields a gap if it is not from this log.
   if (start.cursor <= end.cursor && (start.is_exclusive || start.cursor <= server_.mesh().end())) {
     mesh::Cursor after = start.cursor;
     if (!start.is_exclusive && after.position > 0) --after.position;
     read_range(server_.mesh(), topic, after, end, count, entries);
   }
-  entries.close();
-  session.append(std::move(output));
+  entries.reply_to(session);
+  release_entries();
+}
+
+void Streams::release_entries() {
+  entries_.clear();
+  if (entries_.capacity() > unread_bytes_max) std::string().swap(entries_);
 }
 
 void Streams::xread(Session& session, Arguments arguments) {
@@ -198,42 +217,25 @@ void Streams::xread(Session& session, Arguments arguments) {
 
 // Replies if there are entries, or if `is_final`. Advances the request's cursors.
 bool Streams::try_reply(Session& session, ReadRequest& request, bool is_final) {
-  const bool is_map = session.state().protocol == Resp::three && !request.is_extended;
-  auto& from_now = session.state().reader.from_now;
-  std::string output;
-  std::size_t streams = 0;
-  std::size_t total = 0;
-  for (auto& [topic, after, skip_history] : request.streams) {
+  FoundStreams found;
+  for (ReadRequest::Stream& stream : request.streams) {
     // The client's next call gets the remaining streams.
-    if (output.size() >= unread_bytes_max) break;
-    const std::size_t start = output.size();
-    if (!is_map) Writer(output).array(request.is_extended ? 3 : 2);
-    Writer(output).bulk(topic);
-    EntryArray entries(output, server_.counters(), request.is_extended);
+    if (entries_.size() >= unread_bytes_max) break;
+    EntryArray entries(entries_, server_.counters(), request.is_extended);
     const auto add = [&](const auto& entry) { entries.add(entry); };
-    after = server_.mesh().read(
-        topic, {.after = after, .limit = request.count, .skip_history = skip_history}, add, add);
-    if (entries.size() == 0 && !request.is_extended) {
-      output.resize(start);
-      continue;
-    }
-    entries.close();
-    ++streams;
-    total += entries.size();
-    if (request.is_extended) {
-      Writer(output).bulk(id_text(after).view());
-    } else if (skip_history) {
+    const mesh::ReadOptions options{stream.after, request.count, stream.skip_history};
+    stream.after = server_.mesh().read(stream.topic, options, add, add);
+    if (entries.size() == 0 && !request.is_extended) continue;
+    if (stream.skip_history && !request.is_extended) {
+      auto& from_now = session.state().reader.from_now;
       if (from_now.size() >= from_now_topics_max) from_now.clear();
-      from_now[topic] = entries.last();
+      from_now[stream.topic] = entries.last();
     }
+    found.emplace_back(&stream, std::move(entries));
   }
-  if (total == 0 && !is_final) return false;
-  if (streams == 0) {
-    session.reply().null_array();
-  } else {
-    is_map ? session.reply().map(streams) : session.reply().array(streams);
-    session.append(std::move(output));
-  }
+  if (entries_.empty() && !is_final) return false;
+  write_streams(session, found, request.is_extended);
+  release_entries();
   return true;
 }
 
@@ -249,7 +251,7 @@ void Streams::block(Session& session, ReadRequest request) {
   // The session exists for as long as its blocked read does.
   blocked->timeout.async_wait([this, &session, read = std::weak_ptr(blocked)](ErrorCode) {
     if (!read.expired()) wake_readers();
-    if (!read.expired()) resume(session, examined_, true);
+    if (!read.expired()) resume(*session.shared_from_this(), examined_, true);
   });
 }
 
@@ -266,6 +268,9 @@ void Streams::resume(Session& session, mesh::Cursor quiet_until, bool is_final) 
   for (auto& stream : request.streams) stream.after = std::max(stream.after, quiet_until);
   if (!try_reply(session, request, is_final)) return;
   unblock(session);
+  // Writing now keeps the replies to many woken readers from being in memory together.
+  session.write_output();
+  session.count_unread();
   session.schedule_turn();
 }
 

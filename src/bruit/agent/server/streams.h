@@ -67,10 +67,12 @@ class Streams {
 
  private:
   bool try_reply(Session& session, ReadRequest& request, bool is_final);
+  void release_entries();
   void block(Session& session, ReadRequest request);
   void resume(Session& session, mesh::Cursor quiet_until, bool is_final);
 
   Server& server_;
+  std::string entries_;  // Of the reply that is being built.
   SessionIndex blocked_;
   mesh::Cursor examined_;  // No blocked reader has an entry up to here.
 };
