@@ -7,6 +7,7 @@ a window ahead of the slowest subscriber, so that no system gains speed by dropp
 import argparse
 import contextlib
 import os
+import random
 import socket
 import statistics
 import threading
@@ -54,10 +55,11 @@ class Load:
         with self.progress:
             return self.progress.wait_for(lambda: self.sent - min(self.received) <= window, timeout=10)
 
-    def latency(self) -> str:
+    def latency(self, count: int, pause: float) -> str:
+        """Returns the median time until all subscribers have a value. The pauses vary, so that no timer aligns."""
         times = []
-        for _ in range(15):
-            time.sleep(0.113)
+        for _ in range(count):
+            time.sleep(pause * random.uniform(0.7, 1.3))
             start = time.perf_counter()
             if not self.send(128, 1, 0):
                 return "lost values"
@@ -83,14 +85,14 @@ if __name__ == "__main__":
     parser.add_argument("--max-latency", default="100ms", help="Give bruit-agent this budget")
     options = parser.parse_args()
     Bruit.flags = ["--max-latency", options.max_latency]
-    print("| system | values/s, 128 B | values/s, 1 kB | lone value, ms | idle, MB | after the load, MB |")
-    print("|---|---|---|---|---|---|")
+    print("| system | values/s, 128 B | values/s, 1 kB | lone value, ms | next value, ms | idle, MB | loaded, MB |")
+    print("|---|---|---|---|---|---|---|")
     for name in options.systems:
         with running(name) as system:
             load = Load(system)
-            idle, latency = system.resident_megabytes(), load.latency()
+            idle, lone, steady = system.resident_megabytes(), load.latency(9, 0.6), load.latency(40, 0.02)
             small, large = (load.throughput(size, options.seconds) for size in (128, 1000))
             load.is_running = False
-            print(f"| {name} | {small} | {large} | {latency} | {idle:.0f} | {system.resident_megabytes():.0f} |",
-                  flush=True)
+            print(f"| {name} | {small} | {large} | {lone} | {steady} | {idle:.0f} "
+                  f"| {system.resident_megabytes():.0f} |", flush=True)
     print(f"Load average: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")

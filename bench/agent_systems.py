@@ -269,9 +269,9 @@ def values_from(system: System, node: int) -> Iterator[bytes]:
                 if is_stream:  # The reply to PING marks the end of the reply to XREAD.
                     if not tail:
                         connection.sendall(resp(*b"XREAD COUNT 2000 BLOCK 200 STREAMS t".split(), cursor) + b"PING\r\n")
-                    tail += (data := receive(connection))
+                    tail = (tail + (data := receive(connection))[-2000:])[-2000:]
                     if tail.endswith((b"+PONG\r\n", b"memory\r\n")):
-                        cursor, tail = (re.findall(rb"\n(\d+-\d+)\r", tail[-2000:]) or [cursor])[-1], b""
+                        cursor, tail = (re.findall(rb"\n(\d+-\d+)\r", tail) or [cursor])[-1], b""
                 elif b"PING\r\n" in (data := receive(connection)):
                     connection.sendall(b"PONG\r\n")
                 yield data
