@@ -55,20 +55,20 @@ cat << END
 rounds under faults, seeds $seeds; times in milliseconds
 
 passed      runs that are valid and break no invariant
-lost        acknowledged values that a living node had, and some node never showed
-died        acknowledged values that died with the only nodes that had them
-true        from a value's acknowledgement until the last node shows it: median and slowest of a run
-after heal  from the end of the last fault until all that was broadcast before is everywhere
-backlog     the same for values that were more than 2 s old then
-component   while nodes are cut off, until those that can reach each other share all values
+lost        acknowledged values that a running node held and another node never delivered
+died        acknowledged values whose only holders crashed
+latency     propagation latency: the mean of the runs' medians, and the maximum of all runs
+after heal  the longest time from the end of the last fault until all earlier values reached every node
+backlog     the same, for values that were more than 2 s old at that point
+component   during a partition, the time until connected nodes shared all their values
             (the first 1 to 2.5 s after each change are not counted)
 sweep       runs that had not converged after the recovery time, and waited for the sweep
 
 END
-printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' '' '' '' '' msgs/op msgs/op 'true 0.5' \
-  'true 1' 'after' 'backlog' 'backlog' 'component' 'sweep'
+printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' '' '' '' '' msgs/op msgs/op latency \
+  latency 'after' 'backlog' 'backlog' 'component' 'sweep'
 printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' 'challenge and fault' passed lost died \
-  mean worst mean worst 'heal' mean worst worst runs
+  mean worst median worst 'heal' mean worst worst runs
 row '3b' --challenge 3b
 row '3d' --challenge 3d
 row '3e' --challenge 3e

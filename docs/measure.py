@@ -1,0 +1,273 @@
+#!/usr/bin/env python3
+"""Rerun measurements, and rewrite their sections of docs/benchmarks.md.
+
+A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
+has succeeded. The sections example, fidelity and hunt run in real time and need an idle machine.
+"""
+import argparse
+import csv
+import io
+import json
+import os
+import platform
+import re
+import shlex
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+import textwrap
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+DOCS = Path(__file__).resolve().parent
+BIN = "build/release/bin"  # the page shows this path, whatever --bin is
+LATENCY_LIMITS_MS = {"3d": (400, 600), "3e": (1000, 2000)}  # of the median and the maximum
+Row = Sequence[str]
+
+
+class MeasurementError(Exception):
+    """A command failed, or its result cannot be published."""
+
+
+@dataclass
+class Output:
+    stdout: str
+    stderr: str
+    cpu_seconds: float
+
+
+class Bench:
+    """Runs commands in a scratch directory that looks like the repository, so that they work as the page shows them."""
+
+    def __init__(self, scratch: Path, binaries: Path, seeds: int | None) -> None:
+        self.scratch = scratch
+        self.seed_count = seeds
+        self.environment = dict(os.environ, PATH=f"{binaries}{os.pathsep}{os.environ['PATH']}")
+        (scratch / BIN).parent.mkdir(parents=True)
+        (scratch / BIN).symlink_to(binaries)
+        (scratch / "bench").symlink_to(DOCS.parent / "bench")
+
+    def seeds(self, default: int) -> str:
+        return f"0..{(self.seed_count or default) - 1}"
+
+    def run(self, command: str) -> Output:
+        print(f"  {command}", file=sys.stderr, flush=True)
+        before = os.times()
+        ended = subprocess.run(shlex.split(command), cwd=self.scratch, env=self.environment, capture_output=True,
+                               text=True, check=False)
+        after = os.times()
+        if ended.returncode != 0:
+            raise MeasurementError(f"`{command}` exited with status {ended.returncode}:\n{ended.stderr[-2000:]}")
+        cpu_seconds = after.children_user + after.children_system - before.children_user - before.children_system
+        return Output(ended.stdout, ended.stderr, cpu_seconds)
+
+    def rows(self, command: str) -> list[dict[str, str]]:
+        return list(csv.DictReader(io.StringIO(self.run(f"{command} --csv -").stdout)))
+
+    def document(self, command: str) -> Any:
+        return json.loads(self.run(f"{command} --json -").stdout)
+
+    def keep(self, name: str) -> None:
+        """Copy a file that a command wrote to docs/."""
+        shutil.copy(self.scratch / name, DOCS / name)
+
+
+def table(head: Row, rows: Iterable[Row]) -> str:
+    lines = ["| " + " | ".join(row) + " |" for row in [head, *rows]]
+    return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])
+
+
+def paragraph(text: str) -> str:
+    return textwrap.fill(text, 120, break_long_words=False, break_on_hyphens=False)
+
+
+def milliseconds(*values: float) -> str:
+    return ", ".join(f"{value:,.0f} ms" for value in values)
+
+
+def cpu_name() -> str:
+    info = Path("/proc/cpuinfo")
+    model = re.search(r"^model name\s*: (.*)$", info.read_text(), re.MULTILINE) if info.exists() else None
+    return f"{model[1] if model else platform.machine()}, {os.cpu_count()} cores"
+
+
+SEEDS_HEAD = ["messages: mean, worst run", "stable latency: median, maximum", "propagation latency: median, maximum",
+              "runs over a latency limit"]
+
+
+def summarise_seeds(runs: list[dict[str, str]], challenge: str) -> Row:
+    """Medians are means over the runs, and maxima are those of the worst run."""
+    def column(name: str) -> list[float]:
+        return [float(run[name]) for run in runs]
+
+    def latency(kind: str) -> str:
+        return milliseconds(statistics.mean(column(f"{kind}_median_ms")), max(column(f"{kind}_max_ms")))
+
+    median_limit, maximum_limit = LATENCY_LIMITS_MS[challenge]
+    late = sum(median >= median_limit or maximum >= maximum_limit
+               for median, maximum in zip(column("stable_median_ms"), column("stable_max_ms")))
+    cost = column("msgs_per_op_servers")
+    return [f"{statistics.mean(cost):.2f}, {max(cost):.2f}", latency("stable"), latency("propagation"),
+            f"{late:,} of {len(runs):,}"]
+
+
+TEST_HEAD = ["messages per operation", "stable latency: median, maximum"]
+
+
+def summarise_test(results: Any) -> Row:
+    latencies = results["workload"]["stable-latencies"]
+    return [f"{results['net']['servers']['msgs-per-op']:.2f}", milliseconds(latencies["0.5"], latencies["1"])]
+
+
+def messages(bench: Bench) -> list[str]:
+    command = "bruit sim --challenge {} --seeds " + bench.seeds(1000)
+    rows = [[name, *summarise_seeds(bench.rows(command.format(name)), name)] for name in ("3d", "3e")]
+    return [table(["challenge", *SEEDS_HEAD], rows), f"`{command.format('CHALLENGE')}`"]
+
+
+def delays(bench: Bench) -> list[str]:
+    command = "bruit sim --challenge 3d --latency-replay bench/delays/node-delays-{}.csv --seeds " + bench.seeds(100)
+    rows = [[number, *summarise_seeds(bench.rows(command.format(number)), "3d")] for number in "123"]
+    return [table(["recording", *SEEDS_HEAD], rows), f"`{command.format('N')}`"]
+
+
+def example(bench: Bench) -> list[str]:
+    command = "bruit challenge {} --seed 1 --bin " + f"{BIN}/simple-broadcast-3e"
+    rows = [[name, *summarise_test(bench.document(command.format(name))[0]["results"])] for name in ("3d", "3e")]
+    return [table(["challenge", *TEST_HEAD], rows), f"`{command.format('CHALLENGE')}`"]
+
+
+def faults(bench: Bench) -> list[str]:
+    command = f"bench/faults.sh {BIN}/bruit {bench.seeds(30)}"
+    (DOCS / "faults.txt").write_text(bench.run(command).stdout)
+    return [f"`{command}`"]
+
+
+def frontier(bench: Bench) -> list[str]:
+    command = ("bruit sweep --challenge 3d --strategy flood,reliable-flood,tree,batched-tree,rounds"
+               " --flush-interval 25ms,50ms,100ms,...,350ms"
+               " --max-latency 105ms,250ms,300ms,400ms,500ms,600ms,800ms,1s,1.5s,2s --median-latency 10s"
+               f" --seeds {bench.seeds(10)} --lower-bound --plot frontier.svg")
+    (DOCS / "frontier.txt").write_text(bench.run(command).stdout)
+    bench.keep("frontier.svg")
+    return [f"`{command}`"]
+
+
+def batch_timeout(bench: Bench) -> list[str]:
+    command = ("bruit sweep --challenge 3e --strategy batched-tree --flush-interval 50ms,100ms,...,1s"
+               f" --start-spread 0s,5s --seeds {bench.seeds(100)} --fit flush-interval"
+               " --plot batch-timeout.svg --x flush-interval --y stable_max_ms")
+    fits = re.findall(r"start-spread (\S+) +stable_max_ms +(\S+) +(\S+) +(\S+) +(\S+)", bench.run(command).stdout)
+    if len(fits) != 2:
+        raise MeasurementError(f"`{command}` printed {len(fits)} fits of stable_max_ms instead of 2")
+    bench.keep("batch-timeout.svg")
+    rows = [[spread, f"{float(slope):.2f} ± {float(slope_error):.2f}", f"{float(start):.0f} ± {start_error} ms"]
+            for spread, slope, slope_error, start, start_error in fits]
+    return [table(["`--start-spread`", "slope of the maximum ± standard error", "intercept"], rows), f"`{command}`"]
+
+
+def fidelity(bench: Bench) -> list[str]:
+    command = "bruit challenge {} --strategy {} --seed 1"
+    rows = []
+    for challenge, strategy in (("3d", "tree"), ("3e", "batched-tree"), ("3d", "rounds"), ("3e", "rounds")):
+        for nodes, flag in (("processes", ""), ("simulated", " --sim")):
+            results = bench.document(command.format(challenge, strategy) + flag)[0]["results"]
+            rows.append([challenge, f"`{strategy}`", nodes, *summarise_test(results)])
+    return [table(["challenge", "strategy", "nodes", *TEST_HEAD], rows),
+            f"`{command.format('CHALLENGE', 'STRATEGY')}`, without and with `--sim`"]
+
+
+def hunt(bench: Bench) -> list[str]:
+    command = f"bench/hunts.py {BIN} --tries 1 --tests 0 --shrink-for 0s"
+    searches = [json.loads(line) for line in re.findall(r"\{.*\}$", bench.run(command).stderr, re.MULTILINE)]
+    found = [search for search in searches if search["found"]]
+    tests = [search["found_after"] for search in found]
+    seconds = [search["seconds"] for search in found]
+    row = [f"{len(found)} of {len(searches)}", f"{statistics.median(tests):.0f}, {max(tests)}",
+           f"{statistics.median(seconds):.1f} s, {max(seconds):.1f} s"]
+    head = ["bugs found within a minute", "tests until the first failure: median, maximum", "time: median, maximum"]
+    return [table(head, [row]), f"`{command}`"]
+
+
+def serial_transactions(count: int) -> Iterator[str]:
+    """A valid history in which each transaction reads a list and appends to it. A key gets 16 elements."""
+    for index in range(count):
+        key, length = divmod(index, 16)
+        elements = f"[{' '.join(map(str, range(length)))}]" if length else "nil"
+        for kind, read in (("invoke", "nil"), ("ok", elements)):
+            steps = f"[[:r {key} {read}] [:append {key} {length}]]"
+            yield f"{{:process {index % 10}, :type :{kind}, :f :txn, :value {steps}}}\n"
+
+
+def speed(bench: Bench) -> list[str]:
+    rows = []
+
+    def measure(task: str, command: str, repetitions: int = 1) -> None:
+        rows.append([task, milliseconds(1000 * bench.run(command).cpu_seconds / repetitions), f"`{command}`"])
+
+    for strategy in ("rounds", "batched-tree"):
+        measure(f"One simulation of 3e with `{strategy}`",
+                f"bruit sim --challenge 3e --strategy {strategy} --seeds 0..99 --jobs 1", repetitions=100)
+    measure("Every single fault for three nodes of `rounds`", "bruit explore --values one --jobs 1")
+    with (bench.scratch / "history.edn").open("w") as history:
+        history.writelines(serial_transactions(100_000))
+    measure("Reading and checking 100,000 serial transactions of two steps", "bruit check history.edn")
+    return [table(["task", "CPU time", "command"], rows), "the commands in the table"]
+
+
+# Each function returns its tables, and then the commands that produced them.
+SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
+    "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
+    "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed,
+}
+
+
+def split_page(page: str, name: str) -> tuple[str, str]:
+    """The text before and after a section, each with its marker."""
+    match = re.search(rf"<!-- measured: {name} -->\n(.*?)<!-- end -->", page, re.DOTALL)
+    if not match or "<!-- measured:" in match[1]:
+        raise MeasurementError(f"the page lacks `<!-- measured: {name} -->` or its `<!-- end -->`")
+    return page[:match.start(1)], page[match.end(1):]
+
+
+def update(page: Path, name: str, bench: Bench) -> None:
+    split_page(page.read_text(), name)  # fail before a long measurement
+    *tables, commands = SECTIONS[name](bench)
+    text = "\n\n".join([*tables, paragraph(f"Section `{name}`: {commands} ({cpu_name()}).")])
+    before, after = split_page(page.read_text(), name)
+    page.write_text(f"{before}\n{text}\n\n{after}")
+    print(text, flush=True)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("sections", metavar="SECTION", nargs="+", choices=[*SECTIONS, "all"],
+                        help=f"measure these sections: {', '.join(SECTIONS)}, or all")
+    parser.add_argument("--bin", metavar="DIR", type=Path, default=DOCS.parent / BIN,
+                        help=f"use the programs in this directory (default: {BIN})")
+    parser.add_argument("--seeds", metavar="N", type=int,
+                        help="simulate N seeds instead of each section's default, such as 1,000 for messages")
+    parser.add_argument("--page", metavar="FILE", type=Path, default=DOCS / "benchmarks.md",
+                        help="rewrite this page (default: docs/benchmarks.md)")
+    options = parser.parse_args()
+    if not (options.bin / "bruit").is_file():
+        parser.error(f"there is no program bruit in {options.bin}; build it, or pass --bin")
+    if options.seeds is not None and options.seeds < 1:
+        parser.error("--seeds must be at least 1")
+    with tempfile.TemporaryDirectory(prefix="bruit-measure-") as scratch:
+        bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
+        for name in SECTIONS if "all" in options.sections else options.sections:
+            try:
+                update(options.page, name, bench)
+            except (MeasurementError, OSError) as error:
+                print(f"section {name} was not updated: {error}", file=sys.stderr)
+                return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
