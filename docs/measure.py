@@ -251,8 +251,6 @@ def main() -> int:
                         help=f"use the programs in this directory (default: {BIN})")
     parser.add_argument("--seeds", metavar="N", type=int,
                         help="simulate N seeds instead of each section's default, such as 1,000 for messages")
-    parser.add_argument("--page", metavar="FILE", type=Path, default=DOCS / "benchmarks.md",
-                        help="rewrite this page (default: docs/benchmarks.md)")
     options = parser.parse_args()
     if not (options.bin / "bruit").is_file():
         parser.error(f"there is no program bruit in {options.bin}; build it, or pass --bin")
@@ -262,7 +260,7 @@ def main() -> int:
         bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
         for name in SECTIONS if "all" in options.sections else options.sections:
             try:
-                update(options.page, name, bench)
+                update(DOCS / "benchmarks.md", name, bench)
             except (MeasurementError, OSError) as error:
                 print(f"section {name} was not updated: {error}", file=sys.stderr)
                 return 1

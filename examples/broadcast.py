@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
-"""A broadcast node that loses nothing when the network is cut: challenge 3c.
+"""A broadcast node that loses no value during a partition: challenge 3c.
 
-A node passes on what is new to it, and repeats it until the neighbour has confirmed it.
+A node forwards each new value, and retransmits it until the neighbour has acknowledged it.
 """
 import json
 import sys
 import threading
 import time
 
-lock = threading.Lock()  # two threads: one reads, one repeats
+lock = threading.Lock()  # one thread reads stdin, and another retransmits
 name = None
-values = []  # what this node shows
+values = []  # the result of a read
 unconfirmed = {}  # neighbour -> values that it may not have yet
 
 
@@ -19,7 +19,7 @@ def send(to, body):
 
 
 def learn(new, giver):
-    """Keeps what is new, and owes it to every neighbour but the one that it came from."""
+    """Stores the new values, and sends them to every neighbour except their sender."""
     new = [value for value in new if value not in values]
     values.extend(new)
     for neighbour, owed in unconfirmed.items():

@@ -33,7 +33,8 @@ TEST(Strategies, flood_costs_n_times_n_minus_1_messages_a_broadcast) {
 }
 
 TEST(Strategies, reliable_flood_costs_40_messages_a_broadcast_with_5_nodes) {
-  // Maelstrom counted 3,720 messages between nodes for the tutorial's 93 broadcasts.
+  // Maelstrom counted 3,720 messages between nodes for 93 broadcasts of the 3b program in
+  // github.com/deamondev/gossip-glomers-tutorial.
   EXPECT_EQ(93 * messages_of_one_broadcast(StrategyKind::reliable_flood, 5, 3), 3'720u);
   EXPECT_EQ(messages_of_one_broadcast(StrategyKind::reliable_flood, 25, 3), 1'200u);
 }

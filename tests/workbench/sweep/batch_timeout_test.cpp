@@ -1,5 +1,5 @@
 // How the latency of batched-tree grows with its interval: what docs/benchmarks.md says of the
-// tutorial's line, with fewer seeds.
+// line in github.com/deamondev/gossip-glomers-tutorial, with fewer seeds.
 #include <gtest/gtest.h>
 
 #include <atomic>
