@@ -48,13 +48,15 @@ TEST(ExploreCommand, LeavesAScheduleThatSimReplays) {
   EXPECT_THAT(finished.out, HasSubstr("flood: 2 nodes, latency 100 ms; up to 1 fault"));
   EXPECT_THAT(finished.out, HasSubstr("message 1 n1 -> n0 (rumor) is lost"));
   const std::string schedule = content(file);
-  EXPECT_THAT(schedule, HasSubstr("# no loss: 0, acknowledged at 1s, is missing at n0\n"
-                                  "#   a client of n1 broadcasts a value, at 1s\n"
-                                  "#   message 1 n1 -> n0 (rumor) is lost\n"
-                                  "# bruit sim --strategy flood --node-count 2"));
+  EXPECT_THAT(schedule,
+              HasSubstr("# lost value: value 0 was acknowledged at 1s but is missing on n0\n"
+                        "#   a client of n1 broadcasts a value, at 1s\n"
+                        "#   message 1 n1 -> n0 (rumor) is lost\n"
+                        "# bruit sim --strategy flood --node-count 2"));
   const Finished replayed = run_bruit(replay_of(schedule));
   EXPECT_EQ(replayed.code, 1) << replayed.err;
-  EXPECT_THAT(replayed.out, HasSubstr("no loss: 0, acknowledged at 1s, is missing at n0"));
+  EXPECT_THAT(replayed.out,
+              HasSubstr("lost value: value 0 was acknowledged at 1s but is missing on n0"));
 }
 
 TEST(ExploreCommand, LeavesTheLimitOfMessagesWithASchedule) {
@@ -66,7 +68,7 @@ TEST(ExploreCommand, LeavesTheLimitOfMessagesWithASchedule) {
   EXPECT_EQ(finished.code, 1) << finished.err;
   const Finished replayed = run_bruit(replay_of(content(file)));
   EXPECT_EQ(replayed.code, 1) << replayed.err;
-  EXPECT_THAT(replayed.out, HasSubstr("messages between nodes; expected at most 5"));
+  EXPECT_THAT(replayed.out, HasSubstr("messages; expected at most 5"));
 }
 
 TEST(ExploreCommand, NeedsNobodyToReadWhatGoesBesideTheSchedule) {
@@ -147,7 +149,7 @@ TEST(ExploreCommand, SaysWhichMarksNothingReached) {
                                      "--values", "one", "-k", "0", "--marks", "reliable-link."});
   EXPECT_EQ(finished.code, 0) << finished.err;
   EXPECT_THAT(finished.out, HasSubstr("0 of 5 coverage marks were reached"));
-  EXPECT_THAT(finished.out, HasSubstr("  never: reliable-link.repeats\n"));
+  EXPECT_THAT(finished.out, HasSubstr("  not reached: reliable-link.repeats\n"));
 }
 
 TEST(ExploreCommand, TakesTheBudgetOfAChallenge) {

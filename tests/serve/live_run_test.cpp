@@ -143,7 +143,7 @@ TEST(LiveRun, TellsWhatIsStalledAndWhatHappensToSingleMessages) {
   EXPECT_EQ(faults[0].at("text").as_string(), "lose n0 -> n2 message 1");
   EXPECT_EQ(faults[0].at("stalled"), json::parse("[]"));
   EXPECT_EQ(faults[1].at("stalled"), json::parse("[[0,2]]"));
-  EXPECT_EQ(faults[2].at("text").as_string(), "stall n0 -> n2 500ms is over");
+  EXPECT_EQ(faults[2].at("text").as_string(), "stall n0 -> n2 500ms ended");
   EXPECT_EQ(faults[2].at("at"), json::parse("1500000"));
   EXPECT_EQ(faults[2].at("stalled"), json::parse("[]"));
 }
@@ -173,7 +173,7 @@ TEST(LiveRun, IsRefusedIfItsFaultsWouldFillTheMemory) {
     schedule += fmt::format("1s {} n1\n", i % 2 == 0 ? "pause" : "resume");
   const json::object request{
       {"nodes", 100}, {"rate", 1}, {"seconds", 2}, {"schedule", std::move(schedule)}};
-  EXPECT_THAT(refusal(json::serialize(request)), HasSubstr("too many faults"));
+  EXPECT_THAT(refusal(json::serialize(request)), HasSubstr("too many links"));
 }
 
 TEST(LiveRun, HasNoDisksToBreak) {

@@ -218,11 +218,12 @@ RunResult run_with(const std::function<void(std::vector<std::int64_t>&)>& twist)
 TEST(Simulation, HoldsWhatClientsReadAgainstTheInvariants) {
   EXPECT_EQ(run_with([](auto&) {}).what, "");
   EXPECT_THAT(run_with([](auto& list) { list.push_back(list[0]); }).what,
-              HasSubstr("no duplication: a read of n0 lists a value twice"));
-  EXPECT_THAT(run_with([](auto& list) { list.push_back(1'000'000); }).what,
-              HasSubstr("validity: a read of n0 lists a value that nobody broadcast"));
+              HasSubstr("duplicate value: a read of n0 returned a value twice"));
+  EXPECT_THAT(
+      run_with([](auto& list) { list.push_back(1'000'000); }).what,
+      HasSubstr("unexpected value: a read of n0 returned a value that was never broadcast"));
   EXPECT_THAT(run_with([](auto& list) { list.erase(list.begin()); }).what,
-              HasSubstr("monotonic reads: a read of n0 misses 1 of the values"));
+              HasSubstr("non-monotonic read: a read of n0 omitted 1 of the values"));
 }
 
 // Acknowledges, tells the others, and keeps nothing for itself.
@@ -245,7 +246,7 @@ TEST(Simulation, DoesNotTakeAnAcknowledgementForAValueThatANodeHas) {
       .program = application(setup), .nodes = 3, .schedule = "1s client 0 broadcast"};
   // Whoever is asked last.
   for (std::uint64_t seed = 0; seed < 6; ++seed) {
-    EXPECT_THAT(simulation.run(seed).what, HasSubstr("no loss: 0, acknowledged at"));
+    EXPECT_THAT(simulation.run(seed).what, HasSubstr("lost value: value 0 was acknowledged at"));
   }
 }
 
@@ -378,7 +379,7 @@ TEST(Simulation, IsExploredExhaustively) {
 
   const Explored some = simulation.explore({}, 20);
   EXPECT_TRUE(some.stopped_at_limit);
-  EXPECT_THAT(testing::PrintToString(some), HasSubstr("not every run was tried"));
+  EXPECT_THAT(testing::PrintToString(some), HasSubstr("before it had tried every schedule"));
 }
 
 // Has room for three notes, which is all that the explorer's own loads need.

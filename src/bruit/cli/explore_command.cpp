@@ -63,12 +63,13 @@ constexpr std::size_t failing_kept = 10'000;
 // `what` describes the first failing run, and may start with the name of the check.
 std::string failure_heading(std::string_view check, std::uint64_t runs, std::string_view values,
                             std::string_view what) {
-  const std::string prefix = fmt::format("{}: ", check);
+  const std::string_view name = workbench::violation_name(check);
+  const std::string prefix = fmt::format("{}: ", name);
   if (what.starts_with(prefix)) what.remove_prefix(prefix.size());
-  const bool is_loss = check == "no loss";
-  return fmt::format("{} in {} (--values {}): {}{}",
-                     is_loss ? "Lost value" : fmt::format("Failure ({})", check),
-                     workbench::count_of(runs, "run"), values, is_loss ? "value " : "", what);
+  const std::string heading = name == check ? fmt::format("Failure ({})", check)
+                                            : workbench::capitalised(std::string(name));
+  return fmt::format("{} in {} (--values {}): {}", heading, workbench::count_of(runs, "run"),
+                     values, what);
 }
 
 struct ExploreCommand {

@@ -105,8 +105,8 @@ struct SimCommand {
         summary.trace_hash, simulation_table(summary));
     for (std::size_t i = 0; i < workbench::invariant_count; ++i) {
       if (summary.violations_of[i] == 0) continue;
-      fmt::print("{} violations of: {}\n", summary.violations_of[i],
-                 workbench::to_string(static_cast<workbench::Invariant>(i)));
+      fmt::print("{}: {}\n", workbench::violation_name(static_cast<workbench::Invariant>(i)),
+                 workbench::count_of(summary.violations_of[i], "violation"));
     }
     if (summary.extended_runs > 0) {
       fmt::print(
@@ -137,6 +137,9 @@ struct SimCommand {
     if (summary.failing_seeds.size() > shown_failures) {
       fmt::print("  and {}\n",
                  workbench::count_of(summary.failing_seeds.size() - shown_failures, "more seed"));
+    }
+    if (report_folder.empty() && shrunk_file.empty()) {
+      fmt::print("To find the cause, rerun a failing seed with --shrink FILE or --report DIR.\n");
     }
   }
 

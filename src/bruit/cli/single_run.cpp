@@ -97,9 +97,8 @@ void shrink_to_file(const workbench::SimulationOptions& options, std::vector<std
                 "--schedule", path});
   const std::string replay = shell_line(words);
   const auto& told = shrunk->result.invariants.told;
-  const std::string why =
-      told.empty() ? workbench::describe_failure(shrunk->result)
-                   : fmt::format("{}: {}", to_string(shrunk->failure), told.front().what);
+  const std::string why = told.empty() ? workbench::describe_failure(shrunk->result)
+                                       : workbench::describe(told.front());
   write_text(
       "--shrink", path,
       fmt::format("# {}\n# {}\n{}", why, replay, workbench::to_text(*test.scenario, test.nodes)));

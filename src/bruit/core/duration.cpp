@@ -40,7 +40,7 @@ std::chrono::nanoseconds parse_duration(std::string_view text) {
   if (number.empty()) bad(text, "it does not begin with a number");
   if (whole.empty() || (point != std::string_view::npos && fraction.empty()) ||
       fraction.find('.') != std::string_view::npos) {
-    bad(text, "a decimal point stands between digits, and only once");
+    bad(text, "it may have only one decimal point, between digits");
   }
   if (unit_name.empty()) {
     if (number.find_first_not_of("0.") == std::string_view::npos) return {};

@@ -149,11 +149,11 @@ class Recorder final : public EventLog {
   }
   void on_stall_over(const StallLinks& stall, Time now) override {
     state_.end_stall(now);
-    add_fault(to_text(Fault(stall), test_.nodes) + " is over", now);
+    add_fault(to_text(Fault(stall), test_.nodes) + " ended", now);
   }
   void on_faults_over(Time now) override {
     state_.end_all();
-    add_fault("all faults are over", now);
+    add_fault("all faults ended", now);
   }
 
   json::object write() {
@@ -196,7 +196,8 @@ class Recorder final : public EventLog {
     write_state(state_, fault);
     broken_links_ += fault["cut"].get_array().size() + fault["stalled"].get_array().size();
     if (broken_links_ > live_broken_links_max) {
-      throw LiveRequestError("too many faults for so many broken links; choose fewer of them");
+      throw LiveRequestError(
+          "the faults break too many links to display; use fewer faults or fewer nodes");
     }
     faults_.push_back(std::move(fault));
   }
@@ -252,8 +253,7 @@ json::object figures_of(const SimulationResult& result) {
   }
   json::array violations;
   for (const auto& violation : result.invariants.told) {
-    violations.push_back(
-        fmt::format("{}: {}", to_string(violation.invariant), violation.what).c_str());
+    violations.push_back(workbench::describe(violation).c_str());
   }
   figures["violations"] = std::move(violations);
   if (result.early_end) figures["early_end"] = result.early_end->reason;

@@ -34,7 +34,7 @@ void check(const Link& link) {
 }
 
 workbench::TestOptions test_options(const ClusterOptions& options) {
-  require(options.nodes > 0, "0 nodes; expected at least 1");
+  require(options.nodes > 0, "the cluster has 0 nodes; expected at least 1");
   check(options.link);
   workbench::TestOptions test;
   test.workload = workbench::Workload::echo;  // nodes are sent nothing but `init`
@@ -167,7 +167,9 @@ class Cluster::State final : public workbench::EventLog {
       for (const auto& [at, fault] : scenario.faults) {
         if (workbench::message_of(fault) != nullptr) {
           throw std::invalid_argument(
-              fmt::format("\"{}\": single messages are counted from the start of a run", line));
+              fmt::format("\"{}\": a fault on a numbered message needs a schedule, because "
+                          "messages are counted from the start of a run",
+                          line));
         }
         strike(fault);
       }

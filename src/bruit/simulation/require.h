@@ -24,7 +24,7 @@ inline void require_probability(double value, std::string_view name) {
 
 inline void require_latency(core::Duration latency) {
   require(latency >= core::Duration::zero() && latency <= workbench::longest_latency,
-          "latency: expected nothing to an hour");
+          "latency: expected 0 to 1 hour");
 }
 
 }  // namespace bruit::simulation

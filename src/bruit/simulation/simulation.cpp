@@ -59,28 +59,28 @@ std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& sche
 
 void check(const Simulation& simulation) {
   constexpr double highest_rate = 1e9;
-  require(simulation.program != nullptr, "there is no program");
-  require(simulation.nodes > 0, "0 nodes; expected at least 1");
+  require(simulation.program != nullptr, "no program is given");
+  require(simulation.nodes > 0, "the cluster has 0 nodes; expected at least 1");
   require(simulation.rate >= 0 && simulation.rate <= highest_rate,
-          "rate: expected 0 to a billion operations a second");
+          "rate: expected 0 to a billion operations per second");
   require(simulation.time_limit > Duration::zero() && simulation.time_limit <= longest_time,
-          "time_limit: expected above zero, up to a year");
+          "time_limit: expected more than 0 and at most 1 year");
   require(simulation.fault_interval >= std::chrono::milliseconds(1) &&
               simulation.fault_interval <= longest_time,
-          "fault_interval: expected a millisecond to a year");
+          "fault_interval: expected 1 ms to 1 year");
   constexpr std::uint32_t keys_most = workbench::TxnGenerator::key_count_max;
   require(simulation.keys >= 1 && simulation.keys <= keys_most,
           fmt::format("{} keys; expected 1 to {}", simulation.keys, keys_most));
   const auto& only = simulation.only_operations;
   require(std::adjacent_find(only.begin(), only.end(), std::greater_equal<>()) == only.end() &&
               (only.empty() || only.front() > 0),
-          "only_operations: expected numbers from 1 on, each above the one before");
+          "only_operations: expected ascending numbers of at least 1");
   require_latency(simulation.latency);
   require_probability(simulation.faults.loss, "faults.loss");
   require_probability(simulation.faults.duplication, "faults.duplication");
   for (const Duration stall : {simulation.faults.stall, simulation.faults.stall_node}) {
     require(stall >= Duration::zero() && stall <= longest_time,
-            "faults.stall and .stall_node: expected nothing to a year");
+            "faults.stall and .stall_node: expected 0 to 1 year");
   }
   if (const auto* fraction = std::get_if<AvailabilityFraction>(&simulation.availability)) {
     require_probability(fraction->at_least, "availability");
@@ -205,7 +205,7 @@ RunResult Simulation::run(std::uint64_t seed) const {
 }
 
 Runs Simulation::run(Seeds seeds, unsigned jobs) const {
-  require(seeds.first <= seeds.last, "the first seed is above the last");
+  require(seeds.first <= seeds.last, "the first seed is greater than the last");
   const auto results = workbench::simulate_seeds(options_of(*this, seeds.first),
                                                  {seeds.first, seeds.last}, threads(jobs), {});
   Runs runs{.count = results.size(), .undecided = 0, .failed = {}};
@@ -272,9 +272,10 @@ Explored Simulation::hunt(const Hunt& hunt) const {
 
 Explored Simulation::explore(const Deviations& deviations, std::uint64_t runs_most,
                              unsigned jobs) const {
-  require(workload == Workload::broadcast,
-          "explore() is for the workload broadcast only; run() tries many seeds of any");
-  require(nodes >= 2 && nodes <= 10, "explore() is for 2 to 10 nodes");
+  require(
+      workload == Workload::broadcast,
+      "explore() supports only the broadcast workload; use run() with many seeds for the others");
+  require(nodes >= 2 && nodes <= 10, "explore() needs 2 to 10 nodes");
   require(latency > Duration::zero() && latency_distribution == LatencyDistribution::constant,
           "explore() needs a constant latency above zero");
   workbench::ExploreOptions options;
@@ -299,7 +300,7 @@ Explored Simulation::explore(const Deviations& deviations, std::uint64_t runs_mo
 }
 
 std::ostream& operator<<(std::ostream& out, const RunResult& run) {
-  fmt::print(out, "seed {}: {}{}", run.seed, run.undecided ? "cannot tell: " : "",
+  fmt::print(out, "seed {}: {}{}", run.seed, run.undecided ? "inconclusive: " : "",
              run.passed ? "passed" : run.what);
   return out;
 }
@@ -307,7 +308,7 @@ std::ostream& operator<<(std::ostream& out, const RunResult& run) {
 std::ostream& operator<<(std::ostream& out, const Runs& runs) {
   fmt::print(out, "{} of {} runs failed\n", runs.failed.size(), runs.count);
   if (runs.undecided > 0) {
-    fmt::print(out, "  {} had too little in them to tell: give them more time, or a higher rate\n",
+    fmt::print(out, "  {} inconclusive: too few operations succeeded; raise time_limit or rate\n",
                runs.undecided);
   }
   const std::size_t told = std::min(runs.failed.size(), failures_told);
@@ -332,7 +333,7 @@ std::ostream& operator<<(std::ostream& out, const Explored& explored) {
              explored.passed() ? "none failed" : "one failed:");
   if (explored.smallest) out << *explored.smallest;
   if (explored.stopped_at_limit)
-    out << "The search stopped at its limit: not every run was tried.\n";
+    out << "The search reached its limit before it had tried every schedule.\n";
   return out;
 }
 

@@ -137,26 +137,26 @@ RC_GTEST_PROP(BinaryCodec, NumbersOfAnySizeSurvive, (std::uint64_t number, std::
 
 TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {
   const std::string bytes = encode(a_gather());
-  EXPECT_EQ(refusal_of(""), "is no message of bruit");
-  EXPECT_EQ(refusal_of("{\"type\":\"gather\"}"), "is no message of bruit");
+  EXPECT_EQ(refusal_of(""), "is not a bruit message");
+  EXPECT_EQ(refusal_of("{\"type\":\"gather\"}"), "is not a bruit message");
 
   std::string older = bytes;
   older[1] = 2;
   EXPECT_EQ(refusal_of(older),
-            "speaks version 2 of the protocol, and this node version 3; run the same release on "
+            "uses version 2 of the protocol, but this node uses version 3; run the same release on "
             "all nodes");
 
   // Another order is another list: it ranks the members differently.
   std::string elsewhere;
   codec_of(sender, {names[1], names[0], names[2]}).encode(receiver, a_gather(), elsewhere);
-  EXPECT_EQ(refusal_of(elsewhere), "comes from a node with another list of members");
+  EXPECT_EQ(refusal_of(elsewhere), "comes from a node with a different member list");
   codec_of(sender, {"10.0.0.1:700010.0.0.2:7000", "", names[2]})
       .encode(receiver, a_gather(), elsewhere = "");
-  EXPECT_EQ(refusal_of(elsewhere), "comes from a node with another list of members");
+  EXPECT_EQ(refusal_of(elsewhere), "comes from a node with a different member list");
 
   std::string to_another;
   codec_of(sender).encode(NodeId{2}, a_gather(), to_another);
-  EXPECT_EQ(refusal_of(to_another), "is for member 2, and this is member 1");
+  EXPECT_EQ(refusal_of(to_another), "is for member 2, but this is member 1");
 
   EXPECT_EQ(refusal_of(encode(rounds::Exchange{header})),
             "is an invalid exchange: \"versions\" must be present");
@@ -166,7 +166,7 @@ TEST(BinaryCodec, RefusesWhatIsDamaged) {
   const std::string bytes = encode(a_gather());
   for (std::size_t size = 1; size < bytes.size(); ++size) {
     EXPECT_THAT(refusal_of(bytes.substr(0, size)),
-                AnyOf(HasSubstr("is cut short"), Eq("is damaged")))
+                AnyOf(HasSubstr("is truncated"), Eq("is damaged")))
         << size;
   }
   for (std::size_t bit = 16; bit < 8 * bytes.size(); ++bit) {
@@ -182,7 +182,7 @@ TEST(BinaryCodec, RefusesWhatNoNodeWrites) {
     return refusal_of(bytes);
   };
   const std::string bytes = encode(a_gather());
-  EXPECT_THAT(refusal_of_sealed(bytes.substr(0, bytes.size() - 1)), HasSubstr("is cut short"));
+  EXPECT_THAT(refusal_of_sealed(bytes.substr(0, bytes.size() - 1)), HasSubstr("is truncated"));
   EXPECT_EQ(refusal_of_sealed(bytes + "ab"), "has 2 bytes too many");
   std::string unknown = bytes;
   unknown[26] = 100;

@@ -153,8 +153,8 @@ void refuse_syncs(const Message& right) {
   const auto spoilt = [&](auto&& spoil) {
     return complaint<Message>(right, [&](Message& message) { spoil(message.sync); });
   };
-  EXPECT_THAT(spoilt([](Sync& it) { it.from = 7; }), HasSubstr("stretch of a log"));
-  EXPECT_THAT(spoilt([](Sync& it) { it.to = huge; }), HasSubstr("stretch of a log"));
+  EXPECT_THAT(spoilt([](Sync& it) { it.from = 7; }), HasSubstr("range of a log"));
+  EXPECT_THAT(spoilt([](Sync& it) { it.to = huge; }), HasSubstr("range of a log"));
   EXPECT_THAT(spoilt([](Sync& it) { it.received = huge; }), HasSubstr("\"received\""));
   EXPECT_THAT(spoilt([](Sync& it) { it.entries = entries({}); }),
               HasSubstr("\"entries\" must be absent"));

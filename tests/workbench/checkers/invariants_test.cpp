@@ -172,19 +172,21 @@ TEST(EachInvariant, HoldsForARightStrategy) {
 }
 
 TEST(EachInvariant, ValidityCatchesAnInventor) {
-  expect_only(Invariant::validity, strict(factory_of<Inventor>()), "a value that nobody broadcast");
+  expect_only(Invariant::validity, strict(factory_of<Inventor>()),
+              "a value that was never broadcast");
 }
 
 TEST(EachInvariant, NoLossCatchesALoser) {
-  expect_only(Invariant::no_loss, strict(factory_of<Loser>()), "is missing at n4");
+  expect_only(Invariant::no_loss, strict(factory_of<Loser>()), "is missing on n4");
 }
 
 TEST(EachInvariant, NoDuplicationCatchesADuplicator) {
-  expect_only(Invariant::no_duplication, strict(factory_of<Duplicator>()), "shows a value again");
+  expect_only(Invariant::no_duplication, strict(factory_of<Duplicator>()),
+              "delivered a value twice");
 }
 
 TEST(EachInvariant, ConvergenceCatchesNodesThatDifferInTheEnd) {
-  expect_only(Invariant::convergence, strict(factory_of<Hypocrite>()), "is at some nodes, but");
+  expect_only(Invariant::convergence, strict(factory_of<Hypocrite>()), "reached some nodes but");
 }
 
 TEST(EachInvariant, ConvergenceCatchesRecoveryThatIsTooSlow) {
@@ -206,7 +208,7 @@ TEST(EachInvariant, ComponentProgressCatchesAStrategyThatDoesNotRelay) {
   SimulationOptions options = strict(
       factory_of<Slowpoke>(), {{seconds(3), CutLinks{link}}, {seconds(19), MendLinks{link}}});
   options.expectations.convergence.reset();
-  expect_only(Invariant::component_progress, options, "was not at all 5 of them within 2s");
+  expect_only(Invariant::component_progress, options, "did not reach all its 5 nodes within 2s");
   options.test.scenario = std::make_shared<const Scenario>(
       Scenario{{{seconds(3), CutLinks{link}}, {seconds(5), MendLinks{link}}}, std::nullopt});
   // One second of grace and one second: too short to ask for anything.
@@ -221,7 +223,7 @@ TEST(EachInvariant, BudgetCatchesADawdler) {
 }
 
 TEST(EachInvariant, SilenceCatchesAChatterer) {
-  expect_only(Invariant::silence, strict(factory_of<Chatterer>()), "a node still sent");
+  expect_only(Invariant::silence, strict(factory_of<Chatterer>()), "a node was still sending");
 }
 
 // Sends once more when nobody expects anything any longer.
@@ -243,7 +245,7 @@ TEST(EachInvariant, SilenceCountsFromTheEndOfTheLastFaultAndNotOfTheLoad) {
   options.test.scenario = std::make_shared<const Scenario>(
       Scenario{{{seconds(1), Pause{4}}, {seconds(2), Resume{4}}},
                std::vector<TimedOperation>{{.at = milliseconds(500)}}});
-  expect_only(Invariant::silence, options, "a node still sent 8s after");
+  expect_only(Invariant::silence, options, "a node was still sending 8s after");
   options.expectations.silence = seconds(8);
   EXPECT_TRUE(simulate(options).passed());
 }
@@ -276,12 +278,12 @@ TEST(EachInvariant, SilenceLeavesRoomForAQuestionAfterMinutes) {
   options.factory = factory_of<Sleepwalker<1>>();
   options.test.scenario = std::make_shared<const Scenario>(
       Scenario{{}, std::vector<TimedOperation>{{.at = seconds(19)}}});
-  expect_only(Invariant::silence, options, "a node still sent");
+  expect_only(Invariant::silence, options, "a node was still sending");
 }
 
 TEST(EachInvariant, BoundsCatchesAHoarder) {
   SimulationOptions options = strict(factory_of<Hoarder>());
-  expect_only(Invariant::bounds, options, "values for others; expected at most 50");
+  expect_only(Invariant::bounds, options, "unacknowledged values; expected at most 50");
   options.expectations.pending.reset();
   EXPECT_TRUE(simulate(options).passed());
 }
@@ -292,7 +294,7 @@ TEST(EachInvariant, BoundsCatchesTooManyMessages) {
   options.expectations.messages = sent;
   EXPECT_TRUE(simulate(options).passed());
   options.expectations.messages = sent - 1;
-  expect_only(Invariant::bounds, options, "messages between nodes; expected at most");
+  expect_only(Invariant::bounds, options, "messages; expected at most");
 }
 
 // Strategies show values one by one, and the host lists them; so it takes a broken host to forget.
@@ -332,7 +334,7 @@ TEST(EachInvariant, MonotonicReadsCatchesANodeThatForgets) {
   while (!engine.finished()) engine.run_due(*engine.next_due());
   expect_only(Invariant::monotonic_reads,
               invariants.finish(host.statistics(), engine.history().elements, engine.now()),
-              "misses 1 of the values that earlier ones listed");
+              "omitted 1 of the values that earlier reads returned");
 }
 
 // --- what is owed when nodes die, and when expectations do not apply ---
@@ -360,7 +362,7 @@ TEST(Invariants, DoNotExcuseAValueThatAnotherNodeHad) {
   Scenario scenario{faults, std::vector<TimedOperation>{{.at = seconds(1), .client = 0}}};
   options.test.scenario = std::make_shared<const Scenario>(scenario);
   // The plain strategy does not tell a newborn node what it had.
-  expect_only(Invariant::no_loss, options, "is missing at n0");
+  expect_only(Invariant::no_loss, options, "is missing on n0");
 }
 
 // Of programs only clients tell what they have. n0 acknowledges a value and dies; nobody has read

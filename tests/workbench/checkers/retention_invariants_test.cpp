@@ -111,13 +111,13 @@ TEST(RetentionInvariants, OrderCatchesReversedDeliveries) {
   const auto reverse = [](Outbox& out) {
     std::reverse(out.delivered.begin(), out.delivered.end());
   };
-  expect_violation(tampered(cluster(""), reverse), Invariant::order, "after it has passed entry");
+  expect_violation(tampered(cluster(""), reverse), Invariant::order, "of an origin after entry");
 }
 
 TEST(RetentionInvariants, NoLossCatchesAGapThatIsNotReported) {
   const auto hide = [](Outbox& out) { out.gaps.clear(); };
   expect_violation(tampered(cluster(long_cut, {.age_max = 2s}), hide), Invariant::no_loss,
-                   "is missing at");
+                   "is missing on");
 }
 
 TEST(RetentionInvariants, GapsCatchesADropThatTheRetentionDoesNotAllow) {
@@ -134,7 +134,7 @@ TEST(RetentionInvariants, GapsCatchesAnInventedGap) {
   const auto with_gap = [](const core::Gap& gap) {
     return tampered(cluster("", {.age_max = 2s}), [gap](Outbox& out) { out.gaps.push_back(gap); });
   };
-  expect_violation(with_gap({.origin = {}}), Invariant::gaps, "no horizon has passed");
+  expect_violation(with_gap({.origin = {}}), Invariant::gaps, "the horizon has not elapsed");
   expect_violation(with_gap({.origin = {}, .end = 5}), Invariant::gaps, "never published");
 }
 
@@ -152,7 +152,7 @@ TEST(SweepInvariants, SilenceAllowsTheSweepAndCatchesAFasterOne) {
   expect_violation(misconfigured(options, {.budget = {}, .sweep_interval = 40s}),
                    Invariant::silence, "when the cluster was idle");
   options.expectations.idle_rate = 0;
-  expect_violation(options, Invariant::silence, "a node still sent");
+  expect_violation(options, Invariant::silence, "a node was still sending");
 }
 
 // Without the fast path, only the sweep carries the value.
@@ -177,7 +177,7 @@ TEST(SweepInvariants, TheFinalReadsWaitForTheSweepUnlessALimitIsSet) {
 }
 
 TEST(SweepInvariants, AValueIsLostIfItIsMissingAtTheBound) {
-  expect_violation(sweep_only(1h), Invariant::no_loss, "is missing at n1, n2");
+  expect_violation(sweep_only(1h), Invariant::no_loss, "is missing on n1, n2");
 }
 
 }  // namespace

@@ -150,7 +150,7 @@ TEST_F(ScenarioText, ErrorsNameTheLine) {
   EXPECT_THAT(error_of("# nothing\n\n"), HasSubstr("empty"));
   EXPECT_THAT(error_of("\nscenario 2\n"), StartsWith("line 2: expected \"scenario 1\""));
   EXPECT_THAT(error_of("scenario 1\n\n1s heal\n2s hael\n"),
-              StartsWith("line 4: \"hael\" is unknown; expected partition, heal, cut"));
+              StartsWith("line 4: \"hael\" is not a valid fault; expected partition, heal, cut"));
 }
 
 TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
@@ -180,7 +180,7 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
       {"1s loss nan", "\"nan\" is not a probability"},
       {"1s duplicate -0.1", "\"-0.1\" is not a probability"},
       {"1s reorder 0.1 50ms", "expected `reorder PROBABILITY by DURATION [to DURATION]`"},
-      {"1s reorder 0.1 by 50ms to 20ms", "DURATION to one that is not shorter"},
+      {"1s reorder 0.1 by 50ms to 20ms", "SHORTEST to LONGEST"},
       {"1s kill", "expected `kill NODE` or `kill NODE keeping NUMBER`"},
       {"1s kill n0 n1", "expected `kill NODE` or `kill NODE keeping NUMBER`"},
       {"1s kill n0 keeping some", "\"some\" is not a number of entries"},
@@ -201,13 +201,13 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
       {"1s lose n0 <-> n1 message 3", "expected `lose NODE -> NODE message NUMBER`"},
       {"1s hold n0,n2 -> n1 message 3", "\"n0,n2\" is not a node; expected n0 to n4"},
       {"1s release n1 -> n1 message 3", "n1 cannot be both sender and receiver"},
-      {"1s lose n0 -> n1 message 0", "\"0\" is not the number of a message; expected a whole"},
-      {"1s lose n0 -> n1 message 1.5", "\"1.5\" is not the number of a message"},
-      {"1s lose n0 -> n1 message 18446744073709551616", "is not the number of a message"},
+      {"1s lose n0 -> n1 message 0", "\"0\" is not a valid message number; expected a whole"},
+      {"1s lose n0 -> n1 message 1.5", "\"1.5\" is not a valid message number"},
+      {"1s lose n0 -> n1 message 18446744073709551616", "is not a valid message number"},
       {"1s double n0 -> n1 message 3 by 5ms", "expected `double NODE -> NODE message NUMBER` or"},
       {"1s double n0 -> n1 message 3 after", "expected `double NODE -> NODE message NUMBER` or"},
       {"1s double n0 -> n1 message 3 after 2h", "2h is too long"},
-      {"1s client 5 read", "\"5\" is not a client; expected a number below 5"},
+      {"1s client 5 read", "\"5\" is not a valid client; expected a number below 5"},
       {"1s client 1 write",
        "expected `client NUMBER broadcast`, `client NUMBER read` or `client none`"},
   };
@@ -220,7 +220,7 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
 TEST_F(ScenarioText, TimesDoNotDescend) {
   EXPECT_THAT(error_of_line("2s heal\n1s heal"), HasSubstr("1s is before the fault above it"));
   EXPECT_THAT(error_of_line("2s client 0 read\n1s client 0 read"),
-              HasSubstr("the operation above is later"));
+              HasSubstr("earlier than the one above it"));
   // Faults and operations may be mixed.
   EXPECT_EQ(error_of_line("2s heal\n1s client 0 read"), "no error");
 }

@@ -33,16 +33,17 @@ TEST(CutShapes, OfTwoNodesAreTheLinkInOneDirectionAndInBoth) {
 TEST(CutShapes, OfThreeNodesAreTwentyForEachMessage) {
   EXPECT_THAT(
       texts(3, {0, 1}),
-      ElementsAre("the link n0 -> n1", "the link n0 <-> n1", "the link n0 <-> n1, first n0 -> n1",
-                  "the link n0 <-> n1, first n1 -> n0", "all that n0 sends",
-                  "all that n0 sends, first n0 -> n1", "all that n0 sends, first n0 -> n2",
-                  "n0 is cut off", "n0 is cut off, first what it sends",
-                  "n0 is cut off, first what it receives", "n0 is cut off, first its link with n1",
-                  "n0 is cut off, first its link with n2", "all that n1 receives",
-                  "all that n1 receives, first n0 -> n1", "all that n1 receives, first n2 -> n1",
-                  "n1 is cut off", "n1 is cut off, first what it sends",
-                  "n1 is cut off, first what it receives", "n1 is cut off, first its link with n0",
-                  "n1 is cut off, first its link with n2"));
+      ElementsAre(
+          "the link n0 -> n1", "the link n0 <-> n1", "the link n0 <-> n1, first n0 -> n1",
+          "the link n0 <-> n1, first n1 -> n0", "the outgoing traffic of n0",
+          "the outgoing traffic of n0, first n0 -> n1",
+          "the outgoing traffic of n0, first n0 -> n2", "n0 is cut off",
+          "n0 is cut off, first its outgoing traffic", "n0 is cut off, first its incoming traffic",
+          "n0 is cut off, first its link with n1", "n0 is cut off, first its link with n2",
+          "the incoming traffic of n1", "the incoming traffic of n1, first n0 -> n1",
+          "the incoming traffic of n1, first n2 -> n1", "n1 is cut off",
+          "n1 is cut off, first its outgoing traffic", "n1 is cut off, first its incoming traffic",
+          "n1 is cut off, first its link with n0", "n1 is cut off, first its link with n2"));
 }
 
 TEST(CutShapes, AreDifferentAndCutEveryLinkOnce) {

@@ -64,10 +64,10 @@ TEST(Deviation, CutsHealAsAWholeOrInParts) {
   EXPECT_THAT(
       lines(3, {cut(3, seconds(1), "n0 is cut off", seconds(10), "its link with n2")}),
       ElementsAre("1000ms cut n0 <-> n1,n2", "11000ms mend n0 <-> n2", "21000ms mend n0 <-> n1"));
-  EXPECT_THAT(lines(3, {cut(3, seconds(1), "n0 is cut off", seconds(10), "what it receives")}),
+  EXPECT_THAT(lines(3, {cut(3, seconds(1), "n0 is cut off", seconds(10), "its incoming traffic")}),
               ElementsAre("1000ms cut n0 <-> n1,n2", "11000ms mend n1,n2 -> n0",
                           "21000ms mend n0 -> n1,n2"));
-  EXPECT_THAT(lines(3, {cut(3, seconds(1), "all that n1 receives", seconds(1))}),
+  EXPECT_THAT(lines(3, {cut(3, seconds(1), "the incoming traffic of n1", seconds(1))}),
               ElementsAre("1000ms cut n0,n2 -> n1", "2000ms mend n0,n2 -> n1"));
 }
 
@@ -85,7 +85,7 @@ TEST(Deviation, IsOverWithItsLastFault) {
   EXPECT_EQ((Deviation{seconds(1), MessageLate{{}, seconds(5), ""}}).over(), seconds(5));
   EXPECT_EQ((Deviation{seconds(1), NodeDies{{}, {}, seconds(10)}}).over(), seconds(11));
   EXPECT_EQ((Deviation{seconds(1), NodeFreezes{{}, {}, seconds(1)}}).over(), seconds(2));
-  EXPECT_EQ(cut(3, seconds(1), "n0 is cut off", seconds(1), "what it receives").over(),
+  EXPECT_EQ(cut(3, seconds(1), "n0 is cut off", seconds(1), "its incoming traffic").over(),
             seconds(12));
 }
 
@@ -110,20 +110,20 @@ TEST(Deviation, IsTold) {
   EXPECT_EQ(told({seconds(1), MessageLate{{0, 1, 2}, seconds(4), "the next tick of its sender"}}),
             "message 2 n0 -> n1 is held until the next tick of its sender (4s) instead of 1s");
   EXPECT_EQ(told({arrival.at - just, NodeDies{arrival, Side::before, {}}}),
-            "n1 is killed just before it receives message 1 n0 -> n1 (gather), at 1.1s, and is "
-            "back at once");
+            "n1 is killed just before it receives message 1 n0 -> n1 (gather), at 1.1s, and "
+            "restarts immediately");
   EXPECT_EQ(told({arrival.at + just, NodeDies{arrival, Side::after, seconds(10)}}),
-            "n1 is killed just after it received message 1 n0 -> n1 (gather), at 1.1s, and is "
-            "back after 10s");
+            "n1 is killed just after it received message 1 n0 -> n1 (gather), at 1.1s, and "
+            "restarts after 10s");
   EXPECT_EQ(told({{}, NodeFreezes{{{}, 2, Cause::start, {}}, Side::after, seconds(1)}}),
             "n2 pauses just after it started, at 0s, for 1s");
   EXPECT_EQ(told(cut(3, seconds(1) - just, "n0 is cut off", seconds(10), "its link with n2")),
             "n0 is cut off for 10s, from just before message 1 n0 -> n1 (gather) would arrive, at "
             "1s; its link with n2 heals first, the rest 10s later");
-  EXPECT_EQ(
-      told(cut(3, seconds(1) - just, "all that n1 receives", seconds(1))),
-      "all that n1 receives is cut for 1s, from just before message 1 n0 -> n1 (gather) would "
-      "arrive, at 1s");
+  EXPECT_EQ(told(cut(3, seconds(1) - just, "the incoming traffic of n1", seconds(1))),
+            "the incoming traffic of n1 is cut for 1s, from just before message 1 n0 -> n1 "
+            "(gather) would "
+            "arrive, at 1s");
   EXPECT_EQ(told({seconds(1), ValuePublished{2}}), "a client of n2 broadcasts a value, at 1s");
 }
 

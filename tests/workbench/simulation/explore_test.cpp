@@ -216,7 +216,8 @@ TEST(Explorer, FindsThatAFloodLosesAValueWithItsMessage) {
   EXPECT_EQ(exploration.end, Exploration::End::first_failure);
   ASSERT_TRUE(exploration.smallest.has_value());
   EXPECT_THAT(exploration.smallest->words, ElementsAre("message 1 n1 -> n0 (rumor) is lost"));
-  EXPECT_EQ(exploration.smallest->what, "no loss: 0, acknowledged at 1s, is missing at n0");
+  EXPECT_EQ(exploration.smallest->what,
+            "lost value: value 0 was acknowledged at 1s but is missing on n0");
 }
 
 TEST(Explorer, WritesAPatternThatASimulationReplays) {
@@ -353,7 +354,7 @@ TEST(Explorer, FindsTooManyMessages) {
   options.simulation.expectations.silence = seconds(1000);
   const Exploration exploration = explore(options);
   ASSERT_TRUE(exploration.smallest.has_value());
-  EXPECT_THAT(exploration.smallest->what, HasSubstr("bounds: there were"));
+  EXPECT_THAT(exploration.smallest->what, HasSubstr("limit exceeded: the nodes exchanged"));
   EXPECT_EQ(exploration.smallest->options.expectations.messages, default_message_limit(2, {}));
   options.messages_most = 100'000;
   EXPECT_EQ(explore(options).failing(), 0U);
@@ -383,7 +384,7 @@ TEST(Explorer, FindsWhatIsWrongEvenWithoutAValue) {
     if (limit == 0) continue;
     ASSERT_TRUE(exploration.smallest.has_value());
     EXPECT_TRUE(exploration.smallest->words.empty());
-    EXPECT_THAT(exploration.smallest->what, HasSubstr("silence"));
+    EXPECT_THAT(exploration.smallest->what, HasSubstr("not quiescent"));
   }
 }
 

@@ -72,8 +72,8 @@ TEST(TraceWriter, ShowsAMessageAllTheWayToItsLoss) {
                                "\"to\":\"n1\"}\n"));
   EXPECT_THAT(trace, HasSubstr("\"type\":\"ok\",\"process\":1,\"f\":\"read\",\"value\":[]}\n"));
   EXPECT_THAT(trace, HasSubstr("\"event\":\"faults-over\"}\n"));
-  EXPECT_THAT(trace, HasSubstr("\"event\":\"violation\",\"invariant\":\"no loss\",\"what\":\"0, "
-                               "acknowledged at 0s, is missing at n1\"}\n"));
+  EXPECT_THAT(trace, HasSubstr("\"event\":\"violation\",\"invariant\":\"no loss\",\"what\":\"value "
+                               "0 was acknowledged at 0s but is missing on n1\"}\n"));
   EXPECT_THAT(trace, HasSubstr("{\"event\":\"end\",\"passed\":false,\"trace_hash\":\""));
 }
 

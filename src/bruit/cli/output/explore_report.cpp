@@ -135,7 +135,7 @@ std::string in_words(Exploration::End end) {
 }
 
 std::string exploration_table(const Exploration& exploration) {
-  Table table({"values", "runs", "distinct ends", "failing", "lost with holder", "worst recovery",
+  Table table({"values", "runs", "final states", "failing", "lost with holder", "worst recovery",
                "most messages"});
   for (const PlacementSummary& summary : exploration.placements) {
     table.add({std::string(to_string(summary.placement)), fmt::format("{}", summary.runs()),
@@ -180,7 +180,7 @@ std::string marks_in_words(std::string_view prefix) {
   const auto missing = core::marks_not_reached(prefix);
   std::string text =
       fmt::format("{} of {} coverage marks were reached\n", all - missing.size(), all);
-  for (const auto name : missing) text += fmt::format("  never: {}\n", name);
+  for (const auto name : missing) text += fmt::format("  not reached: {}\n", name);
   return text;
 }
 

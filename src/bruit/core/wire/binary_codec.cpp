@@ -106,13 +106,13 @@ std::optional<BinaryCodec::Received> BinaryCodec::decode(std::string_view bytes,
     refusal = std::move(text);
     return std::nullopt;
   };
-  if (bytes.empty() || bytes.front() != magic) return refuse("is no message of bruit");
+  if (bytes.empty() || bytes.front() != magic) return refuse("is not a bruit message");
   reader.byte();
   const auto version = reader.byte();
   if (bytes.size() > 1 && version != protocol_version) {
-    return refuse("speaks version " + std::to_string(version) +
-                  " of the protocol, and this node version " + std::to_string(protocol_version) +
-                  "; run the same release on all nodes");
+    return refuse("uses version " + std::to_string(version) +
+                  " of the protocol, but this node uses version " +
+                  std::to_string(protocol_version) + "; run the same release on all nodes");
   }
   const std::uint64_t checksum = reader.fixed(checksum_size);
   const bool has_checksum = reader.wrong().empty() && !members_.is_open();
@@ -120,14 +120,14 @@ std::optional<BinaryCodec::Received> BinaryCodec::decode(std::string_view bytes,
   const std::uint64_t fingerprint = reader.fixed(fingerprint_size);
   if (reader.wrong().empty() && fingerprint != fingerprint_) {
     return refuse(members_.is_open() ? "comes from another cluster"
-                                     : "comes from a node with another list of members");
+                                     : "comes from a node with a different member list");
   }
   NodeId from;
   NodeId to;
   reader.read(from);
   reader.read(to);
   if (reader.wrong().empty() && to != members_.self()) {
-    return refuse("is for member " + std::to_string(to.bits()) + ", and this is member " +
+    return refuse("is for member " + std::to_string(to.bits()) + ", but this is member " +
                   std::to_string(members_.self().bits()));
   }
   const std::uint8_t kind = reader.byte();

@@ -166,7 +166,7 @@ class BinaryReader {
 
   std::string_view take(std::uint64_t size) {
     if (size > rest_.size()) {
-      fail("is cut short");
+      fail("is truncated");
       return {};
     }
     const std::string_view taken = rest_.substr(0, size);
@@ -253,7 +253,7 @@ class BinaryReader {
     std::uint64_t count = 0;
     read(count);
     if (count <= rest_.size()) return count;
-    fail("is cut short");
+    fail("is truncated");
     return 0;
   }
   void read(std::string& text) { text = take(read_count()); }

@@ -61,7 +61,7 @@ class Validation {
   }
 
   void check(const Sync& sync) {
-    require(sync.from <= sync.to && sync.to < most_positions, "from, to", "a stretch of a log");
+    require(sync.from <= sync.to && sync.to < most_positions, "from, to", "a range of a log");
     require(sync.received < most_positions, "received", "a position");
     require(sync.digest == nullptr || (sync.from == 0 && sync.named == nullptr), "digest",
             "alone: it stands for all of the log");

@@ -57,8 +57,7 @@ std::optional<std::string> DeliveryLog::on_entry(std::uint32_t node, ElementId e
   if (is_restored) return std::nullopt;
   std::uint64_t& next = stream.next[node];
   if (entry.sequence < next) {
-    return fmt::format("delivers entry {} of an origin after it has passed entry {}",
-                       entry.sequence, next - 1);
+    return fmt::format("delivered entry {} of an origin after entry {}", entry.sequence, next - 1);
   }
   next = entry.sequence + 1;
   return std::nullopt;
@@ -66,7 +65,7 @@ std::optional<std::string> DeliveryLog::on_entry(std::uint32_t node, ElementId e
 
 std::optional<std::string> DeliveryLog::on_unknown_gap(std::uint32_t node, core::Time now) {
   if (!is_older(core::Time{}, retention_.horizon, now)) {
-    return "reports a gap of unknown size, but no horizon has passed";
+    return "reported a gap of unknown size, but the horizon has not elapsed";
   }
   nodes_[node].excused_before = now;
   return std::nullopt;
@@ -74,18 +73,18 @@ std::optional<std::string> DeliveryLog::on_unknown_gap(std::uint32_t node, core:
 
 std::optional<std::string> DeliveryLog::on_gap(std::uint32_t node, const core::Gap& gap,
                                                core::Time now) {
-  if (!may_drop()) return "reports a gap, but the retention keeps every value";
+  if (!may_drop()) return "reported a gap, but the retention keeps every value";
   if (!gap.has_known_size()) return on_unknown_gap(node, now);
   Stream& stream = stream_of(gap.origin);
   const auto last = stream.elements.find(gap.end - 1);
   if (last == stream.elements.end()) {
-    return fmt::format("reports a gap up to entry {} of an origin, which was never published",
+    return fmt::format("reported a gap up to entry {} of an origin, which was never published",
                        gap.end - 1);
   }
   const core::Duration age_max = std::min(retention_.age_max, retention_.horizon);
   if (bytes_ <= retention_.bytes_max && !is_older(broadcast_at(last->second), age_max, now)) {
-    return fmt::format("reports a gap up to entry {} of an origin, which the retention still keeps",
-                       gap.end - 1);
+    return fmt::format(
+        "reported a gap up to entry {} of an origin, which the retention still keeps", gap.end - 1);
   }
   const auto end = stream.elements.lower_bound(gap.end);
   for (auto missed = stream.elements.lower_bound(gap.first); missed != end; ++missed) {

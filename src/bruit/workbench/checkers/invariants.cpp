@@ -103,12 +103,13 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
   Element& element = at(id);
   if (!element.broadcast) {
     violated(Invariant::validity, now,
-             fmt::format("{} shows a value that nobody broadcast", names_[node]));
+             fmt::format("{} delivered a value that was never broadcast", names_[node]));
   }
   cause(now);
   element.last_visible = last_delivery_ = now;
   if (!take(node, element, now)) {
-    violated(Invariant::no_duplication, now, fmt::format("{} shows a value again", names_[node]));
+    violated(Invariant::no_duplication, now,
+             fmt::format("{} delivered a value twice", names_[node]));
     return;
   }
   if (faults_) {
@@ -190,11 +191,11 @@ void Invariants::check_read(std::uint32_t node, const ElementList& list, Time no
     if (id >= listed_in_.size()) listed_in_.resize(id + 1);
     if (!at(id).broadcast) {
       violated(Invariant::validity, now,
-               fmt::format("a read of {} lists a value that nobody broadcast", names_[node]));
+               fmt::format("a read of {} returned a value that was never broadcast", names_[node]));
     }
     if (std::exchange(listed_in_[id], reads_) == reads_) {
       violated(Invariant::no_duplication, now,
-               fmt::format("a read of {} lists a value twice", names_[node]));
+               fmt::format("a read of {} returned a value twice", names_[node]));
       continue;
     }
     ++distinct;
@@ -204,7 +205,7 @@ void Invariants::check_read(std::uint32_t node, const ElementList& list, Time no
   }
   if (distinct < state.listed_count) {
     violated(Invariant::monotonic_reads, now,
-             fmt::format("a read of {} misses {} of the values that earlier ones listed",
+             fmt::format("a read of {} omitted {} of the values that earlier reads returned",
                          names_[node], state.listed_count - distinct));
   }
   const bool is_right = report_.total() == wrong_before && !relies_on_clients_;
@@ -324,12 +325,12 @@ void Invariants::check_component(const std::vector<std::uint32_t>& component, Ti
     if (took <= Duration::zero()) continue;
     report_.component_progress = std::max(*report_.component_progress, took);
     if (!expectations_.component_progress || took <= *expectations_.component_progress) continue;
-    violated(Invariant::component_progress, now,
-             fmt::format("a value that {} or a node it can reach had was not at all {} of them "
-                         "within {}, {}",
-                         names_[component.front()], component.size(),
-                         text_of(*expectations_.component_progress),
-                         (last > now ? "nor after " : "but after ") + text_of(took)));
+    violated(
+        Invariant::component_progress, now,
+        fmt::format(
+            "a value in the connected component of {} did not reach all its {} nodes within {}, {}",
+            names_[component.front()], component.size(), text_of(*expectations_.component_progress),
+            (last > now ? "nor after " : "only after ") + text_of(took)));
   }
 }
 
@@ -375,12 +376,12 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
   if (!everywhere && element.acknowledged && has_died(element)) ++report_.died;
   if (!everywhere && element.acknowledged && !has_died(element)) {
     violated(Invariant::no_loss, now,
-             fmt::format("{}, acknowledged at {}, is missing at {}", elements.text(id),
+             fmt::format("value {} was acknowledged at {} but is missing on {}", elements.text(id),
                          text_of(element.acknowledged_at - *started_at_), missing_at(id)));
   } else if (!everywhere && element.holders > 0) {
-    violated(
-        Invariant::convergence, now,
-        fmt::format("{} is at some nodes, but missing at {}", elements.text(id), missing_at(id)));
+    violated(Invariant::convergence, now,
+             fmt::format("value {} reached some nodes but is missing on {}", elements.text(id),
+                         missing_at(id)));
   }
   if (!everywhere || relies_on_clients_) return;
   if (last_heal_ && element.broadcast_at < *last_heal_) {
@@ -392,17 +393,20 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
       backlog = std::max(backlog.value_or(Duration::zero()), took);
     }
     if (expectations_.convergence && took > *expectations_.convergence) {
-      violated(Invariant::convergence, element.last_visible,
-               fmt::format("{} was everywhere {} after the last fault; expected within {}",
-                           elements.text(id), text_of(took), text_of(*expectations_.convergence)));
+      violated(
+          Invariant::convergence, element.last_visible,
+          fmt::format("value {} reached the last node {} after the last fault; expected within {}",
+                      elements.text(id), text_of(took), text_of(*expectations_.convergence)));
     }
   }
   if (!had_fault_ && element.acknowledged && expectations_.budget) {
     const Duration took = element.last_visible - element.acknowledged_at;
     if (took > *expectations_.budget) {
-      violated(Invariant::budget, element.last_visible,
-               fmt::format("{} was everywhere {} after it was acknowledged; expected within {}",
-                           elements.text(id), text_of(took), text_of(*expectations_.budget)));
+      violated(
+          Invariant::budget, element.last_visible,
+          fmt::format(
+              "value {} reached the last node {} after it was acknowledged; expected within {}",
+              elements.text(id), text_of(took), text_of(*expectations_.budget)));
     }
   }
 }
@@ -410,10 +414,11 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
 void Invariants::check_idle_traffic(Time now) {
   report_.silent_after = std::max(last_sent_ - last_cause_, Duration::zero());
   if (report_.silent_after > expectations_.silence) {
-    violated(Invariant::silence, last_sent_,
-             fmt::format("a node still sent {} after there was anything to tell; expected at most "
-                         "{}",
-                         text_of(report_.silent_after), text_of(expectations_.silence)));
+    violated(
+        Invariant::silence, last_sent_,
+        fmt::format("a node was still sending {} after the last value or fault; expected at most "
+                    "{}",
+                    text_of(report_.silent_after), text_of(expectations_.silence)));
   }
   if (idle_messages_ == 0) return;
   const Duration idle = now - last_cause_ - expectations_.silence;
@@ -468,12 +473,12 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   report_.pending_worst = nodes.pending_worst;
   if (expectations_.pending && nodes.pending_worst > *expectations_.pending) {
     violated(Invariant::bounds, now,
-             fmt::format("a node kept {} values for others; expected at most {}",
+             fmt::format("a node held {} unacknowledged values; expected at most {}",
                          nodes.pending_worst, *expectations_.pending));
   }
   if (expectations_.messages && messages_ > *expectations_.messages) {
     violated(Invariant::bounds, now,
-             fmt::format("there were {} messages between nodes; expected at most {}", messages_,
+             fmt::format("the nodes exchanged {} messages; expected at most {}", messages_,
                          *expectations_.messages));
   }
   return report_;

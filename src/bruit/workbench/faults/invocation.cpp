@@ -144,7 +144,7 @@ Invocation parse_invocation(std::span<const std::string_view> words, Workload wo
     const std::int32_t argument = parse_argument(word, workload);
     if (is_list && std::find(arguments.begin(), arguments.end(), argument) != arguments.end()) {
       throw std::invalid_argument(
-          fmt::format("key {} is given twice; expected each once", argument));
+          fmt::format("key {} is given twice; list each key once", argument));
     }
     arguments.push_back(argument);
   }

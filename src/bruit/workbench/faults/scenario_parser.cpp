@@ -114,11 +114,11 @@ class ScenarioParser {
     Invocation what = invocation(words.empty() ? words : words.subspan(1));
     std::uint32_t client = 0;
     if (!number(words[0], client) || client >= bounds_.clients) {
-      fail(fmt::format("\"{}\" is not a client; expected a number below {}", words[0],
+      fail(fmt::format("\"{}\" is not a valid client; expected a number below {}", words[0],
                        bounds_.clients));
     }
     if (!operations->empty() && at < operations->back().at) {
-      fail("the operation above is later; sort the operations by time");
+      fail("this operation is earlier than the one above it; sort the operations by time");
     }
     operations->push_back({.at = at, .client = client, .what = std::move(what)});
   }
@@ -163,7 +163,7 @@ class ScenarioParser {
       const Duration first = latency_duration(words[2]);
       if (!range) return SetReordering{probability(words[0]), first};
       const Duration most = latency_duration(words[4]);
-      expect(first <= most, "reorder PROBABILITY by DURATION to one that is not shorter");
+      expect(first <= most, "reorder PROBABILITY by SHORTEST to LONGEST");
       return SetReordering{probability(words[0]), most, first};
     }
     if (what == "clock") return clock(words);
@@ -181,11 +181,11 @@ class ScenarioParser {
       if (name == "pause") return Pause{on};
       return Resume{on};
     }
-    fail(
-        fmt::format("\"{}\" is unknown; expected partition, heal, cut, mend, latency, loss, "
-                    "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
-                    "lose, double, hold, release or client",
-                    what));
+    fail(fmt::format(
+        "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
+        "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
+        "lose, double, hold, release or client",
+        what));
   }
 
   void expect(bool fine, std::string_view form) const {
@@ -316,8 +316,8 @@ class ScenarioParser {
                        words[0]));
     }
     if (!number(words[4], message.number) || message.number == 0) {
-      fail(fmt::format("\"{}\" is not the number of a message; expected a whole number from 1 on",
-                       words[4]));
+      fail(fmt::format(
+          "\"{}\" is not a valid message number; expected a whole number of at least 1", words[4]));
     }
     return message;
   }

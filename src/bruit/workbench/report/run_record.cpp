@@ -20,6 +20,7 @@
 #include "bruit/workbench/report/known_values.h"
 #include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
+#include "bruit/workbench/trace/violation.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -200,7 +201,8 @@ class Recorder {
   void on(trace::FaultsOver&) { record_.faults_over = now_; }
   void on(trace::Violation& violation) {
     // Its time counts from the load already.
-    record_.violations.push_back({now_, violation.invariant + ": " + violation.what});
+    record_.violations.push_back(
+        {now_, fmt::format("{}: {}", violation_name(violation.invariant), violation.what)});
   }
   void on(trace::End& end) {
     record_.left_out = end.left_out;

@@ -75,7 +75,7 @@ void find_dead(std::optional<SetFullResult>& values, const Invariants& checker) 
 std::vector<std::string> texts_of(const InvariantReport& report) {
   std::vector<std::string> texts;
   for (const Violation& violation : report.told) {
-    texts.push_back(std::string(to_string(violation.invariant)) + ": " + violation.what);
+    texts.push_back(describe(violation));
   }
   return texts;
 }

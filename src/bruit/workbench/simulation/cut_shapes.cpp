@@ -52,15 +52,15 @@ class Builder {
       sent.push_back({node, peer});
       heard.push_back({peer, node});
     }
-    one_direction(fmt::format("all that n{} sends", node), sent);
-    one_direction(fmt::format("all that n{} receives", node), heard);
+    one_direction(fmt::format("the outgoing traffic of n{}", node), sent);
+    one_direction(fmt::format("the incoming traffic of n{}", node), heard);
 
     const std::string what = fmt::format("n{} is cut off", node);
     Ways all = sent;
     all.insert(all.end(), heard.begin(), heard.end());
     shapes_.push_back({all, {}, what, {}});
-    shapes_.push_back({sent, heard, what, "what it sends"});
-    shapes_.push_back({heard, sent, what, "what it receives"});
+    shapes_.push_back({sent, heard, what, "its outgoing traffic"});
+    shapes_.push_back({heard, sent, what, "its incoming traffic"});
     for (std::size_t i = 0; i < sent.size(); ++i) {
       const Ways link{sent[i], heard[i]};
       shapes_.push_back(

@@ -93,7 +93,7 @@ std::vector<Release> releases(const RunEvents& events, const Arrival& arrival) {
   };
   add(events.next_tick(arrival.message.destination, arrival.at), "the next tick of its receiver");
   add(events.next_tick(arrival.message.source, arrival.at), "the next tick of its sender");
-  found.push_back({arrival.at + held_longest, "long after"});
+  found.push_back({arrival.at + held_longest, "much later"});
   sort_by(found, &Release::at);
   const auto same_time = [](const Release& a, const Release& b) { return a.at == b.at; };
   found.erase(std::unique(found.begin(), found.end(), same_time), found.end());
@@ -357,12 +357,12 @@ std::string Deviations::describe(
                                                    shape.heals, text_of(rest_heals_after)));
             },
             [&](const NodeDies& death) {
-              return fmt::format("n{} is killed {}{}, and is back {}", death.moment.node,
+              return fmt::format("n{} is killed {}{}, and restarts {}", death.moment.node,
                                  beside_moment(death.moment, death.side),
-                                 death.keeps_unsynced ? ", with what it was writing" : "",
+                                 death.keeps_unsynced ? ", keeping its unsynced writes" : "",
                                  death.back_after > Duration::zero()
                                      ? "after " + text_of(death.back_after)
-                                     : "at once");
+                                     : "immediately");
             },
             [&](const NodeFreezes& freeze) {
               return fmt::format("n{} pauses {}, for {}", freeze.moment.node,

@@ -27,25 +27,27 @@ void check(const ExploreOptions& options) {
   const std::size_t nodes = test.nodes.size();
   if (nodes < 2 || nodes > nodes_most) {
     throw std::invalid_argument(
-        fmt::format("{} nodes; expected 2 to {}: the search is exhaustive", nodes, nodes_most));
+        fmt::format("cannot explore {} nodes; expected 2 to {}, because the search is exhaustive",
+                    nodes, nodes_most));
   }
   if (test.latency <= just || test.latency_distribution != LatencyDistribution::constant ||
       test.latency_matrix != nullptr || test.latency_replay != nullptr || test.regions > 1 ||
       test.start_spread > Duration::zero()) {
     throw std::invalid_argument(
         "the explorer needs one constant latency above zero on all links, and nodes that start at "
-        "once");
+        "the same time");
   }
-  if (options.sample == 0U) throw std::invalid_argument("a sample of 0; expected at least 1");
+  if (options.sample == 0U)
+    throw std::invalid_argument("the sample size is 0; expected at least 1");
   if (options.placements.empty()) {
-    throw std::invalid_argument("no placement of values; expected at least one");
+    throw std::invalid_argument("no placement of values is given; expected at least one");
   }
   const bool is_listed =
       std::count(options.placements.begin(), options.placements.end(), Placement::listed) > 0;
   if (is_listed &&
       (test.scenario == nullptr || !test.scenario->operations || !test.scenario->faults.empty())) {
     throw std::invalid_argument(
-        "the schedule of an exploration lists operations, and no faults: those are the explorer's");
+        "the schedule has faults, but the explorer injects its own; list only operations");
   }
 }
 

@@ -53,8 +53,7 @@ FoundPattern describe(const ExploreOptions& options, Placement placement, const 
   if (result.early_end) {
     found.what = result.early_end->reason;
   } else if (!result.invariants.told.empty()) {
-    const Violation& first = result.invariants.told.front();
-    found.what = fmt::format("{}: {}", to_string(first.invariant), first.what);
+    found.what = describe(result.invariants.told.front());
   }
   return found;
 }

@@ -152,10 +152,9 @@ std::string_view to_string(SimulationOutcome outcome) {
 std::string describe_failure(const SimulationResult& result) {
   if (result.early_end) return result.early_end->reason;
   if (!result.invariants.told.empty()) {
-    const Violation& first = result.invariants.told.front();
-    const std::string what = fmt::format("{}: {}", to_string(first.invariant), first.what);
+    const std::string what = describe(result.invariants.told.front());
     const std::uint64_t count = result.invariants.total();
-    return count == 1 ? what : fmt::format("{} violations; the first is of {}", count, what);
+    return count == 1 ? what : fmt::format("{} (first of {} violations)", what, count);
   }
   return result.why;
 }
