@@ -212,7 +212,7 @@ def speed(bench: Bench) -> list[str]:
     for strategy in ("rounds", "batched-tree"):
         measure(f"One simulation of 3e with `{strategy}`",
                 f"bruit sim --challenge 3e --strategy {strategy} --seeds 0..99 --jobs 1", repetitions=100)
-    measure("Every single fault for three nodes of `rounds`", "bruit explore --values one --jobs 1")
+    measure("Exploring one fault and one value on three nodes", "bruit explore --values one --jobs 1")
     with (bench.scratch / "history.edn").open("w") as history:
         history.writelines(serial_transactions(100_000))
     measure("Reading and checking 100,000 serial transactions of two steps", "bruit check history.edn")
