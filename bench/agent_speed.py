@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures throughput, latency and memory, for each system in turn. Needs root. See docs/agent.md.
+"""Measures throughput, latency and memory, for each system in turn. Needs root. See docs/benchmarks.md.
 
 Node 0 publishes and all three nodes subscribe. A value counts when every subscriber has it. The publisher stays at most
 a window ahead of the slowest subscriber, so that no system gains speed by dropping values.
@@ -8,8 +8,10 @@ import argparse
 import contextlib
 import os
 import random
+import signal
 import socket
 import statistics
+import sys
 import threading
 import time
 
@@ -55,6 +57,10 @@ class Load:
         with self.progress:
             return self.progress.wait_for(lambda: self.sent - min(self.received) <= window, timeout=10)
 
+    def stop_member(self) -> None:
+        self.system.processes[NODES[-1]].send_signal(signal.SIGSTOP)
+        self.received[-1] = sys.maxsize
+
     def latency(self, count: int, pause: float) -> str:
         """Returns the median time until all subscribers have a value. The pauses vary, so that no timer aligns."""
         times = []
@@ -83,14 +89,21 @@ if __name__ == "__main__":
     parser.add_argument("systems", nargs="*", default=list(SYSTEMS))
     parser.add_argument("--seconds", type=float, default=5, help="Publish each size for this long")
     parser.add_argument("--max-latency", default="100ms", help="Give bruit-agent this budget")
+    parser.add_argument("--stop", choices=["subscriber", "member"],
+                        help="Add a subscriber that never reads, or pause the last server")
     options = parser.parse_args()
     Bruit.flags = ["--max-latency", options.max_latency]
     print("| system | values/s, 128 B | values/s, 1 kB | lone value, ms | next value, ms | idle, MB | loaded, MB |")
     print("|---|---|---|---|---|---|---|")
     for name in options.systems:
-        with running(name) as system:
+        with running(name) as system, contextlib.ExitStack() as stack:
             load = Load(system)
+            if options.stop == "subscriber":
+                stack.enter_context(system.subscribe(0))
+            if options.stop == "member":
+                load.stop_member()
             idle, lone, steady = system.resident_megabytes(), load.latency(9, 0.6), load.latency(40, 0.02)
+            load.throughput(128, 2)  # Warms up.
             small, large = (load.throughput(size, options.seconds) for size in (128, 1000))
             load.is_running = False
             print(f"| {name} | {small} | {large} | {lone} | {steady} | {idle:.0f} "

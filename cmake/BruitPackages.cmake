@@ -49,7 +49,7 @@ if(TARGET bruit-agent)
   set(CPACK_DEBIAN_AGENT_PACKAGE_NAME bruit-agent)
   set(CPACK_DEBIAN_AGENT_PACKAGE_SECTION net)
   set(CPACK_DEBIAN_AGENT_PACKAGE_SHLIBDEPS ON)
-  set(CPACK_DEBIAN_AGENT_PACKAGE_DEPENDS passwd)
+  set(CPACK_DEBIAN_AGENT_PACKAGE_DEPENDS "passwd, procps")  # useradd, and kill for the unit's reload
   set(CPACK_DEBIAN_AGENT_PACKAGE_RECOMMENDS redis-tools)
   set(scripts "${PROJECT_SOURCE_DIR}/src/bruit/agent/package")
   set(CPACK_DEBIAN_AGENT_PACKAGE_CONTROL_EXTRA "${scripts}/postinst" "${scripts}/prerm")

@@ -38,6 +38,15 @@ class Subscribe(AgentTest):
         b.start()
         wait_for(lambda: self.lines("seen") == ["meanwhile"])
 
+    def test_a_cursor_file_may_have_any_line_ending(self):
+        agent = self.agent()
+        first, _ = (agent.client().call("XADD", "t", "*", "value", value) for value in ("one", "two"))
+        for count, ending in enumerate(["\n", "\r\n", "\r"], 1):
+            (self.directory / f"{count}.cursor").write_bytes(f"{first}{ending}t{ending}".encode())
+            agent.subscribe("t", "--cursor", f"{count}.cursor")
+            wait_for(lambda: len(self.lines("others.log")) == count)
+        self.assertEqual(self.lines("others.log"), ["two"] * 3)
+
     def recipe(self, name, agent):
         """Runs the block of docs/agent.md that has this mark."""
         page = (Path(__file__).parents[2] / "docs/agent.md").read_text()

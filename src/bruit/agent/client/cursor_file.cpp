@@ -46,7 +46,7 @@ void CursorFile::load() {
   const std::string_view text =
       trimmed(without_byte_order_mark({bytes.data(), static_cast<std::size_t>(size)}));
   if (text.empty()) return;
-  const std::string_view first_line = text.substr(0, text.find('\n'));
+  const std::string_view first_line = text.substr(0, text.find_first_of("\r\n"));
   initial_ = StreamId::parse(trimmed(first_line));
   if (!initial_) {
     throw std::runtime_error(fmt::format(
