@@ -13,7 +13,8 @@ seeds=${2:-10000}
 shift "$(($# < 2 ? $# : 2))"
 
 code=0
-for faults in '--nemesis kill --nemesis-interval 1' '--nemesis partition,kill,pause' '--faults kill' '--faults chaos'; do
+for faults in '--nemesis kill --nemesis-interval 1' '--nemesis partition,kill,pause' '--faults kill' '--faults chaos' \
+  '--faults churn,chaos'; do
   for rate in '' '--rate 1' '--rate 0.2'; do
     for challenge in 3b 3d 3e; do
       # shellcheck disable=SC2086  # several words each

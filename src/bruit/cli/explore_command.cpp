@@ -94,7 +94,8 @@ struct ExploreCommand {
         ->capture_default_str();
     app.add_option("--kinds", kinds,
                    "Inject these faults, separated by commas: loss, duplicate, hold, cut, kill, "
-                   "death, pause. Limit a group of faults as in loss+kill:3,cut:1. Default: all")
+                   "death, pause. Limit a group of faults as in loss+kill:3,cut:1. Default: all "
+                   "of these. Add join, leave, remove or move to change the membership")
         ->delimiter(',')
         ->type_name("KINDS");
     app.add_option("--values", placements,
@@ -108,6 +109,7 @@ struct ExploreCommand {
     add_duration_option(app, "--reach", reach,
                         "Inject faults only within this time of a published value or of the start "
                         "or end of another fault");
+    add_remove_after_to(app, remove_after);
     add_expectations_to(app, expectations);
     app.add_option(
            "--expect-messages", messages_most,
@@ -172,6 +174,7 @@ struct ExploreCommand {
     test.latency = std::chrono::duration_cast<workbench::Duration>(
         std::chrono::duration<double, std::milli>(latency));
     test.seed = seed;
+    test.remove_after = remove_after;
     chosen.simulation = strategy.simulation(std::move(test), budget);
     chosen.simulation.expectations = expectations;
     chosen.deviations = deviations;
@@ -179,6 +182,11 @@ struct ExploreCommand {
     const auto recovery = workbench::with_recovery(chosen.simulation).recovery;
     chosen.reach = app.count("--reach") > 0 ? reach : std::max(reach, recovery);
     chosen.kinds = kinds.empty() ? workbench::any_kind(deviations) : parse_kinds(kinds, deviations);
+    if (chosen.changes_membership()) {
+      check_open_cluster(chosen.simulation);
+    } else if (app.count("--remove-after") > 0) {
+      throw IdleFlag("--remove-after", "the members are fixed. Add join or leave to --kinds");
+    }
     if (!placements.empty()) chosen.placements = parse_placements(placements);
     chosen.messages_most = messages_most;
     chosen.jobs = jobs;
@@ -203,7 +211,7 @@ struct ExploreCommand {
          {"--strategy", "--flush-interval", "--expect-idle-rate", "--retry-first",
           "--retry-longest", "--queue-limit", "--journal", "--sync", "--through-codec",
           "--expect-convergence", "--expect-component-progress", "--failover-grace",
-          "--expect-silence", "--expect-pending"}) {
+          "--expect-silence", "--expect-pending", "--remove-after"}) {
       for (std::string& word : words_of(*app.get_option(name))) words.push_back(std::move(word));
     }
     if (options.strategy.kind == core::StrategyKind::rounds) {
@@ -361,7 +369,7 @@ struct ExploreCommand {
            exploration.failing(), exploration.runs(), exploration.auxiliary_runs, seconds,
            static_cast<double>(exploration.runs() + exploration.auxiliary_runs) / seconds,
            in_words(exploration.end), exploration_table(exploration));
-    if (chosen.simulation.has_sweep()) {
+    if (chosen.counts_sweeps()) {
       say_to(out, "\n{} of {} runs needed the sweep to converge\n", exploration.needed_sweep(),
              exploration.runs());
     }
@@ -390,6 +398,7 @@ struct ExploreCommand {
   std::uint64_t seed = 0;
   unsigned deviations = 1;
   workbench::Duration reach = workbench::usual_reach;
+  workbench::Duration remove_after = workbench::TestOptions().remove_after;
   std::vector<std::string> kinds;
   std::vector<std::string> placements;
   workbench::Expectations expectations;

@@ -80,6 +80,7 @@ struct TestCommand {
     workbench::SimulationOptions simulation =
         strategy.simulation(std::move(test), {}, note_or_refuse_idle_flag);
     faults.apply_to(simulation.test, FaultFlags::Nodes::strategies);
+    if (workbench::is_open_cluster(simulation.test)) check_open_cluster(simulation);
     return simulation;
   }
 

@@ -117,6 +117,11 @@ void read_faults(Reader& reader, TestOptions& test) {
     if (has_fault<SetDisk, WipeDisk>(scenario)) {
       throw LiveRequestError("\"schedule\": disk and wipe: nodes have no disks here");
     }
+    if (changes_membership(scenario)) {
+      throw LiveRequestError(
+          "\"schedule\": the members of the live page are fixed. Use bruit sim for join, leave, "
+          "remove and move");
+    }
   } else {
     scenario = generate_faults(test);
   }

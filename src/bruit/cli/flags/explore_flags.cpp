@@ -23,7 +23,7 @@ std::optional<workbench::DeviationKind> find_deviation_kind(std::string_view wor
   // A held message is overtaken by later ones.
   if (name == "reorder") return workbench::DeviationKind::hold;
   if (name == "partition") return workbench::DeviationKind::cut;
-  for (const auto kind : workbench::fault_kinds) {
+  for (const auto kind : workbench::selectable_kinds()) {
     if (workbench::standard_fault_word(to_string(kind)) == name) return kind;
   }
   return std::nullopt;
@@ -37,7 +37,7 @@ KindSet parse_group(std::string_view names) {
     const auto kind = find_deviation_kind(name);
     if (!kind) {
       std::vector<std::string_view> known;
-      for (const auto one : workbench::fault_kinds) known.push_back(workbench::to_string(one));
+      for (const auto one : workbench::selectable_kinds()) known.push_back(workbench::to_string(one));
       fail(fmt::format("\"{}\" is not a valid kind of fault; expected {}", name,
                        fmt::join(known, ", ")));
     }

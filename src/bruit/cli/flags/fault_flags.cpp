@@ -109,6 +109,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   choose("kill", options.kill);
   choose("drift", options.drift);
   choose("disk", options.disk);
+  choose("churn", options.churn);
   choose("jitter", options.jitter);
   choose("slow-host", options.slow_host);
   choose("start-noise", options.start_noise);
@@ -116,7 +117,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
     throw CLI::ValidationError(
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
-                    "latency-jump, pause, kill, drift, disk, jitter, slow-host, start-noise, "
+                    "latency-jump, pause, kill, drift, disk, churn, jitter, slow-host, start-noise, "
                     "stall=TIME, stall-node=TIME or chaos",
                     text));
   }
@@ -136,6 +137,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "drift: skew clock rates by up to 1 % (strategies only)\n"
          "disk: fill or slow a disk (with --journal)\n"
          "chaos: inject partitions and all of the above\n"
+         "churn: make members join, leave, crash permanently and change addresses (rounds only)\n"
          "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
          "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
@@ -145,6 +147,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
                  "Inject the faults and operations of this schedule instead of random ones (- for "
                  "stdin); see docs/faults.md")
       ->type_name("FILE");
+  add_remove_after_to(app, remove_after_);
   app.add_option("--regions", regions_, "Divide the nodes into N regions of equal size")
       ->check(whole_number(1, 1'000'000))
       ->capture_default_str();
@@ -157,6 +160,27 @@ void FaultFlags::add_network_to(CLI::App& app) {
                  "Read the latencies within and between regions from this table or CSV file, "
                  "instead of --latency; see docs/faults.md")
       ->type_name("FILE");
+}
+
+void add_remove_after_to(CLI::App& app, workbench::Duration& remove_after) {
+  add_duration_option(app, "--remove-after", remove_after,
+                      "Remove a member that has been unreachable for this long (with churn)",
+                      std::chrono::seconds(1));
+}
+
+void check_open_cluster(const workbench::SimulationOptions& options) {
+  if (options.strategy.kind != core::StrategyKind::rounds) {
+    throw CLI::ValidationError(
+        "--strategy", "this strategy needs a fixed list of members. Use --strategy rounds");
+  }
+  if (options.host) {
+    throw CLI::ValidationError(
+        "--through-codec", "the node program needs a fixed list of members. Remove this flag");
+  }
+  constexpr auto remove_after_max = std::chrono::hours(24 * 7);
+  if (options.test.remove_after > remove_after_max) {
+    throw CLI::ValidationError("--remove-after", "is too long; expected at most a week (168h)");
+  }
 }
 
 void add_expectations_to(CLI::App& app, workbench::Expectations& expectations) {
@@ -233,6 +257,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
             regions_, options.nodes.size()));
   }
   options.start_spread = start_spread_;
+  options.remove_after = remove_after_;
   options.regions = regions_;
   options.region_latency = std::chrono::duration_cast<workbench::Duration>(
       std::chrono::duration<double, std::milli>(region_latency_ms_));
@@ -257,6 +282,11 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
                                fmt::format("faults of {} cannot be injected into a program. Remove "
                                            "them, or test a built-in strategy without --bin",
                                            clocks ? "clocks" : "disks"));
+  }
+  if (nodes == Nodes::programs && workbench::is_open_cluster(options)) {
+    throw CLI::ValidationError(flag,
+                               "the members of a program's cluster are fixed. Remove churn, join, "
+                               "leave, remove and move, or test --strategy rounds without --bin");
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
   if (nodes == Nodes::strategies && needs_journal && !options.journal_sync) {

@@ -8,12 +8,17 @@
 
 #include "bruit/workbench/checkers/invariants.h"
 #include "bruit/workbench/options/options.h"
+#include "bruit/workbench/simulation/simulation.h"
 
 namespace bruit::cli {
 
 // What every simulation can be asked for: --expect-convergence to --expect-pending. Both arguments
 // outlive the parse.
 void add_expectations_to(CLI::App& app, workbench::Expectations& expectations);
+
+void add_remove_after_to(CLI::App& app, workbench::Duration& remove_after);
+// Throws CLI::ValidationError if the nodes cannot form an open cluster.
+void check_open_cluster(const workbench::SimulationOptions& options);
 
 class FaultFlags {
  public:
@@ -45,6 +50,7 @@ class FaultFlags {
   std::string latency_matrix_;
   std::string latency_replay_;
   workbench::Duration start_spread_{};
+  workbench::Duration remove_after_ = workbench::TestOptions().remove_after;
   workbench::Expectations expectations_;
 };
 

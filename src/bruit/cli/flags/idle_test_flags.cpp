@@ -15,7 +15,8 @@ using workbench::Workload;
 // How far apart they are is what --nemesis-interval says.
 bool has_faults_in_turn(const TestOptions& test) {
   return test.partition || test.nemesis_kill || test.nemesis_pause || test.faults.one_way ||
-         test.faults.pause || test.faults.kill || test.faults.latency_jump || test.faults.disk;
+         test.faults.pause || test.faults.kill || test.faults.latency_jump || test.faults.disk ||
+         test.faults.churn;
 }
 
 // Empty if the flag makes a difference.
@@ -54,6 +55,9 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
   if (test.latency_replay != nullptr &&
       (is("--network") || (is("--latency", "--latency-dist") && !may_change_latency))) {
     return "--latency-replay sets the delays and the network; give only one of them";
+  }
+  if (is("--remove-after") && !workbench::is_open_cluster(test)) {
+    return "the members are fixed. Add --faults churn";
   }
   if (is("--nemesis-shape") && !test.partition) {
     return "there is no partition. Add --nemesis partition";

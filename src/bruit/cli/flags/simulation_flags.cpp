@@ -40,6 +40,7 @@ workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const 
   }
   workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
+  if (workbench::is_open_cluster(options.test)) check_open_cluster(options);
   for (const IdleFlag& idle : idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies)) {
     on_idle(idle);
   }

@@ -90,7 +90,7 @@ std::string kinds_text(const std::vector<workbench::KindLimit>& limits) {
   for (const auto& limit : limits) {
     if (!text.empty()) text += ',';
     const char* plus = "";
-    for (const auto kind : workbench::fault_kinds) {
+    for (const auto kind : workbench::selectable_kinds()) {
       if ((limit.kinds & workbench::set_of(kind)) == 0) continue;
       text += fmt::format("{}{}", std::exchange(plus, "+"), workbench::to_string(kind));
     }

@@ -110,6 +110,7 @@ json::value faults_json(const workbench::TestOptions& test) {
                       {"kill", faults.kill},
                       {"drift", faults.drift},
                       {"disk", faults.disk},
+                      {"churn", faults.churn},
                       {"jitter", faults.jitter},
                       {"slow_host", faults.slow_host},
                       {"start_noise", faults.start_noise},
@@ -196,7 +197,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return ", faults by schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 14> all{{
+  const std::array<std::pair<bool, std::string>, 15> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
@@ -207,6 +208,7 @@ std::string faults_text(const workbench::TestOptions& test) {
       {faults.latency_jump, "latency jumps"},
       {faults.drift, "clock drift"},
       {faults.disk, "disk faults"},
+      {faults.churn, "churn"},
       {faults.jitter || faults.start_noise, "noise"},
       {faults.slow_host, "a slow host"},
       {faults.stall > workbench::Duration::zero(), "a stall"},

@@ -105,9 +105,7 @@ PublishResult Node::publish(Value value, Time now, Outbox& outbox) {
   apply_roster(now, outbox);
   PublishResult result = PublishResult::refused;
   call_rounds(outbox, [&] { result = rounds_->publish(std::move(value), now, outbox); });
-  if (result != PublishResult::accepted) return result;
-  has_published_ = true;
-  if (has_journal_) ++unconfirmed_;
+  if (result == PublishResult::accepted && has_journal_) ++unconfirmed_;
   return result;
 }
 
@@ -338,12 +336,21 @@ std::vector<NodeId> Node::heirs() const {
   return staying.empty() ? others : staying;
 }
 
+bool Node::may_be_cut_off(Time now) const {
+  std::vector<Record> others = roster_.records(now);
+  std::erase_if(others, [&](const Record& record) { return record.member == own_.member; });
+  if (others.empty()) return !has_joined();
+  const Record& latest = *std::ranges::min_element(others, {}, &Record::age);
+  return latest.state == State::removed && latest.age >= remove_after_;
+}
+
 void Node::poll_heir(Time now, Outbox& outbox) {
   poll_at_ = now + std::clamp((now - leaving_since_) / 8, leave_poll_min, leave_poll_max);
   if (unconfirmed_ > 0) return;
   const std::vector<NodeId> candidates = heirs();
   if (candidates.empty()) {
-    if (!own_.is_gone() && (has_joined() || !has_published_)) mark_left(now, outbox);
+    const bool must_wait = status(now).retained_entries > 0 && may_be_cut_off(now);
+    if (!own_.is_gone() && !must_wait) mark_left(now, outbox);
     return;
   }
   const NodeId heir = candidates[polls_++ % candidates.size()];

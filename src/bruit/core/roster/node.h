@@ -8,15 +8,15 @@
 // V4 Join      A node dials its seeds and the last addresses of removed members, for as long as it
 //              runs, and exchanges rosters with the member that it reaches there. It removes other
 //              members whose record has its own address and is older than its start.
-// V5 Leave     A leaving node refuses values and waits until a member that stays has made durable
-// all
-//              that the node held. It then marks itself as left, and waits for one confirmation.
+// V5 Leave     A leaving node refuses values and waits until a member that stays has made the
+//              node's log durable. It then marks itself as left, and waits for one confirmation.
 // V6 Renew     A node renews its record four times per `remove_after`.
 //
 // Besides the duties of strategy.h, a driver does this after every call: it dials the addresses of
 // take_dials() and reports each success with reached(). It sends a message over a connection that
-// it has with the receiver, or else to address_of() the receiver, and drops the message if another
-// member answers there. With a journal, it stores records() when revision() has changed.
+// it has with the receiver, or else to address_of() the receiver. If another member answers there,
+// it drops the message and reports that member with reached(): otherwise a stale record would hide
+// a seed. With a journal, it stores records() when revision() has changed.
 #pragma once
 
 #include <chrono>
@@ -67,7 +67,8 @@ class Node final : public Strategy {
 
   // Marks another member as removed. Returns false if it is this node, unknown or already gone.
   bool remove(NodeId member, Time now, Outbox& outbox);
-  // Starts V5. A sole member leaves at once, unless it has published and has not joined yet.
+  // Starts V5. A sole member leaves at once, unless it holds values and may only be cut off: it has
+  // not joined yet, or the last other member's record has expired.
   void leave(Time now, Outbox& outbox);
   bool is_leaving() const { return own_.state != State::alive; }
   // From then on the node only replies to requests for its roster.
@@ -109,6 +110,7 @@ class Node final : public Strategy {
   void apply_roster(Time now, Outbox& outbox);
   void dial(Time now);
   std::vector<NodeId> heirs() const;
+  bool may_be_cut_off(Time now) const;
   void poll_heir(Time now, Outbox& outbox);
   void check_handover(NodeId from, const rounds::Exchange& exchange, Time now, Outbox& outbox);
   void mark_left(Time now, Outbox& outbox);
@@ -132,7 +134,7 @@ class Node final : public Strategy {
   std::uint64_t polls_ = 0;
   std::optional<anti_entropy::Versions> handover_;  // what an heir must hold
   std::size_t unconfirmed_ = 0;
-  bool has_published_ = false, has_joined_ = false, has_left_ = false;
+  bool has_joined_ = false, has_left_ = false;
 
   std::uint64_t duplicate_ids_ = 0, updates_sent_ = 0, updates_invalid_ = 0;
   mutable Counters counters_;

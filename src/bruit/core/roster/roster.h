@@ -4,9 +4,8 @@
 //            state. Only the member itself raises its version. An address is never an identity.
 // V2 Rank    Members rank by join time, oldest first, so a newcomer does not take over the hub.
 // V6 Expire  A record older than `remove_after` is marked as removed at its version, so a member
-// that
-//            was wrongly removed returns by renewing. The age travels with a record, so no stale
-//            copy can bring back a member that others have forgotten.
+//            that was wrongly removed returns by renewing. The age travels with a record, so no
+//            stale copy can bring back a member that others have forgotten.
 //
 // The digest covers only members that are not gone. Nodes may therefore forget the others at
 // different times: after `forget_after`, or the oldest first when there are more than `gone_max`.

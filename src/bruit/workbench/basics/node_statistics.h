@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <vector>
 
 #include "bruit/core/strategy.h"
 
@@ -43,12 +44,20 @@ struct LogStatistics {
   }
 };
 
+// The roster of a running member of an open cluster. The `index` of an id is the member's node.
+struct RosterView {
+  core::NodeId self;
+  bool is_leaving = false;
+  std::vector<core::NodeId> members;  // by rank
+};
+
 // Sums and maxima over all nodes and incarnations.
 struct NodeStatistics {
   core::Counters counters;
   std::size_t pending_now = 0;    // Strategy::pending(), all nodes together
   std::size_t pending_worst = 0;  // of a single node, at any time
   LogStatistics log{};
+  std::vector<RosterView> rosters{};  // empty for a fixed list of members
 };
 
 }  // namespace bruit::workbench

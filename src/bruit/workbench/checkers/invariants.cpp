@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/checkers/membership.h"
 
 namespace bruit::workbench {
 namespace {
@@ -160,6 +161,7 @@ void Invariants::on_operation(const Op& op, Time now) {
     }
   } else if (const auto* list = std::get_if<ElementList>(&op.value)) {
     const std::uint32_t node = cluster_.node_of(op.process);
+    if (now == nodes_[node].joined_at) return;  // the former member may have sent this reply
     check_read(node, *list, now);
     if (relies_on_clients_ && op.final) forget_unlisted(node);
   } else if (op.type == OpType::invoke && op.f != "read") {
@@ -232,20 +234,42 @@ void Invariants::on_fault(const Fault& fault, Time now) {
   // Over as soon as it has struck, or when the copy arrives.
   const auto* doubled = std::get_if<DoubleMessage>(&fault);
   const bool is_momentary = doubled != nullptr || std::holds_alternative<LoseMessage>(fault) ||
-                            std::holds_alternative<WipeDisk>(fault);
+                            std::holds_alternative<WipeDisk>(fault) || changes_membership(fault);
   const Time over = doubled != nullptr ? now + doubled->after : now;
   if (was_faulty || is_momentary || !faults_) last_heal_ = over;
   cause(over);
-  if (const auto* kill = std::get_if<Kill>(&fault)) forget(kill->node);
-  if (std::holds_alternative<SetClockRate>(fault)) deliveries_.on_clock_drift();
-  if (const auto* disk = std::get_if<WipeDisk>(&fault)) wipe(disk->node);
-  if (const auto* restart = std::get_if<Restart>(&fault)) {
-    Node& state = nodes_[restart->node];
-    if (!state.left_out && !std::exchange(state.live, true)) ++live_;
-    state.listed.clear();
-    state.listed_count = 0;
-    state.last_read = {};
+  on_node_fault(fault, now);
+}
+
+void Invariants::on_node_fault(const Fault& fault, Time now) {
+  if (const auto* kill = std::get_if<Kill>(&fault)) {
+    forget(kill->node, !has_journals_ || nodes_[kill->node].wiped);
   }
+  if (std::holds_alternative<SetClockRate>(fault)) deliveries_.on_clock_drift();
+  if (const auto* disk = std::get_if<WipeDisk>(&fault)) wipe(disk->node, true);
+  if (const auto* restart = std::get_if<Restart>(&fault)) {
+    if (!nodes_[restart->node].has_left) revive(restart->node);
+  }
+  if (const auto* left = std::get_if<Left>(&fault)) {
+    forget(left->node, !left->has_heir);
+    wipe(left->node, !left->has_heir);
+    nodes_[left->node].accounted.clear();
+    nodes_[left->node].has_left = true;
+  }
+  if (const auto* join = std::get_if<Join>(&fault); join != nullptr && !nodes_[join->node].live) {
+    wipe(join->node, true);
+    revive(join->node);
+    nodes_[join->node].joined_at = now;
+  }
+}
+
+void Invariants::revive(std::uint32_t node) {
+  Node& state = nodes_[node];
+  if (!state.left_out && !std::exchange(state.live, true)) ++live_;
+  state.has_left = false;
+  state.listed.clear();
+  state.listed_count = 0;
+  state.last_read = {};
 }
 
 void Invariants::on_stall_over(const StallLinks&, Time now) {
@@ -268,26 +292,38 @@ void Invariants::on_faults_over(Time now) {
 }
 
 // A node was killed: what it had is gone, but for its disk.
-void Invariants::forget(std::uint32_t node) {
+void Invariants::forget(std::uint32_t node, bool is_excused) {
   Node& state = nodes_[node];
   if (!std::exchange(state.live, false)) return;
   --live_;
   for (Element& element : elements_) {
     if (!is_set(element.shown_at, node)) continue;
     element.shown_at[node] = false;
-    element.lost_a_disk = element.lost_a_disk || state.wiped;
+    element.lost_a_copy = element.lost_a_copy || is_excused;
     if (--element.holders == 0 && element.disks == 0) element.gone = true;
   }
   state = {};
   state.live = false;
+  for (ElementId id = 0; deliveries_.may_drop() && id < elements_.size(); ++id) {
+    if (deliveries_.excuses(node, id)) state.accounted.push_back(id);
+  }
+  if (is_excused) lose_accounts(node);
 }
 
-void Invariants::wipe(std::uint32_t node) {
+// A node that knows a value only as part of a gap may be the last one that can report that gap.
+void Invariants::lose_accounts(std::uint32_t node) {
+  for (const ElementId id : std::exchange(nodes_[node].accounted, {})) {
+    elements_[id].lost_a_copy = true;
+  }
+}
+
+void Invariants::wipe(std::uint32_t node, bool is_excused) {
   nodes_[node].wiped = nodes_[node].live;
+  if (is_excused) lose_accounts(node);
   for (Element& element : elements_) {
     if (!is_set(element.on_disk_of, node)) continue;
     element.on_disk_of[node] = false;
-    element.lost_a_disk = true;
+    element.lost_a_copy = element.lost_a_copy || is_excused;
     if (--element.disks == 0 && element.holders == 0) element.gone = true;
   }
 }
@@ -470,6 +506,9 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   report_.settled_after = std::max(last_delivery_ - last_change, Duration::zero());
   check_idle_traffic(now);
   check_retention(nodes.log, now);
+  if (auto wrong = check_membership(nodes.rosters, names_)) {
+    violated(Invariant::membership, now, *std::move(wrong));
+  }
   report_.pending_worst = nodes.pending_worst;
   if (expectations_.pending && nodes.pending_worst > *expectations_.pending) {
     violated(Invariant::bounds, now,

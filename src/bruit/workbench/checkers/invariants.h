@@ -15,14 +15,16 @@
 //                       that it can still reach, through others if need be, in both directions
 //   budget              without faults, a value is everywhere soon after its acknowledgement
 //   silence             soon after the last broadcast, arrival or fault the cluster is idle, and
-//   its
-//                       traffic stays within the idle rate
+//                       its traffic stays within the idle rate
 //   bounds              what a node keeps for others stays below its limit, and so does the number
 //                       of messages between nodes in the whole run. A log stays within its
 //                       retention, except while the node waits for the confirmation of its own
 //                       values.
 //   order               a node delivers the values of each origin in the order of publication
 //   gaps                a node reports a gap only for values that the retention may have dropped
+//   membership          in an open cluster, at the end every roster lists exactly the running
+//                       members, and no member is still leaving. A member that leaves takes no
+//                       value with it, unless a copy was lost in a crash or no member stays.
 //
 // How soon is in Expectations; the times themselves are measured in any case.
 #pragma once
@@ -143,7 +145,7 @@ class Invariants final : public EventLog {
     bool broadcast = false;
     bool acknowledged = false;
     bool gone = false;         // at some moment neither a live node nor a disk had it
-    bool lost_a_disk = false;  // that had it
+    bool lost_a_copy = false;  // to a fault that excuses the loss of the value
     Time broadcast_at{};
     Time acknowledged_at{};
     Time last_visible{};
@@ -164,6 +166,9 @@ class Invariants final : public EventLog {
     // The last one of this life, if that listed all of these and nothing was wrong with it.
     ElementList last_read;
     bool wiped = false;  // in this life: nothing that it learns is written any more
+    bool has_left = false;
+    Time joined_at = Time::min();
+    std::vector<ElementId> accounted;  // when it last stopped: delivered, or reported in a gap
   };
 
   Element& at(ElementId element);
@@ -180,11 +185,13 @@ class Invariants final : public EventLog {
   void forget_unlisted(std::uint32_t node);
   // Whether it was not there before.
   bool take(std::uint32_t node, Element& element, Time now);
-  void forget(std::uint32_t node);
-  void wipe(std::uint32_t node);
-  bool has_died(const Element& element) const {
-    return element.gone && (!has_journals_ || element.lost_a_disk);
-  }
+  void on_node_fault(const Fault& fault, Time now);
+  void revive(std::uint32_t node);
+  // If the loss `is_excused`, the node's values may be gone for good without a violation.
+  void forget(std::uint32_t node, bool is_excused);
+  void wipe(std::uint32_t node, bool is_excused);
+  void lose_accounts(std::uint32_t node);
+  static bool has_died(const Element& element) { return element.gone && element.lost_a_copy; }
   // The stretch in which `faults_` was as it is ends now.
   void end_stretch(Time now);
   void check_components(Time now);

@@ -33,6 +33,9 @@ Outages outages_of(const FaultStretches& faults, Time begun) {
       outages.of_nodes.push_back(outage_of(kill->node, fault, begun, restart_timeout));
     } else if (const auto* pause = std::get_if<Pause>(&fault.fault)) {
       outages.of_nodes.push_back(outage_of(pause->node, fault, begun, Duration::zero()));
+    } else if (const auto* leave = std::get_if<Leave>(&fault.fault)) {
+      outages.of_nodes.push_back(outage_of(leave->node, fault, begun, Duration::zero()));
+      outages.of_disks.push_back(outages.of_nodes.back());  // it refuses values before it stops
     } else if (const auto* disk = std::get_if<SetDisk>(&fault.fault)) {
       outages.of_disks.push_back(outage_of(disk->node, fault, begun, next_write));
     } else if (const auto* wipe = std::get_if<WipeDisk>(&fault.fault)) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
@@ -50,12 +51,7 @@ Engine::Engine(TestOptions options, EventLog* log)
       services_(options_.seed),
       start_up_(options_, *rules_, queue_, network_, clients_, *this, log),
       ticks_(options_.nodes.size()) {
-  const auto& faults = scenario().faults;
-  if (std::any_of(faults.begin(), faults.end(), [](const TimedFault& timed) {
-        return std::holds_alternative<Kill>(timed.fault);
-      })) {
-    ever_visible_.resize(options_.nodes.size());
-  }
+  if (has_fault<Kill, Leave>(scenario())) ever_visible_.resize(options_.nodes.size());
 }
 
 void Engine::start(Host& host, Time now) {
@@ -375,6 +371,10 @@ void Engine::durable(std::uint32_t node, std::string_view text, Time since, Time
   if (log_ != nullptr) log_->on_durable(node, history_.elements.intern(text), since, now);
 }
 
+void Engine::left(std::uint32_t node, bool has_heir, Time now) {
+  nemesis_.on_left({node, has_heir}, now);
+}
+
 void Engine::left_behind(std::optional<std::uint32_t> node, std::string_view what) {
   if (log_ != nullptr) log_->on_left_behind(node, what);
 }
@@ -389,12 +389,28 @@ bool Engine::is_new_at(std::uint32_t node, ElementId element) {
   return is_new;
 }
 
-void Engine::apply_to_node(const Fault& fault, Time now) {
-  if (const auto* kill = std::get_if<Kill>(&fault)) {
-    network_.set_down(kill->node, true);
-    start_up_.forget(kill->node);
-    host_->kill(kill->node, kill->unsynced_kept, now);
+void Engine::kill(const Kill& fault, Time now) {
+  network_.set_down(fault.node, true);
+  start_up_.forget(fault.node);
+  host_->kill(fault.node, fault.unsynced_kept, now);
+}
+
+void Engine::change_membership(const Fault& fault, Time now) {
+  if (const auto* join = std::get_if<Join>(&fault)) {
+    network_.set_down(join->node, false);
+    host_->join(join->node, now);
   }
+  if (const auto* leave = std::get_if<Leave>(&fault)) host_->leave(leave->node, now);
+  if (const auto* gone = std::get_if<Left>(&fault)) kill(Kill{gone->node}, now);
+  if (const auto* removal = std::get_if<RemoveMember>(&fault)) {
+    host_->remove_member(removal->node, removal->removed, now);
+  }
+  if (const auto* moved = std::get_if<MoveNode>(&fault)) host_->move(moved->node, now);
+}
+
+void Engine::apply_to_node(const Fault& fault, Time now) {
+  if (changes_membership(fault)) change_membership(fault, now);
+  if (const auto* killed = std::get_if<Kill>(&fault)) kill(*killed, now);
   if (const auto* again = std::get_if<Restart>(&fault)) restart(again->node, now);
   if (const auto* pause = std::get_if<Pause>(&fault)) {
     start_up_.on_pause(pause->node);

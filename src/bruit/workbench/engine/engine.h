@@ -129,6 +129,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
              Time now) override;
   void gap(std::uint32_t node, const core::Gap& gap, Time now) override;
   void durable(std::uint32_t node, std::string_view text, Time since, Time now) override;
+  void left(std::uint32_t node, bool has_heir, Time now) override;
   std::string_view text_of(ElementId element) const override;
   void lapse(std::uint32_t node, Lapse kind, std::string_view what, Time now) override;
   void left_behind(std::optional<std::uint32_t> node, std::string_view what) override;
@@ -143,7 +144,9 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void dispatch(const Event& event, Time now);
   void ask_every_node(StartUp::Stage stage, Time now);
   void answer_as_service(const Packet& packet, Time now);
+  void kill(const Kill& fault, Time now);
   void restart(std::uint32_t node, Time now);
+  void change_membership(const Fault& fault, Time now);
   void advance(Time now);
   void enter(Phase phase, Time now);
   void end_recovery(Time now);

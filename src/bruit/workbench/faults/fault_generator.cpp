@@ -23,6 +23,7 @@ constexpr std::uint64_t process_stream = 16;
 constexpr std::uint64_t stall_stream = 17;
 constexpr std::uint64_t disk_stream = 20;
 constexpr std::uint64_t unsynced_stream = 19;
+constexpr std::uint64_t churn_stream = 31;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -66,6 +67,7 @@ class Generator {
     if (faults.kill) {
       strike(kill_stream, [](std::uint32_t node) { return std::pair(Kill{node}, Restart{node}); });
     }
+    if (faults.churn) churn();
     if (options_.journal_sync) {
       if (faults.disk) disks();
       leave_unsynced();
@@ -195,6 +197,38 @@ class Generator {
           add(at, start_and_stop(node).first);
         },
         [&](Duration at) { add(at, start_and_stop(node).second); });
+  }
+
+  void churn() {
+    constexpr std::uint64_t changes_per_total_replacement = 16;
+    Random random(options_.seed, churn_stream);
+    for (Duration at = draw(random, 0.5); at < options_.time_limit; at += draw(random, 0.5)) {
+      if (random.below(changes_per_total_replacement) > 0) {
+        change_member(random, at);
+        continue;
+      }
+      const Duration step = draw(random, 1) / count_;
+      for (std::uint32_t node = 0; node < count_; ++node) {
+        add(at + node * step, Leave{node});
+        add(at + node * step, Join{node});
+      }
+    }
+  }
+
+  void change_member(Random& random, Duration at) {
+    const auto node = static_cast<std::uint32_t>(random.below(count_));
+    const auto remove = [&](Duration when) {
+      if (count_ == 1) return;
+      const auto other = static_cast<std::uint32_t>((node + 1 + random.below(count_ - 1)) % count_);
+      add(when, RemoveMember{.node = other, .removed = node});
+    };
+    if (random.chance(1.0 / 3)) return random.chance(0.5) ? add(at, MoveNode{node}) : remove(at);
+    const bool crashes = random.chance(1.0 / 3);
+    const Duration vacant = draw(random, 1);
+    add(at, crashes ? Fault(Kill{node}) : Fault(Leave{node}));
+    if (crashes && random.chance(0.5)) remove(at + vacant / 2);
+    if (random.chance(0.5)) add(at + vacant, MoveNode{node});
+    add(at + vacant, Join{node});
   }
 
   void disks() {

@@ -16,6 +16,9 @@
 //   drift         every clock runs fast or slow by up to 1 %
 //   disk          with journals: the disk of a node is full, or each of its syncs takes up to a
 //                 second longer; as the four above
+//   churn         after each U[0, interval / 2) the membership changes: a member leaves or crashes
+//                 and a new one joins within an interval, a node moves, or a running member is
+//                 removed. One change in sixteen replaces all members within an interval.
 //   loss, duplicate, reorder and drift last as long as the load
 //
 // and noise, which is no fault but what machines do:
@@ -46,7 +49,7 @@ inline constexpr double usual_loss = 0.05;
 inline constexpr double usual_duplication = 0.02;
 // What `stall` and `stall-node` mean without a duration.
 inline constexpr Duration usual_stall = std::chrono::seconds(1);
-// Every fault; partitions are asked for beside it.
+// Every fault of a fixed list of members; partitions are asked for beside it.
 FaultOptions chaos();
 
 // A function of the options, their seed included. No faults if none is asked for.

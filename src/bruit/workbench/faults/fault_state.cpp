@@ -51,11 +51,12 @@ bool FaultState::apply(const Fault& fault, Time now) {
       [](const LoseMessage&) {},
       [](const DoubleMessage&) {},
       [&](const Kill& kill) {
-        nodes_[kill.node].frozen = false;
-        happens = !std::exchange(nodes_[kill.node].dead, true);
+        Node& node = nodes_[kill.node];
+        node.frozen = node.leaving = node.join_waits = false;
+        happens = !std::exchange(node.dead, true);
       },
       [&](const Restart& restart) {
-        happens = std::exchange(nodes_[restart.node].dead, false);
+        happens = !nodes_[restart.node].has_left && std::exchange(nodes_[restart.node].dead, false);
         if (happens) nodes_[restart.node].wiped = false;
       },
       [&](const Pause& pause) {
@@ -64,9 +65,30 @@ bool FaultState::apply(const Fault& fault, Time now) {
       [&](const Resume& resume) { happens = std::exchange(nodes_[resume.node].frozen, false); },
       [&](const SetClockRate& rate) { nodes_[rate.node].clock_rate = rate.parts_per_million; },
       [&](const SetDisk& disk) { nodes_[disk.node].disk = disk.state; },
-      [&](const WipeDisk& wipe) { nodes_[wipe.node].wiped = true; }};
+      [&](const WipeDisk& wipe) { nodes_[wipe.node].wiped = true; },
+      [&](const Join& newcomer) { happens = join(nodes_[newcomer.node]); },
+      [&](const Leave& leave) {
+        Node& node = nodes_[leave.node];
+        happens = !node.dead && !node.frozen && !std::exchange(node.leaving, true);
+      },
+      [&](const Left& left) {
+        Node& node = nodes_[left.node];
+        node.frozen = node.leaving = false;
+        node.dead = node.has_left = true;
+      },
+      [&](const RemoveMember& removal) {
+        happens = !nodes_[removal.node].dead && !nodes_[removal.node].frozen;
+      },
+      [](const MoveNode&) {}};
   std::visit(on, fault);
   return happens;
+}
+
+bool FaultState::join(Node& node) {
+  node.join_waits = node.leaving;
+  if (!node.dead) return false;
+  node.dead = node.has_left = node.wiped = false;
+  return true;
 }
 
 std::optional<StallLinks> FaultState::end_stall(Time now) {
@@ -83,7 +105,9 @@ void FaultState::end_all() {
   conditions_ = Conditions(static_cast<std::uint32_t>(nodes_.size()), usual_latency_);
   partition_.reset();
   held_.clear();
-  for (Node& node : nodes_) node = {.wiped = node.wiped};
+  for (Node& node : nodes_) {
+    node = {.wiped = node.wiped, .leaving = node.leaving, .join_waits = node.join_waits};
+  }
 }
 
 bool FaultState::is_in_force(const Fault& fault) const {
@@ -123,6 +147,10 @@ bool FaultState::is_in_force(const Fault& fault) const {
               return !disk.state.is_usual() && disk.state == nodes_[disk.node].disk;
             },
             [&](const WipeDisk& wipe) { return nodes_[wipe.node].wiped; },
+            [&](const Leave& leave) {
+              return nodes_[leave.node].leaving && !nodes_[leave.node].join_waits;
+            },
+            [&](const Left& left) { return nodes_[left.node].has_left; },
             [](const auto&) { return false; }};
   return std::visit(is, fault);
 }
@@ -175,8 +203,8 @@ std::vector<std::vector<std::uint32_t>> FaultState::components() const {
 
 bool FaultState::concerns_components(const Fault& fault) const {
   if (std::holds_alternative<StopPartition>(fault)) return partition_.has_value();
-  return is_one_of<StartPartition, CutLinks, MendLinks, StallLinks, Kill, Restart, Pause, Resume>(
-      fault);
+  return is_one_of<StartPartition, CutLinks, MendLinks, StallLinks, Kill, Restart, Pause, Resume,
+                   Join, Left>(fault);
 }
 
 }  // namespace bruit::workbench

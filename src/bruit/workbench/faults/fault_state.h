@@ -23,6 +23,9 @@ class FaultState {
     bool wiped = false;           // its journal, since it began
     std::int64_t clock_rate = 0;  // as in SetClockRate
     DiskState disk{};
+    bool leaving = false;     // and alive
+    bool join_waits = false;  // for the leaving member to stop
+    bool has_left = false;    // and is dead
   };
 
   explicit FaultState(const TestOptions& options);
@@ -34,7 +37,7 @@ class FaultState {
   bool apply(const Fault& fault, Time now);
   // Ends a stall whose time is over, and returns it. Nothing if there is none.
   std::optional<StallLinks> end_stall(Time now);
-  // Ends them all. A journal that is wiped stays so.
+  // Ends them all. A journal that is wiped stays so, and a member that is leaving goes on with it.
   void end_all();
 
   const Conditions& conditions() const { return conditions_; }
@@ -56,6 +59,7 @@ class FaultState {
   bool concerns_components(const Fault& fault) const;
 
  private:
+  static bool join(Node& node);
   bool connected(std::uint32_t a, std::uint32_t b) const;
 
   LatencyModel usual_latency_;

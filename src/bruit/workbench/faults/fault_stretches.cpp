@@ -14,6 +14,9 @@ std::optional<Duration> length_of(const Fault& fault) {
                         [](const StallLinks& stall) { return Length(stall.duration); },
                         [](const LoseMessage&) { return Length(Duration::zero()); },
                         [](const DoubleMessage& doubled) { return Length(doubled.after); },
+                        [](const Join&) { return Length(Duration::zero()); },
+                        [](const RemoveMember&) { return Length(Duration::zero()); },
+                        [](const MoveNode&) { return Length(Duration::zero()); },
                         [](const auto&) { return Length(); },
                     },
                     fault);

@@ -50,7 +50,22 @@ void Nemesis::start(Time now) {
   apply_due(now);
 }
 
+void Nemesis::on_left(const Left& left, Time now) {
+  departed_.push_back(left);
+  queue_.push(now, EventKind::nemesis);
+}
+
+void Nemesis::stop_departed(Time now) {
+  for (const Left& left : std::exchange(departed_, {})) {
+    const FaultState::Node& node = state_.nodes()[left.node];
+    if (!node.leaving) continue;  // it was killed at the same time
+    apply(left, now);
+    if (node.join_waits) apply(Join{left.node}, now);
+  }
+}
+
 void Nemesis::on_due(Time now) {
+  stop_departed(now);
   if (!running_) return;
   end_stalls(now);
   const auto& faults = scenario_->faults;
@@ -134,6 +149,7 @@ void Nemesis::finish(Time now) {
   for (std::uint32_t index = 0; index < state_.nodes().size(); ++index) {
     const FaultState::Node& node = state_.nodes()[index];
     if (!node.disk.is_usual()) apply(SetDisk{index, {}}, now);
+    if (node.leaving || node.has_left) apply(Join{index}, now);
     if (node.dead) apply(Restart{index}, now);
     if (node.frozen) apply(Resume{index}, now);
     if (node.clock_rate != 0) apply(SetClockRate{index, 0}, now);

@@ -8,6 +8,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "bruit/workbench/basics/event_queue.h"
 #include "bruit/workbench/basics/random.h"
@@ -45,6 +46,8 @@ class Nemesis {
   void strike(const Fault& fault, Time now);
   // The network has just lost, doubled or held a message, as the scenario wants it.
   void on_message_fault(const MessageFault& fault, Time now);
+  // A member has finished leaving. Its node stops in an event of its own, at the same time.
+  void on_left(const Left& left, Time now);
   // No further faults; ends those in force and records it, if there is a nemesis at all.
   void finish(Time now);
 
@@ -57,6 +60,7 @@ class Nemesis {
   void record_fault(const Fault& fault, Time now);
   // Those whose time is over.
   void end_stalls(Time now);
+  void stop_departed(Time now);
   void carry_out(const Fault& fault, Time now);
   void record(Time now, std::string f, OpValue value);
 
@@ -68,6 +72,7 @@ class Nemesis {
   NemesisTarget* target_;
   std::shared_ptr<const Scenario> scenario_;
   std::size_t next_ = 0;  // of the scenario's faults
+  std::vector<Left> departed_;
   Time started_at_{};
   bool started_ = false;
   bool running_ = false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
@@ -24,6 +25,9 @@ struct Fits {
     return !latency.links || (*this)(*latency.links);
   }
   bool operator()(const StallLinks& stall) const { return !stall.links || (*this)(*stall.links); }
+  bool operator()(const RemoveMember& removal) const {
+    return removal.node < count && removal.removed < count;
+  }
   template <typename OfMessage>
   requires requires(const OfMessage& fault) { fault.message; }
   bool operator()(const OfMessage& fault) const {
@@ -55,6 +59,19 @@ bool concerns_node(const Fault& fault) {
         return requires { each.node; };
       },
       fault);
+}
+
+bool changes_membership(const Fault& fault) {
+  return is_one_of<Join, Leave, Left, RemoveMember, MoveNode>(fault);
+}
+
+bool changes_membership(const Scenario& scenario) {
+  return std::ranges::any_of(
+      scenario.faults, [](const TimedFault& timed) { return changes_membership(timed.fault); });
+}
+
+bool is_open_cluster(const TestOptions& options) {
+  return options.scenario != nullptr ? changes_membership(*options.scenario) : options.faults.churn;
 }
 
 const NthMessage* message_of(const Fault& fault) {

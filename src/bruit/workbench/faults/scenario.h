@@ -101,6 +101,40 @@ struct WipeDisk {
   friend bool operator==(const WipeDisk&, const WipeDisk&) = default;
 };
 
+// The next five faults change the membership. A scenario that has one runs an open cluster, in
+// which each node is a machine that hosts one member at a time (hosts/open_cluster.h).
+
+// A new member with an empty disk starts on a node that was killed or has left. On a node that is
+// still leaving it starts afterwards. Nothing happens on any other node.
+struct Join {
+  std::uint32_t node = 0;
+  friend bool operator==(const Join&, const Join&) = default;
+};
+// The member refuses values, hands its log over and stops. Nothing happens if it is dead or paused.
+struct Leave {
+  std::uint32_t node = 0;
+  friend bool operator==(const Leave&, const Leave&) = default;
+};
+// The member has finished leaving, and its disk is discarded. The run reports this; no scenario
+// contains it.
+struct Left {
+  std::uint32_t node = 0;
+  bool has_heir = true;  // it knew a member that stays
+  friend bool operator==(const Left&, const Left&) = default;
+};
+// An operator removes the latest member of `removed` from the roster of `node`. Nothing happens if
+// `node` is dead or paused.
+struct RemoveMember {
+  std::uint32_t node = 0;
+  std::uint32_t removed = 0;
+  friend bool operator==(const RemoveMember&, const RemoveMember&) = default;
+};
+// The node gets a new address, and its connections break.
+struct MoveNode {
+  std::uint32_t node = 0;
+  friend bool operator==(const MoveNode&, const MoveNode&) = default;
+};
+
 // It arrives now, or when it would have, whichever is later. One that is not yet sent is held no
 // longer.
 struct ReleaseMessage {
@@ -111,7 +145,8 @@ struct ReleaseMessage {
 using Fault =
     std::variant<StartPartition, StopPartition, CutLinks, MendLinks, SetLatency, SetLoss,
                  SetDuplication, SetReordering, Kill, Restart, Pause, Resume, SetClockRate, SetDisk,
-                 WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage>;
+                 WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage,
+                 Join, Leave, Left, RemoveMember, MoveNode>;
 
 struct TimedFault {
   Duration at{};
@@ -136,6 +171,11 @@ struct Scenario {
 
 // Whether the fault needs nodes that this process runs itself: killing, freezing, clocks.
 bool concerns_node(const Fault& fault);
+
+bool changes_membership(const Fault& fault);
+bool changes_membership(const Scenario& scenario);
+// Whether the members of the test come and go, instead of being a fixed list.
+bool is_open_cluster(const TestOptions& options);
 
 // The message that the fault is about, if it is about a single one; else null. Points into `fault`.
 const NthMessage* message_of(const Fault& fault);

@@ -33,6 +33,7 @@ class ScenarioParser {
   Fault parse_fault(std::string_view line) {
     const auto words = tokens_of(line);
     expect(!words.empty(), "FAULT");
+    if (words.size() == 2 && words[0] == "left") return Left{node(words[1])};
     return fault(words[0], Words(words).subspan(1));
   }
 
@@ -83,7 +84,8 @@ class ScenarioParser {
   }
 
   void check_header(Words words, std::string_view line) const {
-    if (words.size() == 2 && fmt::format("{} {}", words[0], words[1]) == scenario_header) return;
+    const std::string header = words.size() == 2 ? fmt::format("{} {}", words[0], words[1]) : "";
+    if (header == scenario_header || header == scenario_header_2) return;
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
                      scenario_header, excerpt(line),
@@ -172,6 +174,14 @@ class ScenarioParser {
     if (what == "release") return ReleaseMessage{message(what, words)};
     if (name == "kill") return kill(words);
     if (what == "disk") return disk(words);
+    if (what == "remove") return removal(words);
+    if (what == "join" || what == "leave" || what == "move") {
+      expect(words.size() == 1, fmt::format("{} NODE", what));
+      const std::uint32_t on = node(words[0]);
+      if (what == "join") return Join{on};
+      if (what == "leave") return Leave{on};
+      return MoveNode{on};
+    }
     constexpr std::string_view of_one_node = "restart, pause, resume or wipe NODE";
     if (what == "restart" || name == "pause" || name == "resume" || what == "wipe") {
       expect(words.size() == 1, of_one_node);
@@ -184,7 +194,7 @@ class ScenarioParser {
     fail(fmt::format(
         "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
         "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
-        "lose, double, hold, release or client",
+        "lose, double, hold, release, join, leave, remove, move or client",
         what));
   }
 
@@ -270,6 +280,15 @@ class ScenarioParser {
     } else if (!number(words[2], fault.unsynced_kept)) {
       fail(fmt::format("\"{}\" is not a number of entries; expected a whole number or `all`",
                        words[2]));
+    }
+    return fault;
+  }
+
+  Fault removal(Words words) const {
+    expect(words.size() == 3 && words[1] == "by", "remove NODE by NODE");
+    const RemoveMember fault{.node = node(words[2]), .removed = node(words[0])};
+    if (fault.node == fault.removed) {
+      fail(fmt::format("{0} cannot remove itself; name another node, or use `leave {0}`", words[0]));
     }
     return fault;
   }

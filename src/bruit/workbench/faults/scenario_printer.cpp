@@ -87,6 +87,13 @@ class Printer {
   std::string operator()(const ReleaseMessage& release) const {
     return "release " + text(release.message);
   }
+  std::string operator()(const Join& join) const { return "join " + names_[join.node]; }
+  std::string operator()(const Leave& leave) const { return "leave " + names_[leave.node]; }
+  std::string operator()(const Left& left) const { return "left " + names_[left.node]; }
+  std::string operator()(const RemoveMember& removal) const {
+    return fmt::format("remove {} by {}", names_[removal.removed], names_[removal.node]);
+  }
+  std::string operator()(const MoveNode& move) const { return "move " + names_[move.node]; }
 
  private:
   std::string text(const NthMessage& message) const {
@@ -117,7 +124,8 @@ std::string to_text(const Fault& fault, std::span<const std::string> names) {
 }
 
 std::string to_text(const Scenario& scenario, std::span<const std::string> names) {
-  std::string text = std::string(scenario_header) + "\n";
+  std::string text(changes_membership(scenario) ? scenario_header_2 : scenario_header);
+  text += '\n';
   for (const auto& [at, fault] : scenario.faults) {
     text += fmt::format("{:<15} {}\n", core::format_duration(at), to_text(fault, names));
   }

@@ -30,6 +30,10 @@
 //     0s      double n0 -> n1 message 5 after 2s  # or later
 //     0s      hold n1 -> n0 message 1  # it does not arrive before it is released
 //     5s      release n1 -> n0 message 1
+//     15s     leave n2                 # version 2 adds these four; see scenario.h
+//     16s     join n2
+//     17s     remove n2 by n0
+//     18s     move n2
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     0s      client none              # alone: neither operations nor a random load
@@ -52,6 +56,8 @@
 namespace bruit::workbench {
 
 inline constexpr std::string_view scenario_header = "scenario 1";
+// The header of a schedule that changes the membership. Others are still written as version 1.
+inline constexpr std::string_view scenario_header_2 = "scenario 2";
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
 inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;

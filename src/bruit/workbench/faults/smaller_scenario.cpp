@@ -26,6 +26,13 @@ struct WithoutNode {
   std::optional<Fault> operator()(const MendLinks& mend) const { return of_links(mend); }
   std::optional<Fault> operator()(const SetLatency& latency) const { return of_some(latency); }
   std::optional<Fault> operator()(const StallLinks& stall) const { return of_some(stall); }
+  std::optional<Fault> operator()(RemoveMember removal) const {
+    for (auto* node : {&removal.node, &removal.removed}) {
+      if (*node == gone) return std::nullopt;
+      if (*node > gone) --*node;
+    }
+    return removal;
+  }
   template <typename Other>
   std::optional<Fault> operator()(const Other& fault) const {
     if constexpr (requires { fault.message; }) {

@@ -38,6 +38,8 @@ class HostContext {
   // from then on a kill may have left it there, or not.
   virtual void durable(std::uint32_t /*node*/, std::string_view /*text*/, Time /*since*/,
                        Time /*now*/) {}
+  // The member has finished leaving. It `has_heir` if it knew a member that stays.
+  virtual void left(std::uint32_t /*node*/, bool /*has_heir*/, Time /*now*/) {}
   // The text of a value, as clients send it.
   virtual std::string_view text_of(ElementId element) const = 0;
   // The node did something that is not as it should be. `what` is for people.
@@ -78,6 +80,11 @@ class Host {
   // Nothing happens where nodes have no journals.
   virtual void set_disk(std::uint32_t node, DiskState state, Time now);
   virtual void wipe_disk(std::uint32_t node, Time now);
+  // These need an open cluster.
+  virtual void join(std::uint32_t node, Time now);
+  virtual void leave(std::uint32_t node, Time now);
+  virtual void remove_member(std::uint32_t node, std::uint32_t removed, Time now);
+  virtual void move(std::uint32_t node, Time now);
 };
 
 }  // namespace bruit::workbench

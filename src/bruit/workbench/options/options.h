@@ -110,6 +110,7 @@ struct FaultOptions {
   bool start_noise = false;  // in the first two seconds a few take much longer
   Duration stall{};          // once, nothing arrives anywhere for this long
   Duration stall_node{};     // once, a node freezes for this long
+  bool churn = false;        // members join, leave, are removed and change their addresses
   friend bool operator==(const FaultOptions&, const FaultOptions&) = default;
 };
 
@@ -177,6 +178,8 @@ struct TestOptions {
   bool log_net_recv = false;
   // If set, the delays of a real run replace `latency` as `latency_matrix` does (latency_replay.h).
   std::shared_ptr<const LatencyReplay> latency_replay{};
+  // In an open cluster: roster::Options::remove_after.
+  Duration remove_after = std::chrono::hours(1);
 };
 
 std::string_view to_string(Workload workload);

@@ -270,7 +270,7 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
   run.timing.launched = std::chrono::system_clock::now();
   const auto host = make_host(simulation, engine.host_context());
   if (host->tells_what_is_visible()) {
-    wait_for_sweep(simulation, invariants, engine);
+    wait_for_sweep(simulation, invariants, *host, engine);
   } else {
     invariants.rely_on_clients();
   }

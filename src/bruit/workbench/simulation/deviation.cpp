@@ -14,7 +14,8 @@ namespace bruit::workbench {
 namespace {
 
 constexpr std::array<std::string_view, deviation_kind_count> deviation_names = {
-    "loss", "double", "hold", "cut", "kill", "death", "freeze", "value"};
+    "loss",   "double", "hold", "cut",   "kill",   "death",
+    "freeze", "value",  "join", "leave", "remove", "move"};
 
 std::string text_of(Duration duration) { return core::format_duration(duration); }
 
@@ -22,14 +23,38 @@ Duration beside(const Moment& moment, Side side) {
   return side == Side::before ? moment.at - just : moment.at + just;
 }
 
+Fault membership_fault(const MemberChanges& change) {
+  if (change.kind == DeviationKind::join) return Join{change.node};
+  if (change.kind == DeviationKind::leave) return Leave{change.node};
+  if (change.kind == DeviationKind::move) return MoveNode{change.node};
+  return RemoveMember{.node = change.moment.node, .removed = change.node};
+}
+
+// The start of a sentence that ends with the moment.
+std::string membership_words(const MemberChanges& change) {
+  const std::uint32_t at = change.moment.node;
+  if (change.kind == DeviationKind::join) {
+    return fmt::format("n{} joins; for n{} that is", change.node, at);
+  }
+  if (change.kind == DeviationKind::leave) return fmt::format("n{} starts to leave", at);
+  if (change.kind == DeviationKind::move) return fmt::format("n{} changes its address", at);
+  return fmt::format("n{} removes n{}", at, change.node);
+}
+
 }  // namespace
+
+std::vector<DeviationKind> selectable_kinds() {
+  std::vector<DeviationKind> kinds(fault_kinds.begin(), fault_kinds.end());
+  for (const DeviationKind kind : membership_kinds) kinds.push_back(kind);
+  return kinds;
+}
 
 std::string_view to_string(DeviationKind kind) {
   return deviation_names[static_cast<std::size_t>(kind)];
 }
 
 std::optional<DeviationKind> parse_deviation_kind(std::string_view name) {
-  for (const DeviationKind kind : fault_kinds) {
+  for (const DeviationKind kind : selectable_kinds()) {
     if (to_string(kind) == name) return kind;
   }
   return std::nullopt;
@@ -45,6 +70,7 @@ DeviationKind Deviation::kind() const {
                                                                 : DeviationKind::kill;
                           },
                           [](const NodeFreezes&) { return DeviationKind::freeze; },
+                          [](const MemberChanges& change) { return change.kind; },
                           [](const ValuePublished&) { return DeviationKind::value; }},
                     what);
 }
@@ -58,6 +84,7 @@ Duration Deviation::over() const {
             [this](const LinksCut& cut) { return at + cut.lasts + rest_heals_after; },
             [this](const NodeDies& death) { return at + death.back_after; },
             [this](const NodeFreezes& freeze) { return at + freeze.lasts; },
+            [this](const MemberChanges&) { return at; },
             [this](const ValuePublished&) { return at; }},
       what);
 }
@@ -82,6 +109,10 @@ Place place_of(const Deviation& deviation) {
             },
             [&](const NodeFreezes& freeze) {
               return Place{deviation.at, 4, freeze.moment.node, 0};
+            },
+            [&](const MemberChanges& change) {
+              const auto kind = static_cast<std::uint64_t>(change.kind);
+              return Place{deviation.at, 5, change.moment.node, kind << 32 | change.node};
             }},
       deviation.what);
 }
@@ -147,6 +178,9 @@ void Deviations::choices(const RunEvents& events, std::span<const Deviation> pat
         }
       }
     }
+    for (const Deviation& change : member_changes(moment, former != moment.at, kinds)) {
+      add(change.at, change.what);
+    }
     former = moment.at;
     // Nothing can be done to a node before it starts.
     const bool begins = moment.cause == Moment::Cause::start;
@@ -176,6 +210,33 @@ void Deviations::choices(const RunEvents& events, std::span<const Deviation> pat
       add(end + long_after, ValuePublished{node});
     }
   }
+}
+
+Pattern Deviations::member_changes(const Moment& moment, bool is_first_at_instant,
+                                   KindSet kinds) const {
+  Pattern changes;
+  const auto add = [&](DeviationKind kind, std::uint32_t node) {
+    if ((kinds & set_of(kind)) == 0) return;
+    for (const Side side : {Side::before, Side::after}) {
+      if (side == Side::before && moment.cause == Moment::Cause::start) continue;
+      changes.push_back({beside(moment, side), MemberChanges{kind, moment, side, node}});
+    }
+  };
+  if (is_first_at_instant) add(DeviationKind::join, count_ - 1);
+  add(DeviationKind::leave, moment.node);
+  add(DeviationKind::move, moment.node);
+  for (std::uint32_t other = 0; other < count_; ++other) {
+    if (other != moment.node) add(DeviationKind::remove, other);
+  }
+  return changes;
+}
+
+std::vector<TimedFault> Deviations::initial_faults(KindSet kinds) const {
+  std::vector<TimedFault> faults;
+  const auto is_wanted = [kinds](DeviationKind kind) { return (kinds & set_of(kind)) != 0; };
+  if (std::ranges::any_of(membership_kinds, is_wanted)) faults.push_back({{}, Join{0}});
+  if (is_wanted(DeviationKind::join)) faults.push_back({{}, Kill{count_ - 1}});
+  return faults;
 }
 
 // What arrives at one instant is lost together: each shape that concerns some of it, once.
@@ -293,6 +354,9 @@ std::vector<TimedFault> Deviations::faults(std::span<const Deviation> pattern) c
               faults.push_back({at, Pause{freeze.moment.node}});
               faults.push_back({at + freeze.lasts, Resume{freeze.moment.node}});
             },
+            [&](const MemberChanges& change) {
+              faults.push_back({at, membership_fault(change)});
+            },
             [](const LinksCut&) {}, [](const ValuePublished&) {}},
         deviation.what);
   }
@@ -367,6 +431,9 @@ std::string Deviations::describe(
             [&](const NodeFreezes& freeze) {
               return fmt::format("n{} pauses {}, for {}", freeze.moment.node,
                                  beside_moment(freeze.moment, freeze.side), text_of(freeze.lasts));
+            },
+            [&](const MemberChanges& change) {
+              return membership_words(change) + " " + beside_moment(change.moment, change.side);
             },
             [&](const ValuePublished& value) {
               return fmt::format("a client of n{} broadcasts a value, at {}", value.node,

@@ -33,13 +33,22 @@ enum class DeviationKind : std::uint8_t {
   kill,
   death,
   freeze,
-  value
+  value,
+  join,
+  leave,
+  remove,
+  move
 };
-inline constexpr std::size_t deviation_kind_count = 8;
+inline constexpr std::size_t deviation_kind_count = 12;
 inline constexpr std::array fault_kinds{
     DeviationKind::loss, DeviationKind::duplication, DeviationKind::hold,  DeviationKind::cut,
     DeviationKind::kill, DeviationKind::death,       DeviationKind::freeze};
-// "loss", "double", "hold", "cut", "kill", "death", "freeze".
+// These make the cluster an open one, so they are explored only on request.
+inline constexpr std::array membership_kinds{DeviationKind::join, DeviationKind::leave,
+                                             DeviationKind::remove, DeviationKind::move};
+// Both lists together.
+std::vector<DeviationKind> selectable_kinds();
+// "loss", "double", "hold", "cut", "kill", "death", "freeze", "join", "leave", "remove", "move".
 std::string_view to_string(DeviationKind kind);
 std::optional<DeviationKind> parse_deviation_kind(std::string_view name);
 
@@ -98,9 +107,17 @@ struct ValuePublished {
   std::uint32_t node = 0;
 };
 
+// The node of the moment leaves, moves or removes `node`; or `node` joins.
+struct MemberChanges {
+  DeviationKind kind{};
+  Moment moment;
+  Side side{};
+  std::uint32_t node = 0;
+};
+
 struct Deviation {
   using What = std::variant<MessageLost, MessageDoubled, MessageLate, LinksCut, NodeDies,
-                            NodeFreezes, ValuePublished>;
+                            NodeFreezes, ValuePublished, MemberChanges>;
   // From here on the run differs, since it began.
   Duration at{};
   What what;
@@ -114,7 +131,7 @@ struct Deviation {
 // has at most one of them.
 struct Place {
   Duration at{};
-  std::uint8_t rank = 0;     // what is published, messages, cuts, kills, freezes
+  std::uint8_t rank = 0;     // what is published, messages, cuts, kills, freezes, members
   std::uint64_t node = 0;    // or the message's link, or the shape of the cut
   std::uint64_t number = 0;  // of the message
   friend auto operator<=>(const Place&, const Place&) = default;
@@ -124,7 +141,7 @@ Place place_of(const Deviation& deviation);
 using Pattern = std::vector<Deviation>;  // in the order of their places
 
 // Sets of kinds are bits.
-using KindSet = std::uint8_t;
+using KindSet = std::uint16_t;
 constexpr KindSet set_of(DeviationKind kind) {
   return static_cast<KindSet>(1U << static_cast<unsigned>(kind));
 }
@@ -169,6 +186,10 @@ class Deviations {
   // The faults of the pattern, in the order of time.
   std::vector<TimedFault> faults(std::span<const Deviation> pattern) const;
 
+  // The faults at the start of every run that may have deviations of these kinds. With a kind of
+  // membership_kinds they make the cluster open, and with `join` the last node is absent.
+  std::vector<TimedFault> initial_faults(KindSet kinds) const;
+
   // A sentence without a full stop. `type_of` gives a message's type, such as "gather", or nothing.
   std::string describe(const Deviation& deviation,
                        const std::function<std::string(const NthMessage&)>& type_of) const;
@@ -176,6 +197,7 @@ class Deviations {
  private:
   void cut_choices(const RunEvents& events, std::span<const Deviation> pattern, const Reach& reach,
                    Pattern& out) const;
+  Pattern member_changes(const Moment& moment, bool is_first_at_instant, KindSet kinds) const;
   std::vector<TimedFault> cuts(std::span<const Deviation> pattern) const;
 
   std::uint32_t count_;

@@ -74,6 +74,11 @@ struct ExploreOptions {
   std::uint64_t runs_most = UINT64_MAX;
   bool keep_going = false;       // else the search ends with the first pattern that fails
   std::size_t failing_kept = 0;  // of each placement, so many patterns that fail are remembered
+
+  KindSet all_kinds() const;
+  bool changes_membership() const;
+  // Whether PlacementSummary::needed_sweep is counted. An open cluster cannot do without the sweep.
+  bool counts_sweeps() const { return simulation.has_sweep() && !changes_membership(); }
 };
 
 // Every kind, without another limit than that of all deviations.

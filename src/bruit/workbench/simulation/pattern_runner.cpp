@@ -25,6 +25,7 @@ PatternRunner::PatternRunner(const ExploreOptions& options, const Deviations& de
       node_count_(static_cast<std::uint32_t>(options.simulation.test.nodes.size())),
       operations_(placement == Placement::listed ? *options.simulation.test.scenario->operations
                                                  : operations(placement, node_count_)) {
+  initial_faults_ = deviations.initial_faults(options.all_kinds());
   options_.test.network = NetworkModel::ideal;
   options_.test.faults_in_history = false;
   options_.only_invariants = true;
@@ -53,7 +54,7 @@ SimulationResult PatternRunner::run(const Pattern& pattern, EventLog* log) {
 bool PatternRunner::needed_sweep(const Pattern& pattern, const SimulationResult& result) {
   // The fast path repairs most runs sooner than this, which saves their second run.
   const Duration fast = longest_way(options_) + std::chrono::seconds(1);
-  if (!options_.has_sweep() || result.invariants.settled_after <= fast) return false;
+  if (!all_.counts_sweeps() || result.invariants.settled_after <= fast) return false;
   SimulationOptions unswept = prepare(pattern);
   unswept.strategy.rounds.sweep_interval = core::longest_option;
   unswept.strategy.rounds.retention.horizon = core::Retention::forever;
@@ -63,6 +64,7 @@ bool PatternRunner::needed_sweep(const Pattern& pattern, const SimulationResult&
 const SimulationOptions& PatternRunner::prepare(const Pattern& pattern) {
   auto scenario = std::make_shared<Scenario>(
       Scenario{.faults = deviations_.faults(pattern), .operations = operations_});
+  scenario->faults.insert(scenario->faults.begin(), initial_faults_.begin(), initial_faults_.end());
   auto& listed = *scenario->operations;
   Duration over{};
   for (const Deviation& deviation : pattern) {

@@ -29,6 +29,7 @@ class PatternRunner {
   SimulationOptions options_;
   std::uint32_t node_count_;
   std::vector<TimedOperation> operations_;
+  std::vector<TimedFault> initial_faults_;
 };
 
 }  // namespace bruit::workbench

@@ -214,7 +214,7 @@ KindSet PatternWalker::allowed(Lacking lacking) const {
   KindSet kinds = 0;
   if (lacking.value) kinds |= set_of(DeviationKind::value);
   if (lacking.deviations == 0) return kinds;
-  for (const KindLimit& limit : options_.kinds) kinds |= limit.kinds;
+  kinds |= options_.all_kinds();
   for (const KindLimit& limit : options_.kinds) {
     const auto used = std::count_if(pattern_.begin(), pattern_.end(), [&](const Deviation& one) {
       return (limit.kinds & set_of(one.kind())) != 0;

@@ -108,7 +108,10 @@ void RunEvents::on_operation(const Op& op, Time) {
 
 void RunEvents::on_fault(const Fault& fault, Time now) {
   if (over_) return;
-  faults_.apply(fault, now);
+  const bool happens = faults_.apply(fault, now);
+  if (const auto* join = std::get_if<Join>(&fault); join != nullptr && happens) {
+    happened(join->node, now, Moment::Cause::start);
+  }
   if (const auto* again = std::get_if<Restart>(&fault)) {
     happened(again->node, now, Moment::Cause::start);
   }

@@ -139,9 +139,11 @@ std::unique_ptr<SimulatedHost> make_host(const SimulationOptions& options, HostC
   const auto pending = options.only_invariants && !options.expectations.pending
                            ? InProcessHost::Pending::not_watched
                            : InProcessHost::Pending::watched;
-  return std::make_unique<InProcessHost>(
+  auto host = std::make_unique<InProcessHost>(
       options.strategy, static_cast<std::uint32_t>(options.test.nodes.size()), context,
       options.test.seed, options.factory, options.test.start_spread, pending);
+  if (is_open_cluster(options.test)) host->open(options.test.remove_after);
+  return host;
 }
 
 std::string_view to_string(SimulationOutcome outcome) {
@@ -171,7 +173,7 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   if (options.test.strict) logs.add(&conduct.emplace(options.test));
   const auto host = make_host(options, engine.host_context());
   if (host->tells_what_is_visible()) {
-    wait_for_sweep(options, invariants, engine);
+    wait_for_sweep(options, invariants, *host, engine);
   } else {
     invariants.rely_on_clients();
   }

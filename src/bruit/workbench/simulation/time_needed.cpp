@@ -5,6 +5,7 @@
 
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
+#include "bruit/workbench/checkers/membership.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
 
@@ -42,6 +43,15 @@ Duration late_hop(const TestOptions& test) {
     hop = std::max(hop, late_hop(model));
   }
   return hop;
+}
+
+// What the roster adds to the messages per second of an idle node (core/roster/node.h): renewals,
+// more frequent sweeps, and the dials of two seeds and of one removed member. While a renewal is in
+// flight, each of these messages may cause a request for the roster and its reply.
+double roster_rate(const TestOptions& test) {
+  const double period = std::chrono::duration<double>(test.remove_after).count();
+  const auto peers = static_cast<double>(test.nodes.size() - 1);
+  return 3 * ((4 * peers + 2 * 16) / period + 3 / std::min(10.0, period / 4));
 }
 
 }  // namespace
@@ -98,6 +108,7 @@ Expectations with_silence(const SimulationOptions& options) {
                         test.latency_matrix != nullptr || test.latency_replay != nullptr;
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
     expectations.idle_rate = (varies ? 4 : 2) / interval.count();
+    if (is_open_cluster(test)) *expectations.idle_rate += roster_rate(test);
   }
   return expectations;
 }
@@ -116,9 +127,13 @@ Duration sweep_bound(const SimulationOptions& options) {
 }
 
 void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants,
-                    Engine& engine) {
-  engine.extend_recovery(sweep_bound(options),
-                         [&invariants] { return invariants.has_converged(); });
+                    const SimulatedHost& host, Engine& engine) {
+  const bool is_open = is_open_cluster(options.test);
+  const Duration bound = sweep_bound(options) + (is_open ? options.test.remove_after : Duration());
+  engine.extend_recovery(bound, [&invariants, &host, &engine, is_open] {
+    return invariants.has_converged() &&
+           !(is_open && check_membership(host.statistics().rosters, engine.options().nodes));
+  });
 }
 
 }  // namespace bruit::workbench

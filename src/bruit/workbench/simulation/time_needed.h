@@ -24,8 +24,10 @@ Expectations expectations_of(const SimulationOptions& options);
 // How long the sweep of `rounds` may take to bring every value to every node once all faults are
 // over. Zero for other strategies.
 Duration sweep_bound(const SimulationOptions& options);
-// Makes the final reads wait for values that are still missing, by up to sweep_bound(). Call it
-// only for hosts that report deliveries. `invariants` outlives the run.
-void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants, Engine& engine);
+// Makes the final reads wait for values that are still missing, by up to sweep_bound(). In an open
+// cluster they also wait for the rosters, in which a crashed member stays for `remove_after`. Call
+// it only for hosts that report deliveries. `invariants` and `host` outlive the run.
+void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants,
+                    const SimulatedHost& host, Engine& engine);
 
 }  // namespace bruit::workbench

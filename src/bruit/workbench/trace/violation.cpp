@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::array<std::string_view, invariant_count> invariant_names = {
     "validity", "no loss", "no duplication", "monotonic reads", "convergence", "component progress",
-    "budget",   "silence", "bounds",         "order",           "gaps"};
+    "budget",   "silence", "bounds",         "order",           "gaps",
+    "membership"};
 
 constexpr std::array<std::string_view, invariant_count> violation_names = {
     "unexpected value",        "lost value",          "duplicate value",

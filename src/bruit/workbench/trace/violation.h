@@ -23,8 +23,9 @@ enum class Invariant : std::uint8_t {
   bounds,
   order,
   gaps,
+  membership,
 };
-inline constexpr std::size_t invariant_count = 11;
+inline constexpr std::size_t invariant_count = 12;
 
 // "validity", "no loss", ...
 std::string_view to_string(Invariant invariant);

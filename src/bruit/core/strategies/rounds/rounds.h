@@ -18,8 +18,7 @@
 //              confirms its gather.
 // F6 Urgent    An entry that would miss the budget causes an early gather and an early scatter.
 // F7 Ack       A follower acknowledges a scatter that it did not gather for. Otherwise the hub
-// sends
-//              a request.
+//              sends a request.
 // F8 Release   A node whose unconfirmed entries block its log or its publishers polls a neighbour.
 //
 // Peers (peers.h)
