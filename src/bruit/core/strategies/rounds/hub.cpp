@@ -16,14 +16,15 @@ Plan Hub::plan() const {
   const Hop hop = peers_.hop();
   const Plan usual = make_plan(budget, depth, {hop.mean, hop.mean});
   const Plan plan = make_plan(budget, depth, hop, state.median.correction(usual.period));
+  const Plan& expected = hop.is_assumed ? usual : plan;
   if (usual.mode == Plan::Mode::rounds) {
     // Latencies that merely vary shorten the rounds, but do not justify a push for every value.
     const Duration least = std::max(usual.period / timing::period_shrink_max, timing::period_min);
     return {Plan::Mode::rounds, std::max(plan.period, least),
-            plan.budget_met && plan.mode == Plan::Mode::rounds};
+            expected.budget_met && expected.mode == Plan::Mode::rounds};
   }
   if (layout.count() - 1 <= options_.fan_out) {
-    return {Plan::Mode::direct, timing::period_direct, plan.budget_met};
+    return {Plan::Mode::direct, timing::period_direct, expected.budget_met};
   }
   return {Plan::Mode::rounds, std::clamp(hop.mean / 8, timing::period_min, longest_option), false};
 }
@@ -90,7 +91,11 @@ void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
   // Followers plan gathers before they hear of the next scatter, so these rounds must take place.
   const auto in_flight = 2 * state.hop.late / std::max(state.period, timing::period_min);
   state.rounds_left = static_cast<std::uint32_t>(2 + std::min<std::int64_t>(in_flight, 1000));
-  scatter({state.collect_at - now, state.period, state.rounds_left}, now, outbox);
+  // The root sees the jitter of all links, so it adds to the margin that each follower estimates.
+  const Duration margin =
+      std::min({(state.hop.late - state.hop.mean) / 2, state.period / timing::root_margin_share,
+                state.collect_at - now});
+  scatter({state.collect_at - margin - now, state.period, state.rounds_left, margin}, now, outbox);
 }
 
 void Hub::skip_round() {

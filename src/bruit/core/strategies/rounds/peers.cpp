@@ -51,7 +51,7 @@ bool Peers::is_suspected(NodeId node) const {
 }
 
 Hop Peers::hop() const {
-  Hop slowest;
+  Hop slowest{.is_assumed = true};
   std::optional<Duration> fastest;
   for (const auto& [node, peer] : state.peers) {
     const RoundTrip& trip = peer.round_trip;
@@ -59,12 +59,16 @@ Hop Peers::hop() const {
     // An unconfirmed estimate may come from a paused peer, so only the fastest of them counts.
     fastest = std::min(fastest.value_or(trip.one_way()), trip.one_way());
     if (!trip.confirmed()) continue;
+    slowest.is_assumed = false;
     slowest.mean = std::max(slowest.mean, trip.one_way());
     slowest.late = std::max(slowest.late, trip.one_way_late());
     slowest.straggle = std::max(slowest.straggle, trip.straggle());
   }
   const Duration least = fastest.value_or(std::min(options_.latency_hint, options_.budget.worst));
-  return {std::max(slowest.mean, least), std::max(slowest.late, least), slowest.straggle};
+  if (slowest.is_assumed) slowest.late = least + least * timing::assumed_jitter_percent / 100;
+  slowest.mean = std::max(slowest.mean, least);
+  slowest.late = std::max(slowest.late, least);
+  return slowest;
 }
 
 Duration Peers::timeout(const Peer& peer) const {

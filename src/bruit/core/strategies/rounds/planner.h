@@ -31,6 +31,7 @@ struct Hop {
   Duration mean{};
   Duration late{};
   Duration straggle{};  // of single messages beyond that: RoundTrip::straggle()
+  bool is_assumed = false;  // `late` is a precaution, because no RTT is confirmed yet
 };
 
 // `depth` is that of the tree (0 for one node). The worst case is planned with the hop's `late`,

@@ -205,8 +205,11 @@ void Rounds::forward(Route route, bool is_from_hub, Time now, Outbox& outbox) {
   const bool goes_up = !peers_.is_root() && (!is_from_hub || route == Route::push);
   if (route == Route::push || route == Route::bulk || !effects_.gaps.empty()) {
     // Only the digest travels, and a neighbour that finds a difference starts an exchange.
-    hub_.state.must_scatter = true;
-    if (route != Route::push) hub_.flush_soon(now);
+    if (route == Route::push) {
+      hub_.state.must_scatter = true;
+    } else {
+      hub_.flush_soon(now);
+    }
     if (goes_up)
       follower_.expect_agreement(route == Route::push ? timing::period_direct : Duration(), now);
     return;
