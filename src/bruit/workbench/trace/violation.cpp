@@ -14,7 +14,7 @@ constexpr std::array<std::string_view, invariant_count> violation_names = {
     "unexpected value",        "lost value",          "duplicate value",
     "non-monotonic read",      "convergence failure", "stalled component",
     "latency budget exceeded", "not quiescent",       "limit exceeded",
-    "out-of-order delivery",   "unjustified gap"};
+    "out-of-order delivery",   "unjustified gap",     "membership failure"};
 static_assert(!violation_names.back().empty(), "every invariant needs a name for its violation");
 
 }  // namespace
