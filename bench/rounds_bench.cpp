@@ -8,6 +8,10 @@
 //
 // `bytes_on_3d` is how long messages are on the load of 3d with values of 16 letters: bytes in both
 // forms for each value, without the headers of any network.
+//
+// `million_values` gives the longest call, in seconds, while three nodes fill their logs with a
+// million values, and while one of them then restarts and fetches them all. Its argument is
+// RoundsOptions::equal_values_are_one.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -36,15 +40,24 @@ constexpr Duration latency = 100ms;
 
 class Cluster {
  public:
-  explicit Cluster(const Budget& budget = {.worst = 2s, .median = 1s}) {
-    StrategyOptions options;
-    options.kind = StrategyKind::rounds;
-    options.rounds.budget = budget;
-    for (std::uint32_t index = 0; index < node_count; ++index) {
-      options.incarnation = (std::uint64_t{1} << 41) + 0x9e3779b9 * std::uint64_t{index};
-      nodes_.push_back(make_strategy(options, Members(NodeId{index}, node_count), now_));
-      ticks_.push_back(nodes_.back()->next_tick());
-    }
+  explicit Cluster(const Budget& budget = {.worst = 2s, .median = 1s},
+                   std::uint32_t count = node_count, bool equal_values_are_one = true)
+      : nodes_(count), ticks_(count) {
+    options_.kind = StrategyKind::rounds;
+    options_.rounds.budget = budget;
+    options_.rounds.equal_values_are_one = equal_values_are_one;
+    for (std::uint32_t index = 0; index < count; ++index) start(index);
+  }
+
+  void start(std::uint32_t node) {
+    options_.incarnation = (std::uint64_t{1} << 41) + 0x9e3779b9 * starts_++;
+    const Members members(NodeId{node}, static_cast<std::uint32_t>(nodes_.size()));
+    nodes_[node] = make_strategy(options_, members, now_);
+    ticks_[node] = nodes_[node]->next_tick();
+  }
+
+  std::size_t entries_of(std::uint32_t node) const {
+    return nodes_[node]->status(now_).retained_entries;
   }
 
   void publish(std::uint32_t node, const std::string& text) {
@@ -55,7 +68,7 @@ class Cluster {
     for (;;) {
       Time next = Time::max();
       std::uint32_t ticking = 0;
-      for (std::uint32_t node = 0; node < node_count; ++node) {
+      for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
         if (ticks_[node] && *ticks_[node] < next) {
           next = *ticks_[node];
           ticking = node;
@@ -107,6 +120,8 @@ class Cluster {
     outbox_.clear();
   }
 
+  StrategyOptions options_;
+  std::uint64_t starts_ = 0;
   std::vector<std::unique_ptr<Strategy>> nodes_;
   std::vector<std::optional<Time>> ticks_;
   std::queue<Arrival> wire_;
@@ -173,6 +188,28 @@ void bytes_on_3d(benchmark::State& state) {
 }
 
 BENCHMARK(bytes_on_3d)->Iterations(1)->Unit(benchmark::kMillisecond);
+
+void million_values(benchmark::State& state) {
+  constexpr std::uint32_t values = 1'000'000;
+  for (auto _ : state) {
+    Cluster cluster({.worst = 600ms, .median = 400ms}, 3, state.range(0) != 0);
+    const auto take_longest = [&] {
+      return std::chrono::duration<double>(std::exchange(cluster.longest, {})).count();
+    };
+    for (std::uint32_t value = 0; value < values; ++value) {
+      cluster.run_until(Time(100us * value));
+      cluster.publish(value % 3, std::to_string(value));
+    }
+    cluster.run_until(Time(5min));
+    state.counters["filling"] = take_longest();
+    cluster.start(2);
+    cluster.run_until(Time(10min));
+    state.counters["catching_up"] = take_longest();
+    if (cluster.entries_of(2) != values) state.SkipWithError("the restarted node lacks values");
+  }
+}
+
+BENCHMARK(million_values)->Arg(0)->Arg(1)->Iterations(1)->Unit(benchmark::kMillisecond);
 
 }  // namespace
 

@@ -256,7 +256,7 @@ class DailyLog final : public EventLog {
   std::map<std::int64_t, Day> days;
 };
 
-TEST(ChurnForAWeek, LeavesRostersAndMessagesBounded) {
+TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   SimulationOptions options = six_nodes(0, true);
   options.test.time_limit = 7 * 24h;
   options.test.rate = 0.02;
