@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <string_view>
 #include <system_error>
 
 #include "bruit/agent/protocol/limits.h"
@@ -42,7 +43,8 @@ toml::table parse_config(const std::string& path) {
 }
 
 // The next two functions throw std::invalid_argument.
-const Setting& setting_named(std::string key) {
+const Setting& setting_named(std::string_view typed) {
+  std::string key(typed);
   std::ranges::replace(key, '_', '-');
   const auto known = all_settings();
   const auto found = std::ranges::find(known, key, &Setting::name);
@@ -69,7 +71,7 @@ SettingValues read_config_file(const std::string& path) {
   SettingValues all;
   for (const auto& [key, node] : parse_config(path)) {
     try {
-      const Setting& setting = setting_named(std::string(key.str()));
+      const Setting& setting = setting_named(key.str());
       std::vector<std::string> values = values_of(setting, node);
       if (setting.is_path() && !values[0].empty()) {
         values[0] = (std::filesystem::path(path).parent_path() / values[0]).string();
