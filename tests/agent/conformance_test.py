@@ -101,6 +101,20 @@ a HELLO 3
 a QUIT
 """
 
+# Later versions of Redis have reworded two errors. The agent uses the wording of Redis 7.0.
+REWORDED = {
+    "Unbalanced 'xread' list": "Unbalanced XREAD list",
+    "an ID, '+', or '$'": "an ID or '$'",
+    "HELLO <proto> AUTH": "HELLO AUTH",
+}
+
+
+def as_in_redis_7(reply):
+    if isinstance(reply, str):
+        for later, earlier in REWORDED.items():
+            reply = reply.replace(later, earlier)
+    return reply
+
 
 def play(clients, protocol):
     ids, replies = [], []
@@ -109,6 +123,7 @@ def play(clients, protocol):
         hello = client.call("HELLO", protocol, "AUTH", "default", "secret")
         for key in ("server", "version", "id"):  # Documented differences.
             hello[hello.index(key) + 1] = None
+        hello[hello.index("modules") + 1] = None  # Redis 8 has built-in modules.
         replies.append(("HELLO", hello))
     for line in SCRIPT.strip().splitlines():
         name, *words = shlex.split(re.sub(r"@(\d)", lambda match: ids[int(match[1])], line))
@@ -119,7 +134,7 @@ def play(clients, protocol):
         if words[0].upper() == "XADD" and not reply.startswith("-"):
             ids.append(reply)
             time.sleep(0.002)  # Within one millisecond, two streams of Redis would get the same id.
-        replies.append((line, re.sub(r"\d+-\d+", lambda match: f"@{ids.index(match[0])}", repr(reply))))
+        replies.append((line, re.sub(r"\d+-\d+", lambda match: f"@{ids.index(match[0])}", repr(as_in_redis_7(reply)))))
     assert clients["a"].rest() == b""
     return replies
 
