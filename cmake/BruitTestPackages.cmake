@@ -21,6 +21,6 @@ foreach(each IN LISTS needed)
   endif()
 endforeach()
 if(missing)
-  message(FATAL_ERROR "The tests and benchmarks need what is not here:${missing}\n"
+  message(FATAL_ERROR "The tests and benchmarks need these missing packages:${missing}\n"
     "Install it, or leave them out: cmake -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF, with --preset as before.")
 endif()

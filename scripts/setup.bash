@@ -181,13 +181,13 @@ install_packages() {
 
   if ((EUID != 0)); then
     command -v sudo > /dev/null ||
-      fail_with_packages 'you are neither root nor is there sudo' "${missing[@]%%/*}"
+      fail_with_packages 'you are not root and sudo is not installed' "${missing[@]%%/*}"
     # Ask for the password now, before a progress line is on the terminal.
     as_root true || fail_with_packages 'sudo refused' "${missing[@]%%/*}"
   fi
 
   if ! package_lists_are_fresh && ! update_package_lists; then
-    say 'going on with the package lists that are there'
+    say 'continuing with the existing package lists'
   fi
 
   local names name packages=()
@@ -199,7 +199,7 @@ install_packages() {
     packages+=("$name")
   done
 
-  say "installing ${#packages[@]} Debian packages and what they need: ${packages[*]}"
+  say "installing ${#packages[@]} Debian packages and their dependencies: ${packages[*]}"
   # --no-remove: never take away what somebody else put there (Debian lets only one Boost be installed).
   if ! logged_step 'installing packages' 'packages installed' "$root/build/packages.log" \
     apt_get install --no-install-recommends --no-remove "${packages[@]}"; then
@@ -211,7 +211,7 @@ install_packages() {
 fail_with_packages() {
   local reason=$1
   shift
-  say "packages are missing, and $reason. To install them by hand, as root:"
+  say "packages are missing, and $reason. To install them manually, as root:"
   printf '    apt-get install --no-install-recommends %s\n' "$*" >&2
   exit "$exit_not_started"
 }
@@ -281,7 +281,7 @@ configure() {
   shift
   local build="$root/build/$preset"
   mkdir -p "$build" 2> /dev/null || true
-  [[ -w $build ]] || fail "cannot write to $build. If root made it, remove it or give it to your user."
+  [[ -w $build ]] || fail "cannot write to $build. If root created it, remove it or change its owner."
   # Presets are looked up in the current directory.
   if ! (cd "$root" && logged_step 'configuring' 'configured' "$build/configure.log" cmake --preset "$preset" "$@"); then
     if ! has_debian_packages || [[ ${BRUIT_INSTALL:-yes} == no ]]; then
@@ -304,7 +304,7 @@ build() {
 # COMMAND runs in a subshell.
 one_at_a_time() {
   mkdir -p "$root/build" 2> /dev/null || true
-  [[ -w $root/build ]] || fail "cannot write to $root/build. If root made it, remove it or give it to your user."
+  [[ -w $root/build ]] || fail "cannot write to $root/build. If root created it, remove it or change its owner."
   (
     if command -v flock > /dev/null; then
       flock --nonblock 9 || {

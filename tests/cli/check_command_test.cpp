@@ -147,8 +147,9 @@ TEST(CheckCommand, DamagedFilesAreErrorsWithLineAndColumn) {
                       << "{:index 1, :time 2, :type :ok, :process 0, :f :txn, :value [[:r 1 2]}\n";
   const Finished txn = check({"-w", "txn-list-append", path});
   EXPECT_EQ(txn.code, 254);
-  EXPECT_THAT(txn.err, HasSubstr(path + ":2: column 67: expected what was read of a list: nil or a "
-                                        "vector, found '2'"));
+  EXPECT_THAT(txn.err,
+              HasSubstr(path + ":2: column 67: expected the result of a list read: nil or a "
+                               "vector, found '2'"));
   EXPECT_EQ(txn.out, "");
   const Finished broadcast = check({"-w", "broadcast", path});
   EXPECT_EQ(broadcast.code, 254);
@@ -172,7 +173,7 @@ TEST(CheckCommand, BadArgumentsAreErrors) {
 TEST(CheckCommand, AHistoryOfAnotherWorkloadIsAnError) {
   const Finished finished = check({"-w", "echo", recorded("g-counter-lost")});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("is of another workload than echo"));
+  EXPECT_THAT(finished.err, HasSubstr("does not belong to the workload echo"));
 }
 
 TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {

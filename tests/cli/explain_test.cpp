@@ -157,7 +157,8 @@ TEST(ExplainInWords, AnAbortedRead) {
                 "{:index 1, :time 1, :type :fail, :process 0, :f :txn, :value [[:w 1 1]]}\n"
                 "{:index 2, :time 2, :type :invoke, :process 0, :f :txn, :value [[:r 1 nil]]}\n"
                 "{:index 3, :time 3, :type :ok, :process 0, :f :txn, :value [[:r 1 1]]}\n"),
-      HasSubstr("T1 read 1 in key 1, which T2 wrote. T2 failed: it must not have had any effect."));
+      HasSubstr(
+          "T1 read 1 in key 1, which T2 wrote. T2 failed, so its writes must not be visible."));
 }
 
 }  // namespace

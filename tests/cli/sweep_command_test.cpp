@@ -174,7 +174,7 @@ TEST_F(SweepCommandTest, PartsOfAnotherBuildMergeUnderItsName) {
   shell(sweep + grid + " --parts parts --shard 1/2");
   const Finished mixed = shell(sweep + " merge parts/*");
   EXPECT_EQ(mixed.code, 254);
-  EXPECT_THAT(mixed.err, HasSubstr("parts of different builds do not mix"));
+  EXPECT_THAT(mixed.err, HasSubstr("run all shards with the same build"));
 }
 
 TEST_F(SweepCommandTest, AShardMakesNoReport) {

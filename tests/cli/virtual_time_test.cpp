@@ -116,7 +116,7 @@ TEST(Values, ThatAreEmptyAreRefused) {
   for (const std::vector<std::string>& words : commands) {
     const Finished finished = run_bruit(words);
     EXPECT_EQ(finished.code, 254) << testing::PrintToString(words);
-    EXPECT_THAT(finished.err, HasSubstr(": is empty; give it a value, or leave it out"))
+    EXPECT_THAT(finished.err, HasSubstr(": is empty; give it a value, or omit it"))
         << testing::PrintToString(words);
   }
   EXPECT_EQ(BruitCommand("test", {"--time-limit", "1", "--name", ""}).finish().code, 0);

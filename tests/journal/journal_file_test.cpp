@@ -156,7 +156,7 @@ TEST(JournalPowerCut, AFullDiskLosesNothingAndIsUsedAgainWhenThereIsRoom) {
       error = full.what();
     }
   }
-  EXPECT_THAT(error, AllOf(HasSubstr("no room"), HasSubstr("the disk is full")));
+  EXPECT_THAT(error, AllOf(HasSubstr("cannot write"), HasSubstr("the disk is full")));
   EXPECT_THAT(error_of([&] { journal.append(records(written, written + 50)); }),
               HasSubstr("the disk is full"));
   EXPECT_EQ(count_of(journal.read()), written) << "it can be read all the same";
@@ -249,12 +249,13 @@ TEST_F(JournalFileTest, SaysHowToGoOnWithoutADamagedFile) {
   std::string content((std::istreambuf_iterator<char>(bytes)), {});
   bytes.seekp(static_cast<std::streamoff>(content.find("value 50"))).put('V');
   bytes.close();
-  EXPECT_THAT(error_of([&] { JournalFile(file, owner).read(); }),
-              AllOf(HasSubstr(file.string() + " is damaged: row 1 of its chunks is not what was written"),
-                    HasSubstr("mv " + file.string())));
+  EXPECT_THAT(
+      error_of([&] { JournalFile(file, owner).read(); }),
+      AllOf(HasSubstr(file.string() + " is damaged: row 1 of the table chunks fails its checksum"),
+            HasSubstr("mv " + file.string())));
   std::ofstream(file) << std::string(5000, 'x');
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr(file.string() + " does not begin as a journal does"));
+              HasSubstr(file.string() + " is not a journal, or its header is damaged"));
 }
 
 TEST_F(JournalFileTest, OneOfManyThatBeginItAtOnceGetsIt) {
@@ -311,8 +312,8 @@ TEST_F(JournalFileTest, LeavesFilesOfOthersAsTheyAre) {
   EXPECT_EQ(content_of(file), "");
   Database(file.string(), SQLITE_OPEN_READWRITE, nullptr).execute("CREATE TABLE bookmarks(url)");
   const std::string before = content_of(file);
-  EXPECT_THAT(error_of([&] { JournalFile{file}; }), HasSubstr("not a journal of bruit"));
-  EXPECT_THAT(error_of([&] { JournalFile(file, owner); }), HasSubstr("not a journal of bruit"));
+  EXPECT_THAT(error_of([&] { JournalFile{file}; }), HasSubstr("not a bruit journal"));
+  EXPECT_THAT(error_of([&] { JournalFile(file, owner); }), HasSubstr("not a bruit journal"));
   EXPECT_EQ(content_of(file), before);
 }
 

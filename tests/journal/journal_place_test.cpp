@@ -124,7 +124,7 @@ TEST_F(JournalPlaceTest, WhoeverHasTheFolderLockedKeepsNobodyOut) {
 TEST_F(JournalPlaceTest, AFolderInItsPlaceIsNamedAsOne) {
   make_folder(file);
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr("n1.journal is a folder or a device; expected a journal"));
+              HasSubstr("n1.journal is a directory or a device; expected a journal"));
 }
 
 TEST_F(JournalPlaceTest, NothingIsWrittenToAFileThatIsNotInItsPlace) {
@@ -146,10 +146,10 @@ TEST_F(JournalPlaceTest, NothingIsWrittenToAFileThatIsNotInItsPlace) {
 
 TEST_F(JournalPlaceTest, AFolderThatCannotBeUsedIsNamed) {
   EXPECT_THAT(error_of([&] { JournalFile(folder / "not there" / "n1.journal", owner); }),
-              AllOf(HasSubstr("not there/n1.journal"), HasSubstr("expected a folder")));
+              AllOf(HasSubstr("not there/n1.journal"), HasSubstr("Use a directory")));
   std::ofstream(folder / "file") << "";
   EXPECT_THAT(error_of([&] { make_folder(folder / "file" / "below"); }),
-              HasSubstr("cannot make the folder"));
+              HasSubstr("cannot create the directory"));
   EXPECT_THAT(error_of([&] { JournalFile(folder / "none"); }), HasSubstr("does not exist"));
 }
 

@@ -93,7 +93,7 @@ TEST_F(Migration, DamageIsFoundAndNotMigrated) {
   Database(file.string(), SQLITE_OPEN_READWRITE, nullptr)
       .execute("UPDATE entries SET value = 'other' WHERE position = 4");
   EXPECT_THAT(error_of([&] { JournalFile(file, owner).append({}); }),
-              testing::HasSubstr("entry 4 is not what was written"));
+              testing::HasSubstr("entry 4 fails its checksum"));
   EXPECT_EQ(JournalFile(file).format(), 1);
 }
 

@@ -46,7 +46,7 @@ TEST(Codec, MaelstromItselfAllowsNoKeyButAnIntegerIdBesideSrcDestAndBody) {
   EXPECT_THAT(error(R"({"id":"17","src":"n1","dest":"n2","body":{"type":"x"}})"),
               HasSubstr("id: field \"id\" must be an integer, not a string"));
   EXPECT_THAT(error(R"({"src":"n1","dest":"n2","time":3,"body":{"type":"x"}})"),
-              HasSubstr("time: field \"time\" is not allowed beside src, dest and body"));
+              HasSubstr("time: field \"time\" is not allowed next to src, dest and body"));
 }
 
 TEST(Codec, AnErrorSaysWhatIsMissing) {

@@ -323,8 +323,9 @@ TEST(Coroutine, CallingADeadPeerAMillionTimesCostsBoundedMemory) {
         });
       },
       options);
-  EXPECT_THAT(node.give("c1", R"("type":"storm","msg_id":1)"),
-              HasSubstr(R"("code":11,"text":"100 calls await a reply, which is the limit")"));
+  EXPECT_THAT(
+      node.give("c1", R"("type":"storm","msg_id":1)"),
+      HasSubstr(R"("code":11,"text":"too many calls: 100 await a reply, which is the limit")"));
   EXPECT_EQ(node.node().pending_calls(), 100U);
   node.wait(1s);
   EXPECT_EQ(node.node().pending_calls(), 0U);
@@ -362,7 +363,8 @@ TEST(CallUntilAnswered, WithoutAWaitIsRefused) {
       co_await n.call_until_answered("n2", body, retry);
     });
     EXPECT_EQ(node.wait(0ms), "");
-    EXPECT_THAT(node.take_log(), HasSubstr("the waits of a RetryPolicy must be above zero"));
+    EXPECT_THAT(node.take_log(),
+                HasSubstr("the delays of a RetryPolicy must be greater than zero"));
   }
 }
 

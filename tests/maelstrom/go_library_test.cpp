@@ -91,7 +91,7 @@ TEST(GoLibraryHandle, ErrDuplicate) {
     node.node().on("foo", [](const Message&) {});
     FAIL() << "a second handler was accepted";
   } catch (const std::logic_error& error) {
-    EXPECT_STREQ(error.what(), R"(there is a handler for "foo" already)");
+    EXPECT_STREQ(error.what(), R"(a handler for "foo" is already registered)");
   }
 }
 

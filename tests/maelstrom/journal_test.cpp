@@ -186,7 +186,7 @@ TEST_F(JournaledNode, AtItsLimitItRefusesAndForgetsNothing) {
   }
   EXPECT_THAT(broadcast(node, 7), AllOf(HasSubstr(R"("code":11)"),
                                         HasSubstr("the log has reached its limit: 2 values")));
-  EXPECT_THAT(node.take_log(), HasSubstr("clients are refused, and nothing is forgotten"));
+  EXPECT_THAT(node.take_log(), HasSubstr("broadcasts are refused, and the stored values are kept"));
   EXPECT_THAT(node.give("c1", R"("type":"read","msg_id":1)"), HasSubstr(R"("messages":[5,6])"));
 }
 
@@ -202,10 +202,10 @@ TEST_F(JournaledNode, ItsLimitCountsWhatWaitsForTheDisk) {
     wake(node);
     node.wait(1s);
     EXPECT_EQ(broadcast(node, 8), "") << "what was not written takes no room";
-    EXPECT_THAT(node.take_log(), HasSubstr("nothing is forgotten"));
+    EXPECT_THAT(node.take_log(), HasSubstr("the stored values are kept"));
     EXPECT_EQ(broadcast(node, 9), "");
     broadcast(node, 10);
-    EXPECT_THAT(node.take_log(), HasSubstr("nothing is forgotten")) << "and is said again";
+    EXPECT_THAT(node.take_log(), HasSubstr("the stored values are kept")) << "and is said again";
   }
 }
 

@@ -51,7 +51,8 @@ TEST(Json, NumbersThatCannotBeKeptExactlyAreRefusedWithTheirDigits) {
        {"18446744073709551616", "-9223372036854775809", "123456789012345678901234567890", "1e309",
         "-1e400", "1e99999999999", "1e-400", "-1e-400", "0.10000000000000001",
         "9007199254740993.0"}) {
-    EXPECT_THAT(error_of(number), StartsWith("the number " + number + " cannot be kept exactly"));
+    EXPECT_THAT(error_of(number),
+                StartsWith("the number " + number + " cannot be represented exactly"));
     EXPECT_THAT(error_of("{\"a\":[1,{\"b\":" + number + "}]}"), HasSubstr(number));
   }
   EXPECT_THAT(error_of(std::string(1'000'000, '1')), HasSubstr("111... (1000000 bytes) cannot"));

@@ -140,7 +140,7 @@ TEST_F(Misbehaviour, AHandlerThatBlocksIsNamedInTheLog) {
   ask("block");
   EXPECT_THAT(answer(), HasSubstr("block_ok"));
   expect_alive();
-  EXPECT_THAT(end(), HasSubstr("nothing else could run for 7"));
+  EXPECT_THAT(end(), HasSubstr("the event loop was blocked for 7"));
 }
 
 TEST_F(Misbehaviour, AFloodIsRefusedAtTheLimitOfTheOutput) {
@@ -154,7 +154,7 @@ TEST_F(Misbehaviour, AFloodIsRefusedAtTheLimitOfTheOutput) {
 TEST_F(Misbehaviour, CallingADeadPeerAMillionTimesIsRefusedAtTheLimit) {
   for (int i = 0; i < 3; ++i) {
     ask("call_the_dead");
-    EXPECT_THAT(answer(), HasSubstr(R"("code":11,"text":"65536 calls await a reply)"));
+    EXPECT_THAT(answer(), HasSubstr(R"("code":11,"text":"too many calls: 65536 await a reply)"));
   }
   expect_resident_below(100'000);
   expect_alive();
@@ -178,7 +178,8 @@ TEST_F(Misbehaviour, AMillionCallsToADeadPeerThatTimeOutLeaveNothingBehind) {
   expect_resident_below(20'000);
   expect_alive();
   // A busy machine is one.
-  const std::string log = std::regex_replace(end(), std::regex(".*nothing else could run.*\n"), "");
+  const std::string log =
+      std::regex_replace(end(), std::regex(".*the event loop was blocked.*\n"), "");
   EXPECT_EQ(log, "") << "a timeout is the caller's affair, and no reason for a line in the log";
 }
 

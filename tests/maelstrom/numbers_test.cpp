@@ -47,9 +47,10 @@ TEST_P(EachNumber, IsListedAsItIsOrRefusedWithAReason) {
           node.give("c1", R"("type":"broadcast","msg_id":2,"message":)" + with(place, written));
       const std::string read = node.give("c1", R"("type":"read","msg_id":3)");
       if (kept.empty()) {
-        EXPECT_THAT(answer, AllOf(HasSubstr(R"("type":"error","in_reply_to":2,"code":12)"),
-                                  HasSubstr("the number " + written + " cannot be kept exactly"),
-                                  HasSubstr("body.message")));
+        EXPECT_THAT(answer,
+                    AllOf(HasSubstr(R"("type":"error","in_reply_to":2,"code":12)"),
+                          HasSubstr("the number " + written + " cannot be represented exactly"),
+                          HasSubstr("body.message")));
         EXPECT_THAT(read, HasSubstr(R"("messages":[])"));
       } else {
         EXPECT_THAT(answer, HasSubstr(R"("type":"broadcast_ok","in_reply_to":2)"));
@@ -152,7 +153,8 @@ TEST_F(OtherNumbers, AnAnswerWithoutATypeEndsTheCallTheSameWay) {
 TEST_F(OtherNumbers, InAMessageThatWantsNoAnswerAreLogged) {
   node.take_log();
   EXPECT_EQ(node.give("n2", R"("type":"gossip","x":1e400)"), "");
-  EXPECT_THAT(node.take_log(), HasSubstr("field \"body.x\": the number 1e400 cannot be kept"));
+  EXPECT_THAT(node.take_log(),
+              HasSubstr("field \"body.x\": the number 1e400 cannot be represented"));
 }
 
 TEST(Numbers, BeforeInitAreRefusedAsWell) {

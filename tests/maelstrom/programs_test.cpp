@@ -154,7 +154,7 @@ TEST(Program, SigtermEndsItEvenIfNobodyTakesItsOutput) {
   node.signal(SIGTERM);
   EXPECT_EQ(node.wait_without_reading(), 0);
   node.wait();
-  EXPECT_THAT(node.errors(), HasSubstr("stdout took too long"));
+  EXPECT_THAT(node.errors(), HasSubstr("timed out flushing stdout"));
 }
 
 TEST(Program, BadArgumentsAreExplained) {

@@ -119,7 +119,7 @@ TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
       {"digest", "1.5", "made of integers from 0"},
       {"sent_at", R"("3")", "made of nanoseconds"},
       {"schedule", "7", "made of arrays"},
-      {"schedule", "[1,2]", "made of arrays that have a rounds"},
+      {"schedule", "[1,2]", "made of arrays that include the field rounds"},
       {"schedule", "[1,2,3,4,5]", "made of shorter arrays"},
       {"schedule", "[1,2,4294967296,4]", "below 4294967296"},
       {"suspected", R"(["n0"])", "made of integers from 0"},

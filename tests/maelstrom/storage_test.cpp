@@ -55,7 +55,7 @@ TEST_F(Storages, HaveWhatAFormerLifeSavedLast) {
 TEST_F(Storages, BelongToOneProcess) {
   const FolderStorage storage(folder);
   EXPECT_THAT([&] { FolderStorage{folder}; },
-              ThrowsMessage<std::runtime_error>(HasSubstr("each node needs one of its own")));
+              ThrowsMessage<std::runtime_error>(HasSubstr("give each node its own")));
 }
 
 // As a kill in the middle of a write leaves it.
@@ -82,13 +82,14 @@ TEST_F(Storages, SayWhatIsWrong) {
               ThrowsMessage<std::runtime_error>(HasSubstr("cannot replace")));
   std::ofstream(folder / "file") << "";
   EXPECT_THAT([&] { FolderStorage{folder / "file"}; },
-              ThrowsMessage<std::runtime_error>(HasSubstr("cannot make the folder")));
+              ThrowsMessage<std::runtime_error>(HasSubstr("cannot create the directory")));
 }
 
 TEST(Storage, IsMissedWithAReason) {
   StartedNode node(
       [](Node& n) { n.on("save", [&n](const Message&) { n.storage().save("next", 1); }); });
-  EXPECT_THAT(node.give("c1", R"("type":"save","msg_id":1)"), HasSubstr("give run() a folder"));
+  EXPECT_THAT(node.give("c1", R"("type":"save","msg_id":1)"),
+              HasSubstr("pass a directory to run()"));
 }
 
 }  // namespace

@@ -30,11 +30,10 @@ const Case cases[] = {
     {"loses-sight", "warning: n0 no longer returned ", 0, 1},
     {"holds-back", "warning: n0 delayed ", 0, 1},
     {"answers-nothing", "messages without a matching request; the first: ", 0, 1},
-    {"answers-twice", "to c0, which waits for no more answers to `init`", 0, 1},
-    {"adds-a-field", "to `broadcast`: broadcast_ok has a field \"status\" that it must not", 1, 1},
+    {"answers-twice", "to c0, which expects no more replies to `init`", 0, 1},
+    {"adds-a-field", "to `broadcast`: broadcast_ok has the unexpected field \"status\"", 1, 1},
     {"omits-a-field",
-     "to `read`: read_ok needs a field \"messages\"; it has \"values\", which it must not have", 1,
-     1},
+     "to `read`: read_ok needs a field \"messages\"; it has the unexpected field \"values\"", 1, 1},
     {"mistakes-a-type", "to `read`: expected type \"read_ok\", got \"read_reply\": {", 1, 1},
     // Remarks: no more of a failure than without.
     {"is-late", "note: n0 sent 1 response after the client had timed out; the first: ", 0, 0},
@@ -96,9 +95,9 @@ TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
   const Finished finished = command.finish();
   EXPECT_THAT(finished.err, HasSubstr("note: n0 left 1 process behind; the "
                                       "first: process "));
-  EXPECT_THAT(finished.err, HasSubstr(", `sleep 1000`; Maelstrom would not end it"));
+  EXPECT_THAT(finished.err, HasSubstr(", `sleep 1000`; Maelstrom would not stop it"));
   // The second process is a daemon, which only a platform that adopts orphans can find.
-  EXPECT_EQ(finished.err.find(", `sleep 2000`; Maelstrom would not end it") != std::string::npos,
+  EXPECT_EQ(finished.err.find(", `sleep 2000`; Maelstrom would not stop it") != std::string::npos,
             platform::can_adopt_orphans());
   std::ifstream in(path);
   pid_t process = 0;

@@ -168,7 +168,7 @@ TEST(SilentNodes, AreGivenTenSecondsAndToldWhatMayBeWrong) {
     EXPECT_GE(finished.took, seconds(10));
     EXPECT_THAT(
         finished.err,
-        AllOf(HasSubstr("node n0 did not answer `init` within 10 s; expected a message with "
+        AllOf(HasSubstr("node n0 did not reply to `init` within 10 s; expected a message with "
                         "body {\"type\": \"init_ok\", \"in_reply_to\": 1} on its stdout\n"),
               HasSubstr(nodes[i].said)));
   }

@@ -65,7 +65,7 @@ TEST(Nemesis, WhatANodeHasStoredIsThereAfterAKill) {
   const ScheduledRun run(kills, with_folder);
   EXPECT_EQ(run.finished.code, 0) << run.finished.err;
   const ScheduledRun without(kills, words);
-  EXPECT_THAT(without.finished.err, HasSubstr("give run() a folder"));
+  EXPECT_THAT(without.finished.err, HasSubstr("pass a directory to run()"));
 }
 
 TEST(Nemesis, ANodeIsNotSilentForWhatItWasAskedBeforeItWasKilled) {

@@ -231,7 +231,7 @@ TEST(TestCommand, DoesNotKnowOfARunWithoutABroadcast) {
                                 "0.0001", "--time-limit", "1", "--seed", "1"});
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, 2);
-  EXPECT_THAT(finished.err, HasSubstr("Validity is unknown"));
+  EXPECT_THAT(finished.err, HasSubstr("The test is inconclusive"));
   EXPECT_EQ(command.results().at("valid").as_string(), "unknown");
 }
 

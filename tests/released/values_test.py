@@ -87,7 +87,7 @@ class ValuesTest(unittest.TestCase):
     def test_parts_of_different_releases_do_not_mix(self):
         result = bruit("sweep merge", HERE / "0.1.0/sweep-0-of-2.json", HERE / "0.2.0/sweep/sweep-1-of-2.json")
         self.assertEqual(result.returncode, 254)
-        self.assertIn("parts of different builds do not mix", result.stderr)
+        self.assertIn("run all shards with the same build", result.stderr)
 
 
 if __name__ == "__main__":

@@ -45,7 +45,7 @@ TEST(LiveRequest, IsRefusedWithTheMemberAndWhatWasExpected) {
   EXPECT_THAT(refusal(R"({"nodes": "3"})"), HasSubstr("found \"3\""));
   EXPECT_THAT(refusal(R"({"nodse": 3})"), HasSubstr("\"nodse\" is not a known field"));
   EXPECT_THAT(refusal(R"({"strategy": "hope"})"), HasSubstr("\"strategy\": expected"));
-  EXPECT_THAT(refusal(R"({"strategy": 7})"), HasSubstr("expected a text, found 7"));
+  EXPECT_THAT(refusal(R"({"strategy": 7})"), HasSubstr("expected a string, found 7"));
   EXPECT_THAT(refusal(R"({"distribution": "normal"})"), HasSubstr("constant, uniform"));
   EXPECT_THAT(refusal(R"({"network": "x"})"), HasSubstr("ideal or maelstrom"));
   EXPECT_THAT(refusal(R"({"faults": "some"})"), HasSubstr("none, partition or chaos"));
@@ -178,7 +178,7 @@ TEST(LiveRun, IsRefusedIfItsFaultsWouldFillTheMemory) {
 
 TEST(LiveRun, HasNoDisksToBreak) {
   EXPECT_THAT(refusal(R"({"nodes": 3, "schedule": "scenario 1\n1s wipe n1\n"})"),
-              HasSubstr("nodes have no disks here"));
+              HasSubstr("these nodes have no disks"));
 }
 
 TEST(LiveRun, LosesNothingThatMayTakeLong) {

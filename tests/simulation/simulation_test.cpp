@@ -534,7 +534,7 @@ TEST(Simulation, RefusesWhatMakesNoSenseInWordsForPeople) {
   EXPECT_THAT(why_of([](auto& odd) { odd.time_limit = Duration::max(); }), HasSubstr("a year"));
   EXPECT_THAT(why_of([](auto& odd) { odd.keys = 0; }), HasSubstr("0 keys; expected 1 to 50"));
   EXPECT_THAT(why_of([](auto& odd) { odd.only_operations = {3, 1}; }), HasSubstr("only_operat"));
-  EXPECT_THAT(why_of([](auto& odd) { odd.only_operations = {0}; }), HasSubstr("from 1 on"));
+  EXPECT_THAT(why_of([](auto& odd) { odd.only_operations = {0}; }), HasSubstr("of at least 1"));
   EXPECT_THAT(why_of([](auto& odd) {
                 odd.workload = Workload::lin_kv;
                 odd.clients = 5;

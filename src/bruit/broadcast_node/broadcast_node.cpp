@@ -61,7 +61,7 @@ void BroadcastNode::broadcast(const Message& request) {
                       "the message is larger than a node accepts");
   } else if (result == core::PublishResult::refused) {
     node_.reply_error(request, ErrorCode::temporarily_unavailable,
-                      "too many values wait for their acknowledgement; try again later");
+                      "too many values are unacknowledged; try again later");
   } else if (journal_ != nullptr && result == core::PublishResult::accepted) {
     waiting_.push_back({address_of(request), bytes});
     waiting_bytes_ += bytes;
@@ -73,7 +73,7 @@ void BroadcastNode::broadcast(const Message& request) {
 
 void BroadcastNode::require_room() const {
   if (!node_.output_full()) return;
-  throw RpcError(ErrorCode::temporarily_unavailable, "the output is full; try again later");
+  throw RpcError(ErrorCode::temporarily_unavailable, "the output buffer is full; try again later");
 }
 
 void BroadcastNode::read(const Message& request) {
@@ -115,7 +115,9 @@ std::optional<std::string> BroadcastNode::refusal() {
     std::string reason = "the log has reached its limit: " + std::to_string(values) + " values, " +
                          std::to_string(bytes) + " bytes";
     if (!std::exchange(log_full_, true)) {
-      node_.log(LogLevel::warning, reason + "; clients are refused, and nothing is forgotten");
+      node_.log(LogLevel::warning, reason +
+                                       "; broadcasts are refused, and the stored values are kept. "
+                                       "Raise --log-limit, or set a retention");
     }
     return reason;
   }
@@ -145,7 +147,7 @@ void BroadcastNode::carry_out() {
     ++sent;
   }
   if (sent != outbox_.sends.size()) {
-    node_.log(LogLevel::error, "the output is full: dropped " +
+    node_.log(LogLevel::error, "the output buffer is full: dropped " +
                                    std::to_string(outbox_.sends.size() - sent) +
                                    " messages to peers");
   }
@@ -194,7 +196,7 @@ void BroadcastNode::on_written(const Journal::Written& written) {
   if (!written.error.empty()) {
     if (disk_error_ != written.error) {
       node_.log(LogLevel::error, "the journal cannot be written: " + written.error +
-                                     "; clients are refused until it can");
+                                     "; broadcasts are refused until a write succeeds");
     }
     disk_error_ = written.error;
     queue_.failed(node_.now());
@@ -240,8 +242,8 @@ void BroadcastNode::notice_what_was_lost() {
   if (own == 0) return;
   if (lost_entries_ == 0) {
     node_.log(LogLevel::warning,
-              "peers hold values of this node that its journal does not: the file was removed or "
-              "damaged, or the disk does not keep what it says it has written");
+              "the journal has lost values of this node that its peers still hold. Check whether "
+              "the file was removed or damaged, or whether the disk ignores fsync");
   }
   lost_entries_ += static_cast<std::uint64_t>(own);
 }

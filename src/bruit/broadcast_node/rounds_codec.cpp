@@ -214,7 +214,7 @@ class Reader {
     const json::array& array = array_of(value);
     std::size_t place = 0;
     core::for_each_field(part, [&](std::string_view name, auto& field) {
-      if (place == array.size()) fail("made of arrays that have a " + std::string(name));
+      if (place == array.size()) fail("made of arrays that include the field " + std::string(name));
       read(array[place++], field);
     });
     if (place != array.size()) fail("made of shorter arrays");

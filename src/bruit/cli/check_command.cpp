@@ -127,7 +127,7 @@ void add_check_command(CLI::App& app, int& exit_code) {
   command->footer(
       "Reads histories of Maelstrom, Jepsen and `bruit test`. Prints the results on stdout and the "
       "explanation on stderr. Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, or a "
-      "history that cannot be read or is of another workload.");
+      "history that cannot be read or belongs to another workload.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }
 

@@ -156,8 +156,8 @@ int parse_and_run(int argc, char** argv) {
     }
     app.parse(argc, argv);
   } catch (const CLI::ExtrasError& error) {
-    app.exit(error);
-    std::fputs(suggestion_for(error, app).c_str(), stderr);
+    std::fprintf(stderr, "%s\n%sRun with --help for more information.\n", error.what(),
+                 suggestion_for(error, app).c_str());
     return reject_arguments(words);
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? exit_valid : reject_arguments(words);

@@ -245,8 +245,9 @@ struct HuntCommand {
       const auto fault = workbench::parse_hunt_fault(kind);
       if (!fault) {
         throw CLI::ValidationError("--kinds",
-                                   fmt::format("{} is not a valid fault; expected {} or none", kind,
-                                               fmt::join(all_kinds(), ", ")));
+                                   fmt::format("{} is not a valid fault; expected loss, duplicate, "
+                                               "hold, cut, pause, kill, slow, reorder or none",
+                                               kind));
       }
       plan.faults.push_back(*fault);
     }

@@ -57,14 +57,14 @@ struct JournalCommand {
     fmt::print("{}: the journal of {}, {}\n", file, owner.members[owner.node.index],
                cluster ? fmt::format("a member of the cluster \"{}\"", *cluster)
                        : fmt::format("one of {} nodes", owner.members.size()));
-    fmt::print("{} values of {} bytes in a file of {} bytes; all as they were written\n",
-               entries.size(), bytes, std::filesystem::file_size(file));
+    fmt::print("{} values of {} bytes in a file of {} bytes; all checksums match\n", entries.size(),
+               bytes, std::filesystem::file_size(file));
     fmt::print("format {}{}\n", found.format(),
                found.format() == 1 ? "; the node migrates it when it next writes" : "");
     std::vector<journal::Life> lives = found.lives();
     if (lives.empty()) return;
     workbench::sort_by(lives, [](const journal::Life& life) { return life.origin.node; });
-    Table table({"node", "life", "values", "began"});
+    Table table({"node", "incarnation", "values", "started"});
     for (const journal::Life& life : lives) {
       table.add({owner.members[life.origin.node.index],
                  fmt::format("{:x}", life.origin.incarnation), fmt::format("{}", life.values),

@@ -62,7 +62,7 @@ RunCheck plan_check(const fs::path& directory, const workbench::Edn& results,
   const auto workload = workbench::parse_workload(options.workload);
   std::string note;
   if (workload && has_transactions(*workload)) {
-    const char* source = "as --consistency-models asks";
+    const char* source = "as set by --consistency-models";
     if (!options.models) {
       options.models = settings.models.value_or("strict-serializable");
       source = settings.models || settings.has_command_line

@@ -151,9 +151,9 @@ struct MergeCommand {
         make_grid(parts.front().flags,
                   parts.front().of_release_0_1 ? GridRules::release_0_1 : GridRules::current);
     if (grid.points.size() != parts.front().points) {
-      throw std::invalid_argument(fmt::format("{}: its flags span {} points, but it says {}",
-                                              files.front(), grid.points.size(),
-                                              parts.front().points));
+      throw std::invalid_argument(
+          fmt::format("{}: its flags span {} points, but the file records {}", files.front(),
+                      grid.points.size(), parts.front().points));
     }
     report.check(grid);
     const std::string& build = parts.front().build;
@@ -222,16 +222,16 @@ struct SweepCommand {
     if (!whole && report.any()) {
       throw std::invalid_argument(
           fmt::format("this is shard {} of {} ({}): --csv, --json, --plot, --fit and --lower-bound "
-                      "are for the whole; give them to `bruit sweep merge`",
+                      "need all shards; pass them to `bruit sweep merge`",
                       chosen.shard.index, chosen.shard.count, chosen.source));
     }
     SweepGrid grid = make_grid(flags.given());
     report.check(grid);
     const workbench::SeedRange range = parse_seeds(seeds);
     if (range.count() > workbench::most_sweep_runs / grid.points.size()) {
-      throw std::invalid_argument(fmt::format("{} points with {} seeds each are more than {} runs",
-                                              grid.points.size(), range.count(),
-                                              workbench::most_sweep_runs));
+      throw std::invalid_argument(
+          fmt::format("{} points with {} seeds each exceed the limit of {} runs",
+                      grid.points.size(), range.count(), workbench::most_sweep_runs));
     }
     workbench::SweepPlan plan{.points = {}, .seeds = range};
     for (const SweepPoint& point : grid.points) plan.points.push_back(point.options);

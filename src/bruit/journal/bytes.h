@@ -57,7 +57,7 @@ class Decoder {
 
  private:
   std::string_view take(std::uint64_t size) {
-    if (size > rest_.size()) throw Damage("a row ends too early");
+    if (size > rest_.size()) throw Damage("a row is truncated");
     const auto length = static_cast<std::size_t>(size);
     return std::exchange(rest_, rest_.substr(length)).substr(0, length);
   }

@@ -26,7 +26,7 @@ std::vector<Life> read_lives(const Database& database) {
     const std::int64_t incarnation = rows.integer(2);
     if (rows.integer(0) != std::ssize(lives) + 1 || node < 0 || node >= members ||
         incarnation == 0) {
-      throw Damage("origin " + std::to_string(lives.size() + 1) + " is not what was written");
+      throw Damage("origin " + std::to_string(lives.size() + 1) + " fails its checksum");
     }
     Life life{.origin = {core::NodeId{static_cast<std::uint32_t>(node)},
                          static_cast<core::Incarnation>(incarnation)},
@@ -54,7 +54,7 @@ Owner read_owner(const Database& database) {
   if (!node) throw Damage("it names no owner");
   owner.node = *node;
   if (summary_of(database, "members_checksum") != checksum(owner)) {
-    throw Damage("the names of the cluster are not what was written");
+    throw Damage("the member list fails its checksum");
   }
   return owner;
 }
@@ -79,7 +79,7 @@ std::vector<Life> scan(const Database& database, const Visitor& visit) {
     if (life >= lives.size() || sequence < 0 ||
         sequence == std::numeric_limits<std::int64_t>::max() ||
         checksum(position, lives[life].origin, sequence, value) != rows.integer(4)) {
-      throw Damage("entry " + std::to_string(position) + " is not what was written");
+      throw Damage("entry " + std::to_string(position) + " fails its checksum");
     }
     ++lives[life].values;
     pieces.add(life, static_cast<std::uint64_t>(sequence), 0);

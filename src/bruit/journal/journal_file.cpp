@@ -209,7 +209,7 @@ void JournalFile::create() {
 
 void JournalFile::check_kind() {
   if (number_of(sql_->database, "PRAGMA application_id") != application_id) {
-    throw JournalError(file_.string() + " is a database, but not a journal of bruit");
+    throw JournalError(file_.string() + " is a database, but not a bruit journal");
   }
   const std::int64_t found = number_of(sql_->database, "PRAGMA user_version");
   if (found < 1 || found > current_format) {
@@ -353,9 +353,8 @@ void JournalFile::commit(const Transaction& transaction) {
   if (!sql_->place.is_kept()) {
     throw JournalError(
         file_.string() +
-        " or its -wal was moved or removed while this node uses it; expected that "
-        "both stay. Put them back; or move both away, and restart the node to begin a "
-        "new one");
+        " or its -wal file was moved or removed while this node was using it. Restore both files, "
+        "or move both away and restart the node to start a new journal");
   }
   bool is_committing = false;
   try {
@@ -384,9 +383,9 @@ void JournalFile::commit(const Transaction& transaction) {
 JournalError JournalFile::explain(const std::exception& error) const {
   const std::string name = file_.string();
   const auto damaged = [&](const std::string& what) {
-    return JournalError(name + " is damaged: " + what + ". To go on without it, move it away (mv " +
-                        name + " " + name +
-                        ".damaged): the node then gets from its peers all that they have");
+    return JournalError(name + " is damaged: " + what +
+                        ". To continue without it, move it away (mv " + name + " " + name +
+                        ".damaged): the node then recovers the values that its peers hold");
   };
   if (const auto* known = dynamic_cast<const JournalError*>(&error)) return *known;
   if (dynamic_cast<const Damage*>(&error) != nullptr) return damaged(error.what());
@@ -403,20 +402,21 @@ JournalError JournalFile::explain(const std::exception& error) const {
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
       return JournalError(name + " is in use by " + user_of(file_) +
-                          "; expected a journal for this node alone");
+                          ". Stop that process, or give each node its own journal");
     case SQLITE_NOTADB:
-      return JournalError(name +
-                          " does not begin as a journal does. If it is one, it is damaged: move it "
-                          "away, and the node gets from its peers all that they have");
+      return JournalError(
+          name +
+          " is not a journal, or its header is damaged. Check the path. If the file is damaged, "
+          "move it away: the node then recovers the values that its peers hold");
     case SQLITE_CORRUPT:
       return damaged(error.what());
     case SQLITE_FULL:
-      return JournalError("no room for " + name + ": the disk is full");
+      return JournalError("cannot write " + name + ": the disk is full. Free some space");
     case SQLITE_CANTOPEN:
     case SQLITE_READONLY:
     case SQLITE_PERM:
       return JournalError(name + " cannot be written (" + error.what() +
-                          "); expected a folder in which this node may create files");
+                          "). Use a directory in which this node may create files");
     default:
       return JournalError(name + ": " + error.what());
   }

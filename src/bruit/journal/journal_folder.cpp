@@ -41,7 +41,7 @@ void make_folder(const std::filesystem::path& folder) {
   std::error_code error;
   const bool created = std::filesystem::create_directories(folder, error);
   if (error) {
-    throw JournalError("cannot make the folder " + folder.string() + ": " + error.message());
+    throw JournalError("cannot create the directory " + folder.string() + ": " + error.message());
   }
   if (!created) return;
   const auto whole = std::filesystem::absolute(folder);

@@ -34,20 +34,22 @@ JournalPlace::JournalPlace(fs::path name)
 void JournalPlace::check() const {
   std::error_code error;
   if (fs::exists(file_, error) && !fs::is_regular_file(file_, error)) {
-    throw JournalError(file_.string() + " is a folder or a device; expected a journal, or nothing");
+    throw JournalError(file_.string() +
+                       " is a directory or a device; expected a journal file, or an unused path");
   }
   if (has_content(file_)) {
     if (fs::exists(log_, error) || !UseMark::is_left_in(file_)) return;
     throw JournalError(file_.string() + " was in use when its process was killed, and " +
                        log_.string() +
-                       ", which has the latest values, is missing. Bring it back, or go on without "
-                       "them: touch " +
+                       ", which has the latest values, is missing. Restore it, or continue without "
+                       "those values: touch " +
                        log_.string());
   }
   // To SQLite a log without its database is a left-over, and it would begin anew.
   if (!has_content(log_)) return;
   throw JournalError(file_.string() + " is empty or missing, but " + log_.string() +
-                     " has values. Bring it back from a copy, or move the log away to begin anew");
+                     " has values. Restore the journal from a backup, or move the -wal file away "
+                     "to start a new journal");
 }
 
 // The process may go to another folder.

@@ -14,7 +14,7 @@ std::string table_name(Table table) {
 }
 
 std::string row_name(Table table, std::uint64_t id) {
-  return "row " + std::to_string(id) + " of its " + table_name(table);
+  return "row " + std::to_string(id) + " of the table " + table_name(table);
 }
 
 std::uint64_t row_checksum(Table table, std::uint64_t id, std::string_view bytes) {
@@ -25,7 +25,7 @@ std::uint64_t row_checksum(Table table, std::uint64_t id, std::string_view bytes
 std::string_view checked_bytes(Table table, const Statement& row) {
   const auto id = static_cast<std::uint64_t>(row.integer(0));
   if (static_cast<std::uint64_t>(row.integer(1)) != row_checksum(table, id, row.bytes(2))) {
-    throw Damage(row_name(table, id) + " is not what was written");
+    throw Damage(row_name(table, id) + " fails its checksum");
   }
   return row.bytes(2);
 }

@@ -49,7 +49,9 @@ std::optional<ParseError> check_top_level(const json::object& object) {
       continue;
     }
     std::string text = "field \"";
-    text.append(key).append("\" is not allowed beside src, dest and body; ").append(expected_shape);
+    text.append(key)
+        .append("\" is not allowed next to src, dest and body; ")
+        .append(expected_shape);
     return ParseError{ParseError::Kind::surplus_field, std::string(key), std::move(text)};
   }
   return std::nullopt;

@@ -233,7 +233,7 @@ concept FieldKind = requires(const json::value& from, T& to, const Path& path) {
 template <typename T>
 constexpr bool check_kind() {
   static_assert(FieldKind<T>,
-                "this type cannot be a field of a message: see fields.h for those that can");
+                "this type cannot be a field of a message: see fields.h for the supported types");
   return FieldKind<T>;
 }
 

@@ -40,9 +40,9 @@ FolderStorage::FolderStorage(const std::filesystem::path& folder)
     : folder_(std::filesystem::absolute(folder)) {
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
-  if (error) fail("make the folder", folder_, error.value());
+  if (error) fail("create the directory", folder_, error.value());
   descriptor_ = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor_ == -1) fail("open the folder", folder_, errno);
+  if (descriptor_ == -1) fail("open the directory", folder_, errno);
   const auto end = std::chrono::steady_clock::now() + patience;
   while (::flock(descriptor_, LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK && std::chrono::steady_clock::now() < end) {
@@ -51,9 +51,9 @@ FolderStorage::FolderStorage(const std::filesystem::path& folder)
     }
     const int reason = errno;
     ::close(descriptor_);
-    if (reason != EWOULDBLOCK) fail("lock the folder", folder_, reason);
-    throw std::runtime_error("another process uses the folder " + folder_.string() +
-                             "; each node needs one of its own");
+    if (reason != EWOULDBLOCK) fail("lock the directory", folder_, reason);
+    throw std::runtime_error("another process uses the directory " + folder_.string() +
+                             "; give each node its own");
   }
 }
 
@@ -77,7 +77,7 @@ void FolderStorage::write(const std::string& name, std::string_view text) {
   ::close(file);
   if (error != 0) fail("write", unfinished, error);
   if (::rename(unfinished.c_str(), path.c_str()) != 0) fail("replace", path, errno);
-  if (::fsync(descriptor_) != 0) fail("sync the folder", folder_, errno);
+  if (::fsync(descriptor_) != 0) fail("sync the directory", folder_, errno);
 }
 
 }  // namespace bruit::maelstrom

@@ -322,7 +322,8 @@ std::string describe_inexact(std::string_view number) {
   text += number.substr(0, shown_digits_most);
   if (number.size() > shown_digits_most)
     text += "... (" + std::to_string(number.size()) + " bytes)";
-  return text + " cannot be kept exactly (integers have up to 64 bits, other numbers are doubles)";
+  return text +
+         " cannot be represented exactly (integers have up to 64 bits, other numbers are doubles)";
 }
 
 void append_json(const json::value& value, std::string& out) { append_value<false>(value, out); }

@@ -50,14 +50,15 @@ void Node::guard(std::string_view what, Function&& function) const {
   } catch (const std::exception& error) {
     log(LogLevel::error, std::string(what) + " threw: " + error.what());
   } catch (...) {
-    log(LogLevel::error, std::string(what) + " threw something that is not an exception");
+    log(LogLevel::error, std::string(what) + " threw a value that is not a std::exception");
   }
 }
 
 void Node::add_handler(std::string type, Handler handler) {
   const auto [position, inserted] = handlers_.try_emplace(std::move(type), std::move(handler));
   if (!inserted) {
-    throw std::logic_error("there is a handler for " + in_quotes(position->first) + " already");
+    throw std::logic_error("a handler for " + in_quotes(position->first) +
+                           " is already registered");
   }
 }
 
@@ -72,7 +73,8 @@ void Node::require_sendable(const json::object& body) const {
 void Node::require_room() const {
   if (!output_full()) return;
   throw RpcError(ErrorCode::temporarily_unavailable,
-                 std::to_string(output_.size()) + " bytes wait to be written, which is the limit");
+                 "the output buffer is full: " + std::to_string(output_.size()) +
+                     " bytes are waiting to be written");
 }
 
 void Node::reply(const Message& request, const json::object& body) {
@@ -126,8 +128,9 @@ std::int64_t Node::start_call(std::string_view dest, const json::object& body, D
                               Callback callback) {
   require_sendable(body);
   if (calls_.size() >= options_.pending_calls_limit) {
-    throw RpcError(ErrorCode::temporarily_unavailable,
-                   std::to_string(calls_.size()) + " calls await a reply, which is the limit");
+    throw RpcError(
+        ErrorCode::temporarily_unavailable,
+        "too many calls: " + std::to_string(calls_.size()) + " await a reply, which is the limit");
   }
   const std::int64_t msg_id = next_msg_id_++;
   const TimerId timer = after(timeout, [this, msg_id, dest = std::string(dest)] {
@@ -165,7 +168,7 @@ Call Node::call(std::string_view dest, const json::object& body, Duration timeou
 
 Task<Message> Node::call_until_answered(std::string dest, json::object body, RetryPolicy retry) {
   if (retry.first <= Duration::zero() || retry.longest <= Duration::zero()) {
-    throw std::invalid_argument("the waits of a RetryPolicy must be above zero");
+    throw std::invalid_argument("the delays of a RetryPolicy must be greater than zero");
   }
   Duration timeout = retry.first;
   for (std::uint32_t attempt = 1;; ++attempt) {
@@ -192,7 +195,7 @@ void Node::unexpected(const Message& reply, const std::string& what) {
 Storage& Node::storage() const {
   if (options_.storage != nullptr) return *options_.storage;
   throw std::logic_error(
-      "this node has nowhere to keep anything: give run() a folder (RunOptions::folder)");
+      "this node has no storage; pass a directory to run() in RunOptions::folder");
 }
 
 TaskId Node::spawn(Task<> task) {
@@ -245,7 +248,7 @@ void Node::report_failure(const Message& message, const std::exception_ptr& exce
     log(LogLevel::error, handler + " threw: " + error.what());
     reply_error(message, ErrorCode::crash, error.what());
   } catch (...) {
-    log(LogLevel::error, handler + " threw something unknown");
+    log(LogLevel::error, handler + " threw a value that is not a std::exception");
     reply_error(message, ErrorCode::crash, "unknown exception");
   }
 }
@@ -255,7 +258,7 @@ void Node::handle_reply(Message message) {
   if (!in_reply_to || !calls_.contains(*in_reply_to)) {
     std::string text = "dropped a reply from " + message.src + " to call ";
     append_json(message.body.at("in_reply_to"), text);
-    text += in_reply_to ? ", which is over" : ", which this node never made";
+    text += in_reply_to ? ", which has already finished" : ", which this node never made";
     log(LogLevel::debug, text);
     return;
   }

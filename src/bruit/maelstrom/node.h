@@ -331,7 +331,7 @@ template <TypedMessage T, typename Function>
 void Node::on(Function handler) {
   static_assert(
       std::invocable<Function&, const T&, const Message&> || std::invocable<Function&, const T&>,
-      "a handler of T takes a const T&, or that and a const Message&");
+      "a handler of T takes a const T&, optionally followed by a const Message&");
   handle<T>(std::string(T::type), std::move(handler));
 }
 

@@ -78,7 +78,8 @@ void NodeProcess::receive(std::string_view line, Time now) {
   const bool is_init = message.type() == "init" && !message.is_reply();
   if (node_ != nullptr) {
     if (is_init) {
-      refuse(message, ErrorCode::precondition_failed, "this node is " + node_->id() + " already");
+      refuse(message, ErrorCode::precondition_failed,
+             "this node is already initialised as " + node_->id());
     } else {
       node_->receive(std::move(message), now);
     }

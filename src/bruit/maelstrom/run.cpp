@@ -234,8 +234,8 @@ class StdioLoop {
   void warn_if_slow(Clock::time_point start, std::string_view cause) const {
     const auto taken = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start);
     if (taken < slow_handler) return;
-    log()(LogLevel::warning, "nothing else could run for " + std::to_string(taken.count()) +
-                                 " ms because of: " + std::string(cause.substr(0, 200)));
+    log()(LogLevel::warning, "the event loop was blocked for " + std::to_string(taken.count()) +
+                                 " ms by: " + std::string(cause.substr(0, 200)));
   }
 
   bool backlog() const { return process_.output().size() > backlog_limit; }
@@ -319,7 +319,7 @@ class StdioLoop {
     grace_.expires_after(grace_after_signal);
     grace_.async_wait([this](error_code error) {
       if (error) return;
-      log()(LogLevel::warning, "stdout took too long; " +
+      log()(LogLevel::warning, "timed out flushing stdout; " +
                                    std::to_string(process_.output().size() - written_) +
                                    " bytes were not written");
       context_.stop();

@@ -81,7 +81,7 @@ void Simulation::start(const std::string& node) {
           [&answer](Message reply) { answer = std::move(reply); });
   run_until([&answer] { return answer.has_value(); }, Duration::zero());
   if (!answer || answer->type() != "init_ok") {
-    throw std::runtime_error(node + " did not answer init with init_ok" +
+    throw std::runtime_error(node + " did not reply to init with init_ok" +
                              (answer ? ": " + encode_message(*answer) : ""));
   }
 }
@@ -113,8 +113,8 @@ bool Simulation::step(Time limit) {
     events_at_this_time_ = 0;
   }
   if (++events_at_this_time_ > events_at_once_limit) {
-    throw std::logic_error("time stands still at " + format_seconds(now()) +
-                           ": a node answers itself or sets timers without delay, forever");
+    throw std::logic_error("virtual time cannot advance at " + format_seconds(now()) +
+                           ": a node keeps replying to itself or setting timers without a delay");
   }
   event.run();
   return true;
@@ -148,7 +148,7 @@ void Simulation::collect(const std::string& node) {
     const std::size_t end = rest.find('\n');
     auto parsed = parse_message(rest.substr(0, end));
     if (const auto* error = std::get_if<ParseError>(&parsed)) {
-      throw std::logic_error(node + " wrote a line that is no message: " + error->text);
+      throw std::logic_error(node + " wrote a line that is not a message: " + error->text);
     }
     rest.remove_prefix(end + 1);
     send(std::get<Message>(std::move(parsed)));

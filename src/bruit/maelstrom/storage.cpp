@@ -18,7 +18,7 @@ std::string checked(std::string_view name) {
       name.find_first_not_of(allowed) != std::string_view::npos) {
     throw std::invalid_argument(
         "storage: \"" + std::string(name) +
-        "\" is no name; expected up to 100 letters, digits, \"-\" or \"_\"");
+        "\" is not a valid name; expected up to 100 letters, digits, \"-\" or \"_\"");
   }
   return std::string(name);
 }
@@ -36,7 +36,7 @@ std::optional<json::value> Storage::load_json(std::string_view name) {
   if (!text) return std::nullopt;
   auto value = read_json(*text);
   if (const auto* error = std::get_if<JsonError>(&value)) {
-    throw std::runtime_error("storage: what was saved as \"" + std::string(name) +
+    throw std::runtime_error("storage: the value saved as \"" + std::string(name) +
                              "\" is damaged: " + error->text);
   }
   return std::get<json::value>(std::move(value));

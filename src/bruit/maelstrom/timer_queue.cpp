@@ -20,7 +20,7 @@ TimerId TimerQueue::at(Time deadline, Function function) {
 
 TimerId TimerQueue::every(Time first, Duration period, Function function) {
   if (period <= Duration::zero()) {
-    throw std::invalid_argument("the period of a timer must be above zero");
+    throw std::invalid_argument("the period of a timer must be greater than zero");
   }
   const TimerId id{next_id_++};
   // Each call gets a copy, as the timer may be cancelled meanwhile; what the function remembers is

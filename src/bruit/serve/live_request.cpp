@@ -58,7 +58,7 @@ class Reader {
     if (value == nullptr) return std::string(otherwise);
     if (!value->is_string()) {
       throw LiveRequestError(
-          fmt::format("\"{}\": expected a text, found {}", name, json::serialize(*value)));
+          fmt::format("\"{}\": expected a string, found {}", name, json::serialize(*value)));
     }
     return std::string(value->get_string());
   }
@@ -115,7 +115,9 @@ void read_faults(Reader& reader, TestOptions& test) {
       throw LiveRequestError(fmt::format("\"schedule\", {}", error.what()));
     }
     if (has_fault<SetDisk, WipeDisk>(scenario)) {
-      throw LiveRequestError("\"schedule\": disk and wipe: nodes have no disks here");
+      throw LiveRequestError(
+          "\"schedule\": disk and wipe faults are not supported, because these nodes have no "
+          "disks");
     }
     if (changes_membership(scenario)) {
       throw LiveRequestError(

@@ -91,17 +91,18 @@ Request to_request(const http::request<http::string_body>& message) {
 // What is wrong with a request that could not be read; nothing if there is nobody to tell.
 std::optional<Response> describe(const beast::error_code& error) {
   if (error == http::error::body_limit) {
-    return text_response(413, fmt::format("a body of more than {} bytes\n", Server::body_limit));
+    return text_response(
+        413, fmt::format("The request body exceeds the limit of {} bytes.\n", Server::body_limit));
   }
   if (error == http::error::header_limit) {
-    return text_response(431,
-                         fmt::format("a header of more than {} bytes\n", Server::header_limit));
+    return text_response(431, fmt::format("The request header exceeds the limit of {} bytes.\n",
+                                          Server::header_limit));
   }
   const bool not_http = error.category() == make_error_code(http::error::bad_method).category();
   if (!not_http || error == http::error::end_of_stream || error == http::error::partial_message) {
     return std::nullopt;
   }
-  return text_response(400, fmt::format("no HTTP request: {}\n", error.message()));
+  return text_response(400, fmt::format("The request is not valid HTTP: {}\n", error.message()));
 }
 
 }  // namespace
@@ -127,7 +128,11 @@ class Server::Implementation {
     if (!error) acceptor_.bind(endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (error) {
-      throw std::runtime_error(fmt::format("cannot listen on {}: {}", where, error.message()));
+      const bool is_port_wrong =
+          error == asio::error::address_in_use || error == asio::error::access_denied;
+      throw std::runtime_error(fmt::format(
+          "cannot listen on {}: {}. Choose another {}", where, error.message(),
+          is_port_wrong ? "port with --port (0: any free port)" : "address with --listen"));
     }
   }
 

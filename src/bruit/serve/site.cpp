@@ -195,7 +195,7 @@ Response Site::post(const Target& target, const Request& request) const {
   const auto is = [&](const char* name) {
     return target.path == std::vector<std::string>{"api", name};
   };
-  if (!is("simulate") && !is("frontier")) return not_found("page to post to");
+  if (!is("simulate") && !is("frontier")) return not_found("such POST route");
   // A form of another site cannot send this type.
   if (!request.content_type.starts_with("application/json")) {
     return error_response(415, "expected the content type application/json");

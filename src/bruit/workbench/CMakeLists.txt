@@ -22,7 +22,7 @@ find_file(BRUIT_CHART_JS NAMES chart.min.js Chart.min.js chart.umd.js
   NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH
   DOC "Chart.js 3 or 4, as one file that a browser loads")
 if(NOT BRUIT_CHART_JS OR NOT EXISTS "${BRUIT_CHART_JS}")
-  message(FATAL_ERROR "Chart.js is missing, which draws the charts of reports. Install Debian's package "
+  message(FATAL_ERROR "Chart.js is missing; reports need it for their charts. Install Debian's package "
                       "libjs-chart.js, run `npm install --prefix build/npm chart.js@3.9.1` in the source directory, "
                       "or give the file by -DBRUIT_CHART_JS=/path/to/chart.min.js")
 endif()

@@ -31,14 +31,14 @@ workbench::Progress half_way() {
 
 TEST(ProgressLine, ShowsTimeOperationsAndMessages) {
   EXPECT_EQ(shown(half_way()),
-            "3c  10.3 of 30 s  load  100 operations, 12.34 messages each (servers)\n");
+            "3c  10.3 of 30 s  load  100 operations, 12.34 messages/op between nodes\n");
 }
 
 TEST(ProgressLine, ShowsThePartitionInForce) {
   workbench::Progress progress = half_way();
   progress.partition = "majorities-ring";
   EXPECT_EQ(shown(progress),
-            "3c  10.3 of 30 s  load  100 operations, 12.34 messages each (servers)  "
+            "3c  10.3 of 30 s  load  100 operations, 12.34 messages/op between nodes  "
             "partition: majorities-ring\n");
 }
 

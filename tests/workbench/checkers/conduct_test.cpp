@@ -203,7 +203,7 @@ TEST(Conduct, ATimeoutAndAnErrorAreRemarksOnly) {
   ASSERT_EQ(error.size(), 1U);
   EXPECT_FALSE(is_breach(error[0].conduct));
   EXPECT_EQ(describe(error[0], names),
-            "n1 answered 1 request with an error; the first: `read`: [:not-supported \"what?\"]");
+            "n1 replied to 1 request with an error; the first: `read`: [:not-supported \"what?\"]");
   // What a node may well say.
   history.ops.back().error = parse_edn("[:temporarily-unavailable \"later\"]");
   EXPECT_THAT(check_conduct(history, cluster).sorted(), IsEmpty());

@@ -443,12 +443,13 @@ TEST(Answers, ToNoRequestAreToldWithWhatWasExpected) {
   BadAnswers log;
   auto told = log.first_of(saying(R"({"type":"read_ok"})"));
   EXPECT_EQ(told.kind, Lapse::stray);
-  EXPECT_THAT(told.what,
-              testing::MatchesRegex(
-                  R"(without in_reply_to, and c10 waits for in_reply_to 1 .`read`.: .*)"));
+  EXPECT_THAT(told.what, testing::MatchesRegex(
+                             R"(without in_reply_to, and c10 expects in_reply_to 1 .`read`.: .*)"));
   told = log.first_of(saying(R"({"type":"read_ok","in_reply_to":99,"messages":[]})"));
   EXPECT_EQ(told.kind, Lapse::stray);
-  EXPECT_THAT(told.what, testing::StartsWith("in_reply_to 99 is no request of c10, and c10 waits"));
+  EXPECT_THAT(told.what,
+              testing::StartsWith(
+                  "in_reply_to 99 is not the msg_id of any request of c10, and c10 expects"));
 }
 
 TEST(Answers, GivenTwiceAreTold) {
@@ -463,7 +464,7 @@ TEST(Answers, GivenTwiceAreTold) {
   });
   EXPECT_EQ(told.kind, Lapse::stray);
   EXPECT_THAT(told.what, testing::StartsWith("request 1 of c1"));
-  EXPECT_THAT(told.what, HasSubstr(" once more, and c1"));
+  EXPECT_THAT(told.what, HasSubstr("a second reply to request "));
 }
 
 TEST(Answers, ThatComeTooLateAreToldAsSuch) {
@@ -479,8 +480,8 @@ TEST(Answers, ThatComeTooLateAreToldAsSuch) {
   int given_up = 0;
   for (const auto& [kind, what] : log.told) {
     EXPECT_EQ(kind, Lapse::late) << what;
-    gone += what.find("has gone without an answer") != std::string::npos ? 1 : 0;
-    given_up += what.find("which had given it up") != std::string::npos ? 1 : 0;
+    gone += what.find("had timed out and closed") != std::string::npos ? 1 : 0;
+    given_up += what.find("which had timed out:") != std::string::npos ? 1 : 0;
   }
   EXPECT_GT(gone, 0) << "broadcasts: nobody knows whether they happened";
   EXPECT_GT(given_up, 0) << "reads";

@@ -239,7 +239,7 @@ TEST(Restart, IsNoneIfTheNodeDoesNotAnswerInitForTenSeconds) {
   ASSERT_TRUE(test.engine.early_end());
   EXPECT_EQ(test.now, Time{} + seconds(12));
   EXPECT_THAT(test.engine.early_end()->reason,
-              HasSubstr("node n1 did not answer `init` within 10 s after its restart"));
+              HasSubstr("node n1 did not reply to `init` within 10 s after its restart"));
 }
 
 // The test itself may freeze it before it has answered.
@@ -324,7 +324,7 @@ TEST_F(EngineTest, ANodeThatDoesNotAnswerInitEndsTheTestAfterTenSeconds) {
   ASSERT_TRUE(engine.early_end());
   EXPECT_EQ(engine.early_end()->kind, EarlyEnd::Kind::failure);
   EXPECT_EQ(engine.early_end()->reason,
-            "node n1 did not answer `init` within 10 s; expected a message with body {\"type\": "
+            "node n1 did not reply to `init` within 10 s; expected a message with body {\"type\": "
             "\"init_ok\", \"in_reply_to\": 1} on its stdout\n  (last words)");
 }
 
@@ -336,7 +336,7 @@ TEST_F(EngineTest, ANodeThatDoesNotAnswerTopologyEndsTheTestAfterFiveSeconds) {
   EXPECT_EQ(now, Time{} + seconds(5));
   ASSERT_TRUE(engine.early_end());
   EXPECT_THAT(engine.early_end()->reason,
-              HasSubstr("node n0 did not answer `topology` within 5 s"));
+              HasSubstr("node n0 did not reply to `topology` within 5 s"));
 }
 
 TEST_F(EngineTest, AnErrorInAnswerToInitEndsTheTestAtOnce) {
@@ -348,9 +348,9 @@ TEST_F(EngineTest, AnErrorInAnswerToInitEndsTheTestAtOnce) {
   EXPECT_EQ(now, Time{});
   ASSERT_TRUE(engine.early_end());
   EXPECT_THAT(engine.early_end()->reason,
-              HasSubstr("node n0 answered `init` with {\"type\":\"error\""));
+              HasSubstr("node n0 replied to `init` with {\"type\":\"error\""));
   EXPECT_THAT(engine.early_end()->reason, HasSubstr("expected body"));
-  EXPECT_THAT(engine.early_end()->reason, testing::Not(HasSubstr("must not have")));
+  EXPECT_THAT(engine.early_end()->reason, testing::Not(HasSubstr("unexpected field")));
 }
 
 TEST_F(EngineTest, AnAnswerOfTheWrongTypeToInitEndsTheTestAtOnce) {
@@ -389,7 +389,7 @@ TEST_F(EngineTest, AnswersToInitThatComeTwiceCountOnce) {
   };
   run();
   ASSERT_TRUE(engine.early_end());
-  EXPECT_THAT(engine.early_end()->reason, HasSubstr("node n2 did not answer `init`"));
+  EXPECT_THAT(engine.early_end()->reason, HasSubstr("node n2 did not reply to `init`"));
 }
 
 TEST_F(EngineTest, AnInterruptKeepsWhatWasRecorded) {

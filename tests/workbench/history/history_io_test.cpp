@@ -180,9 +180,9 @@ TEST(HistoryReader, SaysWhichLineIsWrongAndWhatWasExpected) {
             "history.edn:2: column 1: expected an operation {:index .. :time .. :type .. ..}, "
             "found '['");
   const std::string start = "{:type :ok :process 3 :f :read :value nil ";
-  EXPECT_EQ(second_line(start + ":index 0 :time 6}"),
-            "history.edn:2: column 1: expected :index to be above 0, that of the operation before, "
-            "found 0");
+  EXPECT_EQ(
+      second_line(start + ":index 0 :time 6}"),
+      "history.edn:2: column 1: expected :index to be greater than the previous one, 0, found 0");
   EXPECT_EQ(second_line("{:index 1 :time -2}"),
             "history.edn:2: column 17: expected :time to be nanoseconds, at least 0, found '-2'");
   EXPECT_EQ(second_line("{:index 1 :time 1.5}"),
@@ -196,7 +196,7 @@ TEST(HistoryReader, SaysWhichLineIsWrongAndWhatWasExpected) {
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f 5}"),
             "history.edn:2: column 43: expected :f to be a keyword such as :read, found '5'");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f :read}"),
-            "history.edn:2: column 1: expected :value to be there (nil for none), found nothing");
+            "history.edn:2: column 1: expected :value to be present (nil for none), found nothing");
   EXPECT_EQ(second_line(start + ":index 1 :time 6 :final? 1}"),
             "history.edn:2: column 68: expected :final? to be true or false, found '1'");
 }
@@ -208,7 +208,7 @@ TEST(HistoryReader, RefusesCompletionsAndInvocationsThatDoNotPair) {
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 2 :f :read :value []}"),
             "history.edn:2: column 1: process 2 completes a :read that it did not invoke");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f :broadcast :value 1}"),
-            "history.edn:2: column 1: process 3 completes a :broadcast, but what it invoked at "
+            "history.edn:2: column 1: process 3 completes a :broadcast, but its invocation at "
             "index 0 is a :read");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :invoke :process 3 :f :read :value nil}"),
             "history.edn:2: column 1: process 3 invokes an operation, but the one at index 0 has "

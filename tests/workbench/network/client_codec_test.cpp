@@ -125,11 +125,11 @@ TEST_F(Decoding, WhatMaelstromsSchemaForbidsIsNamed) {
   EXPECT_THAT(reason(read(R"({"type":"read_ok","in_reply_to":1,"messages":{"1":2}})")),
               HasSubstr("\"messages\" that is a list"));
   EXPECT_EQ(reason(read(R"({"type":"read_ok","in_reply_to":1,"values":[]})")),
-            "read_ok needs a field \"messages\"; it has \"values\", which it must not have");
+            "read_ok needs a field \"messages\"; it has the unexpected field \"values\"");
   EXPECT_THAT(reason(read(R"({"type":"read_ok","in_reply_to":1,"messages":[],"count":0})")),
               HasSubstr("\"count\""));
   EXPECT_EQ(reason(decode_topology_ok(body_of(R"({"type":"topology_ok","in_reply_to":1,"to":2})"))),
-            "topology_ok has a field \"to\" that it must not have");
+            "topology_ok has the unexpected field \"to\"");
   EXPECT_THAT(reason(read(R"({"type":"broadcast_ok","in_reply_to":1})")),
               HasSubstr("expected type \"read_ok\", got \"broadcast_ok\""));
   EXPECT_THAT(reason(read(R"({"type":7,"in_reply_to":1})")), HasSubstr("\"type\""));

@@ -58,7 +58,7 @@ TEST(LatencyMatrix, ErrorsNameTheLineAndWhatWasExpected) {
       {"eu us\n", "line 1: expected `regions NAME NAME ...`"},
       {"regions\n", "line 1: expected `regions NAME NAME ...`"},
       {"regions eu us eu\n", "line 1: the region eu is given twice"},
-      {"regions eu us\neu 1ms 2ms\n", "the file ends; expected the latencies from us"},
+      {"regions eu us\neu 1ms 2ms\n", "the file ends early; expected the latencies from us"},
       {"regions eu us\nus 1ms 2ms\n", "line 2: \"us\" begins the row; expected eu"},
       {"regions eu us\neu 1ms\n", "line 2: 1 latencies from eu; expected 2"},
       {"regions eu\neu 1ms 2ms\n", "line 2: 2 latencies from eu; expected 1"},

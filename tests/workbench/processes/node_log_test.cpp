@@ -21,7 +21,7 @@ TEST(NodeLog, KeepsTheBeginningAndTheEnd) {
     NodeLog log(path, 10);
     for (int i = 0; i < 100; ++i) log.write_line(std::to_string(i));
   }
-  std::string expected = "0\n1\n2\n3\n4\n[bruit: 63 lines were left out here]\n";
+  std::string expected = "0\n1\n2\n3\n4\n[bruit: 63 lines were omitted here]\n";
   for (int i = 68; i < 100; ++i) expected += std::to_string(i) + "\n";
   EXPECT_EQ(content(path), expected);
 }

@@ -169,14 +169,15 @@ TEST_F(JudgedText, WhereNothingIsToBeJudgedThereIsNoVerdict) {
       "{:index 0, :time 1, :type :invoke, :process 0, :f :generate, :value nil}\n"
       "{:index 1, :time 2, :type :ok, :process 0, :f :generate, :value 5}\n";
   for (const char* workload : {"broadcast", "echo", "g-counter", "lin-kv", "kafka"}) {
-    EXPECT_THAT(error_of(workload, generate), HasSubstr("of another workload")) << workload;
+    EXPECT_THAT(error_of(workload, generate), HasSubstr("does not belong to the workload"))
+        << workload;
   }
   // `read` is of both.
   const std::string registers =
       "{:index 0, :time 1, :type :invoke, :process 0, :f :read, :value [0 nil]}\n"
       "{:index 1, :time 2, :type :ok, :process 0, :f :read, :value [0 nil]}\n"
       "{:index 2, :time 3, :type :invoke, :process 0, :f :write, :value [0 1]}\n";
-  EXPECT_THAT(error_of("broadcast", registers), HasSubstr("of another workload"));
+  EXPECT_THAT(error_of("broadcast", registers), HasSubstr("does not belong to the workload"));
   const std::string set =
       "{:index 0, :time 1, :type :invoke, :process 0, :f :read, :value nil}\n"
       "{:index 1, :time 2, :type :ok, :process 0, :f :read, :value [1]}\n";

@@ -247,7 +247,7 @@ TEST(Simulation, EndsARunInWhichANodeDoesNotLetTimeGoOn) {
   const SimulationResult result = simulate(options);
   ASSERT_TRUE(result.early_end.has_value());
   EXPECT_EQ(result.early_end->reason,
-            "node n0 wanted 10000 ticks at the same instant; expected next_tick() to go on");
+            "node n0 requested 10000 ticks at the same instant; next_tick() must advance");
 }
 
 class ThousandSeedsOf3c : public testing::TestWithParam<core::StrategyKind> {};

@@ -109,8 +109,8 @@ TEST(SweepPart, PartsOfAnotherBuildAreRefusedWithBothBuilds) {
   SweepPart other = part(1, 2);
   other.build = "1+def";
   EXPECT_EQ(merge_refusal({part(0, 2), other}),
-            "part0 was written by bruit 1+abc and part1 by bruit 1+def: parts of different builds "
-            "do not mix");
+            "part0 was written by bruit 1+abc and part1 by bruit 1+def; run all shards with the "
+            "same build");
 }
 
 TEST(SweepPart, AnInterruptedPartIsReadButNotMerged) {
@@ -141,9 +141,9 @@ TEST(SweepPart, AFileThatIsNoPartIsRefusedWithItsNameAndTheReason) {
   EXPECT_THAT(told(replaced(good, "\"seeds\":[10,12]", "\"seeds\":[12,10]")),
               HasSubstr("no range"));
   EXPECT_THAT(told(replaced(good, "\"seed\":10", "\"seed\":11")),
-              HasSubstr("run 0 is not one of this shard"));
+              HasSubstr("run 0 does not belong to this shard"));
   EXPECT_THAT(told(replaced(good, "\"run\":2", "\"run\":3")),
-              HasSubstr("run 3 is not one of this shard"));
+              HasSubstr("run 3 does not belong to this shard"));
   EXPECT_THAT(told(replaced(good, "\"passed\"", "\"perfect\"")), HasSubstr("not an outcome"));
   EXPECT_THAT(told(replaced(good, "\"lost\":1", "\"lost\":1.5")), HasSubstr("\"lost\""));
   EXPECT_THAT(told(replaced(good, "\"lost\":1,", "")), HasSubstr("\"lost\" is missing"));

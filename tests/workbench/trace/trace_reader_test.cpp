@@ -180,7 +180,7 @@ TEST(TraceReader, SaysWhatIsWrongWithALine) {
   EXPECT_EQ(error_of(R"({"at":1e300,"event":"faults-over"})"),
             "trace.jsonl:1: field \"at\" is 1e+300; expected a time in milliseconds");
   EXPECT_EQ(error_of(R"({"at":1,"event":"lost","id":-1,"from":"a","to":"b"})"),
-            "trace.jsonl:1: field \"id\" is -1; expected an integer from 0");
+            "trace.jsonl:1: field \"id\" is -1; expected a non-negative integer");
   EXPECT_EQ(error_of(R"({"at":1,"event":"sent","id":1,"from":"a","to":"b","body":[]})"),
             "trace.jsonl:1: field \"body\" is []; expected an object");
   EXPECT_EQ(error_of(R"({"at":1,"event":"operation","type":"done","process":1,"f":"read"})"),

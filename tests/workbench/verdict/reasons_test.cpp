@@ -83,7 +83,7 @@ TEST(Reasons, ValuesThatDiedAreToldApart) {
 TEST(Reasons, NodesThatTellNobodyAreRecognised) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({0}, {1})),
               Contains("Each node returns only the values of its own clients. Forward each value "
-                       "to the other nodes."));
+                       "to the other nodes, and retransmit it until they acknowledge it."));
 }
 
 TEST(Reasons, NodesThatListNothingAreRecognised) {
@@ -208,7 +208,8 @@ Sentences of_last_reads(std::int64_t added, std::int64_t n0, std::int64_t n1,
 
 TEST(Reasons, ACounterThatIsRightAtOneNodeIsNotWrongBeforeItIsPassedOn) {
   const char* disagree =
-      "The nodes disagree about the sum.";
+      "The nodes disagree about the sum. Check that every addition reaches every node exactly "
+      "once.";
   EXPECT_THAT(
       of_last_reads(3, 3, 0),
       ElementsAre("1 of 2 final reads is wrong: the sum of all additions is 3, but n1 read 0.",
@@ -250,7 +251,8 @@ TEST(Reasons, ACounterIsToldAlikeFromAFile) {
   const auto expected =
       ElementsAre("The final read is wrong: the sum of all additions is 5, but n0 read 3.",
                   "First wrong read: n0 read 3 at 0.000 s, when the sum of the additions was 5. "
-                  "Since its last correct read, it had acknowledged 5 at 0.000 s.");
+                  "Since its last correct read, it had acknowledged 5 at 0.000 s.",
+                  "Check that the node applies each acknowledged addition exactly once.");
   EXPECT_THAT(reasons(Workload::g_counter, builder), expected);
   const History file = read_back(builder.history());
   EXPECT_THAT(

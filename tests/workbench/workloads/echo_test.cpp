@@ -30,7 +30,7 @@ TEST(EchoRules, NameWhatIsMissingOrTooMuch) {
             "echo_ok needs a field \"echo\"");
   EXPECT_EQ(
       std::get<BadReply>(result(R"({"type":"echo_ok","in_reply_to":7,"echo":1,"to":2})")).reason,
-      "echo_ok has a field \"to\" that it must not have");
+      "echo_ok has the unexpected field \"to\"");
 }
 
 }  // namespace

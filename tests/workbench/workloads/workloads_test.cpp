@@ -153,7 +153,7 @@ TEST_F(WorkloadTest, GSetAddsAscendingNumbersAndReadsAListCalledValue) {
   EXPECT_EQ(answered(next("read"), R"({"type":"read_ok","in_reply_to":7,"value":[2,0,2]})"),
             "2 0 2 ");
   EXPECT_EQ(answered(next("read"), R"({"type":"read_ok","in_reply_to":7,"messages":[]})"),
-            "read_ok needs a field \"value\"; it has \"messages\", which it must not have");
+            "read_ok needs a field \"value\"; it has the unexpected field \"messages\"");
 }
 
 TEST_F(WorkloadTest, PnCounterAddsFromMinusFiveToFourHalfOfTheTime) {
@@ -168,7 +168,7 @@ TEST_F(WorkloadTest, PnCounterAddsFromMinusFiveToFourHalfOfTheTime) {
   EXPECT_THAT(asked(next("add")), MatchesRegex(R"(\{"type":"add","delta":-?[0-5],"msg_id":7\})"));
   EXPECT_EQ(answered(next("read"), R"({"type":"read_ok","in_reply_to":7,"value":-3})"), "-3");
   EXPECT_EQ(answered(next("read"), R"({"type":"read_ok","in_reply_to":7,"value":1.5})"),
-            "read_ok needs a field \"value\" that is an integer of 64 bits");
+            "read_ok needs a field \"value\" that is a 64-bit integer");
 }
 
 TEST_F(WorkloadTest, GCounterLeavesOutNegativeAdditionsSoThatAThirdAreAdditions) {

@@ -44,8 +44,7 @@ void settle_options(CLI::App& app) {
     }
     if (name == "--name" || name == "--marks" || name == "arguments") continue;
     option->check([](const std::string& text) {
-      return text.empty() ? std::string("is empty; give it a value, or leave it out")
-                          : std::string();
+      return text.empty() ? std::string("is empty; give it a value, or omit it") : std::string();
     });
   }
   for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; })) {

@@ -132,7 +132,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "loss=P, duplicate=P: lose or duplicate each message with probability P (0.05, 0.02)\n"
          "reorder: delay one message in ten\n"
          "oneway: cut links in one direction\n"
-         "latency-jump: raise the latency tenfold for a while\n"
+         "latency-jump: raise the latency tenfold temporarily\n"
          "pause, kill: pause nodes, or restart them without their state\n"
          "drift: skew clock rates by up to 1 % (strategies only)\n"
          "disk: fill or slow a disk (with --journal)\n"

@@ -21,7 +21,7 @@ CLI::Validator whole_number(std::uint64_t least, std::uint64_t most) {
     const auto number = read_number<std::uint64_t>(text);
     if (number && *number >= least && *number <= most) return {};
     if (most == std::numeric_limits<std::uint64_t>::max()) {
-      return fmt::format("\"{}\" is not a whole number from {} on", text, least);
+      return fmt::format("\"{}\" is not a whole number of at least {}", text, least);
     }
     return fmt::format("\"{}\" is not a whole number from {} to {}", text, least, most);
   });

@@ -35,7 +35,7 @@ void require_gnuplot() {
   if (on_path("gnuplot")) return;
   throw std::invalid_argument(
       "--plot needs the program gnuplot, which is not installed (Debian: apt-get install "
-      "gnuplot-nox); --csv gives the same figures for another program");
+      "gnuplot-nox); --csv writes the same data for other plotting programs");
 }
 
 void run_gnuplot(const std::string& script) {

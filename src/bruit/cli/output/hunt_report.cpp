@@ -11,6 +11,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/hunt/conditions.h"
 
 namespace bruit::cli {
@@ -25,6 +26,11 @@ using workbench::HuntSize;
 
 constexpr std::size_t types_shown = 20;
 
+// The name of a fault in --help. JSON keeps the older synonyms as its keys.
+std::string shown_name(std::string_view kind) {
+  return kind == "slow" ? std::string(kind) : workbench::standard_fault_word(kind);
+}
+
 bool may_be_drawn(const workbench::HuntPlan& plan, std::string_view kind) {
   return std::any_of(plan.faults.begin(), plan.faults.end(),
                      [kind](HuntFault fault) { return to_string(fault) == kind; });
@@ -38,7 +44,7 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   for (const Fate fate : workbench::all_fates) {
     if (!may_be_drawn(plan, to_string(fate))) continue;
     fates.push_back(fate);
-    header.emplace_back(to_string(fate));
+    header.push_back(shown_name(to_string(fate)));
   }
   if (fates.empty()) return {};
   if (progress.fates.empty()) {
@@ -163,7 +169,7 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   for (const HuntFault fault : workbench::all_hunt_faults) {
     const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
-    if (count > 0) text += fmt::format(", {} with {}", count, to_string(fault));
+    if (count > 0) text += fmt::format(", {} with {}", count, shown_name(to_string(fault)));
   }
   text += ".\n" + what_faults_met(progress, plan);
   if (progress.undecided > 0) {

@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "bruit/workbench/basics/phrases.h"
+
 namespace bruit::cli {
 
 ProgressLine::ProgressLine(std::string label, StatusLine::First first)
@@ -20,7 +22,8 @@ void ProgressLine::show(const workbench::Progress& progress) {
       fmt::format("{}  {:4.1f} of {:.0f} s  {}", label_, Seconds(progress.elapsed).count(),
                   Seconds(progress.total).count(), to_string(progress.phase));
   if (progress.operations > 0) {
-    line += fmt::format("  {} operations, {:.2f} messages each (servers)", progress.operations,
+    line += fmt::format("  {}, {:.2f} messages/op between nodes",
+                        workbench::count_of(progress.operations, "operation"),
                         static_cast<double>(progress.net.servers.msg_count) / operations);
   }
   if (!progress.partition.empty()) line += fmt::format("  partition: {}", progress.partition);

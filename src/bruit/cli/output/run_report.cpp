@@ -37,7 +37,7 @@ std::string first_line(const workbench::TestRun& run) {
     case Validity::unknown:
       break;
   }
-  return "Validity is unknown:";
+  return "The test is inconclusive:";
 }
 
 void print_from_first_line(const workbench::TestRun& run) {

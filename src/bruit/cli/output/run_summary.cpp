@@ -38,7 +38,7 @@ std::string summary(const workbench::TestRun& run) {
   line("stable latency, median", with_limit(headline.median_stable_latency, {}));
   line("stable latency, maximum", with_limit(headline.worst_stable_latency, {}));
   if (run.early_end) {  // what is missing may have been under way
-    line("values", fmt::format("{}: {} were everywhere when the test ended early",
+    line("values", fmt::format("{}: {} had reached every node when the test ended early",
                                count_at(run.results, "workload", "attempt-count"),
                                count_at(run.results, "workload", "stable-count")));
     return text;

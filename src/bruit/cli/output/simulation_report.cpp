@@ -195,7 +195,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 }
 
 std::string faults_text(const workbench::TestOptions& test) {
-  if (test.scenario != nullptr) return ", faults by schedule";
+  if (test.scenario != nullptr) return ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
   const std::array<std::pair<bool, std::string>, 15> all{{
       {test.partition, "partitions"},

@@ -69,14 +69,14 @@ std::string label(const std::string& name, const SweepGrid& grid) {
   if (name == "msgs_per_broadcast") return "messages between servers per broadcast";
   if (name == "passed_share") return "share of runs that passed";
   if (name == "lost_values") return "values lost in a run";
-  if (name == "died_values") return "values that died with the only node that had them, in a run";
-  if (name == "propagation_max_ms") return "until the last value is on every node, ms";
+  if (name == "died_values") return "values lost with their only holder in a run";
+  if (name == "propagation_max_ms") return "propagation latency, max, ms";
   if (is_figure(name)) {
     const std::size_t first = name.find('_');
     const std::size_t last = name.rfind('_');
     const std::string kind = name.substr(0, first);
     if (kind == "stable" || kind == "propagation") {
-      return fmt::format("{}, {}, ms", kind == "stable" ? "stable latency" : "true propagation",
+      return fmt::format("{}, {}, ms", kind == "stable" ? "stable latency" : "propagation latency",
                          name.substr(first + 1, last - first - 1));
     }
     return name;
@@ -195,14 +195,14 @@ void check_plot(const SweepPlot& plot, const SweepGrid& grid) {
   const SweepPlot usual;
   if (plot.with_bound && (plot.x != usual.x || plot.y != usual.y)) {
     throw std::invalid_argument(
-        fmt::format("--lower-bound is drawn with --x {} and --y {} only", usual.x, usual.y));
+        fmt::format("--lower-bound needs --x {} and --y {}", usual.x, usual.y));
   }
   require_gnuplot();
 }
 
 std::string plot_script(const SweepPlot& plot, const SweepResult& result) {
   std::vector<Line> lines = lines_of(plot, result);
-  if (lines.empty()) throw std::runtime_error("--plot: no run has these figures");
+  if (lines.empty()) throw std::runtime_error("--plot: no run has these metrics");
   if (plot.with_bound) append_bounds(lines, result);
   std::string script;
   if (std::string_view(plot.file).ends_with(".svg")) {

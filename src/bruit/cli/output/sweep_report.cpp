@@ -185,7 +185,7 @@ std::vector<SweepFit> fit_along(const SweepResult& result, std::string_view axis
   const std::size_t along = result.grid.axis(axis);
   if (along == result.grid.axes.size()) {
     throw std::invalid_argument(fmt::format(
-        "--fit {}: nothing of this name has several values; for example, --fit flush-interval goes "
+        "--fit {}: no flag of this name has several values; for example, --fit flush-interval goes "
         "with --flush-interval 50ms,100ms,...,1s",
         axis));
   }
@@ -220,8 +220,8 @@ std::string sweep_table(const SweepResult& result, bool with_bound) {
   const bool some_unknown = totals.unknown > 0;
   for (const char* name : {"runs", "passed"}) header.emplace_back(name);
   if (some_unknown) header.emplace_back("unknown");
-  for (const char* name : {"lost", "died", "msgs/op", "+/-", "stable median", "p95", "p99", "max",
-                           "true median", "p95", "p99", "max", "worst"}) {
+  for (const char* name : {"lost", "with holder", "msgs/op", "+/-", "stable median", "p95", "p99",
+                           "max", "propagation median", "p95", "p99", "max", "worst"}) {
     header.emplace_back(name);
   }
   if (with_bound) header.emplace_back("bound");
@@ -252,22 +252,20 @@ std::string sweep_table(const SweepResult& result, bool with_bound) {
     table.add(std::move(row));
   }
   return fmt::format(
-      "{} of {} runs ({}, seeds {}..{}): {} passed, {} failed{}: {} values lost, {} died, "
-      "{} violations, trace {:016x}\n"
-      "messages between servers; times in milliseconds: stable latency and propagation latency; "
-      "means "
-      "over the\n"
-      "seeds, +/- half of the 95 % interval, worst of all seeds{}\n\n{}",
+      "{} of {} runs ({}, seeds {}..{}): {} passed, {} failed{}: {} values lost, {} lost with "
+      "their only holder, {} violations, trace {:016x}\nmsgs/op: messages between nodes per "
+      "operation; +/-: half of its 95 % interval. Latencies are in milliseconds.\nMetrics are "
+      "means over the seeds; worst: the highest propagation latency of any seed{}\n\n{}",
       totals.runs, result.runs_due(), workbench::count_of(result.grid.points.size(), "point"),
       result.seeds.first, result.seeds.last, totals.passed, totals.failing_seeds.size(),
       totals.unknown == 0 ? std::string() : fmt::format(", {} inconclusive", totals.unknown),
       totals.lost, died_cell(totals, "?"), totals.violations, totals.trace_hash,
-      with_bound ? "; bound: no protocol needs fewer for that worst" : "", table.text());
+      with_bound ? ";\nbound: the lower bound on msgs/op for that latency" : "", table.text());
 }
 
 std::string fit_table(const std::vector<SweepFit>& fits, std::string_view axis) {
-  if (fits.empty()) return "too few points for a line\n";
-  Table table({"series", "figure", "slope", "+/-", "intercept", "+/-", "R^2", "farthest point"});
+  if (fits.empty()) return "too few points to fit a line\n";
+  Table table({"series", "metric", "slope", "+/-", "intercept", "+/-", "R^2", "largest residual"});
   for (const SweepFit& fit : fits) {
     table.add(
         {fit.series, std::string(fit.figure), fmt::format("{:.4g}", fit.line.slope),
@@ -276,7 +274,7 @@ std::string fit_table(const std::vector<SweepFit>& fits, std::string_view axis) 
          fmt::format("{:.3g}", fit.line.largest_residual)});
   }
   return fmt::format(
-      "figure = intercept + slope * {} (durations in ms); +/- one standard error\n\n{}", axis,
+      "metric = intercept + slope * {} (durations in ms); +/- one standard error\n\n{}", axis,
       table.text());
 }
 

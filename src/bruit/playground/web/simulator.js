@@ -4,9 +4,9 @@ const decoder = new TextDecoder();
 
 // Once, for all threads. Not while it streams: for that a host must know what type the file has.
 async function compile() {
-  if (!globalThis.WebAssembly) throw new Error("The simulator needs WebAssembly, which this browser lacks or has switched off.");
+  if (!globalThis.WebAssembly) throw new Error("The simulator needs WebAssembly, which this browser lacks or has disabled.");
   const file = await fetch(new URL("bruit.wasm", import.meta.url));
-  if (!file.ok) throw new Error(`The simulator did not come: ${file.url}: ${file.status} ${file.statusText}`);
+  if (!file.ok) throw new Error(`The simulator could not be downloaded: ${file.url}: ${file.status} ${file.statusText}`);
   return WebAssembly.compile(await file.arrayBuffer());
 }
 const compiled = compile();

@@ -194,7 +194,7 @@ constexpr std::array<Wording, 30> wordings{{
     {"acknowledgement-held-back", "delayed", "acknowledgement(s): "},
     {"read-held-back", "delayed", "read(s): "},
     {"empty-read", "returned no value in", "read(s) of a key that had one; the first: "},
-    {"other-transaction", "answered",
+    {"other-transaction", "replied to",
      "transaction(s) with different operations than requested; the first: "},
     {"invented-value", "returned", "value(s) that no client had written; the first: "},
     {"offset-forgotten", "forgot", "committed offset(s); the first: "},
@@ -208,7 +208,7 @@ constexpr std::array<Wording, 30> wordings{{
     {"no-answer-while-down", "had been killed or paused by an injected fault while",
      "request(s) waited: "},
     {"message-storm", "sent", "message(s) to other nodes: "},
-    {"error-answer", "answered", "request(s) with an error; the first: "},
+    {"error-answer", "replied to", "request(s) with an error; the first: "},
     {"process-left-behind", "left", "process(es) behind; the first: "},
 }};
 

@@ -30,8 +30,8 @@ void take_size(std::int64_t delta, const Op& op, std::uint64_t& sum) {
   const auto bits = static_cast<std::uint64_t>(delta);
   const std::uint64_t size = delta < 0 ? 0 - bits : bits;
   if (size >= most - sum) {
-    throw std::invalid_argument(fmt::format(
-        "operation {}: with {} the additions are too large to be added up", op.index, delta));
+    throw std::invalid_argument(
+        fmt::format("operation {}: adding {} makes the sum overflow", op.index, delta));
   }
   sum += size;
 }
@@ -90,7 +90,7 @@ CounterResult check_counter(const History& history) {
     result.acceptable.add_shifted(delta);
     if (result.acceptable.intervals().size() > CounterResult::intervals_max) {
       throw std::invalid_argument(fmt::format(
-          "{} additions may or may not have happened, and come to too many different sums",
+          "{} additions may or may not have happened, which gives too many possible sums",
           unknown.size()));
     }
   }

@@ -68,7 +68,8 @@ std::vector<std::string> check_counter_bounds(const History& history) {
     const std::int64_t value = counter_value(op, history);
     if (value >= lower && value <= upper) continue;
     errors.push_back(fmt::format(
-        "A read is out of bounds: process {} read {} (index {}), but the additions until then "
+        "A read is out of bounds: process {} read {} (index {}), but the additions up to that "
+        "point "
         "allow "
         "only {}.",
         op.process.id, value, op.index,

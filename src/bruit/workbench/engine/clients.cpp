@@ -230,35 +230,36 @@ void Clients::report_stray(const Worker& worker, const Packet& packet, Time now)
   const auto answered = in_reply_to_of(*body);
   const auto request = answered ? static_cast<std::uint64_t>(*answered) : 0;
   const std::string expected = worker.busy
-                                   ? fmt::format("c{} waits for in_reply_to {} (`{}`)", client,
+                                   ? fmt::format("c{} expects in_reply_to {} (`{}`)", client,
                                                  worker.msg_id, request_type(worker.operation))
-                                   : fmt::format("c{} waits for nothing", client);
+                                   : fmt::format("c{} has no open request", client);
   auto kind = Lapse::stray;
   std::string what;
   if (worker.client != client) {
     kind = Lapse::late;
     what = fmt::format(
-        "to c{}, which has gone without an answer; Maelstrom would hear nothing of this node from "
-        "here on",
+        "to c{}, which had timed out and closed; Maelstrom would receive no further messages from "
+        "this node",
         client);
   } else if (std::find(worker.given_up.begin(), worker.given_up.end(), request) !=
              worker.given_up.end()) {
     kind = Lapse::late;
-    what = fmt::format("to request {} of c{}, which had given it up", request, client);
+    what = fmt::format("to request {} of c{}, which had timed out", request, client);
   } else if (!answered) {
-    what =
-        fmt::format("{}, and {}",
-                    body->fields->contains("in_reply_to") ? "with an in_reply_to that is no integer"
-                                                          : "without in_reply_to",
-                    expected);
+    what = fmt::format("{}, and {}",
+                       body->fields->contains("in_reply_to")
+                           ? "with an in_reply_to that is not an integer"
+                           : "without in_reply_to",
+                       expected);
   } else if (request >= 1 && request < worker.next_msg_id) {
-    what = fmt::format("request {} of c{} once more, and {}", request, client, expected);
+    what = fmt::format("a second reply to request {} of c{}, and {}", request, client, expected);
   } else {
-    what = fmt::format("in_reply_to {} is no request of c{}, and {}", *answered, client, expected);
+    what = fmt::format("in_reply_to {} is not the msg_id of any request of c{}, and {}", *answered,
+                       client, expected);
     const auto other = std::find_if(workers_.begin(), workers_.end(), [&](const Worker& waiting) {
       return waiting.busy && waiting.msg_id == request;
     });
-    if (other != workers_.end()) what += fmt::format("; c{} waits for it", other->client);
+    if (other != workers_.end()) what += fmt::format("; c{} expects that reply", other->client);
   }
   log_->on_lapse(packet.source.node_index(), kind, what + ": " + excerpt(body->text), now);
 }

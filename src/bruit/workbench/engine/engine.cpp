@@ -161,7 +161,7 @@ void Engine::tick(std::uint32_t node, Time now) {
     host_->tick(node, now);
     return;
   }
-  fail(fmt::format("node {} wanted {} ticks at the same instant; expected next_tick() to go on",
+  fail(fmt::format("node {} requested {} ticks at the same instant; next_tick() must advance",
                    options_.nodes[node], ticks_at_once_most));
 }
 

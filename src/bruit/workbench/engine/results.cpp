@@ -36,7 +36,7 @@ Edn compose_results(const CheckerResults& checked, const EdnMap& extra, Ending e
   results.set("workload", checked.workload.map);
   for (const EdnEntry& entry : extra.entries) {
     if (results.find_key(entry.key) != nullptr || entry.key.is_keyword("valid?")) {
-      throw std::invalid_argument("results: the key " + to_string(entry.key) + " is taken");
+      throw std::invalid_argument("results: the key " + to_string(entry.key) + " is reserved");
     }
     results.entries.push_back(entry);
   }

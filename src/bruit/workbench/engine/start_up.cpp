@@ -83,7 +83,7 @@ void StartUp::report_stray(const Packet& packet, std::string_view awaited, Time 
   const auto* body = std::get_if<JsonBody>(&packet.payload);
   if (log_ == nullptr || body == nullptr) return;
   log_->on_lapse(packet.source.node_index(), Lapse::stray,
-                 fmt::format("to c{}, which waits for {}: {}", packet.destination.index(), awaited,
+                 fmt::format("to c{}, which expects {}: {}", packet.destination.index(), awaited,
                              excerpt(body->text)),
                  now);
 }
@@ -105,7 +105,7 @@ void StartUp::on_reply(const Packet& packet, const Cluster::StartUp& asked, Time
   const std::uint32_t node = asked.node;
   const std::string_view request = name_of(asked.request);
   if (asked.request != stage_ || answered_[node]) {
-    report_stray(packet, fmt::format("no more answers to `{}`", request), now);
+    report_stray(packet, fmt::format("no more replies to `{}`", request), now);
     return;
   }
   // Another node may answer in its place: only the number counts.
@@ -117,7 +117,7 @@ void StartUp::on_reply(const Packet& packet, const Cluster::StartUp& asked, Time
     const bool fine = stage_ == Stage::init ? is_init_ok(*body, node, now) : is_topology_ok(*body);
     if (!fine) {
       context_.fail(
-          fmt::format("node {} answered `{}` with {}; expected body {{\"type\": \"{}_ok\", "
+          fmt::format("node {} replied to `{}` with {}; expected body {{\"type\": \"{}_ok\", "
                       "\"in_reply_to\": 1}}{}{}",
                       name_of(packet.source, options_), request, excerpt(body->text), request,
                       what_is_wrong(*body, stage_), host_->last_words(node)));
@@ -134,7 +134,7 @@ void StartUp::on_timeout() {
   const std::string_view request = name_of(stage_);
   const std::string why = host_->explain_silence(node);
   context_.fail(
-      fmt::format("node {} did not answer `{}` within {} s; expected a message with body "
+      fmt::format("node {} did not reply to `{}` within {} s; expected a message with body "
                   "{{\"type\": \"{}_ok\", \"in_reply_to\": 1}} on its stdout{}{}",
                   options_.nodes[node], request, whole_seconds(timeout(stage_)), request, why,
                   host_->last_words(node)));
@@ -184,7 +184,7 @@ void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::ui
                                Time now) {
   if (!is_init_ok(body, node, now)) {
     context_.fail(
-        fmt::format("node {} answered `init` after its restart with {}; expected body "
+        fmt::format("node {} replied to `init` after its restart with {}; expected body "
                     "{{\"type\": \"init_ok\", \"in_reply_to\": 1}}{}{}",
                     options_.nodes[node], excerpt(body.text), what_is_wrong(body, Stage::init),
                     host_->last_words(node)));
@@ -201,7 +201,7 @@ void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::ui
 void StartUp::on_restart_timeout(std::uint32_t node, std::uint32_t client, Time now) {
   const auto waiting = restarting_.find(client);
   if (waiting == restarting_.end() || now < waiting->second.until) return;
-  context_.fail(fmt::format("node {} did not answer `init` within {} s after its restart{}",
+  context_.fail(fmt::format("node {} did not reply to `init` within {} s after its restart{}",
                             options_.nodes[node], whole_seconds(init_timeout),
                             host_->last_words(node)));
 }

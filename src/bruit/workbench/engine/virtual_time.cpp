@@ -18,7 +18,8 @@ void run_virtual(Engine& engine, SimulatedHost& host, const std::function<void()
     if (watch && ++steps % steps_between_looks == 0) watch();
     const auto due = engine.next_due();
     if (!due) {
-      engine.end_early({EarlyEnd::Kind::failure, "nothing is due, but the test has not ended"});
+      engine.end_early(
+          {EarlyEnd::Kind::failure, "no event is scheduled, but the test has not ended"});
       break;
     }
     engine.run_due(*due);

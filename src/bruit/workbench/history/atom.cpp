@@ -19,7 +19,8 @@ Atom AtomTable::intern(std::string_view edn) {
   if (found != places_.end()) return Atom(first_in_table + found->second);
   const auto place = static_cast<std::uint32_t>(texts_.size());
   if (place >= Atom::nil_bits - first_in_table) {
-    throw std::length_error("more than 2147483647 different values that are no small integers");
+    throw std::length_error(
+        "the history exceeds the limit of 2147483647 distinct values other than small integers");
   }
   texts_.emplace_back(edn);
   places_.emplace(texts_.back(), place);

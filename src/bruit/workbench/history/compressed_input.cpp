@@ -118,7 +118,7 @@ class ZlibBuffer final : public std::streambuf {
     // A file that ends too early is told of only after what there is has been read.
     if (count < 0 || (count == 0 && error == Z_BUF_ERROR)) {
       if (error == Z_ERRNO) throw InputError("cannot be read: " + reason(errno));
-      if (error == Z_BUF_ERROR) throw InputCutShort("the gzip data end too early");
+      if (error == Z_BUF_ERROR) throw InputCutShort("the gzip data are truncated");
       throw InputError(std::string("the gzip data are damaged: ") + message);
     }
     size_ += static_cast<std::uint64_t>(count);

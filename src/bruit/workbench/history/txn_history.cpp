@@ -8,8 +8,8 @@ namespace bruit::workbench::txn {
 
 void TxnHistory::check_room(std::size_t size) const {
   if (size >= size_max) {
-    throw std::length_error(
-        fmt::format("a history of more than {} operations or micro-operations", size_max));
+    throw std::length_error(fmt::format(
+        "the history exceeds the limit of {} operations or micro-operations", size_max));
   }
 }
 

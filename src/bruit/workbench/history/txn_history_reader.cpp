@@ -118,7 +118,7 @@ class TxnReader final : public OpReader {
       return;
     }
     const char close = text_.take_opening();
-    if (close == '\0') text_.expected("what was read of a list: nil or a vector");
+    if (close == '\0') text_.expected("the result of a list read: nil or a vector");
     while (true) {
       text_.skip_space();
       if (text_.peek() == close) break;

@@ -17,7 +17,7 @@ void Host::pause(std::uint32_t, Time) { cannot("paused"); }
 void Host::resume(std::uint32_t, Time) { cannot("resumed"); }
 void Host::set_clock_rate(std::uint32_t, std::int64_t, Time) { cannot("given another clock"); }
 void Host::set_disk(std::uint32_t, DiskState, Time) { cannot("given another disk"); }
-void Host::wipe_disk(std::uint32_t, Time) { cannot("robbed of their disks"); }
+void Host::wipe_disk(std::uint32_t, Time) { cannot("wiped"); }
 void Host::join(std::uint32_t, Time) { cannot("added to a cluster"); }
 void Host::leave(std::uint32_t, Time) { cannot("made to leave"); }
 void Host::remove_member(std::uint32_t, std::uint32_t, Time) { cannot("removed"); }

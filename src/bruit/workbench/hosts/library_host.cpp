@@ -97,7 +97,7 @@ void LibraryHost::collect(std::uint32_t node, Time now) {
 std::string LibraryHost::last_words(std::uint32_t node) const {
   const auto& last = nodes_[node].last_logged;
   if (last.empty()) return {};
-  std::string text = "\n  it logged last:";
+  std::string text = "\n  its last log lines:";
   for (const auto& line : last) text += "\n    " + line;
   return text;
 }

@@ -73,17 +73,17 @@ namespace {
 std::string describe(const maelstrom::ParseError& error, std::string_view line) {
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return "it is empty";
   if (line.starts_with("\xef\xbb\xbf")) {
-    return "it begins with a byte order mark (ef bb bf), which JSON must not have";
+    return "it begins with a byte order mark (ef bb bf), which JSON does not allow";
   }
   if (const auto at = find_invalid_utf8(line)) {
-    return fmt::format("byte {} of it, 0x{:02x}, is not UTF-8, which JSON must be", *at + 1,
+    return fmt::format("byte {} (0x{:02x}) is not UTF-8, which JSON requires", *at + 1,
                        static_cast<unsigned char>(line[*at]));
   }
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
   const auto control = std::find_if(line.begin(), line.end(), is_control);
   if (control != line.end() && *control != '\r' && line.find('"') < line.size()) {
-    return fmt::format("{}: byte {} of it, 0x{:02x}, must be escaped in a string of JSON",
-                       error.text, control - line.begin() + 1, static_cast<unsigned>(*control));
+    return fmt::format("{}: byte {} (0x{:02x}) must be escaped in a JSON string", error.text,
+                       control - line.begin() + 1, static_cast<unsigned>(*control));
   }
   if (line.starts_with("{'") || line.starts_with("{ src:")) {
     return error.text +
@@ -93,8 +93,8 @@ std::string describe(const maelstrom::ParseError& error, std::string_view line) 
   if (error.kind == maelstrom::ParseError::Kind::not_json && first != std::string_view::npos &&
       line.find(R"("src")", first + 1) != std::string_view::npos) {
     return error.text +
-           " (two messages in one? Every message ends with a line break, and threads "
-           "must not print at the same time)";
+           " (the line seems to hold two messages. End each message with a line break, and do not "
+           "let threads print at the same time)";
   }
   return error.text;
 }
@@ -117,7 +117,7 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
     return fmt::format(
         "printed a line that is not a message: {}\n  the line: {}\n  expected: "
         R"({{"src": "{}", "dest": "<node or client>", "body": {{"type": ...}}}}, on one line)"
-        "\n  (logs belong on stderr)",
+        "\n  Print only messages on stdout, and write logs to stderr",
         why, excerpt(line), options_.nodes[node]);
   }
   auto& message = std::get<maelstrom::Message>(parsed);
@@ -132,14 +132,14 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   const auto destination = find(message.dest);
   if (!destination) {
     return fmt::format(
-        "sent a message to \"{}\", which does not exist; expected a client that had sent "
-        "something, a node ({}) or a service (lin-kv, seq-kv, lww-kv, lin-tso)\n  the line: {}",
+        "sent a message to \"{}\", which does not exist; expected a client that has sent a "
+        "request, a node ({}) or a service (lin-kv, seq-kv, lww-kv, lin-tso)\n  the line: {}",
         excerpt(message.dest), enumerate(options_.nodes), excerpt(line));
   }
   // Maelstrom carries bodies as they are, and asks of a sender's name only that somebody has it.
   if (const auto breach = maelstrom::find_breach(message.body)) {
     if (options_.strict) {
-      return fmt::format("sent a message that breaks the protocol: {}\n  the line: {}",
+      return fmt::format("sent a message that violates the protocol: {}\n  the line: {}",
                          breach->text, excerpt(line));
     }
     context_.lapse(node, breach->field == "body.type" ? Lapse::untyped : Lapse::odd_id,

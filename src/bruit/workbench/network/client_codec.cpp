@@ -86,11 +86,10 @@ std::optional<BadReply> find_surplus(const json::object& body,
     if (known) continue;
     for (const auto name : allowed) {
       if (body.contains({name.data(), name.size()})) continue;
-      return BadReply{fmt::format("{} needs a field \"{}\"; it has \"{}\", which it must not have",
+      return BadReply{fmt::format("{} needs a field \"{}\"; it has the unexpected field \"{}\"",
                                   type_of(body), name, excerpt(key))};
     }
-    return BadReply{
-        fmt::format("{} has a field \"{}\" that it must not have", type_of(body), excerpt(key))};
+    return BadReply{fmt::format("{} has the unexpected field \"{}\"", type_of(body), excerpt(key))};
   }
   return std::nullopt;
 }

@@ -76,7 +76,8 @@ class MatrixParser {
     if (line_ == 0) line_ = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
     if (matrix_.regions.empty()) fail("the file is empty; expected `regions NAME NAME ...`");
     if (rows_ < matrix_.regions.size()) {
-      fail(fmt::format("the file ends; expected the latencies from {}", matrix_.regions[rows_]));
+      fail(fmt::format("the file ends early; expected the latencies from {}",
+                       matrix_.regions[rows_]));
     }
     return std::move(matrix_);
   }
@@ -89,7 +90,7 @@ class MatrixParser {
 
   void add_header(const std::vector<std::string>& words) {
     if ((!delimiter_ && ascii_lower(words[0]) != header) || words.size() < 2) {
-      fail(fmt::format("expected `{} NAME NAME ...`, with which the file begins", header));
+      fail(fmt::format("expected `{} NAME NAME ...` as the first line", header));
     }
     if (words.size() - 1 > latency_regions_most) {
       fail(fmt::format("{} regions; expected at most {}", words.size() - 1, latency_regions_most));

@@ -29,7 +29,7 @@ class Pipe {
  public:
   Pipe() {
     if (!platform::open_pipe(ends_)) {
-      throw std::system_error(errno, std::generic_category(), "cannot make a pipe for a node");
+      throw std::system_error(errno, std::generic_category(), "cannot create a pipe for a node");
     }
   }
   Pipe(const Pipe&) = delete;

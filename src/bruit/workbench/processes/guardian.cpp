@@ -52,7 +52,8 @@ bool whole(Operation operation) {
 Guardian::Guardian() {
   std::array<int, 2> ends{};
   if (!platform::open_pipe(ends)) {
-    throw std::system_error(errno, std::generic_category(), "cannot make a pipe for the guardian");
+    throw std::system_error(errno, std::generic_category(),
+                            "cannot create a pipe for the cleanup process");
   }
   // The guardian keeps all signals blocked: it ends when the pipe says so, and must not run the
   // workbench's handlers.
@@ -71,7 +72,7 @@ Guardian::Guardian() {
   pipe_ = ends[1];
   if (pid_ < 0) {
     ::close(pipe_);
-    throw std::system_error(error, std::generic_category(), "cannot start the guardian");
+    throw std::system_error(error, std::generic_category(), "cannot start the cleanup process");
   }
 }
 

@@ -18,7 +18,7 @@ NodeLog::NodeLog(const std::filesystem::path& path, std::size_t bytes_max)
 NodeLog::~NodeLog() {
   if (file_ == nullptr || lines_left_out_ == 0) return;
   const std::uint64_t lost = lines_left_out_ - last_.size();
-  if (lost > 0) put(fmt::format("[bruit: {} lines were left out here]", lost));
+  if (lost > 0) put(fmt::format("[bruit: {} lines were omitted here]", lost));
   for (const std::string& line : last_) put(line);
 }
 

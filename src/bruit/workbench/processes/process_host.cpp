@@ -333,7 +333,7 @@ std::vector<pid_t> ProcessHost::end_descendants() {
     if (node == node_of.end()) node = node_of.find(group);
     context_.left_behind(
         node == node_of.end() ? std::nullopt : std::optional(node->second),
-        fmt::format("process {}, `{}`; Maelstrom would not end it (a wrapper script should `exec` "
+        fmt::format("process {}, `{}`; Maelstrom would not stop it (a wrapper script should `exec` "
                     "the node)",
                     process.pid, excerpt(process.command)));
     if (!node_of.contains(group)) ::kill(process.pid, SIGKILL);

@@ -171,11 +171,12 @@ void expect_own_operations(Workload workload, const History& history, const std:
   }
   if (!mine.empty()) std::erase_if(foreign, [](std::string_view f) { return !is_known(f); });
   if (foreign.empty()) return;
-  throw HistoryError(path, 0,
-                     fmt::format("the history is of another workload than {}: it has `{}`, and {} "
-                                 "has only `{}`. Correct -w, or omit it",
-                                 to_string(workload), *foreign.begin(), to_string(workload),
-                                 fmt::join(own, "`, `")));
+  throw HistoryError(
+      path, 0,
+      fmt::format("the history does not belong to the workload {}: it has `{}`, and {} "
+                  "has only `{}`. Correct -w, or omit it",
+                  to_string(workload), *foreign.begin(), to_string(workload),
+                  fmt::join(own, "`, `")));
 }
 
 WorkloadResult check_elements(Workload workload, const History& history, const std::string& path,

@@ -159,7 +159,7 @@ std::string reason_in(const Edn& results) {
   if (!reason.empty()) return reason;
   const Edn* const broke = results.at("early-end", "reason");
   const auto* const text = broke == nullptr ? nullptr : broke->get_if<std::string>();
-  return text == nullptr ? "the history is wrong" : *text;
+  return text == nullptr ? "the history is invalid" : *text;
 }
 
 }  // namespace

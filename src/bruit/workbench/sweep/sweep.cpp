@@ -113,7 +113,8 @@ std::size_t figure_index(std::string_view name) {
   const auto* const found =
       std::find_if(figures.begin(), figures.end(),
                    [name](const SweepFigure& each) { return each.name == name; });
-  if (found == figures.end()) throw std::logic_error("no figure named " + std::string(name));
+  if (found == figures.end())
+    throw std::logic_error("there is no metric named " + std::string(name));
   return static_cast<std::size_t>(found - figures.begin());
 }
 

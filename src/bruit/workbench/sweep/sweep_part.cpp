@@ -79,13 +79,13 @@ std::uint64_t whole(const json::object& object, std::string_view key) {
 Duration read_duration(const json::value& value, std::string_view what) {
   const std::uint64_t number = whole(value, what);
   if (number > static_cast<std::uint64_t>(Duration::max().count())) {
-    throw std::invalid_argument(fmt::format("{} is no duration", what));
+    throw std::invalid_argument(fmt::format("{} is not a valid duration", what));
   }
   return Duration(static_cast<Duration::rep>(number));
 }
 
 std::string text(const json::value& value, std::string_view what) {
-  if (!value.is_string()) throw std::invalid_argument(fmt::format("{} is not a text", what));
+  if (!value.is_string()) throw std::invalid_argument(fmt::format("{} is not a string", what));
   return std::string(value.get_string());
 }
 
@@ -100,7 +100,7 @@ std::optional<SimulationQuantiles> quantiles(const json::object& object, std::st
   const json::array& times = list(object, key);
   SimulationQuantiles result{};
   if (times.size() != result.size()) {
-    throw std::invalid_argument(fmt::format("\"{}\" has not {} times", key, result.size()));
+    throw std::invalid_argument(fmt::format("\"{}\" does not have {} entries", key, result.size()));
   }
   for (std::size_t i = 0; i < result.size(); ++i) result[i] = read_duration(times[i], key);
   return result;
@@ -174,13 +174,13 @@ SweepPart read(const json::value& value) {
   const json::array& seeds = list(object, "seeds");
   const json::array& shard = list(object, "shard");
   if (seeds.size() != 2 || shard.size() != 2) {
-    throw std::invalid_argument("\"seeds\" and \"shard\" are two numbers each");
+    throw std::invalid_argument("\"seeds\" and \"shard\" must be two numbers each");
   }
   part.seeds = {whole(seeds[0], "a seed"), whole(seeds[1], "a seed")};
   part.shard = {whole(shard[0], "a shard"), whole(shard[1], "the number of shards")};
   part.points = whole(object, "points");
   if (part.seeds.last < part.seeds.first || part.shard.index >= part.shard.count) {
-    throw std::invalid_argument("\"seeds\" or \"shard\" is no range");
+    throw std::invalid_argument("\"seeds\" or \"shard\" is not a valid range");
   }
   // What is checked below cannot overflow then.
   constexpr std::uint64_t most = std::numeric_limits<std::uint32_t>::max();
@@ -196,7 +196,7 @@ SweepPart read(const json::value& value) {
     if (each.number < least || each.number >= all ||
         each.number % part.shard.count != part.shard.index ||
         each.run.seed != part.seeds.first + each.number % part.seeds.count()) {
-      throw std::invalid_argument(fmt::format("run {} is not one of this shard", each.number));
+      throw std::invalid_argument(fmt::format("run {} does not belong to this shard", each.number));
     }
     least = each.number + 1;
   }
@@ -260,10 +260,9 @@ std::vector<NumberedRun> merge_parts(const std::vector<SweepPart>& parts,
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const SweepPart& part = parts[i];
     if (part.build != first.build) {
-      throw SweepPartError(
-          fmt::format("{} was written by bruit {} and {} by bruit {}: parts of "
-                      "different builds do not mix",
-                      names.at(0), first.build, names.at(i), part.build));
+      throw SweepPartError(fmt::format(
+          "{} was written by bruit {} and {} by bruit {}; run all shards with the same build",
+          names.at(0), first.build, names.at(i), part.build));
     }
     if (part.flags != first.flags || part.seeds.first != first.seeds.first ||
         part.seeds.last != first.seeds.last || part.points != first.points ||
@@ -291,8 +290,9 @@ std::vector<NumberedRun> merge_parts(const std::vector<SweepPart>& parts,
     ++expected;
   }
   if (expected != first.shard.count) {
-    throw SweepPartError(fmt::format("shard {}/{} is missing; {} of {} are here", expected,
-                                     first.shard.count, file_of.size(), first.shard.count));
+    throw SweepPartError(fmt::format("shard {}/{} is missing; only {} of {} parts were given",
+                                     expected, first.shard.count, file_of.size(),
+                                     first.shard.count));
   }
   // Every part is complete, so there is a run for each number.
   std::vector<NumberedRun> runs(first.points * first.seeds.count());

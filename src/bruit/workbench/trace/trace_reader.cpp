@@ -51,10 +51,10 @@ class TraceReader::Fields {
     return line_.contains(name) ? text(name) : std::string();
   }
   std::uint64_t number(std::string_view name) const {
-    const json::value& value = required(name, "an integer from 0");
+    const json::value& value = required(name, "a non-negative integer");
     if (const auto* unsigned_number = value.if_uint64()) return *unsigned_number;
     const auto* number = value.if_int64();
-    if (number == nullptr || *number < 0) wrong(name, value, "an integer from 0");
+    if (number == nullptr || *number < 0) wrong(name, value, "a non-negative integer");
     return static_cast<std::uint64_t>(*number);
   }
   std::int64_t signed_number(std::string_view name) const {

@@ -185,8 +185,11 @@ std::vector<std::string> counter_reasons(const History& history, const Speakers&
     if (auto first = FirstWrongRead(history).find(speakers)) {
       sentences.push_back(*std::move(first));
     }
+    sentences.emplace_back("Check that the node applies each acknowledged addition exactly once.");
   } else if (values.size() > 1) {
-    sentences.emplace_back("The nodes disagree about the sum.");
+    sentences.emplace_back(
+        "The nodes disagree about the sum. Check that every addition reaches every node exactly "
+        "once.");
   } else if (readers.size() == speaker_count) {  // who did not answer may know better
     sentences.emplace_back(
         "All final reads agree, so additions were lost or counted twice before they were "

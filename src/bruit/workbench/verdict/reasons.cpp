@@ -169,6 +169,8 @@ std::string witness_of(const Edn& linearizable, const Speakers& speakers) {
         " The previous reply came from {}. Check that writes are replicated before they are "
         "acknowledged.",
         speakers.name(Process{*before}));
+  } else {
+    text += " Check that each operation acts atomically on the latest value.";
   }
   return text;
 }

@@ -135,7 +135,7 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
   }
   if (reads.size() > 1 && !scene.was_passed_on()) {
     return "Each node returns only the values of its own clients. Forward each value to the other "
-           "nodes.";
+           "nodes, and retransmit it until they acknowledge it.";
   }
   std::vector<std::pair<std::size_t, std::int64_t>> lacking;  // how much, and who
   for (const auto& [speaker, read] : reads) {

@@ -68,7 +68,7 @@ std::vector<std::string> reasons_of_all(const Evidence& evidence) {
   if (reasons.empty()) {
     const auto shown = std::min(violations_shown, evidence.violations.size());
     for (const std::string& violation : evidence.violations.first(shown)) {
-      reasons.push_back("Violated invariant: " + violation);
+      reasons.push_back("Violation: " + violation);
     }
   }
   const bool breached = std::any_of(evidence.findings.begin(), evidence.findings.end(),

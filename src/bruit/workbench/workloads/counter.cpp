@@ -26,7 +26,7 @@ std::variant<OpValue, BadReply> CounterRules::result(const Operation& operation,
   if (auto bad = find_surplus(body, {"value"})) return *std::move(bad);
   const auto* value = body.if_contains("value");
   if (value == nullptr || !value->is_int64()) {
-    return BadReply{"read_ok needs a field \"value\" that is an integer of 64 bits"};
+    return BadReply{"read_ok needs a field \"value\" that is a 64-bit integer"};
   }
   return Edn(value->get_int64());
 }

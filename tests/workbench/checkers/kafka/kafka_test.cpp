@@ -130,7 +130,7 @@ TEST(Kafka, OfAMessageThatWasPolledBeforeItWasSentEveryKindIsTold) {
   EXPECT_EQ(to_string(*edn.at("strong-PL-2-cycle-exists")),
             "{:count 1, :errs [{:type :strong-PL-2-cycle-exists, :not :strong-read-committed, "
             ":subgraph [:union :ww :wwp :wr :wrp :realtime], :scc-size 2, :scc #{1 3}}]}");
-  EXPECT_THAT(in_words(check), HasSubstr("had message 1 of key \"1\" before its send began"));
+  EXPECT_THAT(in_words(check), HasSubstr("returned message 1 of key \"1\" before its send began"));
 }
 
 TEST(Kafka, WhatOnlyTheLastPollOfAllSawHasBeenSeen) {
@@ -177,10 +177,12 @@ TEST(Kafka, WordsHaveTheOffsetsThatAPollHad) {
   const std::string words = in_words(check_kafka(history));
   EXPECT_THAT(
       words,
-      HasSubstr("returned from key \"1\" first 1 (offset 0) and right after it 2 (offset 1)"));
+      HasSubstr(
+          "returned from key \"1\" message 1 (offset 0), immediately followed by 2 (offset 1)"));
   EXPECT_THAT(
       words,
-      HasSubstr("returned from key \"1\" first 2 (offset 1) and right after it 2 (offset 2)"));
+      HasSubstr(
+          "returned from key \"1\" message 2 (offset 1), immediately followed by 2 (offset 2)"));
 }
 
 TEST(Kafka, APollThatFailedMayHaveHadWhatIsMissing) {

@@ -289,7 +289,7 @@ TEST(ListAppend, WordsForReadsThatDisagreeDoNotClaimThatSomethingIsMissing) {
       EXPECT_EQ(std::find(read.begin(), read.end(), step.new_value), read.end()) << why;
     }
   }
-  EXPECT_THAT(words, HasSubstr("comes right after that in the longest read"));
+  EXPECT_THAT(words, HasSubstr("is the next element in the longest read"));
   EXPECT_THAT(words,
               HasSubstr("Key 9 was read as [2 1] and as [1 2]: 2 appears where the other has 1."));
 }
@@ -300,19 +300,18 @@ TEST(ListAppend, ACycleThatIsOnlyKnownToBeThereIsToldWithWhereToLook) {
       sequential(Values::lists, {"info [[:append 2 1]]", "ok [[:append 1 1] [:r 2 nil]]",
                                  "ok [[:append 2 2] [:r 1 nil] [:append 1 2]]"});
   EXPECT_THAT(in_words(check_list_append(history), history),
-              HasSubstr("There is a cycle that a model forbids "
+              HasSubstr("The dependencies form a cycle that the consistency model forbids "
                         "(strong-snapshot-isolation-cycle-exists, found once).\n"
-                        "  Look at the transaction at index 3.\n"));
+                        "  It involves the transaction at index 3.\n"));
 }
 
 TEST(ListAppend, AnElementThatWasReadAndThenLostIsNotSaidToBeInNoRead) {
   const TxnHistory history = sequential(
       Values::lists, {"ok [[:append 9 1]]", "ok [[:append 9 7] [:r 9 [1 7]]]",
                       "ok [[:append 9 2] [:r 9 [1 2]]]", "ok [[:append 9 3] [:r 9 [1 2 3]]]"});
-  EXPECT_THAT(
-      in_words(check_list_append(history, {Model::strong_read_uncommitted}), history),
-      HasSubstr("appended 7 to key 9, which the longest read does not have, so it counts as "
-                "later than T1's 3, the last there"));
+  EXPECT_THAT(in_words(check_list_append(history, {Model::strong_read_uncommitted}), history),
+              HasSubstr("appended 7 to key 9; the longest read lacks that element, so it must "
+                        "follow T1's 3, the last element of that read"));
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ TEST(RwRegister, WhoReadsItsOwnLaterWriteIsNotSaidToHaveMissedIt) {
   const TxnHistory history =
       sequential(Values::registers, {"ok [[:r 1 1] [:w 1 1]]", "ok [[:r 1 1]]"});
   EXPECT_THAT(in_words(check_rw_register(history), history),
-              HasSubstr("T1 read key 1 as 1, and T2 wrote the same after reading it."));
+              HasSubstr("T1 read key 1 as 1, and T2 wrote the same value after reading it."));
 }
 
 TEST(RwRegister, WriteSkewIsAllowedBySnapshots) {

@@ -21,7 +21,7 @@ class Writer {
       const MessageId message = *result_.invented;
       add("A poll returned a message that was never sent. Maelstrom throws an exception here, so "
           "the verdict is unknown.\n\n");
-      add("  {} polled {}, and no send in the whole history has it.\n", op(first_reader(message)),
+      add("  {} polled {}, but no operation in the history sent it.\n", op(first_reader(message)),
           named(message));
       return text_;
     }
@@ -124,7 +124,7 @@ class Writer {
     std::size_t shown = 0;
     for (const auto& [key_id, values] : by_key) {
       if (shown++ == shown_max) {
-        add("  … and of {} more keys.\n", by_key.size() - shown_max);
+        add("  … and messages of {} more keys.\n", by_key.size() - shown_max);
         break;
       }
       constexpr std::size_t values_max = 8;
@@ -159,13 +159,13 @@ class Writer {
     const bool sends = type.ends_with("send");
     const auto [before, after] = records_of(jump, sends);
     if (jump.first == jump.second) {
-      add("  {} {} key {} first {} and right after it {}.\n", op(jump.first),
+      add("  {} {} key {} message {}, immediately followed by {}.\n", op(jump.first),
           sends ? "sent to" : "returned from", key(key_id), placed(before), placed(after));
     } else {
       add("  {} {} {} of key {}.\n", op(jump.first), sends ? "sent" : "ended with", placed(before),
           key(key_id));
       add("  {}, the same client's next operation on this key, {} {}.\n", op(jump.second),
-          sends ? "sent" : "begins with", placed(after));
+          sends ? "sent" : "began with", placed(after));
     }
     if (is_disputed(jump)) {
       add("  This may be a consequence of offsets with two messages, or messages at two "
@@ -243,7 +243,7 @@ class Writer {
     const Slot& slot = logs_.log(key_id)[index];
     add("  Key {}, offset {}:\n", key(key_id), slot.offset);
     for (const MessageId message : slot.messages) {
-      add("    {} has message {} there.\n", op(first_sighting(message, slot.offset)),
+      add("    {} saw message {} there.\n", op(first_sighting(message, slot.offset)),
           value(message));
     }
   }
@@ -306,7 +306,7 @@ class Writer {
       for (const Record& polled : history_.polled(id)) {
         if (polled.message == no_message || begun[polled.message] == no_op) continue;
         if (id >= begun[polled.message]) continue;
-        add("  {} had {} before its send began at {:.3f} s.\n", op(id), named(polled.message),
+        add("  {} returned {} before its send began at {:.3f} s.\n", op(id), named(polled.message),
             static_cast<double>(history_.ops()[begun[polled.message]].time_ns) / 1e9);
         return;
       }

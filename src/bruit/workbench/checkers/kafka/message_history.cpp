@@ -96,7 +96,8 @@ void MessageHistory::pair(OpId invocation, OpId completion) {
 
 std::uint32_t MessageHistory::check_size(std::size_t size) const {
   constexpr std::size_t size_max = std::size_t{1} << 29U;
-  if (size >= size_max) throw std::length_error("a history of more than 536870912 messages");
+  if (size >= size_max)
+    throw std::length_error("the history exceeds the limit of 536870912 messages");
   return static_cast<std::uint32_t>(size);
 }
 

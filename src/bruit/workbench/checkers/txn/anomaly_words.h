@@ -54,7 +54,7 @@ inline std::string_view meaning(Anomaly kind) {
     case Anomaly::empty_transaction_graph:
       return "no transaction depends on another, so there is nothing to check";
     default:
-      return "there is a cycle that a model forbids";
+      return "the dependencies form a cycle that the consistency model forbids";
   }
 }
 

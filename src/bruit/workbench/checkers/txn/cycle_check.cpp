@@ -71,7 +71,7 @@ class Verifier {
   }
 
   [[noreturn]] void fail(const Cycle& cycle, std::size_t step, std::string_view problem) const {
-    std::string text = fmt::format("a cycle that was found to be {}, step {}: {}",
+    std::string text = fmt::format("internal error: a {} cycle fails verification at step {}: {}",
                                    to_string(cycle.kind), step + 1, problem);
     for (const OpPlace op : cycle.ops) text += "\n  " + history_.text(op);
     throw std::logic_error(text);
@@ -135,7 +135,7 @@ class Verifier {
     switch (step.relation) {
       case Relation::realtime:
         if (before.type != OpType::ok) return "the first was not acknowledged";
-        if (after.partner == no_op) return "nobody knows when the second began";
+        if (after.partner == no_op) return "the start of the second is unknown";
         if (first >= after.partner) return "the second began before the first had ended";
         return {};
       case Relation::process:
@@ -228,7 +228,7 @@ class Verifier {
       return holds ? "" : "real time does not order the two values";
     }
     const bool known = step.value.is_nil() || facts.overwrites.contains({step.value, step.new_value});
-    return known ? "" : "nothing says that its write came later";
+    return known ? "" : "nothing orders its write later";
   }
 
   // By the letter of the definitions.

@@ -69,7 +69,7 @@ Anomaly kind_of_cycle(const std::vector<Relation>& steps) {
   } else if (count(Relation::ww) > 0) {
     kind = Anomaly::G0;
   } else {
-    throw std::logic_error("a cycle of nothing but time");
+    throw std::logic_error("internal error: a cycle has only real-time edges");
   }
   const int variant = count(Relation::realtime) > 0 ? 2 : count(Relation::process) > 0 ? 1 : 0;
   return static_cast<Anomaly>(static_cast<int>(kind) + variant);

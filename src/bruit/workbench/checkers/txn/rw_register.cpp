@@ -83,7 +83,7 @@ std::optional<Unjudgeable> find_mixed_keys(const RegisterRecords& records) {
       fmt::format("Assert failed: History includes a mix of different types for transaction keys: "
                   "({}). You almost certainly don't want to do this.\n(<= (count key-types) 1)",
                   names),
-      fmt::format("the keys of registers must all be of one type, and these are not: {}", names)};
+      fmt::format("the keys of registers must all be of one type, but these differ: {}", names)};
 }
 
 // A value that was to be written more than once, or that is the initial one: reads do not tell

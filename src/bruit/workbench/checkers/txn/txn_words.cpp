@@ -64,6 +64,19 @@ std::string acknowledged_before(OpPlace first, OpPlace second, const TxnHistory&
   return fmt::format("acknowledged {} before", span_of_time(gap));
 }
 
+// What a node must do to prevent the cycle.
+std::string_view remedy_for(const Cycle& cycle) {
+  const auto has = [&](Relation relation) {
+    return std::any_of(cycle.steps.begin(), cycle.steps.end(),
+                       [relation](const Step& step) { return step.relation == relation; });
+  };
+  if (has(Relation::realtime) || has(Relation::process)) {
+    return "Make each transaction observe those that completed before it began.";
+  }
+  if (has(Relation::rw)) return "Serialize conflicting transactions, or abort one of them.";
+  return "Apply the writes of each transaction atomically, in the same order on all keys.";
+}
+
 // "acknowledged 40 ms before T1 began".
 std::string ended_before(OpPlace first, OpPlace second, std::string_view second_name,
                          const TxnHistory& history) {
@@ -195,7 +208,7 @@ class Writer {
       case Anomaly::future_read: {
         const FutureRead& read = findings_.future_reads.front();
         txn("T1", read.op);
-        line("  T1's {} has {}, which T1 wrote only after that.", mop(read.mop),
+        line("  T1's {} returned {}, which T1 wrote only later.", mop(read.mop),
              atom(read.element));
         return;
       }
@@ -210,7 +223,7 @@ class Writer {
       case Anomaly::duplicate_elements: {
         const DuplicateElements& duplicate = findings_.duplicates.front();
         txn("T1", duplicate.op);
-        line("  T1 read {}, where an element is there more than once.", mop(duplicate.mop));
+        line("  T1 read {}, which contains an element more than once.", mop(duplicate.mop));
         return;
       }
       case Anomaly::incompatible_order: {
@@ -228,8 +241,8 @@ class Writer {
           txn(fmt::format("T{}", i + 1), lost.txns[i]);
         }
         line(
-            "  {} transactions read key {} as {} and then wrote to it. Had one come after the "
-            "other, it would have read the other's value.",
+            "  {} transactions read key {} as {} and then wrote to it. In a serial order, the "
+            "later one would have read the earlier one's write.",
             lost.txns.size(), atom(lost.key), list(lost.value));
         return;
       }
@@ -261,7 +274,7 @@ class Writer {
       constexpr std::size_t shown_max = 20;
       const bool all = indices.size() <= shown_max;
       if (!all) indices.resize(shown_max);
-      line("  Look at the transaction{} at index {}{}.", indices.size() == 1 ? "" : "s",
+      line("  It involves the transaction{} at index {}{}.", indices.size() == 1 ? "" : "s",
            fmt::join(indices, ", "), all ? "" : ", …");
       return;
     }
@@ -280,8 +293,10 @@ class Writer {
     }
     txn("T1", versions.witnesses[2]);
     txn("T2", versions.witnesses[3]);
-    line("  T2 is stale: it has {} in key {}, although it began after T1 had completed with {}.",
-         older, atom(versions.key), newer);
+    line(
+        "  T2 is stale: it observed {} in key {}, although it began after T1 had completed with "
+        "{}.",
+        older, atom(versions.key), newer);
   }
 
   void dirty_read(const DirtyRead& read, bool aborted) {
@@ -289,7 +304,7 @@ class Writer {
     txn("T2", read.writer);
     const std::string key = atom(history_.mops()[read.mop].key);
     if (aborted) {
-      line("  T1 read {} in key {}, which T2 wrote. T2 failed: it must not have had any effect.",
+      line("  T1 read {} in key {}, which T2 wrote. T2 failed, so its writes must not be visible.",
            atom(read.element), key);
     } else {
       line("  T1 read key {} with T2's value {}, but T2 overwrote that value before it committed.",
@@ -315,7 +330,7 @@ class Writer {
            reason(cycle.steps[i], cycle.ops[i], cycle.ops[(i + 1) % size], name(i), name(i + 1),
                   history_));
     }
-    line("  So T1 would have to come before itself.");
+    line("  So T1 would have to come before itself. {}", remedy_for(cycle));
   }
 
   const TxnResult& result_;
@@ -348,8 +363,8 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
     case Relation::ww:
       if (step.is_unplaced) {
         return fmt::format(
-            "{} appended {} to key {}, which the longest read does not have, so it counts as later "
-            "than {}'s {}, the last there",
+            "{} appended {} to key {}; the longest read lacks that element, so it must follow {}'s "
+            "{}, the last element of that read",
             second_name, text(step.new_value), text(step.key), first_name, text(step.value));
       }
       if (lists) {
@@ -370,11 +385,11 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
             "{}, which ends with {}; {}'s {} {}", read,
             step.value.is_nil() ? "nothing" : text(step.value), second_name, text(step.new_value),
             step.is_unplaced
-                ? "counts as later, as the longest read ends so too and does not have it"
-                : "comes right after that in the longest read");
+                ? "must come later, because the longest read has the same end and lacks it"
+                : "is the next element in the longest read");
       }
       if (!lists && step.new_value == step.value) {
-        return fmt::format("{}, and {} wrote the same after reading it", read, second_name);
+        return fmt::format("{}, and {} wrote the same value after reading it", read, second_name);
       }
       const std::string ended = ended_before(second, first, first_name, history);
       const std::string_view verb = lists ? "appended" : "written";
@@ -386,7 +401,7 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
                          text(step.new_value));
     }
     case Relation::process:
-      return fmt::format("process {} did {} first", history.ops()[first].process, first_name);
+      return fmt::format("process {} ran {} first", history.ops()[first].process, first_name);
     case Relation::realtime:
       return fmt::format("{} was {}", first_name,
                          ended_before(first, second, second_name, history));

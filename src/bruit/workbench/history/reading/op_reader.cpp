@@ -71,7 +71,7 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
   const bool has_no_argument = fields.f == "read" || fields.f == "generate" || fields.f == "crash";
   const bool may_omit_value = form_ == Form::whole && fields.type != OpType::ok &&
                               (fields.type != OpType::invoke || has_no_argument);
-  expect(fields.value != nullptr || may_omit_value, ":value to be there (nil for none)");
+  expect(fields.value != nullptr || may_omit_value, ":value to be present (nil for none)");
 }
 
 void OpReader::count(const char* begin, const Entry& entry) {
@@ -112,9 +112,9 @@ std::optional<std::int64_t> OpReader::take_optional_integer(const char* what, st
 
 void OpReader::check_index(const char* begin, std::int64_t index) {
   if (index <= last_index_) {
-    text_.fail(begin, fmt::format("expected :index to be above {}, that of the operation before, "
-                                  "found {}",
-                                  last_index_, index));
+    text_.fail(begin,
+               fmt::format("expected :index to be greater than the previous one, {}, found {}",
+                           last_index_, index));
   }
   last_index_ = index;
 }
@@ -126,24 +126,26 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
   const auto open = open_.find(process);
   if (entry.type == OpType::invoke) {
     if (open != open_.end()) {
-      text_.fail(begin, fmt::format("process {} invokes an operation, but the one at index {} has "
-                                    "not completed",
-                                    process, open->second.index));
+      text_.fail(begin,
+                 fmt::format("process {} invokes an operation, but the one at index {} has not "
+                             "completed. Add the missing completion, or use another :process",
+                             process, open->second.index));
     }
     open_.emplace(process, Invocation{number, entry.index, std::string(entry.f)});
     return std::nullopt;
   }
   if (open == open_.end()) {
     if (form_ != Form::whole) return std::nullopt;
-    text_.fail(begin,
-               fmt::format("process {} completes a :{} that it did not invoke", process, entry.f));
+    text_.fail(begin, fmt::format("process {} completes a :{} that it did not invoke. Add the "
+                                  "missing :invoke entry before it, or correct its :process",
+                                  process, entry.f));
   }
   const auto [invocation, index, f] = std::move(open->second);
   open_.erase(open);
   if (form_ == Form::whole && f != entry.f) {
-    text_.fail(begin, fmt::format("process {} completes a :{}, but what it invoked at index {} is "
-                                  "a :{}",
-                                  process, entry.f, index, f));
+    text_.fail(begin,
+               fmt::format("process {} completes a :{}, but its invocation at index {} is a :{}",
+                           process, entry.f, index, f));
   }
   return invocation;
 }

@@ -226,7 +226,7 @@ bruit.charts = (() => {
     const lines = limit === undefined ? [] : [{ axis: 'y', value: limit, label: `limit ${limit}` }];
     const most = points.reduce((value, point) => Math.max(value, point.y || 0), 0);
     const y = axis('messages/operation', limit !== undefined && limit < 4 * most ? { suggestedMax: limit * 1.1 } : {});
-    chart('cost-chart', 'line', data.message_count === 0 ? [] : [{ label: 'sent / operations begun, each second', tone: 2, pointRadius: 2, borderWidth: 1.75, pointStyle: 'circle', data: points }], { x: timeAxis(), y }, { lines, about: 'Messages between nodes per operation over time' });
+    chart('cost-chart', 'line', data.message_count === 0 ? [] : [{ label: 'messages sent / operations invoked, per second', tone: 2, pointRadius: 2, borderWidth: 1.75, pointStyle: 'circle', data: points }], { x: timeAxis(), y }, { lines, about: 'Messages between nodes per operation over time' });
   };
 
   const spreadChart = () => {
@@ -240,12 +240,12 @@ bruit.charts = (() => {
     const line = (label, colour, sorted) => ({ label, tone: colour, pointStyle: 'line', pointRadius: 0, pointHitRadius: 6, borderWidth: 2, stepped: 'before', data: curve(sorted) });
     const datasets = [line('stable latency', 0, bruit.spread.stable())];
     const propagation = bruit.spread.propagation();
-    if (propagation.length > 0) datasets.push(line(data.arrivals_are_inferred ? 'on every node (inferred)' : 'on every node', 1, propagation));
+    if (propagation.length > 0) datasets.push(line(data.arrivals_are_inferred ? 'propagation latency (inferred)' : 'propagation latency', 1, propagation));
     const lines = [];
-    if (data.limits?.median_stable_ms !== undefined) lines.push({ axis: 'x', value: data.limits.median_stable_ms, label: 'limit of the median' });
+    if (data.limits?.median_stable_ms !== undefined) lines.push({ axis: 'x', value: data.limits.median_stable_ms, label: 'median limit' });
     if (data.limits?.worst_stable_ms !== undefined) lines.push({ axis: 'x', value: data.limits.worst_stable_ms, label: 'limit' });
     const suggestedMax = lines.reduce((most, { value }) => Math.max(most, value * 1.05), 1);
-    chart('spread-chart', 'line', datasets.filter((set) => set.data.length > 0), { x: axis('milliseconds', { type: 'linear', suggestedMax }), y: axis('% of values', { max: 100, ticks: { stepSize: 25 } }) }, { shaded: false, lines, about: 'Share of values that are everywhere after so many milliseconds; the table has the percentiles' });
+    chart('spread-chart', 'line', datasets.filter((set) => set.data.length > 0), { x: axis('milliseconds', { type: 'linear', suggestedMax }), y: axis('% of values', { max: 100, ticks: { stepSize: 25 } }) }, { shaded: false, lines, about: 'Share of values that have reached every node, by elapsed time; the table has the percentiles' });
   };
 
   const legend = () => {

@@ -19,7 +19,7 @@
       const last = value.arrivals[value.arrivals.length - 1];
       const since = value.acknowledged === null ? '' : `, ${format.duration(Math.max(0, last.at - value.acknowledged))} after that`;
       const some = `${value.arrivals.length} of ${data.nodeCount} nodes.`;
-      sentences.push(everywhere ? `At all ${data.nodeCount} nodes at ${format.moment(last.at)}${since}.` : data.arrivals_are_partial ? `Known to be at ${some}` : `At ${some}`);
+      sentences.push(everywhere ? `Reached all ${data.nodeCount} nodes at ${format.moment(last.at)}${since}.` : data.arrivals_are_partial ? `Reached at least ${some}` : `Reached ${some}`);
     }
     const absent = readText(value.lastAbsent);
     if (value.outcome === 0) {
@@ -41,14 +41,14 @@
     if (arrival.message < 0) return '–';  // the page holds only the first messages
     const from = messages.from[arrival.message];
     const type = data.types[messages.type[arrival.message]].name;
-    const text = arrival.source === 2 ? `${type}, in a read at the latest` : `${type} from ${data.nodeName(from)}, sent ${format.moment(messages.sent[arrival.message])}`;
+    const text = arrival.source === 2 ? `${type}, first seen in a read` : `${type} from ${data.nodeName(from)}, sent ${format.moment(messages.sent[arrival.message])}`;
     return element('button', { type: 'button', onclick: () => bruit.chooseMessage(arrival.message) }, text);
   };
 
   const showJourney = (value) => {
     const rows = value.arrivals.map((arrival) => [data.nodes[arrival.node], format.moment(arrival.at), value.acknowledged === null ? '–' : `${arrival.at >= value.acknowledged ? '+' : ''}${format.duration(arrival.at - value.acknowledged)}`, how(arrival)]);
     const has = new Set(value.arrivals.map((arrival) => arrival.node));
-    const absent = data.arrivals_are_partial ? 'not known' : data.endedEarly ? 'not yet' : 'never';
+    const absent = data.arrivals_are_partial ? 'unknown' : data.endedEarly ? 'not yet' : 'never';
     data.nodes.slice(0, data.nodeCount).forEach((name, node) => {
       if (!has.has(node)) rows.push({ class: 'absent', cells: [name, absent, '', ''] });
     });

@@ -241,7 +241,7 @@ bruit.spaceTime = (() => {
 
   const status = (list) => {
     const parts = [`${format.moment(view.from)} to ${format.moment(view.to)}: ${format.count(list.length)} message${list.length === 1 ? '' : 's'} in view`];
-    if (stats.mode === 'density') parts.push(`too many to tell apart, so above each line is what a node sends and below what it receives; zoom in to see single messages (${format.count(strokesMost)} at most)`);
+    if (stats.mode === 'density') parts.push(`too many to show individually, so bars show the messages that a node sends (above its line) and receives (below); zoom in to see single messages (${format.count(strokesMost)} at most)`);
     byId('spacetime-status').textContent = parts.join(': ').concat('.');
   };
 
@@ -297,7 +297,7 @@ bruit.spaceTime = (() => {
     return [
       element('div', {}, element('b', {}, type), ` ${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}, message ${messages.id[i]}`),
       element('div', { class: 'muted' }, `sent ${format.moment(messages.sent[i])}, ${fate}`),
-      element('div', { class: 'body' }, messages.body(i) || 'The body was left out of this page; it is in the trace.'),
+      element('div', { class: 'body' }, messages.body(i) || 'The body is omitted from this page; it is in the trace.'),
     ];
   };
 

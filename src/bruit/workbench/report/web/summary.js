@@ -17,7 +17,7 @@ bruit.summary = (() => {
   const verdictOfTrace = () => {
     if (data.passed === undefined) return ['No results', 'unknown'];
     if (data.passed) return ['Passed', 'good'];
-    return violations.length ? ['Failed', 'bad'] : ['Not passed', 'unknown'];
+    return violations.length ? ['Failed', 'bad'] : ['Inconclusive', 'unknown'];
   };
 
   const header = () => {
@@ -35,7 +35,7 @@ bruit.summary = (() => {
     if (seed !== undefined) parts.push(`seed ${seed}`);
     byId('subtitle').textContent = parts.join(' · ');
     byId('footer').textContent = data.results ?
-        `${data.folder}: results.edn, history.edn, trace.jsonl.gz and the logs of the nodes are there.` :
+        `results.edn, history.edn, trace.jsonl.gz and the node logs are in ${data.folder}.` :
         `Generated from ${data.folder} only.`;
 
     const missed = limits().some((limit) => limit.missed);
@@ -73,10 +73,10 @@ bruit.summary = (() => {
       const counted = data.left_out > 0 ? at('net', 'all', 'msg-count') : undefined;
       const rest = data.left_out > 0 ? '' : '; counts and rates cover all of them';
       const all = format.count(counted ?? data.message_count);
-      list.push(`The diagram holds the first ${format.count(data.messages.count)} of ${all} messages, until ${until}${rest}.`);
+      list.push(`The diagram shows the first ${format.count(data.messages.count)} of ${all} messages, until ${until}${rest}.`);
     }
     if (data.operation_count > data.operations.count) {
-      list.push(`The charts hold the first ${format.count(data.operations.count)} of ${format.count(data.operation_count)} operations.`);
+      list.push(`The charts show the first ${format.count(data.operations.count)} of ${format.count(data.operation_count)} operations.`);
     }
     byId('notices').append(...list.map((text) => element('p', { class: 'notice plain' }, text)));
   };
@@ -157,7 +157,7 @@ bruit.summary = (() => {
       const latencies = points.map(([, point]) => (took.length ? format.duration(bruit.quantile(took, point)) : '–'));
       return [kind, ...outcomes.slice(0, 3).map(format.count), ...latencies];
     });
-    return box('Operations and their latency (ok ones)', table([['', ''], ['ok', 'number'], ['fail', 'number'], ['info', 'number'], ...points.map(([name]) => [name, 'number'])], rows));
+    return box('Operations, and the latency of successful ones', table([['', ''], ['ok', 'number'], ['fail', 'number'], ['info', 'number'], ...points.map(([name]) => [name, 'number'])], rows));
   };
 
   const spreadTable = () => {
@@ -166,7 +166,7 @@ bruit.summary = (() => {
     const propagation = bruit.spread.propagation();
     const row = (name, sorted) => [name, format.count(sorted.length), ...points.map(([, point]) => (sorted.length ? format.duration(bruit.quantile(sorted, point)) : '–'))];
     const rows = [row('stable latency (seen by reads)', stable)];
-    if (propagation.length) rows.push(row(data.arrivals_are_inferred ? 'on every node (inferred)' : 'on every node', propagation));
+    if (propagation.length) rows.push(row(data.arrivals_are_inferred ? 'propagation latency (inferred)' : 'propagation latency', propagation));
     return box(
         'Propagation latency',
         table([['', ''], ['values', 'number'], ...points.map(([name]) => [name, 'number'])], rows));
@@ -184,7 +184,7 @@ bruit.summary = (() => {
       // The results have counted also what came after the end of the trace.
       all = ['servers', 'clients'].map((ends, i) => at('net', ends, 'msg-count') ?? traced[i]);
       const later = all.map((count, i) => format.count(count - traced[i]));
-      rows.push(['later than the trace', ...later]);
+      rows.push(['after the end of the trace', ...later]);
     }
     rows.push([element('b', {}, 'all'), ...all.map(format.count)]);
     return box('Messages sent, by type', table([['', 'text'], ['between nodes', 'number'], ['with clients', 'number']], rows));
@@ -195,7 +195,7 @@ bruit.summary = (() => {
     const stats = at('stats', 'by-f');
     if (Object.keys(stats ?? {}).length === 0) return null;
     const rows = Object.entries(stats).map(([f, by]) => [f, format.count(by.count), format.count(by['ok-count']), `${format.trimmed(100 * by['ok-count'] / Math.max(1, by.count), 2)} %`]);
-    return box('Operations as the checker counts them', table([['', ''], ['count', 'number'], ['ok', 'number'], ['share', 'number']], rows));
+    return box('Success rate of operations', table([['', ''], ['count', 'number'], ['ok', 'number'], ['share', 'number']], rows));
   };
 
   const slowTable = () => {
@@ -217,7 +217,7 @@ bruit.summary = (() => {
     const rows = data.faults.slice(0, 200).map((fault) => [format.moment(fault.from), fault.to === undefined ? 'end' : format.moment(fault.to), fault.text]);
     const more = data.fault_count - rows.length;
     return box(`Faults${more > 0 ? ` (the first 200 of ${format.count(data.fault_count)})` : ''}`,
-      scroller(table([['from', 'number'], ['until', 'number'], ['what', 'text']], rows)), true);
+      scroller(table([['from', 'number'], ['until', 'number'], ['fault', 'text']], rows)), true);
   };
 
   const violationsTable = () => {

@@ -51,4 +51,4 @@ bruit.faultStretches = (() => {
   }
   return [...found.values()].flat();
 })();
-bruit.faultGroupNames = { partition: 'partition, cut or stalled links', node: 'node killed or paused, its clock or its disk', network: 'loss, duplication, reordering, latency' };
+bruit.faultGroupNames = { partition: 'partition, cut or stalled links', node: 'node killed or paused, clock or disk fault', network: 'loss, duplication, reordering, latency' };

@@ -199,9 +199,9 @@ std::optional<Unjudgeable> RegisterDependencies::failure() const {
   const std::string value = history.atoms().text(written_twice_->value);
   return Unjudgeable{
       fmt::format("Key {} had value {} written by more than one op: ({})", key, value, writers),
-      fmt::format(
-          "{} was read in key {}, and several transactions wrote it there, those at index {}",
-          value, key, indices)};
+      fmt::format("the writer of {} in key {} is ambiguous: the transactions at index {} all wrote "
+                  "that value",
+                  value, key, indices)};
 }
 
 // Whether one value of a key is known to come before another.
