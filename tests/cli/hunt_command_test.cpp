@@ -19,7 +19,7 @@ TEST(HuntCommand, SaysWhatWasTriedAndLeavesNothing) {
   const Finished hunted = run_bruit({"hunt", "--strategy", "rounds", "--for", "300ms", "--seed",
                                      "1", "--jobs", "2", "--store", store.string()});
   EXPECT_EQ(hunted.code, 0) << hunted.out << hunted.err;
-  EXPECT_THAT(hunted.out, ContainsRegex("messages +sent +loss +double +hold +cut +freeze\n"));
+  EXPECT_THAT(hunted.out, ContainsRegex("messages +sent +loss +duplicate +hold +cut +pause\n"));
   EXPECT_THAT(hunted.out, ContainsRegex("\ngather +[0-9]+ +[0-9]+"));
   EXPECT_THAT(hunted.out, Not(HasSubstr("kill  "))) << "which nobody asked for";
   EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
