@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts refused and lost values through three faults, for each system. Needs root. See docs/agent.md.
+"""Counts refused and lost values through three faults, for each system. Needs root. See docs/benchmarks.md.
 
 Nodes 0 and 2 publish, and all three subscribe. Node 2 is isolated; then node 1 is killed and restarted; then node 2 is
 isolated, killed with values that only it holds, and restarted with its data.

@@ -46,7 +46,8 @@ def hello_with_wrong_key(program: str, directory: Path) -> bytes:
     """Returns the first bytes that a member of another cluster sends."""
     with contextlib.ExitStack() as stack, socket.create_server(("127.0.0.1", 0)) as server:
         start(stack, program, new_key(directory / "other.key"), f"127.0.0.1:{server.getsockname()[1]}")
-        return stack.enter_context(server.accept()[0]).recv(4096)
+        hello = stack.enter_context(server.accept()[0]).recv(4096)
+    return hello
 
 
 def hello_with_certificate(directory: Path) -> bytes:
