@@ -135,7 +135,8 @@ class Operations(AgentTest):
         agent = self.agent()
         client = agent.client()
         client.call("PUBLISH", "t", "kept")
-        resource.prlimit(agent.process.pid, resource.RLIMIT_FSIZE, (200_000, resource.RLIM_INFINITY))
+        # No write may fit, or a small one would make the agent ready again.
+        resource.prlimit(agent.process.pid, resource.RLIMIT_FSIZE, (1, resource.RLIM_INFINITY))
         self.assertIn("journal", wait_for(lambda: client.call("PUBLISH", "t", "x" * 60000)))
         self.assertEqual(client.call("XRANGE", "t", "-", "+")[0][1], ["value", "kept"])
         self.assertFalse(agent.status()["ready"])
