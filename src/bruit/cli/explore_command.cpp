@@ -226,16 +226,16 @@ struct ExploreCommand {
                                  "--median-latency", core::format_duration(budget.median)});
     }
     // Limits that the explorer has chosen.
-    if (what.starts_with(to_string(Invariant::bounds)) && options.expectations.messages) {
+    if (what.starts_with(violation_name(Invariant::bounds)) && options.expectations.messages) {
       words.insert(words.end(),
                    {"--expect-messages", std::to_string(*options.expectations.messages)});
     }
-    if (what.starts_with(to_string(Invariant::component_progress)) &&
+    if (what.starts_with(violation_name(Invariant::component_progress)) &&
         !expectations.component_progress) {
       words.insert(words.end(), {"--expect-component-progress",
                                  core::format_duration(*options.expectations.component_progress)});
     }
-    if (what.starts_with(to_string(Invariant::silence))) {
+    if (what.starts_with(violation_name(Invariant::silence))) {
       words.insert(words.end(),
                    {"--expect-check-ups", std::to_string(options.expectations.check_ups)});
     }
