@@ -68,7 +68,7 @@ function drawClock(context, places, look, colour) {
   context.font = `600 ${Math.round(places.ring * 0.24)}px system-ui, sans-serif`;
   write(`${Math.round(waited / 1000).toLocaleString("en")} ms`, 0.05);
   context.font = `${Math.max(10, Math.round(places.ring * 0.1))}px system-ui, sans-serif`;
-  const words = isDone ? (isLate ? "on all nodes, too late" : "on all nodes, in time") : `on ${holders(value, time)} of ${film.nodes.length} nodes`;
+  const words = isDone ? (isLate ? "everywhere, too late" : "everywhere, in time") : `on ${holders(value, time)} of ${film.nodes.length} nodes`;
   write(words, 0.22);
 }
 
