@@ -463,8 +463,8 @@ TEST(Answers, GivenTwiceAreTold) {
          {}});
   });
   EXPECT_EQ(told.kind, Lapse::stray);
-  EXPECT_THAT(told.what, testing::StartsWith("request 1 of c1"));
-  EXPECT_THAT(told.what, HasSubstr("a second reply to request "));
+  EXPECT_THAT(told.what, testing::StartsWith("a second reply to request 1 of c1"));
+  EXPECT_THAT(told.what, HasSubstr(" expects in_reply_to 2 "));
 }
 
 TEST(Answers, ThatComeTooLateAreToldAsSuch) {
