@@ -53,6 +53,7 @@ class ZlibBuffer final : public std::streambuf {
     }
     if (gzrewind(file_) != 0) throw InputError("cannot be read: " + reason(errno));
     size_ = 0;
+    is_cut_short_ = false;
   }
 
  protected:
@@ -115,8 +116,10 @@ class ZlibBuffer final : public std::streambuf {
     const int count = gzread(file_, to, static_cast<unsigned>(std::min(size, most)));
     int error = Z_OK;
     const char* const message = gzerror(file_, &error);
-    // A file that ends too early is told of only after what there is has been read.
-    if (count < 0 || (count == 0 && error == Z_BUF_ERROR)) {
+    // Truncation is reported after the remaining data. zlib 1.3.2 has cleared its error by then.
+    if (error == Z_BUF_ERROR) is_cut_short_ = true;
+    if (count == 0 && is_cut_short_) error = Z_BUF_ERROR;
+    if (count < 0 || (count == 0 && is_cut_short_)) {
       if (error == Z_ERRNO) throw InputError("cannot be read: " + reason(errno));
       if (error == Z_BUF_ERROR) throw InputCutShort("the gzip data are truncated");
       throw InputError(std::string("the gzip data are damaged: ") + message);
@@ -131,6 +134,7 @@ class ZlibBuffer final : public std::streambuf {
   std::uint64_t size_max_;
   std::uint64_t size_ = 0;  // bytes read so far, after decompression
   bool is_started_ = false;
+  bool is_cut_short_ = false;
   TextDecoder decoder_;
   std::string decoded_;
   std::size_t taken_ = 0;  // bytes of decoded_ that have been handed out
