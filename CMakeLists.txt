@@ -15,7 +15,7 @@ set(BRUIT_SANITIZE "" CACHE STRING "Sanitizers to build with, for example addres
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(BruitCompiler)
-include(BruitDependencies)
+include(BruitDependencies NO_POLICY_SCOPE)
 include(BruitEmbed)
 include(BruitInstall)
 
