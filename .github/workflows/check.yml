@@ -72,6 +72,7 @@ jobs:
         with:
           environment-file: environment.yml
       - run: ./run 3a
+      - run: ./run mesh
       - run: build/release/bin/bruit challenge series
       - run: build/release/bin/bruit sim --seeds 1..100 --faults chaos
       - run: scripts/portability/hunt-finds-bug.sh build/release/bin/bruit

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# macos.sh SOURCE WORK LIBRARIES: cross-compiles and links `bruit` for arm64 macOS with zig, without optimisation.
+# macos.sh SOURCE WORK LIBRARIES: cross-compiles and links the programs for arm64 macOS with zig, without optimisation.
 # LIBRARIES is a Linux conda environment. Its headers are portable, and its shared libraries supply symbol names.
 set -euo pipefail
 
@@ -7,7 +7,7 @@ readonly source=$1 work=$2 libraries=$3 prefix=$2/prefix
 here=$(cd "$(dirname "$0")" && pwd)
 export ZIG_GLOBAL_CACHE_DIR=$work/zig-cache ZIG_LOCAL_CACHE_DIR=$work/zig-cache
 
-# macOS ships zlib and SQLite. To link against them, the linker needs only a text stub, as in Apple's SDK.
+# write_stub LIBRARY INSTALL_NAME: to link against a shared library, the linker needs only a text stub, as in Apple's SDK.
 write_stub() {
   local symbols
   symbols=$(nm --dynamic --defined-only "$libraries/lib/lib$1.so" |
@@ -16,7 +16,7 @@ write_stub() {
 --- !tapi-tbd
 tbd-version: 4
 targets: [ arm64-macos ]
-install-name: '/usr/lib/$2'
+install-name: '$2'
 exports:
   - targets: [ arm64-macos ]
     symbols: [ $symbols ]
@@ -24,15 +24,18 @@ exports:
 END
 }
 
+mkdir -p "$prefix"/{bin,include,lib}
+ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,sqlite3.h,zlib.h,zconf.h} "$prefix/include"
+write_stub z /usr/lib/libz.1.dylib
+write_stub sqlite3 /usr/lib/libsqlite3.dylib
+write_stub ssl @rpath/libssl.3.dylib
+write_stub crypto @rpath/libcrypto.3.dylib
+
 if [[ ! -e $prefix/lib/libboost_json.a ]]; then
-  mkdir -p "$prefix"/{bin,include,lib}
   for tool in 'c++ -target aarch64-macos' ar ranlib; do
     printf '#!/bin/sh\nexec "%s" %s "$@"\n' "$(command -v zig)" "$tool" > "$prefix/bin/${tool%% *}"
   done
   chmod +x "$prefix"/bin/*
-  ln -sf "$libraries"/include/{boost,fmt,CLI,sqlite3.h,zlib.h,zconf.h} "$prefix/include"
-  write_stub z libz.1.dylib
-  write_stub sqlite3 libsqlite3.dylib
   echo '#include <boost/json/src.hpp>' > "$work/boost_json.cpp"
   "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
     -c "$work/boost_json.cpp" -o "$work/boost_json.o"
@@ -42,8 +45,10 @@ fi
 cmake -S "$source" -B "$work/build" -G Ninja --toolchain "$here/macos.cmake" \
   -DCMAKE_BUILD_TYPE=Debug '-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g0 -fno-sanitize=undefined' -DBRUIT_WERROR=ON \
   -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF "-DMACOS_PREFIX=$prefix"
-cmake --build "$work/build" --target bruit -- -k 0
+cmake --build "$work/build" --target bruit bruit-agent -- -k 0
 
 # A 64-bit Mach-O file for arm64 starts with these bytes.
-[[ $(od -An -tx1 -N8 "$work/build/bin/bruit") == ' cf fa ed fe 0c 00 00 01' ]]
-echo "linked $work/build/bin/bruit for arm64 macOS"
+for program in "$work"/build/bin/{bruit,bruit-agent}; do
+  [[ $(od -An -tx1 -N8 "$program") == ' cf fa ed fe 0c 00 00 01' ]] || exit 1
+  echo "linked $program for arm64 macOS"
+done
