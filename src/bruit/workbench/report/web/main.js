@@ -39,7 +39,7 @@
     if (notable.length > 0) {
       byId('slowest').append('Slowest values: ', ...notable.map((value) => element('button', {
         type: 'button', 'data-value': value.text, onclick: () => bruit.chooseValue(view.value === value ? null : value),
-      }, `${value.text} ${value.outcome === 1 ? value.fate : format.duration(value.stableLatency)}`)));
+      }, `${value.text}: ${value.outcome === 1 ? value.fate : format.duration(value.stableLatency)}`)));
     }
   };
 
