@@ -225,7 +225,9 @@ TEST(ChurnSchedule, IsWrittenAsVersion2AndReadBack) {
 
 TEST(ChurnExplorer, FindsNothingInOneChangeOfTheMembership) {
   for (const DeviationKind kind : membership_kinds) {
-    ExploreOptions options{.simulation = six_nodes(0, true), .kinds = {{set_of(kind), 1}}};
+    ExploreOptions options;
+    options.simulation = six_nodes(0, true);
+    options.kinds = {{set_of(kind), 1}};
     options.simulation.test.nodes = numbered_nodes(3);
     options.placements = {Placement::three};
     const Exploration found = explore(options);
