@@ -53,13 +53,9 @@ inline constexpr int period_shrink_max = 3;
 inline constexpr Duration period_direct = seconds(2);
 // A gather aims to arrive this long before the flush. It covers the accuracy of timers.
 inline constexpr Duration early_arrival = milliseconds(2);
-// Until an RTT is confirmed, the root allows for this much jitter on each hop, and a follower's
-// margin is this fraction of the RTT. Delays are worst while processes start, so smaller allowances
-// make the first values late; larger ones add rounds and gathers to the first two seconds.
+// Until an RTT is confirmed, the root allows for this much jitter on each hop. Delays are worst
+// while processes start, so less makes the first values late; more adds rounds at the start.
 inline constexpr int assumed_jitter_percent = 30;
-inline constexpr int assumed_margin_share = 16;
-// The margin that the root adds for all followers is at most this fraction of the period.
-inline constexpr int root_margin_share = 8;
 // A margin up to this length is not worth a second gather in the same round.
 inline constexpr Duration margin_slight = milliseconds(8);
 // A follower acknowledges a scatter within two periods or this time, whichever is longer. A longer

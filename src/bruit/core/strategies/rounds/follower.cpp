@@ -9,8 +9,7 @@ std::optional<Follower::Departure> Follower::departure_after(Time time) const {
   const Schedule& schedule = state.schedule;
   if (schedule.period <= Duration::zero()) return std::nullopt;
   const RoundTrip& trip = peers_.at(peers_.hub()).round_trip;
-  const Duration jitter =
-      trip.confirmed() ? 4 * trip.spread() : trip.smoothed() / timing::assumed_margin_share;
+  const Duration jitter = trip.confirmed() ? 4 * trip.spread() : trip.smoothed() / 64;
   const Duration margin = std::min(jitter, schedule.period / 2);
   const Time latest =
       state.scattered_at + schedule.collect_in - trip.smoothed() - timing::early_arrival;

@@ -91,11 +91,7 @@ void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
   // Followers plan gathers before they hear of the next scatter, so these rounds must take place.
   const auto in_flight = 2 * state.hop.late / std::max(state.period, timing::period_min);
   state.rounds_left = static_cast<std::uint32_t>(2 + std::min<std::int64_t>(in_flight, 1000));
-  // The root sees the jitter of all links, so it adds to the margin that each follower estimates.
-  const Duration margin =
-      std::min({(state.hop.late - state.hop.mean) / 2, state.period / timing::root_margin_share,
-                state.collect_at - now});
-  scatter({state.collect_at - margin - now, state.period, state.rounds_left, margin}, now, outbox);
+  scatter({state.collect_at - now, state.period, state.rounds_left}, now, outbox);
 }
 
 void Hub::skip_round() {

@@ -32,7 +32,7 @@ struct Schedule {
   Duration collect_in{};     // until the next round
   Duration period{};         // between the rounds after it
   std::uint32_t rounds = 0;  // how many take place without new entries; 0 if there is no schedule
-  Duration turnaround{};     // from a round until the scatter that answers it
+  Duration turnaround{};     // from a round until the scatter that answers it; 0 at a root
 };
 
 using Entries = Shared<std::vector<AgedEntry>>;  // null if there are none
