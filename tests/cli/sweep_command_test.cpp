@@ -135,7 +135,7 @@ TEST_F(SweepCommandTest, PartsThatDoNotMakeTheWholeAreRefused) {
     EXPECT_EQ(finished.out, "");
     return finished.err;
   };
-  EXPECT_THAT(told("parts/sweep-[02]*"), HasSubstr("shard 1/3 is missing; 2 of 3 are here"));
+  EXPECT_THAT(told("parts/sweep-[02]*"), HasSubstr("shard 1/3 is missing; only 2 of 3 parts were given"));
   EXPECT_THAT(told("parts/* parts/sweep-2*"), HasSubstr("are both shard 2/3"));
   EXPECT_THAT(told("parts/sweep-[02]* other/*"), HasSubstr("parts of different sweeps"));
   EXPECT_THAT(told("nothing.json"),

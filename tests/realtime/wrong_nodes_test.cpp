@@ -28,7 +28,8 @@ struct Case {
 
 const Case cases[] = {
     {"wrong-echo", "echo", "1", "", "and the client received \"something else\"."},
-    {"renamed-echo", "echo", "1", "", "echo_ok needs a field \"echo\"; it has \"message\""},
+    {"renamed-echo", "echo", "1", "",
+     "echo_ok needs a field \"echo\"; it has the unexpected field \"message\""},
     {"same-ids", "unique-ids", "3", "", "The nodes generate the same sequence"},
     {"clock-ids", "unique-ids", "3", "", "If IDs are timestamps"},
     {"lost-add", "g-counter", "1", "", "final reads are wrong: the sum of all additions is"},

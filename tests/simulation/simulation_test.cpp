@@ -527,11 +527,11 @@ TEST(Simulation, RefusesWhatMakesNoSenseInWordsForPeople) {
     change(simulation);
     return why(simulation);
   };
-  EXPECT_THAT(why_of([](auto& odd) { odd.fault_interval = 0s; }), HasSubstr("a millisecond"));
+  EXPECT_THAT(why_of([](auto& odd) { odd.fault_interval = 0s; }), HasSubstr("1 ms to"));
   EXPECT_THAT(why_of([](auto& odd) { odd.latency = -1ms; }), HasSubstr("latency"));
   EXPECT_THAT(why_of([](auto& odd) { odd.faults.loss = 5; }), HasSubstr("faults.loss is a prob"));
   EXPECT_THAT(why_of([](auto& odd) { odd.rate = INFINITY; }), HasSubstr("a billion operations"));
-  EXPECT_THAT(why_of([](auto& odd) { odd.time_limit = Duration::max(); }), HasSubstr("a year"));
+  EXPECT_THAT(why_of([](auto& odd) { odd.time_limit = Duration::max(); }), HasSubstr("1 year"));
   EXPECT_THAT(why_of([](auto& odd) { odd.keys = 0; }), HasSubstr("0 keys; expected 1 to 50"));
   EXPECT_THAT(why_of([](auto& odd) { odd.only_operations = {3, 1}; }), HasSubstr("only_operat"));
   EXPECT_THAT(why_of([](auto& odd) { odd.only_operations = {0}; }), HasSubstr("of at least 1"));

@@ -67,8 +67,8 @@ TEST(SweepReport, HasARowForEachPoint) {
       sweep_table(three_intervals(), false),
       AllOf(
           StartsWith("6 of 6 runs (3 points, seeds 7..8): 6 passed"),
-          HasSubstr("batched-tree  100ms           2     2       0     0     10.00    0.00  501"),
-          HasSubstr("batched-tree  300ms           2     2       0     0     3.33     0.00  1301"),
+          HasSubstr("batched-tree  100ms           2     2       0     0            10.00    0.00  501"),
+          HasSubstr("batched-tree  300ms           2     2       0     0            3.33     0.00  1301"),
           Not(HasSubstr("unknown"))));
 }
 

@@ -206,13 +206,14 @@ TEST(HistoryReader, RefusesCompletionsAndInvocationsThatDoNotPair) {
     return error_of(std::string(invoked_read) + std::string(line));
   };
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 2 :f :read :value []}"),
-            "history.edn:2: column 1: process 2 completes a :read that it did not invoke");
+            "history.edn:2: column 1: process 2 completes a :read that it did not invoke. "
+            "Add the missing :invoke entry before it, or correct its :process");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :ok :process 3 :f :broadcast :value 1}"),
             "history.edn:2: column 1: process 3 completes a :broadcast, but its invocation at "
             "index 0 is a :read");
   EXPECT_EQ(second_line("{:index 1 :time 6 :type :invoke :process 3 :f :read :value nil}"),
             "history.edn:2: column 1: process 3 invokes an operation, but the one at index 0 has "
-            "not completed");
+            "not completed. Add the missing completion, or use another :process");
 }
 
 TEST(HistoryReader, SaysThatAFileCannotBeOpened) {

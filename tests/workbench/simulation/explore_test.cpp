@@ -236,7 +236,8 @@ TEST(Explorer, WritesAPatternThatASimulationReplays) {
         {.nodes = test.nodes, .clients = test.concurrency, .time_limit = test.time_limit}));
     const SimulationResult result = simulate(again);
     ASSERT_TRUE(failure_in(result).has_value());
-    EXPECT_THAT(found.what, testing::StartsWith(std::string(to_string(*failure_in(result)))));
+    const std::string kind(to_string(*failure_in(result)));
+    EXPECT_THAT(found.what, testing::StartsWith(std::string(violation_name(kind))));
   }
 }
 
@@ -263,7 +264,7 @@ TEST(Explorer, FindsThatRestartsLoseValuesOfAStrategyWithoutMemory) {
   const Exploration exploration = explore(options);
   ASSERT_TRUE(exploration.smallest.has_value());
   EXPECT_THAT(exploration.smallest->words.front(), HasSubstr("is killed just after"));
-  EXPECT_THAT(exploration.smallest->what, HasSubstr("missing at"));
+  EXPECT_THAT(exploration.smallest->what, HasSubstr("missing on"));
 }
 
 TEST(Explorer, CountsWhatDiedWithItsOnlyHolder) {

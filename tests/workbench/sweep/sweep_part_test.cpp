@@ -86,7 +86,7 @@ TEST(SweepPart, MergesToAllRunsInOrderWhateverTheOrderOfTheFiles) {
 }
 
 TEST(SweepPart, AMissingPartIsNamed) {
-  EXPECT_EQ(merge_refusal({part(0, 3), part(2, 3)}), "shard 1/3 is missing; 2 of 3 are here");
+  EXPECT_EQ(merge_refusal({part(0, 3), part(2, 3)}), "shard 1/3 is missing; only 2 of 3 parts were given");
 }
 
 TEST(SweepPart, APartGivenTwiceIsNamedWithBothFiles) {
@@ -137,9 +137,9 @@ TEST(SweepPart, AFileThatIsNoPartIsRefusedWithItsNameAndTheReason) {
   EXPECT_THAT(told(replaced(good, "\"bruit_sweep_part\":3", "\"bruit_sweep_part\":2")),
               HasSubstr("another version"));
   EXPECT_THAT(told(replaced(good, "\"points\":2", "\"points\":-2")), HasSubstr("\"points\""));
-  EXPECT_THAT(told(replaced(good, "\"shard\":[0,2]", "\"shard\":[2,2]")), HasSubstr("no range"));
+  EXPECT_THAT(told(replaced(good, "\"shard\":[0,2]", "\"shard\":[2,2]")), HasSubstr("not a valid range"));
   EXPECT_THAT(told(replaced(good, "\"seeds\":[10,12]", "\"seeds\":[12,10]")),
-              HasSubstr("no range"));
+              HasSubstr("not a valid range"));
   EXPECT_THAT(told(replaced(good, "\"seed\":10", "\"seed\":11")),
               HasSubstr("run 0 does not belong to this shard"));
   EXPECT_THAT(told(replaced(good, "\"run\":2", "\"run\":3")),
@@ -147,7 +147,7 @@ TEST(SweepPart, AFileThatIsNoPartIsRefusedWithItsNameAndTheReason) {
   EXPECT_THAT(told(replaced(good, "\"passed\"", "\"perfect\"")), HasSubstr("not an outcome"));
   EXPECT_THAT(told(replaced(good, "\"lost\":1", "\"lost\":1.5")), HasSubstr("\"lost\""));
   EXPECT_THAT(told(replaced(good, "\"lost\":1,", "")), HasSubstr("\"lost\" is missing"));
-  EXPECT_THAT(told(replaced(good, "[1,2,3,4]", "[1,2,3]")), HasSubstr("has not 4 times"));
+  EXPECT_THAT(told(replaced(good, "[1,2,3,4]", "[1,2,3]")), HasSubstr("does not have 4 entries"));
   // Nothing else would tell.
   EXPECT_THAT(told(replaced(good, "[1,2,3,4]", "[1,2,3,5]")), HasSubstr("its checksum is wrong"));
 }
