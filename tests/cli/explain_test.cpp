@@ -59,7 +59,7 @@ TEST_F(Explain, TellsOfOneValueOfAFolder) {
 // Maelstrom's verdict stays, and the words tell what no strategy could have saved.
 TEST(ExplainDeaths, ToldApartFromOtherLosses) {
   BruitCommand run("test", {"--node-count", "3", "--time-limit", "10", "--rate", "50", "--latency",
-                            "100", "--faults", "kill", "--strategy", "rounds", "--seed", "15"});
+                            "100", "--faults", "kill", "--strategy", "rounds", "--seed", "5"});
   const Finished tested = run.finish();
   EXPECT_EQ(tested.code, 1);
   const std::string all = "All of them disappeared in a crash of the only node that held them.";
