@@ -66,7 +66,9 @@ const Case cases[] = {
     // What Maelstrom does not see: warnings, and failures with --strict.
     {"huge-commits", "kafka", "1", "", "that no client had committed; the first: ", 0},
     {"huge-commits", "kafka", "1", "--strict", "that no client had committed; the first: "},
-    {"forgotten-commits", "kafka", "1", "--strict", "n0 forgot "},
+    // With one key, every listing after the first commit shows the fault, whatever the timing.
+    {"forgotten-commits", "kafka", "1", "--strict --key-count 1 --max-writes-per-key 1000",
+     "n0 forgot "},
     {"rewound-poll", "kafka", "1", "--strict", "below the requested offset; the first: "},
     {"short-answer", "txn-rw-register", "1", "--strict",
      "with different operations than requested"},

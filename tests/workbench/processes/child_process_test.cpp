@@ -190,9 +190,9 @@ TEST(ChildProcess, KillEndsItsWholeGroup) {
 }
 
 TEST(ChildProcess, KillEndsOneThatHasLeftItsGroup) {
-  // Into one that a child of its own leads.
+  // Into one that a child of its own leads. That child ends when stdin is closed.
   ChildProcess child(Program("/usr/bin/perl", {"-e",
-                                               "$| = 1; my $child = fork; sleep 1000 unless $child;"
+                                               "$| = 1; my $child = fork or exit !<STDIN>;"
                                                "setpgrp($child, $child); setpgrp(0, $child);"
                                                "print \"1\\n\"; sleep 1000"}));
   const int out = child.release_stdout();
