@@ -12,6 +12,8 @@
 #include <span>
 #include <utility>
 
+#include "bruit/core/mix.h"
+
 namespace bruit::maelstrom {
 
 class Random {
@@ -58,10 +60,7 @@ class Random {
  private:
   static std::uint64_t rotate(std::uint64_t x, int k) { return (x << k) | (x >> (64 - k)); }
   static std::uint64_t splitmix(std::uint64_t& state) {
-    std::uint64_t z = (state += 0x9e3779b97f4a7c15ULL);
-    z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9ULL;
-    z = (z ^ (z >> 27)) * 0x94d049bb133111ebULL;
-    return z ^ (z >> 31);
+    return core::mix(state += 0x9e3779b97f4a7c15ULL);
   }
 
   // ln(x) for normal x > 0, to about 1e-15. Not std::log: mathematical libraries differ in the last

@@ -86,6 +86,19 @@ TEST(RosterNode, RetriesASeedThatStartsLateAndExchangesHistory) {
   EXPECT_THAT(cluster.delivered("b"), UnorderedElementsAre("early", "late"));
 }
 
+TEST(RosterNode, RetriesASeedThatHasLedToItself) {
+  OpenCluster cluster;
+  cluster.start("a", 1, {"name"});
+  cluster.call("a", [&](Node& node, Outbox& outbox) {
+    node.reached("name", NodeId::from_bits(1), cluster.now(), outbox);
+  });
+  EXPECT_TRUE(cluster.node("a").has_joined());
+  cluster.run(1min);
+  cluster.start("name", 2);
+  cluster.run(3s);
+  EXPECT_THAT(cluster.members("a"), ElementsAre(1, 2));
+}
+
 TEST(RosterNode, HalvesThatRemovedEachOtherReuniteWithoutSeeds) {
   OpenCluster cluster;
   start_three(cluster);

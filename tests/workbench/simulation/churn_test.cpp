@@ -172,24 +172,33 @@ TEST_P(Churn, ANewMemberAtTheAddressOfASeedIsFoundAtOnce) {
   expect_no_loss(simulate(with_schedule(options, "2s kill n0\n4s join n0\n3s client 1 broadcast")));
 }
 
-TEST(ChurnInvariants, AValueThatLeavesWithItsOnlyHolderIsLost) {
-  for (const bool has_heir : {true, false}) {
-    const TestOptions test = six_nodes(0, false).test;
-    Invariants invariants(test, {}, {});
-    ElementTable elements;
-    const ElementId value = elements.intern("7");
-    for (const OpType type : {OpType::invoke, OpType::ok}) {
-      Op op{};
-      op.type = type;
-      op.value = value;
-      invariants.on_operation(op, Time{});
-    }
-    invariants.on_visible(2, value, Time{});
-    invariants.on_fault(Left{2, has_heir}, Time{1s});
-    const InvariantReport report = invariants.finish({}, elements, Time{2s});
-    EXPECT_EQ(report.counts[static_cast<std::size_t>(Invariant::no_loss)], has_heir ? 1U : 0U);
-    EXPECT_EQ(report.died, has_heir ? 0U : 1U);
+// Nodes 1 and 2 hold an acknowledged value, which the faults destroy.
+bool is_loss_excused(const std::vector<Fault>& faults) {
+  Invariants invariants(six_nodes(0, false).test, {}, {});
+  ElementTable elements;
+  const ElementId value = elements.intern("7");
+  for (const OpType type : {OpType::invoke, OpType::ok}) {
+    Op op{};
+    op.type = type;
+    op.value = value;
+    invariants.on_operation(op, Time{});
   }
+  for (const std::uint32_t node : {1U, 2U}) invariants.on_visible(node, value, Time{});
+  for (const Fault& fault : faults) invariants.on_fault(fault, Time{1s});
+  const InvariantReport report = invariants.finish({}, elements, Time{2s});
+  EXPECT_EQ(report.counts[static_cast<std::size_t>(Invariant::no_loss)] + report.died, 1U);
+  return report.died == 1;
+}
+
+TEST(ChurnInvariants, AValueThatLeavesWithItsOnlyHolderIsLostUnlessNoMemberStays) {
+  EXPECT_FALSE(is_loss_excused({Leave{1}, Left{1}, Leave{2}, Left{2}}));
+  EXPECT_TRUE(is_loss_excused({Leave{1}, Left{1}, Leave{2}, Left{2, false}}));
+}
+
+TEST(ChurnInvariants, OnlyACrashDuringTheHandoverExcusesALeavingMember) {
+  EXPECT_FALSE(is_loss_excused({Kill{1}, Leave{2}, Left{2}}));
+  EXPECT_TRUE(is_loss_excused({Leave{2}, Kill{1}, Left{2}}));
+  EXPECT_TRUE(is_loss_excused({Leave{2}, Kill{1}, Leave{2}, Left{2}}));
 }
 
 TEST(ChurnInvariants, RostersMustListTheRunningMembersInOneOrder) {

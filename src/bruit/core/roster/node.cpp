@@ -19,14 +19,11 @@ constexpr Duration repeat_interval = milliseconds(500);
 // a seed that starts late, or the heal of a long partition.
 constexpr Duration dial_interval_first = milliseconds(100);
 constexpr Duration dial_interval_alone_max = seconds(2);
-constexpr Duration dial_interval_max = seconds(10);
 // A leaving node polls at an eighth of the time that it has waited, within these limits.
 constexpr Duration leave_poll_min = milliseconds(50);
 constexpr Duration leave_poll_max = seconds(10);
 // Ages omit the time in transit, so a record of the previous run can seem this much too young.
 constexpr Duration transit_slack = seconds(5);
-constexpr int renewals_per_removal = 4;
-constexpr int sweeps_per_removal = 16;
 
 // Returns the header of a message of `rounds`, or null.
 template <typename AnyMessage>
@@ -255,7 +252,7 @@ bool Node::remove(NodeId member, Time now, Outbox& outbox) {
   return true;
 }
 
-// Draws the consequences of changed records, if there are any.
+// Applies the changed records, if there are any.
 void Node::apply_roster(Time now, Outbox& outbox) {
   if (applied_revision_ == roster_.revision()) return;
   for (Record& record : roster_.records(now)) {
@@ -306,7 +303,7 @@ void Node::dial(Time now) {
 
 void Node::reached(std::string_view address, NodeId peer, Time now, Outbox& outbox) {
   if (peer == own_.member) {
-    seeds_.erase(std::string(address));
+    if (seeds_.contains(address)) own_seeds_.emplace(address);
   } else if (has_left_) {
     return;
   } else if (roster_.is_present(peer)) {

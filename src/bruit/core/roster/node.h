@@ -36,6 +36,11 @@
 
 namespace bruit::core::roster {
 
+// These determine the traffic of an idle cluster.
+inline constexpr int renewals_per_removal = 4;
+inline constexpr int sweeps_per_removal = 16;
+inline constexpr Duration dial_interval_max = std::chrono::seconds(10);
+
 struct Options {
   NodeId self;
   std::string name{};        // up to text_size_max bytes
@@ -74,7 +79,7 @@ class Node final : public Strategy {
   // From then on the node only replies to requests for its roster.
   bool has_left() const { return has_left_; }
   // Whether the node has known another member, or has no seed other than itself.
-  bool has_joined() const { return has_joined_ || seeds_.empty(); }
+  bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
 
   const Roster& roster() const { return roster_; }
   std::vector<Record> records(Time now) const { return roster_.records(now); }
@@ -124,7 +129,10 @@ class Node final : public Strategy {
   std::uint64_t applied_revision_ = 0;
   std::map<NodeId, Time> requested_;  // recent requests, by peer
 
-  std::set<std::string, std::less<>> seeds_;  // without those that lead to this node
+  std::set<std::string, std::less<>> seeds_;
+  // The seeds that have led to this node. They are still dialled, since a name can have several
+  // addresses, or get another.
+  std::set<std::string, std::less<>> own_seeds_;
   std::vector<std::string> dials_;
   Duration dial_interval_;
   std::uint64_t rotation_ = 0;

@@ -250,6 +250,7 @@ void Invariants::on_node_fault(const Fault& fault, Time now) {
   if (const auto* restart = std::get_if<Restart>(&fault)) {
     if (!nodes_[restart->node].has_left) revive(restart->node);
   }
+  if (const auto* leave = std::get_if<Leave>(&fault)) begin_leave(leave->node);
   if (const auto* left = std::get_if<Left>(&fault)) {
     forget(left->node, !left->has_heir);
     wipe(left->node, !left->has_heir);
@@ -270,6 +271,16 @@ void Invariants::revive(std::uint32_t node) {
   state.listed.clear();
   state.listed_count = 0;
   state.last_read = {};
+}
+
+// The node must hand over what it has stored, so earlier crashes no longer excuse the loss of that.
+void Invariants::begin_leave(std::uint32_t node) {
+  if (!nodes_[node].live || std::exchange(nodes_[node].is_leaving, true)) return;
+  for (Element& element : elements_) {
+    if (is_set(has_journals_ ? element.on_disk_of : element.shown_at, node)) {
+      element.lost_a_copy = element.gone = false;
+    }
+  }
 }
 
 void Invariants::on_stall_over(const StallLinks&, Time now) {

@@ -166,6 +166,7 @@ class Invariants final : public EventLog {
     // The last one of this life, if that listed all of these and nothing was wrong with it.
     ElementList last_read;
     bool wiped = false;  // in this life: nothing that it learns is written any more
+    bool is_leaving = false;
     bool has_left = false;
     Time joined_at = Time::min();
     std::vector<ElementId> accounted;  // when it last stopped: delivered, or reported in a gap
@@ -187,7 +188,8 @@ class Invariants final : public EventLog {
   bool take(std::uint32_t node, Element& element, Time now);
   void on_node_fault(const Fault& fault, Time now);
   void revive(std::uint32_t node);
-  // If the loss `is_excused`, the node's values may be gone for good without a violation.
+  void begin_leave(std::uint32_t node);
+  // If the loss `is_excused`, the node's values may disappear without a violation.
   void forget(std::uint32_t node, bool is_excused);
   void wipe(std::uint32_t node, bool is_excused);
   void lose_accounts(std::uint32_t node);

@@ -117,6 +117,11 @@ Place place_of(const Deviation& deviation) {
       deviation.what);
 }
 
+bool has_membership_kind(KindSet kinds) {
+  return std::ranges::any_of(membership_kinds,
+                             [kinds](DeviationKind kind) { return (kinds & set_of(kind)) != 0; });
+}
+
 std::vector<Release> releases(const RunEvents& events, const Arrival& arrival) {
   std::vector<Release> found;
   const auto add = [&](std::optional<Duration> tick, std::string_view until) {
@@ -233,9 +238,8 @@ Pattern Deviations::member_changes(const Moment& moment, bool is_first_at_instan
 
 std::vector<TimedFault> Deviations::initial_faults(KindSet kinds) const {
   std::vector<TimedFault> faults;
-  const auto is_wanted = [kinds](DeviationKind kind) { return (kinds & set_of(kind)) != 0; };
-  if (std::ranges::any_of(membership_kinds, is_wanted)) faults.push_back({{}, Join{0}});
-  if (is_wanted(DeviationKind::join)) faults.push_back({{}, Kill{count_ - 1}});
+  if (has_membership_kind(kinds)) faults.push_back({{}, Join{0}});
+  if ((kinds & set_of(DeviationKind::join)) != 0) faults.push_back({{}, Kill{count_ - 1}});
   return faults;
 }
 

@@ -145,6 +145,7 @@ using KindSet = std::uint16_t;
 constexpr KindSet set_of(DeviationKind kind) {
   return static_cast<KindSet>(1U << static_cast<unsigned>(kind));
 }
+bool has_membership_kind(KindSet kinds);
 
 // When a message that is held may be released: at these times, with what they stand for.
 struct Release {

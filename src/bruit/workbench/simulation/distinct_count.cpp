@@ -2,22 +2,17 @@
 
 #include <algorithm>
 
+#include "bruit/core/mix.h"
+
 namespace bruit::workbench {
 namespace {
-
-// Trace hashes are no uniform numbers (splitmix64's last steps make them so).
-std::uint64_t mixed(std::uint64_t hash) {
-  hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9ULL;
-  hash = (hash ^ (hash >> 27)) * 0x94d049bb133111ebULL;
-  return hash ^ (hash >> 31);
-}
 
 constexpr std::size_t slack = 4096;
 
 }  // namespace
 
 void DistinctCount::add(std::uint64_t hash) {
-  const std::uint64_t number = mixed(hash);
+  const std::uint64_t number = core::mix(hash);  // trace hashes are not uniform
   if (number > limit_) return;
   smallest_.push_back(number);
   if (smallest_.size() >= 2 * settled_ + slack) settle();

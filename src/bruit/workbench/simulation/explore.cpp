@@ -277,11 +277,6 @@ KindSet ExploreOptions::all_kinds() const {
   return all;
 }
 
-bool ExploreOptions::changes_membership() const {
-  return std::ranges::any_of(membership_kinds,
-                             [&](DeviationKind kind) { return (all_kinds() & set_of(kind)) != 0; });
-}
-
 std::vector<KindLimit> any_kind(unsigned deviations) {
   KindSet all = 0;
   for (const DeviationKind kind : fault_kinds) all |= set_of(kind);

@@ -76,7 +76,7 @@ struct ExploreOptions {
   std::size_t failing_kept = 0;  // of each placement, so many patterns that fail are remembered
 
   KindSet all_kinds() const;
-  bool changes_membership() const;
+  bool changes_membership() const { return has_membership_kind(all_kinds()); }
   // Whether PlacementSummary::needed_sweep is counted. An open cluster cannot do without the sweep.
   bool counts_sweeps() const { return simulation.has_sweep() && !changes_membership(); }
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/core/roster/node.h"
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/workbench/checkers/membership.h"
@@ -49,9 +50,12 @@ Duration late_hop(const TestOptions& test) {
 // more frequent sweeps, and the dials of two seeds and of one removed member. While a renewal is in
 // flight, each of these messages may cause a request for the roster and its reply.
 double roster_rate(const TestOptions& test) {
-  const double period = std::chrono::duration<double>(test.remove_after).count();
+  const auto rate_of = [](Duration interval) { return std::chrono::duration<double>(1) / interval; };
+  const double renewals = rate_of(test.remove_after / core::roster::renewals_per_removal);
+  const double sweeps = rate_of(test.remove_after / core::roster::sweeps_per_removal);
+  const double dials = std::max(renewals, rate_of(core::roster::dial_interval_max));
   const auto peers = static_cast<double>(test.nodes.size() - 1);
-  return 3 * ((4 * peers + 2 * 16) / period + 3 / std::min(10.0, period / 4));
+  return 3 * (peers * renewals + 2 * sweeps + 3 * dials);
 }
 
 }  // namespace
