@@ -115,6 +115,9 @@ class UdpNode {
       fail("no other member has confirmed the last lines; start one, and "s +
            (writer_ && lines_.empty() ? "restart with this journal" : "send them again"));
     }
+    if (strategy_->counters().expired_bytes > 0) {
+      fail("some lines reached the horizon before another member confirmed them; send them again");
+    }
     return has_failed_ || !std::cout ? 1 : 0;
   }
 

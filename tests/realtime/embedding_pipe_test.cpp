@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -47,6 +48,14 @@ TEST(EmbeddingPipe, FailsIfNoMemberConfirms) {
   EXPECT_THAT(sender.errors(), HasSubstr("no other member has confirmed"));
 }
 
+TEST(EmbeddingPipe, FailsIfALineExpiresUnconfirmed) {
+  Child sender("udp-broadcast", arguments(1, {"--horizon", "1"}));
+  sender.give("alone");
+  sender.close_input();
+  EXPECT_EQ(sender.wait(), 1);
+  EXPECT_THAT(sender.errors(), HasSubstr("reached the horizon"));
+}
+
 TEST(EmbeddingPipe, PrintsAGapForDroppedValues) {
   const std::vector<std::string> flags{"--retain-bytes", "100"};  // one value
   Child first("udp-broadcast", arguments(0, flags));
@@ -56,9 +65,14 @@ TEST(EmbeddingPipe, PrintsAGapForDroppedValues) {
     second.close_input();
     ASSERT_EQ(second.wait(), 0) << second.errors();
   }
-  Child again("udp-broadcast", arguments(1, flags));
-  EXPECT_EQ(again.line(), "gap: n1 #0 to #0");
-  EXPECT_EQ(again.line(), "n1 #1: b");
+  auto again = std::make_optional<Child>("udp-broadcast", arguments(1, flags));
+  std::string line = again->line();
+  if (line == "n1 #0: a") {  // from the hub's next scatter, which is sent only once
+    again.emplace("udp-broadcast", arguments(1, flags));
+    line = again->line();
+  }
+  EXPECT_EQ(line, "gap: n1 #0 to #0");
+  EXPECT_EQ(again->line(), "n1 #1: b");
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "bruit/core/make_strategy.h"
 
 #include "bruit/core/check.h"
+#include "bruit/core/mix.h"
 #include "bruit/core/strategies/batched_tree.h"
 #include "bruit/core/strategies/flood.h"
 #include "bruit/core/strategies/reliable_flood.h"
@@ -35,6 +36,14 @@ const Description& description_of(StrategyKind kind) {
     if (description.kind == kind) return description;
   }
   check_failed("a strategy kind without a description", __FILE__, __LINE__);
+}
+
+// Programs of release 0.1 need not set an incarnation. The start time is all that tells runs apart.
+StrategyOptions with_incarnation(StrategyOptions options, Time start) {
+  if (options.incarnation == unknown_incarnation && !options.journal) {
+    options.incarnation = mix(~static_cast<std::uint64_t>(start.time_since_epoch().count())) >> 11 | 1;
+  }
+  return options;
 }
 
 }  // namespace
@@ -80,7 +89,7 @@ std::unique_ptr<Strategy> make_strategy(const StrategyOptions& options, const Me
     case StrategyKind::batched_tree:
       return std::make_unique<BatchedTree>(options, members, start);
     case StrategyKind::rounds:
-      return std::make_unique<rounds::Rounds>(options, members, start);
+      return std::make_unique<rounds::Rounds>(with_incarnation(options, start), members, start);
   }
   check_failed("a known strategy kind", __FILE__, __LINE__);
 }

@@ -105,6 +105,9 @@ struct Counters {
   std::uint64_t refused = 0;     // publishes refused at a limit
   // Messages left unacknowledged for now because a queue is at its limit; the sender repeats them.
   std::uint64_t pushed_back = 0;
+  // Own values that reached the horizon before another member confirmed them, counted as in
+  // Retention::bytes_max.
+  std::uint64_t expired_bytes = 0;
 };
 
 // What a `rounds` node knows about itself and the cluster.
@@ -130,7 +133,8 @@ class Strategy {
   // Time has passed.
   virtual void tick(Time now, Outbox& outbox) = 0;
 
-  // When tick() is wanted next; nothing while there is nothing to wait for.
+  // When tick() is wanted next; nothing while there is nothing to wait for. `rounds` always waits
+  // for its next sweep; pending() tells whether it is idle.
   virtual std::optional<Time> next_tick() const = 0;
 
   // With a journal: the first `count` of the accepted values that were neither confirmed nor
@@ -159,7 +163,7 @@ class Strategy {
   virtual void synchronize(NodeId /*peer*/, Time /*now*/, Outbox& /*outbox*/) {}
   // The size of this member's own values that no other member has confirmed, counted as in
   // Retention::bytes_max. Peers confirm values only when logs are compared, so a member that wants
-  // to leave calls synchronize() until this is zero.
+  // to leave calls synchronize() until this is zero. See also Counters::expired_bytes.
   virtual std::size_t unreplicated_bytes() const { return 0; }
   // Describes the node for status displays. Linear in the number of peers that it talks to.
   virtual Status status(Time /*now*/) const { return {}; }
@@ -169,7 +173,7 @@ class Strategy {
   virtual std::size_t pending() const = 0;
 
   // False if the measured latencies leave no time for the latency budget, and while this node sees
-  // values that are late. True without a budget.
+  // values that are late or has new ones for a member that it cannot reach. True without a budget.
   virtual bool budget_met() const { return true; }
 
   virtual const Counters& counters() const = 0;

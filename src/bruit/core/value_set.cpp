@@ -7,6 +7,7 @@ namespace bruit::core {
 namespace {
 
 constexpr std::size_t smallest_capacity = 8;
+constexpr std::size_t prefetch_distance = 32;
 
 // At most four slots in five are in use: linear probing then looks at 13 slots for an unknown value
 // in the worst case on average, and a hundred values fit 128 slots.
@@ -66,9 +67,13 @@ void ValueSet::grow() {
   capacity_ = old_capacity == 0 ? smallest_capacity : 2 * old_capacity;
   slots_.reset(new Value[capacity_]);
   for (std::size_t old_slot = 0; old_slot < old_capacity; ++old_slot) {
+    // Each hash is in its value's block, which is rarely in the cache.
+    if (old_slot + prefetch_distance < old_capacity) {
+      __builtin_prefetch(old_slots[old_slot + prefetch_distance].block_);
+    }
     if (old_slots[old_slot].block_ == nullptr) continue;
-    // Looked up first: the right side of an assignment is evaluated before the left.
-    const std::size_t slot = slot_of(old_slots[old_slot]);
+    std::size_t slot = home_of(old_slots[old_slot]);  // the values differ, so none is compared
+    while (slots_[slot].block_ != nullptr) slot = (slot + 1) & (capacity_ - 1);
     slots_[slot] = std::move(old_slots[old_slot]);
   }
 }

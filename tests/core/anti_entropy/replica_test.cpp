@@ -71,6 +71,17 @@ AgedEntry entry(std::uint64_t sequence, Duration age = {}) {
   return {{{NodeId{2}, 12}, sequence, Value(std::to_string(sequence))}, age};
 }
 
+TEST(Kernel, RepliesWithTheOriginThatHasWaitedLongestFirst) {
+  const std::string large(900, 'x');
+  Site replier(0, {}, 1000);
+  Site requester(1, {}, 1000);
+  replier.replica.merge(std::vector<AgedEntry>{{{{NodeId{2}, 12}, 0, Value(large)}, 5s}}, true,
+                        start);
+  replier.publish(std::string(200, 'y'));
+  exchange(requester, replier);
+  EXPECT_THAT(requester.accepted(), ElementsAre(large, std::string(200, 'y')));
+}
+
 TEST(Kernel, AcceptsEachOriginOnceAndInOrder) {
   Site site(0);
   site.replica.merge(std::vector{entry(2), entry(1), entry(2)}, false, start);
@@ -207,6 +218,13 @@ TEST(Kernel, ABlockedLogTakesOnlyWhatItRequested) {
   EXPECT_EQ(site.store().size(), 3U);
   site.replica.merge(std::vector{entry(2)}, true, start);
   EXPECT_EQ(site.store().size(), 4U);
+}
+
+TEST(Kernel, WithdrawnValuesDoNotKeepAnOriginAlive) {
+  Site a(0, {.horizon = horizon});
+  a.publish("old");
+  EXPECT_EQ(a.replica.prepare(Value("withdrawn"), 0, start + horizon / 2).sequence, 1U);
+  EXPECT_EQ(a.replica.prepare(Value("new"), 0, start + horizon).sequence, 0U);
 }
 
 TEST(Kernel, OriginsExpireAndAQuietNodeStartsANewOne) {

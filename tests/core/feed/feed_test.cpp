@@ -139,6 +139,16 @@ TEST(Feed, AReaderFromNowGetsNeitherTheHistoryNorItsGaps) {
   EXPECT_EQ(rest(feed, reader), "!_e");
 }
 
+TEST(Feed, WhatAnEarlierRunDroppedIsNotHistory) {
+  Feed feed(two_items, 10, start);
+  add(feed, "abcd");
+  feed.trim(start);
+  const Feed next = restarted(feed, feed.end());
+  Feed::Reader reader = next.open({10, 1});
+  reader.skips_history = true;
+  EXPECT_EQ(rest(next, reader), "!cd");
+}
+
 TEST(Feed, ACrashLoopLeavesABoundedNumberOfRuns) {
   Feed feed({}, 10, start);
   add(feed, "a");

@@ -157,6 +157,22 @@ TEST_F(RoundsNode, DoesNotRepeatStoredEntriesBeyondAHole) {
   EXPECT_EQ(node->status(start + 1h).retained_entries, 5U);
 }
 
+TEST_F(RoundsNode, RepeatsAValueBeyondAHoleOnceUnderItsOwnOrigin) {
+  std::vector<Entry> stored{{remote, 0, Value("a")}, {remote, 2, Value("c")}};
+  for (const std::size_t repeats : {1, 0}) {
+    options.journal = stored;
+    node = make_strategy(options, Members(NodeId{0}, 2), start);
+    node->tick(start, outbox);
+    EXPECT_THAT(outbox.delivered, IsEmpty());
+    ASSERT_EQ(outbox.learned.size(), repeats);
+    EXPECT_EQ(node->status(start).retained_entries, 2U) << "a peer that asks gets both";
+    stored.insert(stored.end(), outbox.learned.begin(), outbox.learned.end());
+    outbox.clear();
+    ++options.incarnation;
+  }
+  EXPECT_EQ(stored.back().origin, (Origin{NodeId{0}, 7}));
+}
+
 TEST_F(RoundsNode, RestoresItsCheckpoint) {
   const std::vector<Entry> stored{
       {remote, 4, Value("dropped")}, {remote, 7, Value("h")}, {remote, 5, Value("f")}};

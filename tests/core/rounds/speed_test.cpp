@@ -59,6 +59,30 @@ TEST(RoundsSpeed, AnIdleClusterSendsLessThanOneMessagePerSecond) {
   for (std::uint32_t node = 0; node < 25; ++node) EXPECT_EQ(cluster.at(node).pending(), 0U);
 }
 
+TEST(RoundsSpeed, SweepsThatComeFasterThanTheRoundTripCauseNoRetries) {
+  Config setup{.count = 2};
+  setup.options.sweep_interval = 150ms;
+  TestCluster cluster(setup);
+  cluster.run_for(1min);
+  EXPECT_EQ(cluster.at(0).counters().retried + cluster.at(1).counters().retried, 0U);
+}
+
+TEST(RoundsSpeed, AnIsolatedNodeReportsThatItsValuesAreLate) {
+  for (const std::uint32_t node : {0, 1}) {
+    TestCluster cluster({.latency = 10ms});
+    cluster.run_for(2s);
+    cluster.isolate(node);
+    for (int step = 0; step < 100; ++step) {
+      cluster.publish(node);
+      cluster.run_for(100ms);
+    }
+    EXPECT_FALSE(cluster.at(node).budget_met());
+    cluster.heal();
+    cluster.run_for(10s);
+    EXPECT_TRUE(cluster.at(node).budget_met());
+  }
+}
+
 TEST(RoundsSpeed, DeliveryResumesSoonAfterTheHubCrashes) {
   for (const std::uint32_t fan_out : {100, 4}) {
     Config setup{.count = 25};

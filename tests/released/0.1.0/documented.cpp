@@ -86,8 +86,8 @@ TEST(Release01, ASetUpFunctionMayReturnAnything) {
 TEST(Release01, StrategiesDeliverPlainValues) {
   namespace core = bruit::core;
   for (const core::StrategyKind kind : {core::StrategyKind::flood, core::StrategyKind::rounds}) {
-    const auto strategy = core::make_strategy({.kind = kind, .incarnation = 1},
-                                              core::Members(core::NodeId{0}, 1), core::Time{});
+    const auto strategy =
+        core::make_strategy({.kind = kind}, core::Members(core::NodeId{0}, 1), core::Time{});
     core::Outbox outbox;
     strategy->publish(core::Value("news"), core::Time{}, outbox);
     std::vector<std::string> seen;
@@ -95,6 +95,7 @@ TEST(Release01, StrategiesDeliverPlainValues) {
     for (const core::Value& value : outbox.delivered) seen.emplace_back(value.bytes());
     for (const auto& value : outbox.delivered) seen.emplace_back(value.bytes());
     EXPECT_EQ(seen, (std::vector<std::string>{"news", "news"}));
+    for (core::Value& value : outbox.delivered) EXPECT_EQ(value.hash(), outbox.delivered[0].hash());
   }
 }
 

@@ -11,13 +11,11 @@ Replica::Replica(const Options& options, const Ranking& members, Incarnation inc
       effects_(effects),
       store_(members.self(), options.retention, effects),
       origin_{members.self(), incarnation},
-      started_(start),
-      published_at_(start),
       rotation_(digest_term(origin_, 1) >> 8),
+      started_(start),
+      sweep_at_(start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021)),
       first_window_(std::min(timing::first_reply_bytes, options.message_size_max)),
-      window_(first_window_) {
-  sweep_at_ = start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021);
-}
+      window_(first_window_) {}
 
 void Replica::restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now) {
   store_.restore(checkpoint, items, now);
@@ -28,7 +26,7 @@ void Replica::restore(const Checkpoint& checkpoint, const std::vector<Item>& ite
 }
 
 Entry Replica::prepare(Value value, std::size_t unconfirmed, Time now) {
-  if (now - std::exchange(published_at_, now) >= options_.retention.horizon && unconfirmed == 0) {
+  if (unconfirmed == 0 && store_.is_quiet(origin_, now)) {
     BRUIT_MARK("rounds.K5.starts-a-new-origin");
     origin_.incarnation = mix(origin_.incarnation) >> 11 | 1;  // exact as a JSON number
   }

@@ -90,8 +90,8 @@ class Replica {
   Effects& effects_;
   Store store_;
   Origin origin_;
-  Time started_, published_at_, sweep_at_;
   std::uint64_t rotation_;
+  Time started_, sweep_at_;
   std::map<NodeId, Seen> contacts_;
   std::optional<CatchUp> catch_up_;
   std::vector<std::pair<NodeId, Shared<Versions>>> ahead_;  // peers to catch up with, last first

@@ -105,21 +105,21 @@ void Store::skip(const Skip& skip, Time now) {
 }
 
 void Store::fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max, Time now) const {
-  std::vector<const Slot*> behind;
+  std::multimap<Time, const Slot*> behind;  // by their oldest missing entry, so that none starves
   for (const Slot& slot : logs_) {
     const auto& [origin, log] = slot;
-    if (!log.is_retired && count_in(theirs, origin) < log.count) behind.push_back(&slot);
+    const std::uint64_t from = count_in(theirs, origin);
+    if (!log.is_retired && from < log.count) behind.emplace(log.born(log.index_of(from)), &slot);
   }
   reply.more = bytes_max == 0 && !behind.empty();
   for (std::size_t left = behind.size(), bytes = 0; left > 0 && bytes_max > 0; --left) {
-    const auto& [origin, log] = *behind[behind.size() - left];
+    const auto& [origin, log] = *behind.extract(behind.begin()).mapped();
     const auto is_expired = [&](auto i) { return now - log.held[i].born >= retention_.horizon; };
     const std::uint64_t first = count_in(theirs, origin);
     std::size_t i = log.index_of(first);
     while (i < log.held.size() && is_expired(i)) ++i;
     std::uint64_t next = i < log.held.size() ? log.held[i].sequence : log.count;
-    const Time born = i < log.held.size() ? log.held[i].born : log.newest;
-    if (next > first) reply.skips.push_back({origin, first, next, now - born});
+    if (next > first) reply.skips.push_back({origin, first, next, now - log.born(i)});
     const std::size_t until = bytes + (bytes_max - std::min(bytes, bytes_max) + left - 1) / left;
     for (; bytes < until && i < log.held.size() && log.held[i].sequence == next; ++i) {
       const Held& held = log.held[i];

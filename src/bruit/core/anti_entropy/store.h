@@ -61,6 +61,9 @@ class Store {
   Versions versions(bool writes_checkpoints) const;
   std::uint64_t count_of(const Origin& origin) const;
   bool covers(const Versions& theirs) const;
+  bool is_quiet(const Origin& origin, Time now) const {
+    return logs_.contains(origin) && now - logs_.at(origin).newest >= retention_.horizon;
+  }
   std::uint64_t digest() const { return digest_; }
   std::size_t size() const { return arrival_.size(); }
   std::size_t bytes() const { return bytes_; }
@@ -80,6 +83,7 @@ class Store {
     Time newest = Time::min();
     bool is_retired = false;  // it has left the vector, and only keeps duplicates out
     std::size_t index_of(std::uint64_t sequence) const;  // of the first entry from there on
+    Time born(std::size_t index) const { return index < held.size() ? held[index].born : newest; }
   };
   using Slot = std::pair<const Origin, Log>;
 

@@ -24,7 +24,8 @@ Feed::Feed(const Retention& retention, std::uint64_t run, Time now, Stored store
       started_(now),
       runs_(std::move(stored.runs)),
       first_(stored.first),
-      items_(std::move(stored.items)) {
+      items_(std::move(stored.items)),
+      only_history_from_(first_) {
   BRUIT_CHECK(first_ > 0 && run > (runs_.empty() ? 0 : runs_.back().number));
   for (const Item& item : items_) bytes_ += feed_bytes(item);
   runs_.push_back({.number = run, .first = end()});

@@ -116,7 +116,7 @@ class Feed {
   std::uint64_t first_;
   std::deque<Item> items_;
   std::size_t bytes_ = 0;
-  std::uint64_t only_history_from_ = 0;  // all dropped items from this position on were history
+  std::uint64_t only_history_from_;  // all dropped items from this position on were history
 };
 
 }  // namespace bruit::core

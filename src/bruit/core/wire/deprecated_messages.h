@@ -19,7 +19,6 @@
 
 namespace bruit::core {
 
-// Sequence numbers from `first` until before `end`.
 struct SequenceRange {
   std::uint64_t first = 0;
   std::uint64_t end = 0;
@@ -32,7 +31,6 @@ struct SequenceRange {
   }
 };
 
-// Entries of one origin by name. `ranges` are not empty, ascend, and do not touch each other.
 struct OriginRanges {
   Origin origin;
   std::vector<SequenceRange> ranges;
@@ -43,14 +41,8 @@ struct OriginRanges {
     field("ranges", self.ranges);
   }
 };
-// Entries by name, ordered by origin, each origin once. Null means that nothing is said; a list
-// without origins names no entry.
 using EntryNames = Shared<std::vector<OriginRanges>>;
 
-// A time on the sender's clock, and the latest one of the receiver's that the sender has, with how
-// long it had it: so each side measures round trips without a common clock. Not how long if the
-// sender was frozen: then nobody knows. No two messages of one life to one receiver have the same
-// sent_at, so it also tells which of two is the later one.
 struct Timestamps {
   Time sent_at{};
   std::optional<Time> echo;
@@ -64,11 +56,9 @@ struct Timestamps {
   }
 };
 
-// Between which two lives a message passes. Who gets one that was written for
-// another life of it takes the entries and concludes nothing else.
 struct Envelope {
   Incarnation sender = unknown_incarnation;
-  Incarnation receiver = unknown_incarnation;  // unknown: the sender has not heard it yet
+  Incarnation receiver = unknown_incarnation;
   Timestamps times;
 
   template <typename Self, typename Field>
@@ -79,20 +69,15 @@ struct Envelope {
   }
 };
 
-// A stretch [from, to) of the sender's log, and how far it has the receiver's. What the receiver
-// itself has sent is left out, unless it passes it on: then it is there by name. The
-// rest is there by value or, where the receiver should hold it already, by name. Entries that are
-// not of this stretch may come with it: they are news, and say nothing of positions. A digest names
-// all that the sender holds, so it stands for [0, to).
 struct Sync {
   std::uint64_t from = 0;
   std::uint64_t to = 0;
   EntryList entries;
   EntryNames named;
   EntryNames digest;
-  std::uint64_t received = 0;  // the receiver's log is held up to here: an acknowledgement
-  bool gap = false;            // and something after that is missing: send it again
-  bool awaited = false;  // the receiver asks again if this is lost: no acknowledgement, please
+  std::uint64_t received = 0;
+  bool gap = false;
+  bool awaited = false;
 
   template <typename Self, typename Field>
   static void describe(Self& self, Field&& field) {
@@ -107,7 +92,6 @@ struct Sync {
   }
 };
 
-// When a root spoke, on its own clock: of two epochs of one life one can tell which is newer.
 struct RootEpoch {
   Incarnation incarnation = unknown_incarnation;
   Time spoken{};
@@ -120,10 +104,8 @@ struct RootEpoch {
   }
 };
 
-// The nodes from the root of a tree to one node, both included; nobody twice.
 using Path = std::vector<NodeId>;
 
-// Where the sender stands: its path, and the newest epoch of the root that came down that path.
 struct Standing {
   Path path;
   RootEpoch epoch;
@@ -142,9 +124,9 @@ struct [[deprecated("see bruit::core::rounds")]] Gather {
   Envelope envelope;
   Sync sync;
   Standing standing;
-  Duration oldest_age{};   // of what was never sent before: how long the oldest has waited
-  std::uint32_t late = 0;  // values among the new ones that will miss the median budget
-  bool asks = false;       // for an answer at once
+  Duration oldest_age{};
+  std::uint32_t late = 0;
+  bool asks = false;
 
   template <typename Self, typename Field>
   static void describe(Self& self, Field&& field) {
@@ -159,7 +141,6 @@ struct [[deprecated("see bruit::core::rounds")]] Gather {
 
 struct [[deprecated("see bruit::core::rounds")]] Scatter {
   static constexpr std::string_view name = "scatter";
-  // While values flow: how long until the sender collects gathers, and until it scatters, next.
   struct Phase {
     Duration collect_in{};
     Duration scatter_in{};
@@ -191,7 +172,7 @@ struct [[deprecated("see bruit::core::rounds")]] Hello {
   Envelope envelope;
   Sync sync;
   Standing standing;
-  bool asks = false;  // for an answer
+  bool asks = false;
 
   template <typename Self, typename Field>
   static void describe(Self& self, Field&& field) {
@@ -202,7 +183,6 @@ struct [[deprecated("see bruit::core::rounds")]] Hello {
   }
 };
 
-// Not acknowledged: what is lost is found when an edge of the tree names it (Sync::named).
 struct [[deprecated("see bruit::core::rounds")]] Push {
   static constexpr std::string_view name = "push";
   Envelope envelope;
@@ -215,7 +195,6 @@ struct [[deprecated("see bruit::core::rounds")]] Push {
   }
 };
 
-// Whoever reaches one of these nodes tells it of its own tree, by a hello. Not answered.
 struct [[deprecated("see bruit::core::rounds")]] Seek {
   static constexpr std::string_view name = "seek";
   Envelope envelope;
@@ -230,8 +209,6 @@ struct [[deprecated("see bruit::core::rounds")]] Seek {
   }
 };
 
-// What is wrong with a message from `sender` in a cluster of `members`; nothing if all is right.
-// Linear in the message, but for paths: quadratic in their length, which is at most `members`.
 std::optional<std::string> validate(const Gather& gather, NodeId sender, const Members& members);
 std::optional<std::string> validate(const Scatter& scatter, NodeId sender, const Members& members);
 std::optional<std::string> validate(const Hello& hello, NodeId sender, const Members& members);

@@ -88,7 +88,7 @@ void Hub::settle_as_root(bool at_once, Time now, Outbox& outbox) {
     state.collect_at = (is_punctual ? state.collect_at : now) + next.period;
   }
   state.flush_at = state.collect_at;
-  // Followers plan gathers before they hear of the next scatter, so these rounds must take place.
+  // Followers plan gathers before they receive the next scatter, so these rounds must take place.
   const auto in_flight = 2 * state.hop.late / std::max(state.period, timing::period_min);
   state.rounds_left = static_cast<std::uint32_t>(2 + std::min<std::int64_t>(in_flight, 1000));
   scatter({state.collect_at - now, state.period, state.rounds_left}, now, outbox);

@@ -114,6 +114,9 @@ void Peers::on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Tim
   if (!exchange.reply_to) return;
   peer.is_last_chance = false;
   if (exchange.reply_to >= peer.requested_at) peer.reply_due = timing::never;
+  // The timer may be that of the request just answered. The latest one gets its own time.
+  if (peer.requested_at)
+    peer.reply_due = std::max(peer.reply_due, *peer.requested_at + timeout(peer));
   if (!std::exchange(peer.is_suspected, false)) return;
   BRUIT_MARK("rounds.P5.probes-all-after-a-heal");
   state.is_changed = true;

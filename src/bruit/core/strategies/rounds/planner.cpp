@@ -27,8 +27,8 @@ Plan make_plan(const Budget& budget, std::uint32_t depth, const Hop& hop,
       2 * (less(budget.median, median_margin_permille) - hops * hop.mean) + median_correction;
   const Duration period = std::min(by_worst, by_median);
   if (period >= timing::period_min) return {Plan::Mode::rounds, period, true};
-  // Too late in any case: a message to everybody for each value would be spent for nothing. Short
-  // rounds lose little time. (Somewhat beyond the budget, since latencies are only estimated.)
+  // If no plan can meet the budget, pushing each value to every member would waste messages. The
+  // factor allows for errors of the estimated latency.
   if (hop.mean > budget.worst * 5 / 4) {
     BRUIT_MARK("rounds.F1.late-with-any-plan");
     return {Plan::Mode::rounds, std::min(hop.mean / 8, budget.worst), false};

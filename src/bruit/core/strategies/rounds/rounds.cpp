@@ -52,9 +52,27 @@ Rounds::Rounds(const StrategyOptions& options, const Members& members, Time star
   for (const Item& item : items) {
     BRUIT_CHECK(members.admits(item.entry.origin.node));
     BRUIT_CHECK(item.entry.origin != (Origin{members.self(), options.incarnation}));
-    if (options_.equal_values_are_one) known_.insert(item.entry.value);
   }
   replica_.restore(state.checkpoint, items, start);
+  if (options_.equal_values_are_one) restore_known(items, start);
+}
+
+// A journal of format 1 can have entries beyond a hole that no peer fills, and the kernel does not
+// pass those on. The node repeats their values under its own origin, where they cause no duplicate.
+void Rounds::restore_known(const std::vector<Item>& items, Time now) {
+  std::vector<Value> beyond_holes;
+  for (const auto& [entry, born, source] : items) {
+    if (entry.sequence < replica_.store().count_of(entry.origin)) {
+      known_.insert(entry.value);
+    } else {
+      beyond_holes.push_back(entry.value);
+    }
+  }
+  for (const Value& value : beyond_holes) {
+    if (!known_.insert(value)) continue;
+    const AgedEntry copy{replica_.prepare(value, 0, now)};
+    replica_.merge({&copy, 1}, true, now);
+  }
 }
 
 PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
@@ -175,7 +193,9 @@ void Rounds::settle(Route route, Time now, Outbox& outbox, std::optional<NodeId>
   const bool is_from_hub = from == peers_.hub();
   forward(route, is_from_hub, now, outbox);
   run_rounds(is_from_hub, now, outbox);
+  const std::size_t unreplicated = unreplicated_bytes();
   const Time kernel_at = replica_.tick(now);
+  if (ranking_.count() > 1) counters_.expired_bytes += unreplicated - unreplicated_bytes();
   const Time poll_at = poll_for_release(now);
   send_exchanges(now, outbox);
   deliver(now, outbox);
@@ -348,7 +368,10 @@ std::size_t Rounds::pending() const {
 }
 
 bool Rounds::budget_met() const {
-  return ranking_.count() == 1 || (late_until_ == timing::never && hub_.plan().budget_met);
+  const Peers::State& peers = peers_.state;
+  const bool is_cut_off = !peers.targets.empty() && peers.news_at >= peers.search_began;
+  return ranking_.count() == 1 ||
+         (late_until_ == timing::never && !is_cut_off && hub_.plan().budget_met);
 }
 
 }  // namespace bruit::core::rounds

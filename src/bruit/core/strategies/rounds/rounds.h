@@ -1,7 +1,7 @@
 // `rounds`: the anti-entropy kernel (core/anti_entropy/replica.h) and a fast path around it.
 //
 // The fast path forwards entries that the kernel has accepted, and asks the kernel to start
-// exchanges. It can do nothing else, so all its state is soft: a mistake costs messages and time,
+// exchanges. It can do nothing else, so all its state is soft: an error costs messages and time,
 // and the next sweep repairs it. It aims at one invariant: while a hub and a follower may differ,
 // one of them has a timer running that ends in an exchange.
 //
@@ -86,6 +86,7 @@ class Rounds final : public Strategy {
   Route on(NodeId from, const Scatter& scatter, Time now);
   Route on(NodeId from, const Push& push, Time now);
   Route on(NodeId from, const Exchange& exchange, Time now);
+  void restore_known(const std::vector<Item>& items, Time now);
   void merge(const Entries& entries, Time now);
 
   // Ends every call: runs the timers, and carries out what the kernel and the fast path want.
