@@ -48,6 +48,16 @@ TEST_F(JournalFileTest, HoldsWhatWasWrittenInItsOrder) {
   EXPECT_EQ(values, 11U);
 }
 
+TEST_F(JournalFileTest, NamesAFileThatIsReadOnly) {
+  JournalFile(file, owner).append(records(0, 1));
+  std::filesystem::permissions(file, std::filesystem::perms{0444});
+  const bool is_root = ::geteuid() == 0;  // root may write any file
+  if (is_root && ::seteuid(65'534) != 0) GTEST_SKIP() << "there is no other user";
+  const std::string error = error_of([&] { JournalFile{file}; });
+  ASSERT_TRUE(!is_root || ::seteuid(0) == 0);
+  EXPECT_THAT(error, HasSubstr("is read-only"));
+}
+
 TEST_F(JournalFileTest, AnyRandomBitsAreALife) {
   const std::uint64_t most = std::numeric_limits<std::uint64_t>::max();
   const std::vector<core::Incarnation> incarnations{1, most / 2, most / 2 + 1, most};

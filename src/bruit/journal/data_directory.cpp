@@ -12,6 +12,16 @@
 namespace bruit::journal {
 namespace {
 
+// A new directory is closed to other users. The mode of an existing one is its owner's choice.
+void make_private_folder(const std::filesystem::path& path) {
+  std::error_code ignored;  // some file systems have no modes
+  const bool existed = std::filesystem::exists(path, ignored);
+  make_folder(path);
+  if (existed) return;
+  std::filesystem::permissions(path, std::filesystem::perms::others_all,
+                               std::filesystem::perm_options::remove, ignored);
+}
+
 std::uint64_t random_id() {
   std::random_device device;
   return std::uniform_int_distribution<std::uint64_t>(1)(device);
@@ -111,7 +121,7 @@ std::uint64_t next_run(const FeedOrder& order, const FileOptions& options) {
 
 DataDirectory::DataDirectory(Options options, core::Time now)
     : cluster_(std::move(options.cluster)) {
-  make_folder(options.path);
+  make_private_folder(options.path);
   JournalFile file = JournalFile::of_cluster(
       options.path / file_name, cluster_,
       options.new_member != 0 ? options.new_member : random_id(), options.file);

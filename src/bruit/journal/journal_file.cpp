@@ -165,6 +165,12 @@ bool JournalFile::open(bool may_create) {
       SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (may_create ? SQLITE_OPEN_CREATE : 0);
   sql_ = std::make_unique<Sql>(std::move(place), flags, vfs);
   Database& database = sql_->database;
+  // SQLite falls back to reading, and would then report the exclusive lock as an I/O error.
+  if (sqlite3_db_readonly(database.get(), "main") == 1) {
+    throw JournalError(file_.string() +
+                       " is read-only. Make it writable, or copy it and its -wal file to a "
+                       "writable directory");
+  }
   // Whoever is refused leaves the files as they are, a log that belongs to another one included.
   database.keep_log_at_end(true);
   // Exclusive: a second process is refused, and there is no shared memory that could be damaged.
