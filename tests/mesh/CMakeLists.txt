@@ -1,7 +1,7 @@
 # Tests of bruit::mesh on loopback. They need none of the workbench.
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp")
 add_executable(mesh_test ${sources})
-target_link_libraries(mesh_test PRIVATE bruit_mesh GTest::gmock GTest::gtest_main)
+target_link_libraries(mesh_test PRIVATE bruit_mesh GTest::gmock GTest::gtest_main ${CMAKE_DL_LIBS})
 target_include_directories(mesh_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 gtest_discover_tests(mesh_test TEST_PREFIX "mesh." DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300)
 

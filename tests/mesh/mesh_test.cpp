@@ -1,3 +1,4 @@
+#include <array>
 #include <atomic>
 #include <future>
 #include <optional>
@@ -95,6 +96,44 @@ TEST_F(MeshTest, RefusesValuesThatNoOtherMemberConfirms) {
   EXPECT_THAT(a.publish("t", value).reason, HasSubstr("No other member has confirmed"));
   ASSERT_TRUE(a.remove(a.members().at(1).id));
   EXPECT_TRUE(a.publish("t", value));
+}
+
+TEST_F(MeshTest, ASoleMemberWithASmallLogDoesNotWaitForATimerBetweenBatches) {
+  Options limited = options();
+  limited.unreplicated_bytes_max = 64 << 10;  // one value
+  Mesh a(limited);
+  for (int i = 0; i < 300; ++i) a.async_publish("t", std::string(40'000, 'x'), {});
+  EXPECT_TRUE(a.publish("t", "last"));
+  EXPECT_EQ(a.status().counters.publishes_failed, 0U);
+}
+
+TEST_F(MeshTest, FailedCallsWithoutACallbackDoNotQueueBehindAWaitingOne) {
+  Options limited = options();
+  limited.unreplicated_bytes_max = 64 << 10;
+  limited.publish_timeout = 1h;
+  Mesh a(limited);
+  {
+    const Mesh b(options(&a));
+    ASSERT_TRUE(eventually([&] { return a.status().members == 2; }));
+  }
+  for (const char* topic : {"t", "t", "", ""}) a.async_publish(topic, std::string(40'000, 'x'), {});
+  EXPECT_TRUE(eventually([&] { return a.status().counters.publishes_failed == 2; }));
+  EXPECT_EQ(a.status().counters.published, 1U);
+}
+
+TEST_F(MeshTest, TwoSubscriptionsCanCancelEachOther) {
+  Mesh a(options());
+  Lines calls;
+  std::array<Subscription, 2> subscriptions;
+  const auto cancel_both = [&](const Value&) {
+    calls.add("began");
+    EXPECT_TRUE(eventually([&] { return calls.count("began") == 2; }));
+    for (Subscription& subscription : subscriptions) subscription.cancel();
+    calls.add("ended");
+  };
+  for (Subscription& one : subscriptions) one = a.subscribe("t", Cursor::now(), cancel_both, {});
+  ASSERT_TRUE(a.publish("t", "stop"));
+  EXPECT_TRUE(eventually([&] { return calls.count("ended") == 2; }));
 }
 
 TEST_F(MeshTest, KeyRotationAndARollingRestartUnderLoadLoseNothing) {

@@ -142,7 +142,7 @@ void Connection::flush() {
   if (!outgoing_.empty() || !socket_.is_open()) return;
   for (std::size_t bytes = 0; !queue_.empty() && bytes < limits::message_bytes;
        queue_.pop_front()) {
-    tls_.send(queue_.front());  // after a failure the peer stays silent, and the connection stalls
+    tls_.send(queue_.front());  // after a failure the peer sends nothing, and the connection stalls
     bytes += queue_.front().size();
     queued_bytes_ -= queue_.front().size();
   }

@@ -51,6 +51,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // When the connection was last created, connected or secured.
   core::Time advanced_at() const { return advanced_at_; }
 
+  bool had_choice_of_address() const { return dialer_ && dialer_->had_choice(); }
   bool is_secured() const { return tls_.is_established(); }
   const std::optional<KeyIdentity>& key() const { return tls_.key(); }
   Duration round_trip() const { return round_trip_; }  // of the handshake

@@ -1,7 +1,9 @@
 #include "bruit/mesh/dialer.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "bruit/mesh/keys.h"
 #include "bruit/mesh/limits.h"
 
 namespace bruit::mesh::detail {
@@ -27,9 +29,20 @@ void Dialer::start(const Address& address) {
                             if (self->endpoints_.empty()) {
                               self->finish(nullptr, error.message());
                             } else {
+                              self->choose_first();
                               self->attempt();
                             }
                           });
+}
+
+// The resolver puts the nearest address first, which for a name of all members is this member's.
+void Dialer::choose_first() {
+  const Tcp preferred = endpoints_.front().protocol();
+  const auto others = std::ranges::stable_partition(
+      endpoints_, [&](const Tcp::endpoint& endpoint) { return endpoint.protocol() == preferred; });
+  choices_ = endpoints_.size() - others.size();
+  const auto first = static_cast<std::ptrdiff_t>(random_number() % choices_);
+  std::rotate(endpoints_.begin(), endpoints_.begin() + first, others.begin());
 }
 
 void Dialer::attempt() {

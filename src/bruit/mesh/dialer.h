@@ -28,8 +28,11 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   void start(const Address& address);
   // `done` is not called afterwards.
   void cancel();
+  // Whether the host has several addresses of one family. The first attempt goes to a random one.
+  bool had_choice() const { return choices_ > 1; }
 
  private:
+  void choose_first();
   void attempt();
   void on_connect(const std::shared_ptr<Tcp::socket>& socket,
                   const boost::system::error_code& error);
@@ -40,7 +43,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   boost::asio::steady_timer timer_;
   std::vector<Tcp::endpoint> endpoints_;
   std::vector<std::shared_ptr<Tcp::socket>> attempts_;
-  std::size_t started_ = 0;
+  std::size_t choices_ = 1, started_ = 0;
 };
 
 }  // namespace bruit::mesh::detail

@@ -310,7 +310,6 @@ void Engine::submit_values(core::Time now) {
     if (reason) {
       publishes_.refuse(*reason);
     } else if (publishes_.submitted_bytes() >= limits::unconfirmed_bytes) {
-      if (!directory_) request_settle();
       if (!directory_ || now < call->deadline) break;
       publishes_.refuse("The disk does not keep up with the values. Retry later.");
     } else if (call->value &&
@@ -325,7 +324,9 @@ void Engine::submit_values(core::Time now) {
     }
   }
   absorb(now);
-  if (!directory_ && publishes_.submitted() > 0) confirm(publishes_.submitted(), now);
+  if (directory_ || publishes_.submitted() == 0) return;
+  confirm(publishes_.submitted(), now);
+  if (publishes_.waiting() != nullptr) request_settle();  // there may be room now
 }
 
 void Engine::confirm(std::size_t count, core::Time now) {

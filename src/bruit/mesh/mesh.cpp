@@ -13,6 +13,7 @@
 #include "bruit/core/feed/cursor.h"
 #include "bruit/mesh/engine.h"
 #include "bruit/mesh/executor.h"
+#include "bruit/mesh/limits.h"
 
 namespace bruit::mesh {
 namespace detail {
@@ -163,6 +164,8 @@ std::string format_member_id(MemberId id) {
   for (int shift = 60; shift >= 0; shift -= 4) text += digits[id >> shift & 15];
   return text;
 }
+
+void check_options(const Options& options) { detail::checked(options); }
 
 std::string to_string(Cursor cursor) {
   return core::to_string(core::Cursor{cursor.run, cursor.position});

@@ -80,8 +80,9 @@ inline constexpr std::string_view all_topics{};
 struct ReadOptions {
   Cursor after = Cursor::oldest();
   std::size_t limit = std::numeric_limits<std::size_t>::max();  // of values and gaps together
-  // Leaves out the history that a new member fetches, and its gaps. A reader that began at
-  // Mesh::end() sets this.
+  // Leaves out the values that were published before this member last started, and their gaps. A
+  // reader that began at Mesh::end() sets this. It must not set it with a cursor that it kept
+  // across a restart, or it misses what was published while the member was down.
   bool skip_history = false;
 };
 
@@ -115,7 +116,7 @@ class [[nodiscard]] Subscription {
   ~Subscription() { cancel(); }
 
   // No callback starts after this call. It waits for a callback that runs on another thread,
-  // unless it is called on the member's thread.
+  // unless it is called on the member's thread or that callback is itself waiting for the caller.
   void cancel();
 
  private:

@@ -36,13 +36,13 @@ struct Options {
   // Port 0 selects a free port; see Mesh::address().
   std::string listen = "0.0.0.0:7400";
   // Addresses of members to join through. They are resolved again and retried for as long as the
-  // member runs, and may include the member itself.
+  // member runs, and may include the member itself. A name may resolve to several members.
   std::vector<std::string> seeds{};
   // Required. Holds one key from generate_key() per line. The first key is used to dial, and all
   // are accepted.
   std::filesystem::path key_file{};
-  // Holds the member's id, its journal and its roster, and is created if necessary. Empty: the
-  // member runs in memory and has a new id at each start.
+  // Holds the member's id, its journal and its roster, and is created if necessary, without
+  // access for other users. Empty: the member runs in memory and has a new id at each start.
   std::filesystem::path data_dir{};
   // The address that other members dial; port 0 stands for the listening port. Empty: `listen`, or
   // if that is a wildcard, the local address of the first connection with a peer.
@@ -58,7 +58,7 @@ struct Options {
   // 64 KiB and at least twice `value_size_max`.
   Duration retain_for = std::chrono::hours(24);
   std::size_t retain_bytes = 64 << 20;
-  // No value outlives the horizon, and a member that was away for longer gets a gap of unknown
+  // No older value is sent, and a member that was away for longer gets a gap of unknown
   // size. From 1 second to 10 years. Members with different horizons refuse each other.
   Duration horizon = std::chrono::hours(24 * 7);
   // The largest value that this member publishes, up to value_size_limit.
@@ -69,7 +69,7 @@ struct Options {
   std::size_t unreplicated_bytes_max = 32 << 20;
   // A value that has waited this long is refused. Up to 1 hour.
   Duration publish_timeout = std::chrono::seconds(10);
-  // async_publish() refuses a value at once while this many bytes await completion.
+  // async_publish() refuses a value while this many bytes await completion.
   std::size_t publish_queue_bytes_max = 16 << 20;
 
   // A member that has not renewed its record for this long is removed from the roster. It returns
@@ -85,5 +85,9 @@ struct Options {
   // Empty: warnings and errors go to stderr.
   std::function<void(LogLevel, std::string_view)> log{};
 };
+
+// Throws the Error that the constructor of Mesh would for a number, name or address that is
+// invalid.
+void check_options(const Options& options);
 
 }  // namespace bruit::mesh

@@ -21,7 +21,11 @@ void PublishQueue::add(core::Value value, core::Time deadline, OnPublished done)
 }
 
 void PublishQueue::add_failed(PublishError error, std::string reason, OnPublished done) {
-  calls_.push_back({std::nullopt, std::move(done), {}, {error, {}, std::move(reason)}});
+  if (done) {
+    calls_.push_back({std::nullopt, std::move(done), {}, {error, {}, std::move(reason)}});
+  } else {
+    ++failed_unobserved_;
+  }
 }
 
 const PublishQueue::Call* PublishQueue::waiting() {
@@ -59,6 +63,7 @@ void PublishQueue::decide_submitted(PublishResult result) {
 }
 
 void PublishQueue::complete(Counters& counters) {
+  counters.publishes_failed += std::exchange(failed_unobserved_, 0);
   for (std::size_t left = calls_.size(); left > 0 && !calls_.front().value; --left) {
     const Call call = std::move(calls_.front());
     calls_.pop_front();

@@ -1,7 +1,7 @@
 // PublishQueue: the calls of async_publish() that are not complete, in their order.
 //
 // A call first waits, then is submitted to the strategy, and then is decided. A call that fails
-// early keeps its place, so that all calls complete in order.
+// early keeps its place if it has a callback, so that all calls complete in order.
 #pragma once
 
 #include <cstddef>
@@ -54,6 +54,7 @@ class PublishQueue {
   std::size_t undecided_from_ = 0;  // the calls before this index are decided
   std::size_t waiting_from_ = 0;    // the calls before this index do not wait
   std::size_t submitted_ = 0, submitted_bytes_ = 0, bytes_ = 0;
+  std::size_t failed_unobserved_ = 0;  // calls without a callback that complete() has yet to count
 };
 
 }  // namespace bruit::mesh::detail

@@ -8,6 +8,9 @@ namespace {
 // The size of one ThreadReader's copy. A larger one needs fewer switches between the threads.
 constexpr std::size_t batch_bytes = std::size_t{1} << 20;
 
+std::mutex awaited_mutex;  // guards ThreadReader::awaited_ of all readers
+thread_local ThreadReader* reader_of_this_thread = nullptr;
+
 }  // namespace
 
 bool InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
@@ -53,7 +56,7 @@ bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
 }
 
 void ThreadReader::run() {
-  thread_id_ = std::this_thread::get_id();
+  reader_of_this_thread = this;
   std::unique_lock lock(mutex_);
   while (true) {
     changed_.wait(lock, [this] { return is_full_ || is_cancelled(); });
@@ -83,10 +86,22 @@ void ThreadReader::cancel() {
     Reader::cancel();
   }
   changed_.notify_one();
-  const std::thread::id caller = std::this_thread::get_id();
-  if (caller == thread_id_.load() || caller == member_thread_) return;
+  if (std::this_thread::get_id() == member_thread_ || !begin_await()) return;
   const std::scoped_lock lock(join_mutex_);
   if (thread_.joinable()) thread_.join();
+  const std::scoped_lock awaited_lock(awaited_mutex);
+  if (reader_of_this_thread != nullptr) reader_of_this_thread->awaited_ = nullptr;
+}
+
+// Returns false if this reader's thread is the caller or waits for it, however indirectly.
+bool ThreadReader::begin_await() const {
+  if (reader_of_this_thread == nullptr) return true;
+  const std::scoped_lock lock(awaited_mutex);
+  for (const ThreadReader* reader = this; reader != nullptr; reader = reader->awaited_) {
+    if (reader == reader_of_this_thread) return false;
+  }
+  reader_of_this_thread->awaited_ = this;
+  return true;
 }
 
 }  // namespace bruit::mesh::detail

@@ -67,6 +67,7 @@ class ThreadReader final : public Reader, public std::enable_shared_from_this<Th
     std::size_t offset;
   };
   void run();
+  bool begin_await() const;
   void deliver(const std::variant<Copy, Gap>& item);
 
   std::thread::id member_thread_;
@@ -80,8 +81,8 @@ class ThreadReader final : public Reader, public std::enable_shared_from_this<Th
   bool is_full_ = false;
 
   std::mutex join_mutex_;
-  std::atomic<std::thread::id> thread_id_;
   std::thread thread_;
+  const ThreadReader* awaited_ = nullptr;  // a callback is cancelling that reader
 };
 
 }  // namespace bruit::mesh::detail

@@ -174,8 +174,13 @@ Transport::Link* Transport::dial_link(const std::string& address) {
   return &link;
 }
 
+// A name with several addresses is dialled anew each time. Otherwise the members that share it as
+// their seed could settle into separate clusters.
 void Transport::dial(const std::string& address) {
-  const auto open = std::ranges::find(links_, address, &Link::dialled);
+  const auto open = std::ranges::find_if(links_, [&](const auto& link) {
+    return link->dialled == address &&
+           !(link->is_greeted && link->connection->had_choice_of_address());
+  });
   Link* link = open != links_.end() ? open->get() : dial_link(address);
   if (link == nullptr) return;
   link->reports_reached = true;
@@ -427,12 +432,12 @@ bool Transport::watch(Link& link, core::Time now) {
   if (!link.is_greeted) {
     if (now - link.connection->advanced_at() < options_.handshake_timeout) return true;
     if (link.dialled.empty()) ++counters_.handshakes_abandoned;
-    lose(link, "there was no answer in time");
+    lose(link, "it did not reply in time");
     return false;
   }
   const Connection::Health health = link.connection->watch(now);
   if (health == Connection::Health::idle) drop(link);
-  if (health == Connection::Health::stalled) lose(link, "it stopped answering");
+  if (health == Connection::Health::stalled) lose(link, "it stopped replying");
   return health == Connection::Health::busy;
 }
 
