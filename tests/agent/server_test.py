@@ -5,6 +5,7 @@ import os
 import resource
 import signal
 import socket
+import subprocess
 import sys
 import unittest
 import urllib.request
@@ -24,10 +25,12 @@ class Requests(AgentTest):
         good = agent.client()
         for data, reply in [(b"*1\r\n$99999999\r\n", b"at most"), (b"*99999\r\n", b"at most"), (b"*x\r\n", b"invalid"),
                             (b"*1\r\n:1\r\n", b"expected '$'"), (b'ECHO "a\n', b"unbalanced"), (b"*2\r\n$4\r\nEC", b""),
+                            (b"XREAD BLOCK 0 STREAMS t $\r\n" + b"PING\r\n" * 44_000, b""),
                             (b"POST / HTTP/1.1\r\n\r\nPUBLISH t x\r\n", b""),
                             (b"GET / HTTP/1.1\r\nPUBLISH t x\r\n", b"")]:
             bad = agent.client()
-            bad.socket.sendall(data)
+            with contextlib.suppress(ConnectionError):
+                bad.socket.sendall(data)
             self.assertIn(reply, bad.rest())
             self.assertEqual(good.call("XLEN", "t"), 0)
         self.assertIn("1 to 255", good.call("SUBSCRIBE", "t" * 256))
@@ -96,6 +99,8 @@ class Operations(AgentTest):
     def test_metrics_members_remove_and_leave(self):
         a, b, c = self.cluster("abc", "--metrics-listen", "127.0.0.1:0")
         self.assertEqual(a.socket.stat().st_mode & 0o777, 0o660)
+        self.assertEqual((self.directory / "a").stat().st_mode & 0o007, 0)
+        self.assertEqual([line for line in a.cli("status").stdout.splitlines() if " " not in line], [])
         a.cli("publish", "t", input="\ufeffone\r\n\r\ntwo", encoding="utf-8")
         wait_for(lambda: b.status()["retained_values"] == 2)
         self.assertEqual([entry[1][1] for entry in b.client().call("XRANGE", "t", "-", "+")], ["one", "two"])
@@ -152,6 +157,32 @@ class Operations(AgentTest):
             self.assertEqual(supervisor.recv(100), b"READY=1")
         status = json.loads(self.cli("status", "--json", "--socket", "a.sock").stdout)
         self.assertEqual((status["name"], status["cluster"]), ("flag", "env"))
+
+    def test_a_piped_publish_continues_after_a_restart_of_the_agent(self):
+        agent = self.agent()
+        with subprocess.Popen([AGENT, "publish", "--socket", agent.socket, "t"], stdin=subprocess.PIPE,
+                              stderr=subprocess.PIPE, bufsize=0) as publisher:
+            for count in (1, 2):
+                publisher.stdin.write(b"line\n")
+                wait_for(lambda: agent.client().call("XLEN", "t") == count)
+                agent.process.terminate()
+                agent.process.wait(PATIENCE)
+                if count == 1:
+                    agent.start()
+            self.assertIn(b"from line 3 on is not published", publisher.communicate(b"late\n", PATIENCE)[1])
+        self.assertEqual(publisher.returncode, 1)
+
+    def test_settings_beyond_the_limits_of_the_mesh_are_usage_errors(self):
+        for flag, value in [("--max-value-bytes", "2MiB"), ("--max-latency", "0ms"), ("--retain-for", "0s"),
+                            ("--remove-after", "1ms"), ("--join", "127.0.0.1")]:
+            ended = self.cli("run", "--key-file", "key", "--listen", "127.0.0.1:0", flag, value, check=False)
+            self.assertEqual(ended.returncode, 254)
+            self.assertIn(f'"{value}" for {flag}', ended.stderr)
+
+    def test_the_help_of_each_command_has_its_examples_before_its_flags(self):
+        for command in ("keygen", "run", "publish", "subscribe", "members", "status", "leave", "remove"):
+            text = self.cli(command, "--help").stdout
+            self.assertLess(text.index(f"\n  bruit-agent {command}"), text.index("--help"))
 
     def test_invalid_settings_name_their_cause(self):
         (self.directory / "a.toml").write_text('\nretain = "1h"\n')

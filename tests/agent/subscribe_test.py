@@ -47,6 +47,36 @@ class Subscribe(AgentTest):
             wait_for(lambda: len(self.lines("others.log")) == count)
         self.assertEqual(self.lines("others.log"), ["two"] * 3)
 
+    def test_a_successor_waits_for_the_command_of_a_killed_subscriber(self):
+        agent = self.agent()
+        agent.cli("publish", "t", input="on\noff")
+        first_waits = "if mkdir began; then while [ -e key ] && [ ! -e open ]; do sleep 0.05; done; fi; "
+        words = ["t", "--cursor", "cursor", "--exec", f"{first_waits}{APPEND} seen"]
+        subscriber = agent.subscribe(*words)
+        wait_for((self.directory / "began").exists)
+        subscriber.kill()
+        agent.subscribe(*words)
+        wait_for(lambda: self.lines("seen") or any("waiting for" in line for line in self.lines("others.log")))
+        (self.directory / "open").touch()
+        wait_for(lambda: len(self.lines("seen")) == 3)
+        self.assertEqual(self.lines("seen"), ["on", "on", "off"])
+
+    def test_a_new_cursor_starts_without_a_gap_in_a_full_and_busy_log(self):
+        agent = self.agent("a", "--retain-bytes", "128KiB", durable=False)
+        self.spawn("sh", "-c", 'yes | "$0" publish --socket "$1" t', AGENT, agent.socket)
+        wait_for(lambda: agent.status()["retained_values"] > 1000)
+        for number in range(5):
+            ended = agent.cli("subscribe", "t", "--cursor", number, "--exec", "kill $PPID", check=False)
+            self.assertEqual((ended.returncode, ended.stderr), (0, ""))
+
+    def test_closed_standard_streams_do_not_become_the_cursor_file(self):
+        agent = self.agent()
+        agent.cli("publish", "t", "value")
+        ended = agent.cli("subscribe", "t", "--cursor", "cursor", preexec_fn=lambda: os.close(1), check=False)
+        self.assertEqual(ended.returncode, 1)
+        self.assertNotIn("value", self.lines("cursor"))
+        self.assertIn("standard input", agent.cli("publish", "t", preexec_fn=lambda: os.close(0), check=False).stderr)
+
     def recipe(self, name, agent):
         """Runs the block of docs/agent.md that has this mark."""
         page = (Path(__file__).parents[2] / "docs/agent.md").read_text()
@@ -59,8 +89,8 @@ class Subscribe(AgentTest):
         a, b = self.cluster("ab")
         a.cli("publish", "bans", "203.0.113.7")
         self.recipe("bans", b)
-        a.cli("publish", "bans", input="203.0.113.7\nall; allow x\n2001:db8::1\n")
-        wait_for(lambda: self.lines("bans.conf") == ["deny 203.0.113.7;", "deny 2001:db8::1;"])
+        a.cli("publish", "bans", input="203.0.113.7\nall; allow x\n2001:DB8::1\n")
+        wait_for(lambda: self.lines("bans.conf") == ["deny 203.0.113.7;", "deny 2001:DB8::1;"])
 
     def test_recipe_purges_flushes_after_an_absence_longer_than_the_retention(self):
         a, b, _ = self.cluster("abc", "--retain-for", "2s")
@@ -71,7 +101,7 @@ class Subscribe(AgentTest):
         strict = b.subscribe("purges", "--cursor", "strict.cursor")
         self.recipe("purges", b)
         wait_for(lambda: self.lines("purges.cursor") and self.lines("strict.cursor"))
-        a.cli("publish", "purges", "one")
+        a.cli("publish", "purges", input="x" * 300 + "\n..\none")
         wait_for(lambda: not (cache / "one").exists())
         b.kill()
         a.cli("publish", "purges", "two")

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -31,6 +32,11 @@ Connection::Connection(const std::string& socket_path)
     throw ConnectionError(fmt::format("cannot connect to the agent at {}: {}. {}", socket_path,
                                       last_error(), remedy));
   }
+}
+
+bool Connection::has_ended() const {
+  pollfd readable{.fd = socket_.get(), .events = POLLIN, .revents = 0};
+  return ::poll(&readable, 1, 0) > 0;
 }
 
 void Connection::send(std::string_view requests) {

@@ -33,6 +33,8 @@ class Connection {
  public:
   explicit Connection(const std::string& socket_path);
 
+  // Whether the agent has closed the connection. No reply may be outstanding.
+  bool has_ended() const;
   void send(std::string_view requests);
   Reply receive() { return receive_nested(0); }
   Reply call(std::initializer_list<std::string_view> request);

@@ -12,7 +12,8 @@ namespace bruit::agent {
 // The functions throw std::runtime_error with a message for the user.
 class CursorFile {
  public:
-  // Opens or creates the file, and locks it against other subscribers.
+  // Opens or creates the file, locks it against other subscribers, and waits for a command that an
+  // earlier subscriber has left running.
   CursorFile(std::string path, std::string topic);
 
   // Returns the id that the file held when it was opened.
@@ -22,8 +23,12 @@ class CursorFile {
   // older id after a power failure merely repeats values.
   void save(StreamId id);
 
+  // Marks the calling process as this subscriber's command. It is called between fork and exec.
+  void lock_as_command() const;
+
  private:
   void lock();
+  void await_command() const;
   void load();
 
   std::string path_;

@@ -19,7 +19,7 @@ namespace {
 class Publisher {
  public:
   Publisher(const std::string& socket, std::string_view topic)
-      : connection_(socket), topic_(topic) {}
+      : socket_(socket), connection_(socket), topic_(topic) {}
 
   // `line` is 0 for a value that is not from standard input.
   void add(std::string_view value, std::size_t line) {
@@ -32,6 +32,8 @@ class Publisher {
 
   // Sends the batch and waits for its replies. Reports every failure and returns the exit status.
   int flush() {
+    if (lines_.empty()) return 0;
+    if (connection_.has_ended()) reconnect();
     int status = 0;
     connection_.send(requests_);
     for (const std::size_t line : lines_) {
@@ -42,9 +44,7 @@ class Publisher {
         if (reply.text.starts_with("UNKNOWN")) status = exit_unknown_outcome;
         if (status == 0) status = exit_failed;
       } catch (const ConnectionError& error) {
-        report(fmt::format("{} may or may not be published: {}",
-                           line == 0 ? "the value" : fmt::format("the input from line {} on", line),
-                           error.what()));
+        report(fmt::format("{} may or may not be published: {}", rest_from(line), error.what()));
         return exit_unknown_outcome;
       }
     }
@@ -58,6 +58,21 @@ class Publisher {
   }
 
  private:
+  static std::string rest_from(std::size_t line) {
+    return line == 0 ? "the value" : fmt::format("the input from line {} on", line);
+  }
+
+  // The agent may have restarted while the input was idle.
+  void reconnect() {
+    try {
+      connection_ = Connection(socket_);
+    } catch (const ConnectionError& error) {
+      throw std::runtime_error(
+          fmt::format("{} is not published: {}", rest_from(lines_.front()), error.what()));
+    }
+  }
+
+  std::string socket_;
   Connection connection_;
   std::string_view topic_;
   std::string requests_;

@@ -2,8 +2,8 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <array>
 #include <csignal>
@@ -11,9 +11,6 @@
 #include <utility>
 
 #include "bruit/agent/client/descriptor.h"
-
-extern "C" char**
-    environ;  // NOLINT(readability-redundant-declaration): macOS has no header for it.
 
 namespace bruit::agent {
 namespace {
@@ -41,41 +38,28 @@ Descriptor open_input(std::string_view input) {
   return is_ready ? std::move(file) : Descriptor();
 }
 
-// Returns 0 or the error number.
-int spawn_shell(std::string command, int input, pid_t& child) {
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  if (input != STDIN_FILENO) {
-    ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-    ::posix_spawn_file_actions_addclose(&actions, input);
+// Runs in the child. The subscriber has one thread, so every call is safe after fork.
+[[noreturn]] void become_shell(const std::string& command, int input, const CursorFile* cursor,
+                               pid_t subscriber) {
+  if (cursor != nullptr) cursor->lock_as_command();
+  std::signal(SIGPIPE, SIG_DFL);  // The subscriber ignores it.
+  // If the subscriber has died already, its successor may have passed the lock.
+  if (::getppid() == subscriber && ::dup2(input, STDIN_FILENO) >= 0 && ::close(input) == 0) {
+    ::execl("/bin/sh", "sh", "-c", command.c_str(), static_cast<char*>(nullptr));
   }
-  // This process ignores SIGPIPE, which the command would inherit.
-  sigset_t defaults;
-  sigemptyset(&defaults);
-  sigaddset(&defaults, SIGPIPE);
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawnattr_setsigdefault(&attributes, &defaults);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
-
-  std::string name = "sh";
-  std::string option = "-c";
-  const std::array<char*, 4> words{name.data(), option.data(), command.data(), nullptr};
-  const int error = ::posix_spawn(&child, "/bin/sh", &actions, &attributes, words.data(), environ);
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&actions);
-  return error;
+  ::_exit(127);
 }
 
 }  // namespace
 
-std::optional<std::string> run_shell_command(const std::string& command, std::string_view input) {
+std::optional<std::string> run_shell_command(const std::string& command, std::string_view input,
+                                             const CursorFile* cursor) {
   const Descriptor source = open_input(input);
   if (!source) return "could not be given its input: " + last_error();
-  pid_t child = 0;
-  if (const int error = spawn_shell(command, source.get(), child); error != 0) {
-    return "could not be started: " + std::generic_category().message(error);
-  }
+  const pid_t subscriber = ::getpid();
+  const pid_t child = ::fork();
+  if (child < 0) return "could not be started: " + last_error();
+  if (child == 0) become_shell(command, source.get(), cursor, subscriber);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0) {
     if (errno != EINTR) return "could not be waited for: " + last_error();

@@ -5,12 +5,15 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/agent/client/cursor_file.h"
+
 namespace bruit::agent {
 
 // Runs `command` with /bin/sh and waits for it. Returns why it failed, or nothing if it succeeded.
 //
 // All of `input` is in place before the command starts, so the command never reads a truncated
 // value, even if this process is killed.
-std::optional<std::string> run_shell_command(const std::string& command, std::string_view input);
+std::optional<std::string> run_shell_command(const std::string& command, std::string_view input,
+                                             const CursorFile* cursor);
 
 }  // namespace bruit::agent

@@ -77,19 +77,24 @@ class Subscriber {
 
   // Returns false at a gap that no command handles.
   bool handle_next_batch(Connection& connection) {
-    if (!cursor_) {
-      skips_history_ = is_from_now_;
-      advance(id_of(checked(connection.call({"BRUIT", "CURSOR", is_from_now_ ? "END" : "START"}))));
+    if (!cursor_ && is_from_now_) {
+      skips_history_ = true;
+      advance(id_of(checked(connection.call({"BRUIT", "CURSOR", "END"}))));
     }
-    const Reply reply = checked(connection.call(
-        {"XREAD", "EXTENDED", skips_history_ ? "NOHISTORY" : "HISTORY", "COUNT", "256", "BLOCK",
-         "1000", "STREAMS", options_.topic, StreamIdText(*cursor_).view()}));
+    // The first read from the start names no position, since a busy log would overtake that at
+    // once.
+    const Reply reply = checked(
+        connection.call({"XREAD", "EXTENDED", skips_history_ ? "NOHISTORY" : "HISTORY", "COUNT",
+                         "256", "BLOCK", cursor_ ? "1000" : "1", "STREAMS", options_.topic,
+                         StreamIdText(cursor_.value_or(StreamId{})).view()}));
     if (reply.elements.size() != 1 || reply.elements[0].elements.size() != 3) {
       fail_unexpected_reply();
     }
     const std::vector<Reply>& stream = reply.elements[0].elements;
-    for (const Reply& entry : stream[1].elements) {
-      if (!handle(ReceivedEntry(entry))) return false;
+    for (const Reply& element : stream[1].elements) {
+      const ReceivedEntry entry(element);
+      if (!cursor_) advance({entry.id.run, entry.id.position - 1});
+      if (!handle(entry)) return false;
     }
     advance(id_of(stream[2]));
     return true;
@@ -132,7 +137,7 @@ class Subscriber {
     ::setenv("BRUIT_ORIGIN", entry.origin.c_str(), 1);
     for (auto delay = first_retry;; delay = std::min(2 * delay, command_retry_max)) {
       throw_if_stop_requested();
-      const auto failure = run_shell_command(command, input);
+      const auto failure = run_shell_command(command, input, file_ ? &*file_ : nullptr);
       if (!failure) return advance(entry.id);
       report(fmt::format("the command for {} {}; retrying in {} ms", id, *failure, delay.count()));
       pause_for(delay);
@@ -171,7 +176,8 @@ int follow(const std::string& socket, Subscriber& subscriber) {
       return exit_gap;
     } catch (const ConnectionError& error) {
       subscriber.on_disconnect();
-      if (delay.count() == 0) report(fmt::format("{}. Retrying until it answers", error.what()));
+      if (delay.count() == 0)
+        report(fmt::format("{}. Retrying until it is reachable", error.what()));
       delay = std::clamp(2 * delay, first_retry, connect_retry_max);
       pause_for(delay);
     }

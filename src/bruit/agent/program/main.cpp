@@ -1,5 +1,7 @@
 // The command line of bruit-agent.
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <csignal>
@@ -20,14 +22,9 @@ constexpr const char* program_description =
     "Broadcast values between hosts without a broker. Every agent gets every value, or reports a "
     "gap. Any Redis client can use it.";
 
-constexpr const char* program_footer = R"(Example, with each run and subscribe in its own terminal:
-  bruit-agent keygen > cluster.key
-  bruit-agent run --name a --listen 127.0.0.1:7401 --key-file cluster.key --data-dir a --socket a.sock
-  bruit-agent run --name b --listen 127.0.0.1:7402 --key-file cluster.key --data-dir b --socket b.sock --join 127.0.0.1:7401
-  bruit-agent subscribe --socket b.sock bans
-  bruit-agent publish --socket a.sock bans 203.0.113.7
-
-Exit status: 0 success, 1 failure, 2 unknown outcome of a publish, 3 gap, 254 invalid arguments.)";
+constexpr const char* program_footer =
+    "Exit status: 0 success, 1 failure, 2 unknown outcome of a publish, 3 gap, 254 invalid "
+    "arguments.";
 
 constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
@@ -38,12 +35,12 @@ stops the agent, which remains a member if it has a data directory.)";
 constexpr const char* subscribe_footer =
     R"(A command runs in /bin/sh, with the value on its standard input and with
 BRUIT_TOPIC, BRUIT_ID and BRUIT_ORIGIN in its environment. It is retried until
-it succeeds, and may see a value again after a crash. Example:
-  bruit-agent subscribe bans --cursor bans.cursor --exec 'cat >> bans; echo >> bans')";
+it succeeds, and may see a value again after a crash.)";
 
 class CommandLine {
  public:
   CommandLine() {
+    app_.formatter(help_formatter());
     app_.footer(program_footer);
     app_.set_version_flag("--version", "bruit-agent " BRUIT_VERSION);
     app_.require_subcommand(0, 1);
@@ -180,11 +177,21 @@ class CommandLine {
   int status_ = 0;
 };
 
+// Otherwise a cursor file or a socket would get the number of a closed standard stream. Reading or
+// writing the stream still fails.
+void occupy_closed_streams() {
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    if (::fcntl(stream, F_GETFD) >= 0) continue;
+    ::open("/dev/null", stream == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+  }
+}
+
 }  // namespace
 }  // namespace bruit::agent
 
 int main(int argc, char** argv) {
   using namespace bruit::agent;
+  occupy_closed_streams();
   std::signal(SIGPIPE, SIG_IGN);
   try {
     return CommandLine().run(argc, argv);

@@ -2,12 +2,54 @@
 
 #include <fmt/format.h>
 
+#include <CLI/Formatter.hpp>
 #include <CLI/Option.hpp>
+#include <map>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace bruit::agent {
 namespace {
+
+std::string examples_of(const CLI::App& app) {
+  const std::string run_a =
+      "run --name a --listen 127.0.0.1:7401 --key-file cluster.key --data-dir a --socket a.sock";
+  const std::string run_b =
+      "run --name b --listen 127.0.0.1:7402 --key-file cluster.key --data-dir b --socket b.sock "
+      "--join 127.0.0.1:7401";
+  const std::string keygen = "keygen > cluster.key";
+  const std::map<std::string, std::vector<std::string>> examples{
+      {"bruit-agent",
+       {keygen, run_a, run_b, "subscribe --socket b.sock bans",
+        "publish --socket a.sock bans 203.0.113.7"}},
+      {"keygen", {keygen, "keygen >> cluster.key   # add a key, to begin a rotation"}},
+      {"run", {run_a, run_b, "run --config agent.toml"}},
+      {"publish", {"publish bans 203.0.113.7", "publish --socket a.sock bans < list.txt"}},
+      {"subscribe",
+       {"subscribe bans",
+        "subscribe bans --cursor bans.cursor --exec 'cat >> bans; echo >> bans'"}},
+      {"members", {"members", "members --socket a.sock --json"}},
+      {"status", {"status", "status --socket a.sock --json"}},
+      {"leave", {"leave", "leave --socket b.sock"}},
+      {"remove", {"remove b", "remove --socket a.sock b"}},
+      {"manual", {"manual | man -l -", "manual > bruit-agent.1"}},
+      {"completion", {"completion bash > bruit-agent.bash", "completion zsh > _bruit-agent"}}};
+  std::string text = app.get_parent() == nullptr
+                         ? "Example, with each run and subscribe in its own terminal:\n"
+                         : "Examples:\n";
+  for (const std::string& line : examples.at(app.get_name()))
+    text += "  bruit-agent " + line + "\n";
+  return text;
+}
+
+// Newer versions of CLI11 wrap descriptions and footers, which would break the commands.
+class HelpFormatter final : public CLI::Formatter {
+ public:
+  std::string make_usage(const CLI::App* app, std::string name) const override {
+    return CLI::Formatter::make_usage(app, std::move(name)) + "\n" + examples_of(*app);
+  }
+};
 
 std::vector<const CLI::App*> subcommands_of(const CLI::App& app) {
   return app.get_subcommands([](const CLI::App*) { return true; });
@@ -33,11 +75,18 @@ std::string roff_option(const CLI::Option& option) {
                                (fallback.empty() ? "" : " (default: " + fallback + ")")));
 }
 
+// The examples and the footer. A command inherits the program's footer unless it has its own.
 std::string roff_footer(const CLI::App& app) {
-  return app.get_footer().empty() ? "" : ".PP\n.nf\n" + roff_text(app.get_footer()) + "\n.fi\n";
+  const CLI::App* parent = app.get_parent();
+  std::string text = examples_of(app);
+  if (parent == nullptr || parent->get_footer() != app.get_footer())
+    text += "\n" + app.get_footer();
+  return ".PP\n.nf\n" + roff_text(text) + "\n.fi\n";
 }
 
 }  // namespace
+
+std::shared_ptr<CLI::FormatterBase> help_formatter() { return std::make_shared<HelpFormatter>(); }
 
 std::string manual_page(const CLI::App& app) {
   std::string page = fmt::format(R"(.TH BRUIT\-AGENT 1 "" "bruit {}" "User Commands"

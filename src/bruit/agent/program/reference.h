@@ -1,10 +1,14 @@
-// The manual page and the shell completions, derived from the command line's definition.
+// The help, the manual page and the shell completions, derived from the command line's definition.
 #pragma once
 
 #include <CLI/App.hpp>
+#include <memory>
 #include <string>
 
 namespace bruit::agent {
+
+// Prints a command's examples before its flags.
+std::shared_ptr<CLI::FormatterBase> help_formatter();
 
 std::string manual_page(const CLI::App& app);
 

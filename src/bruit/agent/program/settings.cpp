@@ -83,7 +83,8 @@ constexpr auto settings = std::to_array<Setting>({
      [](Config& config, Text text) { config.mesh.name = text; }},
     {"listen", "Cluster", "HOST:PORT", "0.0.0.0:7400", "Accept other agents at this address",
      [](Config& config, Text text) { config.mesh.listen = text; }},
-    {"advertise", "Cluster", "HOST:PORT", "", "Tell other agents to dial this address instead",
+    {"advertise", "Cluster", "HOST:PORT", "",
+     "Advertise this address to other agents instead of --listen",
      [](Config& config, Text text) { config.mesh.advertise = text; }},
     {"join", "Cluster", "HOST:PORT", "",
      "Join through this agent; may be repeated, and may name the agent itself",
@@ -93,9 +94,10 @@ constexpr auto settings = std::to_array<Setting>({
     {"cluster", "Cluster", "NAME", "bruit", "Refuse agents that have another cluster name",
      [](Config& config, Text text) { config.mesh.cluster = text; }},
     {"max-latency", "Cluster", "DURATION", "100ms",
-     "Batch messages only as far as values arrive within this time",
+     "Batch values for as long as they still reach every agent within this time",
      [](Config& config, Text text) { config.mesh.max_latency = duration_value(text); }},
-    {"remove-after", "Cluster", "DURATION", "1h", "Remove a member that is absent for this long",
+    {"remove-after", "Cluster", "DURATION", "1h",
+     "Remove a member that has been unreachable for this long",
      [](Config& config, Text text) { config.mesh.remove_after = duration_value(text); }},
     {"data-dir", "Storage", "DIR", "", "Keep values in this directory (default: in memory only)",
      [](Config& config, Text text) { config.mesh.data_dir = text; }},
@@ -152,6 +154,19 @@ Choice choose(const Setting& setting, const SettingValues& flags, const SettingV
   return {{std::string(setting.default_value)}, "the default"};
 }
 
+// Finds what the mesh would refuse while the source of the value is still known. load_config()
+// compares the retention with the largest value itself.
+void check_alone(const Setting& setting, Text value) {
+  Config alone;
+  setting.apply(alone, value);
+  alone.mesh.retain_bytes = 2 * mesh::value_size_limit;
+  try {
+    mesh::check_options(alone.mesh);
+  } catch (const mesh::Error& error) {
+    throw std::invalid_argument(error.what());
+  }
+}
+
 // Each value of a repeatable setting may be a list with commas or spaces.
 std::vector<std::string> split_lists(const std::vector<std::string>& lists) {
   std::vector<std::string> items;
@@ -177,6 +192,7 @@ Config load_config(const SettingValues& flags, const std::string& file) {
     for (const std::string& value : setting.is_repeatable() ? split_lists(values) : values) {
       try {
         if (value.empty()) throw std::invalid_argument("expected a value");
+        check_alone(setting, value);
         setting.apply(config, value);
       } catch (const std::invalid_argument& error) {
         throw UsageError(

@@ -150,7 +150,7 @@ std::string status_report(const mesh::Status& status, const ClientCounters& clie
 
   std::string report;
   for (const auto& [name, value, help] : figures) {
-    if (format == Format::text) report += fmt::format("{:28}{}\n", name, value);
+    if (format == Format::text) report += fmt::format("{:31} {}\n", name, value);
     if (format == Format::info) report += fmt::format("bruit_{}:{}\r\n", name, value);
     if (format == Format::json) {
       report += fmt::format("{}\"{}\":{}", report.empty() ? '{' : ',', name, value);

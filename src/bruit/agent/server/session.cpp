@@ -67,7 +67,10 @@ int Session::count_stalled_check() {
   const bool has_partial_request = needs_input_ && input_begin_ < input_end_;
   // A subscriber may pause for any time, since it costs no more memory as it falls behind.
   const bool owes_reading = awaits_writable_ && (is_finishing_ || state_.subscriptions.empty());
-  const bool is_awaited = !state_.is_authenticated || has_partial_request || owes_reading;
+  // Behind a full buffer, the end of the connection would go unnoticed.
+  const bool is_jammed = state_.reader.blocked && input_end_ == input_.size();
+  const bool is_awaited =
+      !state_.is_authenticated || has_partial_request || owes_reading || is_jammed;
   stalled_checks_ = is_awaited ? stalled_checks_ + 1 : 0;
   return stalled_checks_;
 }
