@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 project(bruit VERSION 0.3.0 LANGUAGES CXX
-        DESCRIPTION "Fault-tolerant broadcast, and a test bench for nodes in any language")
+        DESCRIPTION "Fault-tolerant broadcast, and a workbench for nodes in any language")
 
 option(BRUIT_WERROR "Treat compiler warnings as errors" OFF)
 option(BRUIT_FUZZ "Build the fuzz targets (needs clang)" OFF)

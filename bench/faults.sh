@@ -56,7 +56,7 @@ rounds under faults, seeds $seeds; times in milliseconds
 
 passed      runs that are valid and break no invariant
 lost        acknowledged values that a running node held and another node never delivered
-died        acknowledged values whose only holders crashed
+crash       acknowledged values that were lost because their only holders crashed
 latency     propagation latency: the mean of the runs' medians, and the maximum of all runs
 after heal  the longest time from the end of the last fault until all earlier values reached every node
 backlog     the same, for values that were more than 2 s old at that point
@@ -67,7 +67,7 @@ sweep       runs that had not converged after the recovery time, and waited for 
 END
 printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' '' '' '' '' msgs/op msgs/op latency \
   latency 'after' 'backlog' 'backlog' 'component' 'sweep'
-printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' 'challenge and fault' passed lost died \
+printf '%-30s %11s %4s %6s %8s %7s %7s %7s %9s %9s %9s %9s %8s\n' 'challenge and fault' passed lost crash \
   mean worst median worst 'heal' mean worst worst runs
 row '3b' --challenge 3b
 row '3d' --challenge 3d

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """What `bruit hunt` finds, and how fast: see docs/benchmarks.md.
 
-    bench/hunts.py BIN                     wrong nodes; each is hunted --tries times, and tested --tests times for 20 s
-    bench/hunts.py BIN --right 10min       right nodes, hunted so long: whatever is found there is a false alarm
-    bench/hunts.py BIN --keep FOLDER       wrong nodes; the smallest test of each is kept as a file, for tests/wrong_nodes/replay.py
+    bench/hunts.py BIN                  hunt each faulty node --tries times, and test it --tests times for 20 s
+    bench/hunts.py BIN --right 10min    hunt each correct node for this long; any finding is a false alarm
+    bench/hunts.py BIN --keep DIR       save the smallest test of each faulty node, for tests/wrong_nodes/replay.py
 
-BIN is the build's bin folder. --only WORD takes the nodes whose line has it, --at-once N hunts so many of them side by side. --shrink-for 0s only tells whether a
-mistake is found, and when: most of a hunt makes the test smaller.
+BIN is the build's bin directory. --only WORD selects the nodes whose line contains WORD, and --at-once N runs N hunts
+in parallel. --shrink-for 0s reports only whether and when a bug is found, which saves most of the time.
 """
 import argparse
 import json

@@ -179,13 +179,13 @@ int main(int argc, char** argv) {
   Node journaled(folder);
   constexpr std::uint64_t many = 200'000;
   const double with = journaled.throughput(many);
-  report("values a second, 1,000 requests outstanding",
+  report("values per second, 1,000 requests outstanding",
          fmt::format("{:.0f}", plain.throughput(many)), fmt::format("{:.0f}", with),
          limit_text(with, 20'000, true));
   const auto latency_without = plain.latencies(250);
   const auto latency_with = journaled.latencies(250);
   const double median = quantile(latency_with, 0.5);
-  report("acknowledged after, 50 a second, median, ms",
+  report("acknowledged after, 50 per second, median, ms",
          fmt::format("{:.2f}", quantile(latency_without, 0.5)), fmt::format("{:.2f}", median));
   report("  99 %, ms", fmt::format("{:.2f}", quantile(latency_without, 0.99)),
          fmt::format("{:.2f}", quantile(latency_with, 0.99)));

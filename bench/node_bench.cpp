@@ -164,7 +164,7 @@ int main(int argc, char** argv) {
   const std::string bin = BRUIT_BIN_DIR "/";
   throughput(bin + "echo", requests);
   throughput_on_one_core(bin + "echo", requests);
-  latency(bin + "echo", "200 requests a second", 400, std::chrono::milliseconds(5));
+  latency(bin + "echo", "200 requests per second", 400, std::chrono::milliseconds(5));
   latency(bin + "echo", "one after the other", 5'000, {});
   start_up(bin + "echo");
   for (const char* name : {"broadcast-3b", "broadcast-3d", "broadcast-3e"}) {

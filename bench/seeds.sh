@@ -8,7 +8,7 @@
 set -euo pipefail
 
 bin=${1:?usage: bench/seeds.sh BIN [SEEDS [FLAG...]]}
-[[ -x $bin/bruit ]] || { echo "$bin/bruit is no program; expected a build's bin folder" >&2; exit 254; }
+[[ -x $bin/bruit ]] || { echo "$bin/bruit is not a program; expected a build's bin directory" >&2; exit 254; }
 seeds=${2:-10000}
 shift "$(($# < 2 ? $# : 2))"
 

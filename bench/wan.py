@@ -207,7 +207,7 @@ def main():
     parser.add_argument("program", help="udp-broadcast, or another program with its arguments and output")
     parser.add_argument("--nodes", type=int, default=25)
     parser.add_argument("--delay", type=float, default=100, help="one way, in ms (%(default)s)")
-    parser.add_argument("--rate", type=float, default=50, help="values a second (%(default)s)")
+    parser.add_argument("--rate", type=float, default=50, help="values per second (%(default)s)")
     parser.add_argument("--max", type=int, default=600, help="the budget, in ms (%(default)s)")
     parser.add_argument("--median", type=int, default=400, help="the budget for half of the values, in ms (%(default)s)")
     options = parser.parse_args()

@@ -86,7 +86,7 @@ int main() {
          "s", 1, "6 s");
   report("last operation to exit", (ended - seconds_of(timing, "last-operation")).count(), "s", 1,
          "4-5 s");
-  report("processor time, workbench and nodes together",
+  report("CPU time, workbench and nodes together",
          (to_seconds(usage.ru_utime) + to_seconds(usage.ru_stime)).count(), "s", 6, "35-39 s");
   report("peak resident memory of the largest process", static_cast<double>(usage.ru_maxrss) / 1024,
          "MB", 60, "800 MB");

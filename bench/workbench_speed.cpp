@@ -1,5 +1,5 @@
 // What the workbench carries, with nodes that do next to nothing: messages between nodes, and
-// operations of clients, in a second; and what one costs it in processor time.
+// operations of clients, in a second; and what one costs it in CPU time.
 //
 //     workbench_speed
 //
@@ -105,5 +105,5 @@ int main() {
     print(fmt::format("operations of {} clients on {} echo nodes", 400, nodes),
           outcome.results.at_pointer("/stats/count").to_number<double>(), outcome.processor);
   }
-  fmt::print("(us: processor time of the workbench and the nodes together)\n");
+  fmt::print("(us: CPU time of the workbench and the nodes together)\n");
 }

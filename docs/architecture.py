@@ -23,7 +23,7 @@ PLACES = {
     "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4), "cli": (CENTRE, 17.4),
 }
 WIDE = {"core": 840}
-NOTES = {"core": "core: broadcast as state machines, without clock, chance or I/O"}
+NOTES = {"core": "core: broadcast as state machines, without clock, randomness or I/O"}
 TOP = 17.4 * ROW + 36
 STYLE = """
 text { font: 14px system-ui, sans-serif; fill: #1d1f21; text-anchor: middle } .paper { fill: #fdfdfc }
@@ -79,7 +79,7 @@ def draw(uses):
     _, _, top, _ = box("workbench/runs")
     _, _, _, bottom = box("workbench/basics")
     lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 870 {TOP + 24:g}">',
-             "<title>The parts of bruit, and the rooms of the workbench</title>", f"<style>{STYLE}</style>",
+             "<title>The modules of bruit and of its workbench</title>", f"<style>{STYLE}</style>",
              '<marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">'
              '<path class="head" d="M0 0L8 4L0 8z"/></marker>',
              '<rect class="paper" width="100%" height="100%"/>',

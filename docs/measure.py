@@ -96,7 +96,7 @@ def cpu_name() -> str:
 
 
 SEEDS_HEAD = ["messages: mean, worst run", "stable latency: median, maximum", "propagation latency: median, maximum",
-              "runs over a latency limit"]
+              "runs over a limit of the challenge", "runs with a value over the budget"]
 
 
 def summarise_seeds(runs: list[dict[str, str]], challenge: str) -> Row:
@@ -110,9 +110,10 @@ def summarise_seeds(runs: list[dict[str, str]], challenge: str) -> Row:
     median_limit, maximum_limit = LATENCY_LIMITS_MS[challenge]
     late = sum(median >= median_limit or maximum >= maximum_limit
                for median, maximum in zip(column("stable_median_ms"), column("stable_max_ms")))
+    over_budget = sum(maximum > maximum_limit for maximum in column("propagation_max_ms"))
     cost = column("msgs_per_op_servers")
     return [f"{statistics.mean(cost):.2f}, {max(cost):.2f}", latency("stable"), latency("propagation"),
-            f"{late:,} of {len(runs):,}"]
+            f"{late:,} of {len(runs):,}", f"{over_budget:,} of {len(runs):,}"]
 
 
 TEST_HEAD = ["messages per operation", "stable latency: median, maximum"]

@@ -40,7 +40,7 @@ TEST_F(StoredRun, ALostValueIsExplainedWithoutATrace) {
         "{:type :ok, :process 1, :f :read, :value []}\n");
   write("results.edn", "{:workload {:valid? false}, :valid? false}");
   EXPECT_THAT(run("explain").out, AllOf(HasSubstr("INVALID, because of :workload"),
-                                        HasSubstr("value 7: LOST"), Not(HasSubstr("in time"))));
+                                        HasSubstr("value 7: LOST"), Not(HasSubstr("on time"))));
   EXPECT_EQ(run("check").code, 1);
 }
 

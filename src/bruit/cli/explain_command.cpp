@@ -238,7 +238,7 @@ struct ExplainCommand {
       fmt::print("The trace ends early. No read missed a known value until then.\n");
     } else if (chosen.empty()) {
       fmt::print(
-          "{} was in time: no read that began after it was known missed it.\n",
+          "{} was on time: every read that began after its acknowledgement returned it.\n",
           values.size() == 1 ? "The only value" : fmt::format("Each of {} values", values.size()));
     }
     for (std::size_t i = 0; i < chosen.size(); ++i) {

@@ -6,18 +6,18 @@
 //     Simulation cluster(application<Counter>(), {.nodes = 3, .seed = seed,
 //                                                 .link = {.latency = 100ms, .loss = 0.1}});
 //     auto client = cluster.client();
-//     client.call("n0", {{"type", "add"}, {"delta", 5}});  // runs until the answer is there
+//     client.call("n0", {{"type", "add"}, {"delta", 5}});  // runs until the reply arrives
 //     cluster.partition({{"n0"}, {"n1", "n2"}});
 //     cluster.run_for(30s);  // milliseconds of real time
 //     cluster.heal();
 //
 // The nodes are the programs that run() starts, unchanged: they are fed lines and time, and their
 // lines are delivered. Messages between nodes, and between nodes and services, take the link's
-// latency and may be lost, doubled or overtake each other; clients are next to every node, as in
+// latency and may be lost, duplicated or reordered; clients are next to every node, as in
 // Maelstrom. The services lin-kv, seq-kv, lww-kv and lin-tso are there. The same options and calls
 // give the same run, to the bit, on every machine (see fingerprint()).
 //
-// What would silence a node in Maelstrom, a message to an unknown destination, throws
+// A message to an unknown destination, after which Maelstrom would ignore the node, throws
 // std::logic_error here, from whatever call runs the simulation.
 #pragma once
 
@@ -43,9 +43,9 @@ namespace bruit::maelstrom {
 
 // One direction of a link between two nodes, or a node and a service.
 struct Link {
-  Duration latency{};  // one way
-  Duration jitter{};   // a random part of this is added; above zero, messages overtake each other
-  double loss = 0;     // probability that a message is lost
+  Duration latency{};      // one way
+  Duration jitter{};       // a random part of this is added; above zero, messages are reordered
+  double loss = 0;         // probability that a message is lost
   double duplication = 0;  // probability that it arrives twice, each with its own jitter
 };
 
@@ -61,7 +61,7 @@ struct SimulationOptions {
 struct Traffic {
   std::uint64_t sent = 0;
   std::uint64_t delivered = 0;  // a message that arrives twice counts twice
-  std::uint64_t lost = 0;       // by chance, a partition, or a dead receiver
+  std::uint64_t lost = 0;       // at random, in a partition, or at a crashed receiver
 };
 
 class Service;
@@ -116,9 +116,9 @@ class Simulation {
   void observe(std::function<void(const Message&)> observer) { observer_ = std::move(observer); }
   // Everything that a node has logged, a line each: "12.345 s warning: ...".
   const std::string& log(const std::string& node) const { return host(node).log; }
-  // The node itself; null while it is dead.
+  // The node itself; null after a crash.
   Node* node(const std::string& id);
-  // A hash over every delivery so far: who, when, what. Equal runs have equal fingerprints.
+  // A hash over every delivery so far: receiver, time and content. Equal runs have equal hashes.
   std::uint64_t fingerprint() const { return fingerprint_; }
 
  private:
@@ -126,7 +126,7 @@ class Simulation {
 
   struct Host {
     std::string log;
-    std::unique_ptr<NodeProcess> process;  // null while dead
+    std::unique_ptr<NodeProcess> process;  // null after a crash
     std::optional<Time> armed;             // the tick that is in the queue
     std::uint64_t life = 0;                // counts processes, so that an old tick is recognised
   };
@@ -173,7 +173,7 @@ class Simulation {
   std::uint64_t fingerprint_ = 0xcbf29ce484222325;
 };
 
-// A request under way.
+// A request in flight.
 class SimulatedRequest {
  public:
   bool done() const { return state_->result.has_value(); }

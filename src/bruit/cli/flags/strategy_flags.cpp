@@ -104,7 +104,7 @@ void add_strategy_options(CLI::App& app, core::StrategyOptions& options) {
                       "Deliver every value to all nodes within this latency budget (rounds)");
   add_duration_option(app, "--median-latency", options.rounds.budget.median,
                       "Deliver half of the values to all nodes within this time (rounds)");
-  app.add_option("--fan-out", options.rounds.fan_out, "Limit each node to N children (rounds)")
+  app.add_option("--fan-out", options.rounds.fan_out, "Limit each hub to N followers (rounds)")
       ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
       ->default_str("no limit");
   add_duration_option(app, "--latency-hint", options.rounds.latency_hint,

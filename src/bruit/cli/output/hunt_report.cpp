@@ -152,8 +152,8 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
                         enumerate_all(beyond_challenges, "or"));
   }
   return text + fmt::format(
-                    "The node may still pass its challenge. To search only within that, use "
-                    "--challenge {}.\n",
+                    "The node may still pass its challenge. To search only under the conditions of "
+                    "that challenge, use --challenge {}.\n",
                     enumerate_all(challenges, "or"));
 }
 

@@ -19,7 +19,7 @@ const FIELDS = [
 ];
 const MORE = [
   ["median_latency_ms", "Median budget, ms", { value: "", min: 1, step: "any", placeholder: "any" }],
-  ["flush_ms", "Batch timeout, ms", { value: "", min: 1, step: "any", placeholder: "best for the deadline" }],
+  ["flush_ms", "Flush interval, ms", { value: "", min: 1, step: "any", placeholder: "best for the deadline" }],
   ["faults", "Faults", { choices: { none: "none", partition: "partitions", chaos: "all kinds" } }],
   ["network", "Network", { choices: { ideal: "ideal", maelstrom: "Maelstrom" } }],
   ["seconds", "Seconds of load", { value: 12, min: 0.1, max: 120, step: "any" }],

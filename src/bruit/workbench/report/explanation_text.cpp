@@ -80,7 +80,8 @@ class Text {
         } else if (told_.stable_latency->count() == 0 && told_.last_missed) {
           line("value {}: late by less than 1 ms", value);
         } else if (told_.stable_latency->count() == 0) {
-          line("value {}: in time; no read that began after it was known missed it", value);
+          line("value {}: on time; every read that began after its acknowledgement returned it",
+               value);
         } else {
           line("value {}: late by {} ms, its stable latency", value, told_.stable_latency->count());
         }
