@@ -13,6 +13,7 @@ bruit_library(bruit_core INSTALLED
   core/member.h
   core/member_ids.h
   core/message.h
+  core/mix.h
   core/retention.h
   core/wire/roster_update.h
   core/shared.h
