@@ -41,7 +41,8 @@ const Description& description_of(StrategyKind kind) {
 // Programs of release 0.1 need not set an incarnation. The start time is all that tells runs apart.
 StrategyOptions with_incarnation(StrategyOptions options, Time start) {
   if (options.incarnation == unknown_incarnation && !options.journal) {
-    options.incarnation = mix(~static_cast<std::uint64_t>(start.time_since_epoch().count())) >> 11 | 1;
+    const auto ticks = static_cast<std::uint64_t>(start.time_since_epoch().count());
+    options.incarnation = mix(~ticks) >> 11 | 1;
   }
   return options;
 }

@@ -173,6 +173,13 @@ TEST_F(RoundsNode, RepeatsAValueBeyondAHoleOnceUnderItsOwnOrigin) {
   EXPECT_EQ(stored.back().origin, (Origin{NodeId{0}, 7}));
 }
 
+TEST_F(RoundsNode, RepeatsNoValueBeyondAHoleIfTheRetentionIsLimited) {
+  const std::vector<Entry> stored{{remote, 2, Value("c")}};
+  options.rounds.retention.age_max = 1h;
+  create_with_journal(stored);
+  EXPECT_EQ(node->status(start).retained_entries, 0U);
+}
+
 TEST_F(RoundsNode, RestoresItsCheckpoint) {
   const std::vector<Entry> stored{
       {remote, 4, Value("dropped")}, {remote, 7, Value("h")}, {remote, 5, Value("f")}};

@@ -59,6 +59,7 @@ Rounds::Rounds(const StrategyOptions& options, const Members& members, Time star
 
 // A journal of format 1 can have entries beyond a hole that no peer fills, and the kernel does not
 // pass those on. The node repeats their values under its own origin, where they cause no duplicate.
+// With a limited retention, it would make old values young again.
 void Rounds::restore_known(const std::vector<Item>& items, Time now) {
   std::vector<Value> beyond_holes;
   for (const auto& [entry, born, source] : items) {
@@ -69,7 +70,7 @@ void Rounds::restore_known(const std::vector<Item>& items, Time now) {
     }
   }
   for (const Value& value : beyond_holes) {
-    if (!known_.insert(value)) continue;
+    if (!known_.insert(value) || options_.retention != Retention{}) continue;
     const AgedEntry copy{replica_.prepare(value, 0, now)};
     replica_.merge({&copy, 1}, true, now);
   }
