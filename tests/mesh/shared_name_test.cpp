@@ -3,6 +3,7 @@
 #include <netdb.h>
 
 #include <chrono>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -11,7 +12,7 @@
 namespace bruit::mesh::shared_name_test {
 
 // "members.test" has one address for each of these ports.
-Lines ports;
+std::unique_ptr<Lines> ports;
 
 }  // namespace bruit::mesh::shared_name_test
 
@@ -23,7 +24,7 @@ extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo
     return real(host, service, hints, found);
   }
   int error = EAI_NONAME;
-  for (const std::string& port : bruit::mesh::shared_name_test::ports.all()) {
+  for (const std::string& port : bruit::mesh::shared_name_test::ports->all()) {
     error = real("127.0.0.1", port.c_str(), hints, found);
     if (error != 0) break;
     while (*found != nullptr) found = &(*found)->ai_next;
@@ -35,6 +36,7 @@ namespace bruit::mesh::shared_name_test {
 namespace {
 
 TEST_F(MeshTest, AMemberReachesEveryAddressOfItsSeedsName) {
+  ports = std::make_unique<Lines>();
   Options named = options();
   named.seeds = {"members.test:1"};
   named.remove_after = std::chrono::seconds(4);  // the seed is dialled every second
@@ -43,7 +45,7 @@ TEST_F(MeshTest, AMemberReachesEveryAddressOfItsSeedsName) {
   const Mesh a(named);
   const Mesh b(named);
   for (const Mesh* member : {&seeker, &a, &b}) {
-    ports.add(member->address().substr(member->address().find(':') + 1));
+    ports->add(member->address().substr(member->address().find(':') + 1));
   }
   EXPECT_TRUE(eventually([&] { return seeker.status().members == 3; }));
 }
