@@ -59,7 +59,7 @@ endif()
 
 include(CTest)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
-find_package(CLI11 REQUIRED)
+find_package(CLI11 2.1 REQUIRED)
 
 add_subdirectory(src/bruit/cli)  # ninja keeps this order, and the longer unit should not be the last
 add_subdirectory(src/bruit/serve)

@@ -90,35 +90,79 @@ show_progress() {
   if [[ -t 2 ]]; then printf '\r\033[K' >&2; fi
 }
 
+# --- versions ---------------------------------------------------------------------------------------
+
+# version_at_least VERSION MINIMUM: compares the leading numbers. VERSION may be Debian's, such as 1:14.0-55.7, whose
+# epoch is ignored. The MINIMUM "-" accepts every version.
+version_at_least() {
+  [[ $2 == - ]] && return
+  [[ ${1#*:} =~ ^[0-9]+(\.[0-9]+)* ]] || return 1
+  local have need i
+  IFS=. read -r -a have <<< "${BASH_REMATCH[0]}"
+  IFS=. read -r -a need <<< "$2"
+  for i in "${!need[@]}"; do
+    ((10#${have[i]:-0} > 10#${need[i]})) && return 0
+    ((10#${have[i]:-0} < 10#${need[i]})) && return 1
+  done
+  return 0
+}
+
+# minimum_version PACKAGE: the minimum version that scripts/packages gives for this Debian package.
+minimum_version() {
+  local purpose names minimum
+  while IFS='|' read -r purpose names minimum _; do
+    [[ $purpose != '#'* && /${names// /}/ == */"$1"/* ]] || continue
+    printf '%s\n' "${minimum// /}"
+    return
+  done < "$root/scripts/packages"
+  fail "scripts/packages does not list $1"
+}
+
+# program_version PROGRAM: the first version number that PROGRAM --version prints. Fails if there is none.
+program_version() {
+  [[ $("$1" --version 2> /dev/null < /dev/null) =~ [0-9]+(\.[0-9]+)+ ]] && printf '%s\n' "${BASH_REMATCH[0]}"
+}
+
+# find_program PACKAGE PROGRAM...: the path of the first PROGRAM that has the minimum version of PACKAGE, or failure.
+find_program() {
+  local minimum program
+  minimum=$(minimum_version "$1") || return
+  shift
+  for program in "$@"; do
+    if version_at_least "$(program_version "$program")" "$minimum"; then
+      command -v "$program" && return
+    fi
+  done
+  return 1
+}
+
 # --- packages ---------------------------------------------------------------------------------------
 
-# package_lines PURPOSE...: the lines of scripts/packages for these purposes, as "names|description".
+# package_lines PURPOSE...: the lines of scripts/packages for these purposes, as "names|minimum|description".
 package_lines() {
-  local purposes=" $* " purpose names description
-  while IFS='|' read -r purpose names description; do
+  local purposes=" $* " purpose names minimum description
+  while IFS='|' read -r purpose names minimum description; do
     purpose=${purpose// /}
     [[ -z $purpose || $purpose == '#'* || $purposes != *" $purpose "* ]] && continue
-    printf '%s|%s\n' "${names// /}" "${description# }"
+    printf '%s|%s|%s\n' "${names// /}" "${minimum// /}" "${description# }"
   done < "$root/scripts/packages"
 }
 
-# missing_packages PURPOSE...: of those lines the names of which no alternative is installed.
+# missing_packages PURPOSE...: "names|minimum" for each of those lines of which no alternative is installed in the
+# minimum version.
 missing_packages() {
-  local choices=() choice description
-  while IFS='|' read -r choice description; do
-    choices+=("$choice")
-  done < <(package_lines "$@")
-  local names=() name installed
-  read -r -a names <<< "${choices[*]//\// }"
+  local all_names=() installed names minimum status name version
+  read -r -a all_names <<< "$(package_lines "$@" | cut -d '|' -f 1 | tr '/\n' '  ')"
+  ((${#all_names[@]} > 0)) || return 0
   # dpkg-query prints what it knows and fails for what it does not; its failure says nothing new.
-  installed=$(dpkg-query --show --showformat '${db:Status-Abbrev}${Package}\n' "${names[@]}" 2> /dev/null |
-    sed -n 's/^.i *//p' || true)
-  for choice in "${choices[@]}"; do
-    for name in ${choice//\// }; do
-      grep -qxF -- "$name" <<< "$installed" && continue 2
-    done
-    printf '%s\n' "$choice"
-  done
+  installed=$(dpkg-query --show --showformat '${db:Status-Status} ${Package} ${Version}\n' "${all_names[@]}" \
+    2> /dev/null || true)
+  while IFS='|' read -r names minimum _; do
+    while read -r status name version; do
+      [[ $status == installed && /$names/ == */"$name"/* ]] && version_at_least "$version" "$minimum" && continue 2
+    done <<< "$installed"
+    printf '%s|%s\n' "$names" "$minimum"
+  done < <(package_lines "$@")
 }
 
 # An active conda environment made from environment.yml takes precedence over the system's packages.
@@ -155,15 +199,21 @@ update_package_lists() {
     apt_get update
 }
 
-# offered_package NAMES: the first of "a/b/c" that apt can install, or nothing.
+# offered_package NAMES MINIMUM: the first of "a/b/c" that apt can install in the minimum version, or nothing.
 offered_package() {
   local name
   for name in ${1//\// }; do
-    if [[ $(LC_ALL=C apt-cache policy -- "$name" 2> /dev/null) =~ Candidate:\ [^\(] ]]; then
+    [[ $(LC_ALL=C apt-cache policy -- "$name" 2> /dev/null) =~ Candidate:\ ([0-9][^[:space:]]*) ]] || continue
+    if version_at_least "${BASH_REMATCH[1]}" "$2"; then
       printf '%s\n' "$name"
       return
     fi
   done
+}
+
+# or_newer MINIMUM: the words that follow a name in a message.
+or_newer() {
+  [[ $1 == - ]] || printf ', version %s or newer' "$1"
 }
 
 # install_packages PURPOSE...: installs what is missing. Calls nothing but dpkg-query if nothing is.
@@ -181,20 +231,21 @@ install_packages() {
 
   if ((EUID != 0)); then
     command -v sudo > /dev/null ||
-      fail_with_packages 'you are not root and sudo is not installed' "${missing[@]%%/*}"
+      fail_with_packages 'you are not root and sudo is not installed' "${missing[@]%%[/|]*}"
     # Ask for the password now, before a progress line is on the terminal.
-    as_root true || fail_with_packages 'sudo refused' "${missing[@]%%/*}"
+    as_root true || fail_with_packages 'sudo refused' "${missing[@]%%[/|]*}"
   fi
 
   if ! package_lists_are_fresh && ! update_package_lists; then
     say 'continuing with the existing package lists'
   fi
 
-  local names name packages=()
-  for names in "${missing[@]}"; do
-    name=$(offered_package "$names")
+  local line names minimum name packages=()
+  for line in "${missing[@]}"; do
+    IFS='|' read -r names minimum <<< "$line"
+    name=$(offered_package "$names" "$minimum")
     if [[ -z $name ]]; then
-      fail "no package source of this system offers ${names//\// or }. $(how_to_get "$@")"
+      fail "no package source of this system offers ${names//\// or }$(or_newer "$minimum"). $(how_to_get "$@")"
     fi
     packages+=("$name")
   done
@@ -218,9 +269,9 @@ fail_with_packages() {
 
 # needed_things PURPOSE...: a list for people whose system has no Debian packages.
 needed_things() {
-  local names description
-  while IFS='|' read -r names description; do
-    printf '\n  * %s' "$description"
+  local minimum description
+  while IFS='|' read -r _ minimum description; do
+    printf '\n  * %s%s' "$description" "$(or_newer "$minimum")"
   done < <(package_lines "$@")
 }
 
@@ -240,11 +291,30 @@ install_chart_js() {
     npm install --prefix "$prefix" --no-audit --no-fund --ignore-scripts chart.js@3.9.1 || true
 }
 
-# look_for_tools PURPOSE...: without Debian's package manager: checks for the tools; the libraries are
-# looked for by cmake.
+has_node() {
+  find_program nodejs node > /dev/null && find_program npm npm > /dev/null
+}
+
+# Node.js from other sources includes npm and conflicts with Debian's package of it, so the PATH decides.
+install_node() {
+  has_node || install_packages node
+}
+
+# install_clang: installs clang with the run-time libraries of the same version, and sets $clang to the compiler.
+install_clang() {
+  local version
+  install_packages clang
+  clang=$(find_program clang-16 clang++-16 clang++-19 clang++) ||
+    fail "not found: clang++$(or_newer "$(minimum_version clang-16)"). Install it, or add it to the PATH."
+  version=$(program_version "$clang")
+  install_packages "clang-${version%%.*}"
+}
+
+# look_for_tools PURPOSE...: without Debian's package manager: checks for the tools. CMake checks the libraries and the
+# version of the compiler.
 look_for_tools() {
   local missing=()
-  command -v cmake > /dev/null || missing+=(cmake)
+  find_program cmake cmake > /dev/null || missing+=("cmake $(minimum_version cmake) or newer")
   command -v ninja > /dev/null || missing+=(ninja)
   command -v "${CXX:-c++}" > /dev/null || missing+=("a C++ compiler (${CXX:-c++})")
   if ((${#missing[@]} > 0)); then

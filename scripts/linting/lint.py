@@ -53,7 +53,7 @@ def eslint_jobs(paths: list[str]) -> list[Job]:
     if not paths:
         return []
     directory = install_eslint()
-    command = [find("node"), str(directory / "node_modules/eslint/bin/eslint.js"), "--max-warnings=0",
+    command = [find("nodejs", "node"), str(directory / "node_modules/eslint/bin/eslint.js"), "--max-warnings=0",
                f"--config={directory / 'eslint.config.mjs'}"]
     # ESLint selects its configuration by extension, so a script without one is passed under another name.
     scripts = [path for path in paths if Path(path).suffix not in sources.LANGUAGE_BY_SUFFIX]
@@ -67,7 +67,7 @@ def all_jobs(new: list[str], exempt: list[str]) -> list[Job]:
         return [path for path in new if sources.language(path) == language]
 
     return [
-        *command_job([find("clang-format-16", "clang-format"), "--dry-run", "--Werror"], written_in("c++")),
+        *command_job([find("clang-format"), "--dry-run", "--Werror"], written_in("c++")),
         *command_job([find("shellcheck"), "--external-sources", "--source-path=SCRIPTDIR", "--format=gcc"],
                      written_in("shell")),
         *python_jobs(written_in("python")),

@@ -85,7 +85,7 @@ def cache_entry(unit: Unit, file: Path, command: list[str]) -> Path | None:
 def check(unit: Unit, paths: list[str]) -> str:
     """Checks `paths` as one unit, and returns the findings that lie in these files."""
     file = write_unit(unit, paths)
-    command = [find("clang-tidy-16", "clang-tidy"), "--quiet", "--warnings-as-errors=*", str(file)]
+    command = [find("clang-tidy"), "--quiet", "--warnings-as-errors=*", str(file)]
     if not unit.limit_complexity:
         command.append("--checks=-readability-function-cognitive-complexity")
     command.append("--header-filter=^(" + "|".join(re.escape(str(ROOT / path)) for path in paths) + ")$")

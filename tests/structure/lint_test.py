@@ -48,7 +48,8 @@ class LintTest(unittest.TestCase):
         directory = tempfile.TemporaryDirectory(prefix="bruit lint ")
         self.addCleanup(directory.cleanup)
         self.root = Path(directory.name).resolve()
-        for path in (".ci/run", ".clang-format", ".clang-tidy", "scripts/lint", "scripts/setup.bash", EXEMPT):
+        for path in (".ci/run", ".clang-format", ".clang-tidy", "scripts/lint", "scripts/packages",
+                     "scripts/setup.bash", EXEMPT):
             (self.root / path).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / path, self.root / path)
         shutil.copytree(SOURCE / "scripts/linting", self.root / "scripts/linting")
@@ -99,8 +100,22 @@ class LintTest(unittest.TestCase):
         self.assertIn("tools/report_test.py", self.run_script("scripts/lint", "--list", status=0))
 
 
+def missing_linter():
+    """./check does not install the linters, and a system may have versions that are too old."""
+    sys.dont_write_bytecode = True
+    sys.path.insert(0, str(SOURCE / "scripts/linting"))
+    import tools
+    try:
+        for package in ("clang-format", "clang-tidy", "shellcheck", "flake8", "mypy"):
+            tools.find(package)
+        tools.find("nodejs", "node")
+    except tools.SetUpError as error:
+        return str(error)
+    return None if (SOURCE / ESLINT / "node_modules").exists() else "ESLint was not found."
+
+
 if __name__ == "__main__":
-    if not (SOURCE / ESLINT / "node_modules").exists():
-        print("Skipped: the linters are not installed. Run scripts/lint first.")
+    if reason := missing_linter():
+        print(f"Skipped: {reason} scripts/lint installs the linters.")
         sys.exit(77)
     unittest.main()

@@ -1,5 +1,5 @@
 # A node's log on disk. A library of its own, so that nobody else needs SQLite.
-find_package(SQLite3 REQUIRED)
+find_package(SQLite3 3.37 REQUIRED)
 bruit_library(bruit_journal INSTALLED
   journal/data_directory.h
   journal/journal_file.h

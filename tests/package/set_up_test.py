@@ -1,0 +1,159 @@
+#!/usr/bin/env python3
+"""The set-up chooses packages and programs by version. It runs on a PATH with stand-ins for apt and for the tools."""
+
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+SOURCE = Path(__file__).resolve().parents[2]
+UTILITIES = "bash cat cmp cp cut dirname env find grep mkdir nproc readlink realpath sed tail tr true".split()
+
+# Each reads or writes a file next to itself. "installed" and "offered" have lines of the form "package version".
+STAND_INS = {
+    "dpkg-query": r"""format=$3; shift 3
+        while read -r name version; do
+          [[ " $* " == *" $name "* ]] || continue
+          line=${format//'${Package}'/$name}; line=${line//'${Version}'/$version}
+          line=${line//'${db:Status-Abbrev}'/'ii '}
+          printf '%b' "${line//'${db:Status-Status}'/installed}"
+        done < "${0%/*}/installed" """,
+    "apt-cache": r"""while read -r name version; do
+          if [[ $name == "$3" ]]; then printf '%s:\n  Installed: (none)\n  Candidate: %s\n' "$name" "$version"; fi
+        done < "${0%/*}/offered" """,
+    "apt-get": 'echo "$*" >> "${0%/*}/apt-get.log"',
+    "sudo": '[[ $1 == --non-interactive ]] && shift; exec "$@"',
+}
+
+
+def current_packages():
+    """A system that has the first alternative of every line, in a version that is new enough."""
+    lines = (SOURCE / "scripts/packages").read_text().splitlines()
+    return {line.split("|")[1].strip().split("/")[0]: "99.0-1" for line in lines if not line.startswith("#")}
+
+
+class SetUpTest(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory(prefix="bruit set-up ")
+        self.addCleanup(directory.cleanup)
+        self.root = Path(directory.name).resolve()
+        shutil.copytree(SOURCE / "scripts", self.root / "scripts")
+        shutil.copy(SOURCE / "check", self.root)
+        self.bin = self.root / "build/bin"
+        self.bin.mkdir(parents=True)
+        for name in UTILITIES:
+            (self.bin / name).symlink_to(shutil.which(name))
+        (self.bin / "python3").symlink_to(sys.executable)
+        for name, text in STAND_INS.items():
+            self.script(name, text)
+        self.system()
+
+    def script(self, name, text):
+        (self.bin / name).write_text(f"#!/usr/bin/env bash\n{text}\n")
+        (self.bin / name).chmod(0o755)
+
+    def programs(self, versions):
+        """Each program prints its version, and logs its other calls."""
+        for name, version in versions.items():
+            self.script(name, f'if [[ $1 == --version ]]; then echo "{version}"; else echo "$*" >> "$0.log"; fi')
+
+    def system(self, installed={}, offered={}):
+        """Changes a current system. The version None removes a package."""
+        for name, packages in (("installed", {**current_packages(), **installed}), ("offered", offered)):
+            (self.bin / name).write_text("".join(f"{key} {value}\n" for key, value in packages.items() if value))
+        (self.bin / "apt-get.log").write_text("")
+
+    def run_bash(self, command, status=0):
+        result = subprocess.run(["bash", "-euc", f"root=$PWD; source scripts/setup.bash; {command}"], cwd=self.root,
+                                env={"PATH": str(self.bin)}, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, text=True)
+        self.assertEqual(result.returncode, status, result.stdout)
+        return result.stdout
+
+    def log(self, program):
+        return (self.bin / f"{program}.log").read_text()
+
+    def installs(self):
+        return [name for line in self.log("apt-get").splitlines() for name in line.partition("--no-remove")[2].split()]
+
+    def test_a_current_system_needs_no_apt(self):
+        self.run_bash("install_packages build test lint")
+        self.assertEqual(self.log("apt-get"), "")
+
+    def test_the_default_linters_of_debian_12_do_not_count(self):
+        old = {"clang-format": "1:14.0-55.7~deb12u1", "clang-tidy": "1:14.0-55.7~deb12u1"}
+        new = {"clang-tidy-16": "1:16.0.6-15~deb12u1", "clang-format-16": "1:16.0.6-15~deb12u1"}
+        self.system(installed={**old, **dict.fromkeys(new)}, offered={**old, **new})
+        self.run_bash("install_packages lint")
+        self.assertEqual(self.installs(), list(new))
+
+    def test_a_default_that_is_new_enough_counts_and_is_installed(self):
+        self.system(installed={"clang-format-16": None, "clang-tidy-16": None, "clang-tidy": "1:19.0-63"},
+                    offered={"clang-format": "1:19.0-63", "clang-tidy": "1:19.0-63"})
+        self.run_bash("install_packages lint")
+        self.assertEqual(self.installs(), ["clang-format"])
+
+    def test_an_old_package_is_upgraded_or_reported(self):
+        for package, old, minimum, new in (("cmake", "3.9.6-1", "3.25", "3.25.1-1"),
+                                           ("g++", "14:11.2.0-1ubuntu1", "12", "4:12.2.0-3"),
+                                           ("libsqlite3-dev", "3.34.1-3", "3.37", "3.40.1-2"),
+                                           ("libssl-dev", "1.1.1w-0", "3.0", "3.0.19-1~deb12u2"),
+                                           ("libfmt-dev", "8.1.1+ds1-2", "9", "10.1.1+ds1-4")):
+            with self.subTest(package):
+                self.system(installed={package: old}, offered={package: new})
+                self.run_bash("install_packages build")
+                self.assertEqual(self.installs(), [package])
+                self.system(installed={package: old}, offered={package: old})
+                output = self.run_bash("install_packages build", status=255)
+                self.assertIn(f"offers {package}, version {minimum} or newer", output)
+                self.assertEqual(self.installs(), [])
+
+    def test_without_apt_an_old_cmake_is_reported(self):
+        (self.bin / "apt-get").unlink()
+        self.programs({"cmake": "cmake version 3.22.1", "ninja": "1.11.1", "c++": "c++ 12.2.0"})
+        self.assertIn("not found: cmake 3.25 or newer", self.run_bash("install_packages build", status=255))
+        self.programs({"cmake": "cmake version 4.0.0"})
+        self.run_bash("install_packages build")
+
+    def test_node_from_another_source_counts_only_if_it_is_new_enough(self):
+        for version, expected in (("v20.20.2", []), ("v16.20.0", ["nodejs", "npm"])):
+            self.system(installed={"nodejs": None, "npm": None}, offered={"nodejs": "18.19.0+dfsg-6", "npm": "9.2.0"})
+            self.programs({"node": version, "npm": "8.19.4"})
+            self.run_bash("install_node")
+            self.assertEqual(self.installs(), expected)
+
+    def test_check_and_fuzz_use_a_new_clang_with_its_own_runtime(self):
+        (self.root / "fuzz").mkdir()
+        (self.root / "fuzz/a_fuzz.cpp").touch()
+        self.script("cmake", 'echo "$*" > "$0.log"; exit 1')
+        for command in ("./check --preset clang", "scripts/fuzz 1"):
+            with self.subTest(command):
+                runtimes = {"libclang-rt-16-dev": "1:16.0.6-15", "libclang-rt-19-dev": "1:19.1.7-3"}
+                self.system(installed={"clang-16": None, "clang-19": "1:19.1.7-3", **dict.fromkeys(runtimes)},
+                            offered=runtimes)
+                self.programs({"clang++": "clang version 14.0.6", "clang++-19": "clang version 19.1.7"})
+                self.assertIn("configuring failed", self.run_bash(command, status=255))
+                self.assertIn(f"-DCMAKE_CXX_COMPILER={self.bin}/clang++-19", self.log("cmake"))
+                self.assertEqual(self.installs(), ["libclang-rt-19-dev"])
+                (self.bin / "clang++-19").unlink()
+                self.assertIn("not found: clang++, version 16 or newer", self.run_bash(command, status=255))
+
+    def test_lint_refuses_an_old_linter(self):
+        (self.root / "new.sh").write_text("#!/bin/sh\n")
+        self.programs({"clang-format": "Debian clang-format version 14.0.6", "shellcheck": "0.9.0", "flake8": "5.0.4",
+                       "mypy": "1.0.1"})
+        output = self.run_bash("BRUIT_INSTALL=no scripts/lint new.sh", status=255)
+        self.assertIn(f"clang-format 16 or newer was not found. {self.bin}/clang-format has version 14.0.6", output)
+        self.programs({"clang-format": "Debian clang-format version 19.1.7"})
+        self.assertIn("lint passed", self.run_bash("BRUIT_INSTALL=no scripts/lint new.sh"))
+
+    def test_listing_the_files_to_lint_installs_nothing(self):
+        self.system(installed=dict.fromkeys(current_packages()), offered=current_packages())
+        self.assertIn("scripts/linting/lint.py\n", self.run_bash("scripts/lint --list"))
+        self.assertEqual(self.log("apt-get"), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
