@@ -18,8 +18,8 @@ namespace bruit::core {
 using Incarnation = std::uint64_t;
 inline constexpr Incarnation unknown_incarnation = 0;
 
-// The sequence of values that one run of one node publishes. With a finite horizon, a run that has
-// published nothing for a horizon continues under a new incarnation.
+// The sequence of values that one run of one node publishes. A run whose numbers a peer contradicts,
+// as after the revert of a virtual machine, continues under a new incarnation.
 struct Origin {
   NodeId node;
   Incarnation incarnation = unknown_incarnation;
@@ -29,6 +29,20 @@ struct Origin {
   static void describe(Self& self, Field&& field) {
     field("node", self.node);
     field("incarnation", self.incarnation);
+  }
+};
+
+// Names the origin that the same node used before another one, and how many values that had. No
+// node delivers the later origin before it has counted them. The default links to nothing.
+struct OriginLink {
+  Incarnation incarnation = unknown_incarnation;
+  std::uint64_t count = 0;
+  friend bool operator==(const OriginLink&, const OriginLink&) = default;
+
+  template <typename Self, typename Field>
+  static void describe(Self& self, Field&& field) {
+    field("incarnation", self.incarnation);
+    field("count", self.count);
   }
 };
 
@@ -52,12 +66,14 @@ using EntryList = Shared<std::vector<Entry>>;
 struct AgedEntry {
   Entry entry;
   Duration age{};
+  OriginLink link{};  // only in the first entry of an origin
 };
 
 // Values that a node will never deliver: those of `origin` from `first` until before `end`.
 //
-// A gap of unknown size says that the node was separated from the member `origin.node` for longer
-// than the horizon, so it may have missed values of any origin.
+// A gap of unknown size says that the member `origin.node` has given the same numbers to different
+// values (a fork), so the node may have missed some of them. A node also reports one when it starts
+// from a journal that release 0.3 last wrote more than a horizon ago.
 struct Gap {
   Origin origin;
   std::uint64_t first = 0;

@@ -5,7 +5,7 @@
 namespace bruit::core::roster {
 
 std::optional<std::string> validate(const Record& record) {
-  if (record.state > State::left) return "a record has an unknown state";
+  if (record.state > State::dismissed) return "a record has an unknown state";
   if (record.version >> 62 != 0) return "the version of a record is too high";
   if (record.age < Duration::zero() || record.age > Retention::longest) {
     return "the age of a record is out of range";

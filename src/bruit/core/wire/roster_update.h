@@ -13,8 +13,14 @@
 
 namespace bruit::core::roster {
 
-// At equal versions the later state wins. A member that was removed or has left is gone.
-enum class State : std::uint32_t { alive, leaving, removed, left };
+// At equal versions the later state wins. A member is gone from `removed` on.
+enum class State : std::uint32_t {
+  alive,
+  leaving,
+  removed,  // automatically, so it may only be cut off
+  left,
+  dismissed,  // removed by an operator
+};
 
 inline constexpr std::size_t text_size_max = 300;  // bytes of a name or an address
 
@@ -27,6 +33,10 @@ struct Record {
   std::string name{};
   std::string address{};  // empty while the member does not know it
   Duration age{};         // of this version, without the time in transit
+  // Another run with the same member id that `run` has seen, and how long `run` had been connected
+  // by then, in milliseconds. Journals do not store these two.
+  Incarnation rival = unknown_incarnation;
+  std::uint64_t seniority = 0;
 
   bool is_gone() const { return state >= State::removed; }
   friend bool operator==(const Record&, const Record&) = default;
@@ -43,6 +53,8 @@ struct Record {
     field("name", self.name);
     field("address", self.address);
     field("age", self.age);
+    field("rival", self.rival);
+    field("seniority", self.seniority);
   }
 };
 
