@@ -1,0 +1,205 @@
+// Member: all of one member of an open cluster but its I/O. The mesh and the simulator drive it.
+//
+// It owns the strategy with its roster, the feed, the journal's queue and the pending publishes. A
+// driver passes each event to one of the inputs below, and then runs settle() once for all events
+// that were ready:
+//
+//     member.receive(from, message, now, output);    // or any other input
+//     member.settle(now, output);
+//     ...                                            // carry out `output`, let subscribers read
+//     output.clear();
+//     member.trim_feed(now);
+//     arm_timer(member.next_settle());
+//
+// A driver sends a message over the connection on which the receiver's id was last heard, or else
+// to address_of() the receiver. If another member answers there, it drops the message and reports
+// that member with reached(). A message to self() is for another process that has the same id.
+//
+// The member is deterministic. `now` never goes back, and it advances while the host is suspended.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/core/feed/feed.h"
+#include "bruit/core/journal_queue.h"
+#include "bruit/core/member/publishes.h"
+#include "bruit/core/roster/node.h"
+
+namespace bruit::core {
+
+class Member {
+ public:
+  struct Options {
+    roster::Options roster;
+    RoundsOptions rounds{};    // equal values are always separate ones
+    std::uint64_t random = 0;  // differs at every start; incarnations and new ids derive from it
+    // A value that has waited this long for room in the log or the journal is refused.
+    Duration publish_timeout = std::chrono::seconds(10);
+    // publish() returns false while this many bytes await their completion.
+    std::size_t pending_bytes_max = std::size_t{16} << 20;
+    // Own values that are numbered but not durable. It bounds a write and the burst after it.
+    std::size_t unsynced_bytes_max = std::size_t{1} << 20;
+    // A journal whose write has taken this long counts as hanging.
+    Duration write_timeout = std::chrono::seconds(10);
+  };
+
+  // What a journal holds. It is read during the construction only.
+  struct Stored {
+    std::span<const Entry> entries;
+    const JournalState* state = nullptr;  // not null; empty for a new journal
+  };
+
+  // One atomic transaction. Besides these fields it stores feed() as it is when settle() returns.
+  // The driver reports its end with end_write(), and gets no other before that.
+  struct Write {
+    const JournalQueue::Batch* batch = nullptr;  // valid until end_write(); its checkpoint is partial
+    std::optional<std::vector<roster::Record>> roster{};  // for roster::Options::stored
+    std::optional<NodeId> member{};                       // the id from now on
+  };
+  enum class WriteResult : std::uint8_t {
+    durable,
+    failed,   // nothing of it is stored
+    unknown,  // it failed, but a restart may find it
+  };
+
+  enum class JournalHealth : std::uint8_t { working, failing, hanging };
+
+  // What an operator should know.
+  enum class Event : std::uint8_t {
+    // Another process has this member's id and connected earlier. self() has changed, and the
+    // driver closes all connections before it sends anything else.
+    took_new_id,
+    // A peer holds values of this member that its journal lacks. Reported once per run.
+    own_values_returned,
+  };
+
+  // The inputs append to it.
+  struct Output {
+    // `sends`, and what the feed has gained: `delivered` and `gaps` with their ages. The gaps are
+    // not merged. The other fields stay empty.
+    Outbox outbox;
+    std::vector<std::string> dials;       // each success is to be reported with reached()
+    std::vector<Completion> completions;  // one for each successful publish(), in their order
+    std::vector<Event> events;
+    std::optional<Write> write;  // set by settle() only
+
+    void clear();
+  };
+
+  // A member without `stored` runs in memory and never asks for a write. With it, `feed` ends with
+  // the member's own values that `stored` holds and its checkpoint does not count.
+  Member(const Options& options, const std::optional<Stored>& stored, Feed feed, Time now);
+
+  // --- Clients ---
+
+  // Queues a value of at most RoundsOptions::message_size_max bytes. Returns false, and no
+  // completion follows, if too many values are pending.
+  bool publish(Value value, Time now);
+  // Refuses further values and hands the log over (rule R8), until has_left().
+  void leave(Time now, Output& output);
+  // Leaves at once, and gives up the values that only this member holds.
+  void force_leave(Time now, Output& output);
+  // An operator says that `member` will not return. Returns false if that is this member, is
+  // unknown, has left or was dismissed before.
+  bool remove(NodeId member, Time now, Output& output);
+  // Refuses further values. The driver then settles and ends writes until is_flushed().
+  void stop(Time now, Output& output);
+
+  // --- The network and the disk ---
+
+  void receive(NodeId from, const Message& message, Time now, Output& output);
+  // The dial of `address` has reached the process `run` of the member `peer`, perhaps this one.
+  void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Output& output);
+  // There is a connection with `peer` again, after messages to it may have been lost.
+  void reconnected(NodeId peer, Time now, Output& output);
+  void set_address(std::string address, Time now, Output& output);
+  void end_write(WriteResult result, Time now, Output& output);
+
+  // --- Time ---
+
+  // Runs the timers, passes waiting values on, and starts a write if one is due.
+  void settle(Time now, Output& output);
+  // Drops from the feed what the log has dropped. Subscribers should read first.
+  void trim_feed(Time now);
+  // When settle() is due without another input. It may be in the past, down to Time::min().
+  Time next_settle() const;
+
+  // --- State ---
+
+  NodeId self() const { return node_.self(); }
+  // Tells this process from another with the same id. A driver's handshake carries it.
+  Incarnation run() const { return node_.run(); }
+  // The roster, the state of leaving, and the status of the log.
+  const roster::Node& node() const { return node_; }
+  std::string_view address_of(NodeId member) const { return node_.address_of(member); }
+  bool has_left() const { return node_.has_left(); }
+  const Feed& feed() const { return feed_; }
+  // Subscribers read the feed up to this position. During a catch-up it stays before the gaps at
+  // the end for a moment, so that they reach a subscriber as one.
+  std::uint64_t readable_end() const;
+  JournalHealth journal_health() const { return health_; }
+  std::size_t pending_bytes() const { return publishes_.bytes(); }
+  // Whether the journal holds everything, or cannot be written.
+  bool is_flushed() const;
+
+ private:
+  // What the journal holds of the state that is not in a batch.
+  struct Progress {
+    std::uint64_t feed_end = 0;
+    std::uint64_t roster_revision = 0;
+    NodeId member;
+    friend bool operator==(const Progress&, const Progress&) = default;
+  };
+
+  void absorb(Time now, Output& output);
+  void note_returned_values(Output& output);
+  void hold_back_gaps(Time now);
+  std::optional<Completion::Outcome> reason_to_refuse(Time now) const;
+  std::optional<Completion::Outcome> try_to_submit(const Value& value, Time now);
+  void submit_values(Time now, Output& output);
+  void confirm_values(std::size_t count, Time now, Output& output);
+  Progress progress() const;
+  void begin_write(Time now, Output& output);
+  void watch_write(Time now);
+
+  Duration publish_timeout_, write_timeout_;
+  std::size_t pending_bytes_max_, unsynced_bytes_max_;
+  bool is_durable_;
+  bool is_stopping_ = false;
+
+  roster::Node node_;
+  Outbox outbox_;  // empty between calls
+  NodeId reported_self_;
+  bool has_reported_returned_values_ = false;
+
+  Feed feed_;
+  Time feed_trim_at_ = Time::max();
+  // The position of the first gap that subscribers do not see yet, and until when.
+  struct HeldBack {
+    std::uint64_t position;
+    Time until;
+  };
+  std::optional<HeldBack> held_back_;
+
+  Publishes publishes_;
+  Time submit_at_ = Time::max();
+
+  JournalQueue queue_;
+  JournalHealth health_ = JournalHealth::working;
+  Progress stored_;
+  struct Writing {
+    Progress progress;
+    std::size_t own;
+    Time since;
+  };
+  std::optional<Writing> writing_;
+};
+
+}  // namespace bruit::core
