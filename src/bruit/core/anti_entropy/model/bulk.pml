@@ -40,6 +40,7 @@ inline reply() {
   requests ? echo, part;
   replies_sent++;
   R9_bulk();
+  printf("reply %d to echo %d: part %d, bulk %d\n", replies_sent, echo, part, is_bulk);
   bulk_in_flight = bulk_in_flight + is_bulk;
   CHECK(one_bulk_reply_in_flight, bulk_in_flight <= 1);
   CHECK(no_part_is_repeated, !is_bulk || part == parts_received);
@@ -48,12 +49,14 @@ inline reply() {
 
 inline receive_reply() {
   replies ? last_reply_received, part, is_bulk;
+  printf("reply %d arrives\n", last_reply_received);
   bulk_in_flight = bulk_in_flight - is_bulk;
   parts_received = parts_received + (is_bulk && part == parts_received)
 }
 
 inline lose_reply() {
   replies ? _, _, is_bulk;
+  printf("a reply is lost\n");
   bulk_in_flight = bulk_in_flight - is_bulk
 }
 

@@ -17,7 +17,9 @@
  *   DELAY                One message can arrive late, repeatedly and at any member.
  *   NO_DROP              Members keep every entry.
  *   RESTART, WIPE, RESTORE, CLONE, REVERT   The faults of inject_fault().
- *   WRONG=variant        One of the wrong variants below. */
+ *   WRONG=variant        One of the wrong variants below.
+ *
+ * The calls of printf have no effect on the search. They narrate a counter-example. */
 
 #define MEMBERS 3
 #ifndef VALUES
@@ -264,6 +266,7 @@ inline add_notices(member, affected) {
 /* R1 Accept. The member delivers the next entry of an origin. It stores the preceding checksum with the entry, so that
  * it can compare rows with a member that is behind. */
 inline R1_accept(member, next) {
+  printf("R1: member %d delivers value %d\n", member, next);
   check_delivery(member, next);
   store[member].checksum_before[next] = CHECKSUM(member, entry[next].origin);
   CHECKSUM(member, entry[next].origin) = CHECKSUM(member, entry[next].origin) | BIT(next);
@@ -276,6 +279,7 @@ inline R1_accept(member, next) {
 /* R2 Skip. The sender has dropped the entries that the member needs. The member reports a gap, and adopts the count and
  * the checksum at their end. Only R1 and R2 raise a count, so equal rows imply the guarantee. */
 inline R2_skip(member) {
+  printf("R2: member %d skips to count %d of origin %d\n", member, message.skip_end, message.origin);
   store[member].reported = store[member].reported | message.skip_checksum;
   COUNT(member, message.origin) = message.skip_end;
   CHECKSUM(member, message.origin) = message.skip_checksum;
@@ -342,6 +346,7 @@ inline R5_fork(member) {
   if
   :: WRONG != NO_CHECKSUM && message.count == COUNT(member, message.origin) &&
      message.checksum > CHECKSUM(member, message.origin) ->
+     printf("R5: member %d finds a fork of origin %d\n", member, message.origin);
      add_notices(member, CHECKSUM(member, message.origin) | message.checksum);
      CHECKSUM(member, message.origin) = message.checksum;
      changed = true
@@ -350,7 +355,7 @@ inline R5_fork(member) {
 }
 
 /* R5 Fork. A skip overwrites the checksum, which may be the last evidence of a fork. A publisher with unconfirmed
- * entries in the origin creates a notice. Any other member cannot tell, which is the guarantee's exception for forks. */
+ * entries in the origin creates a notice. Any other member cannot tell, which is the documented exception for forks. */
 inline R5_fork_before_skip(member) {
   find_span(message.origin, 0, VALUES);
   if
@@ -365,6 +370,7 @@ inline R5_fork_before_skip(member) {
 inline R6_renew(member) {
   if
   :: store[member].current == message.origin && (message.count > COUNT(member, message.origin) || contradicts) ->
+     printf("R6: member %d ends origin %d\n", member, message.origin);
      store[member].current = NONE
   :: else
   fi
@@ -373,9 +379,11 @@ inline R6_renew(member) {
 /* R7 Keep. Another member's durable count confirms own entries, if its checksum matches. Otherwise the old branch would
  * confirm the new values of a reverted publisher. */
 inline R7_keep_confirm(member) {
+  find_span(message.origin, 0, message.durable_count);
   if
-  :: message.sender != member && ((is_comparable && !contradicts) || WRONG == CONFIRM_BY_COUNT) ->
-     find_span(message.origin, 0, message.durable_count);
+  :: (store[member].unconfirmed & span) && message.sender != member &&
+     ((is_comparable && !contradicts) || WRONG == CONFIRM_BY_COUNT) ->
+     printf("R7: member %d confirms entries of member %d\n", message.sender, member);
      store[member].unconfirmed = store[member].unconfirmed & ~span
   :: else
   fi
@@ -435,6 +443,7 @@ inline receive(member) {
 inline publish(member) {
   R4_link_new_origin(member);
   own_origin = store[member].current;
+  printf("member %d publishes value %d in origin %d\n", member, values_used, own_origin);
   store[member].previous = own_origin;
   find_span(own_origin, COUNT(member, own_origin), VALUES);
   any_fork = any_fork || span;
@@ -449,6 +458,7 @@ inline publish(member) {
 }
 
 inline drop(member, dropped) {
+  printf("member %d drops value %d\n", member, dropped);
   check_drop(member, dropped);
   store[member].held = store[member].held & ~BIT(dropped);
   store[member].unconfirmed = store[member].unconfirmed & ~BIT(dropped);
@@ -458,6 +468,7 @@ inline drop(member, dropped) {
 
 /* An heir takes over counts, but not the evidence of another member's fork. */
 inline depart(member) {
+  printf("member %d has left\n", member);
   handed_over = handed_over | (any_fork -> store[member].published : COUNTED(member));
   not_handed_over = not_handed_over | (any_fork && !store[member].published -> COUNTED(member) : 0);
   erase(member);
@@ -509,11 +520,13 @@ inline change_roster() {
   if
   :: d_step {
        CAN_SEND(peer, SEED) ->
+       printf("the seed meets member %d\n", peer);
        roster = roster | BIT(peer);
        removed_automatically = removed_automatically & ~BIT(peer)
      }
   :: d_step {
        roster & BIT(peer) ->
+       printf("the seed removes member %d automatically\n", peer);
        roster = roster & ~BIT(peer);
        removed_automatically = removed_automatically | BIT(peer)
      }
@@ -552,30 +565,48 @@ inline lose_state(member) {
 inline inject_fault() {
   if
 #ifdef RESTART /* The process crashes, and starts from its disk. */
-  :: d_step { faults_used++; copy_store(self, DISK(self)); store[self].current = NONE }
+  :: d_step {
+       printf("member %d restarts\n", self);
+       faults_used++;
+       copy_store(self, DISK(self));
+       store[self].current = NONE
+     }
 #endif
 #ifdef WIPE /* The process starts with an empty disk. */
-  :: d_step { lose_state(self); erase(self) }
+  :: d_step { printf("member %d is wiped\n", self); lose_state(self); erase(self) }
 #endif
 #ifdef RESTORE /* The process starts from its backup. */
-  :: d_step { snapshot_owner == self -> lose_state(self); copy_store(self, SNAPSHOT); store[self].current = NONE }
+  :: d_step {
+       snapshot_owner == self ->
+       printf("member %d is restored\n", self);
+       lose_state(self);
+       copy_store(self, SNAPSHOT);
+       store[self].current = NONE
+     }
 #endif
 #ifdef CLONE /* The process starts from another member's backup. */
   :: d_step {
        snapshot_owner != NONE && snapshot_owner != self ->
+       printf("member %d becomes a clone\n", self);
        lose_state(self);
        copy_store(self, SNAPSHOT);
        store[self].current = NONE
      }
 #endif
 #ifdef REVERT /* The virtual machine returns to its snapshot, and the process continues the same origin. */
-  :: d_step { snapshot_owner == self -> lose_state(self); copy_store(self, SNAPSHOT) }
+  :: d_step {
+       snapshot_owner == self ->
+       printf("member %d is reverted\n", self);
+       lose_state(self);
+       copy_store(self, SNAPSHOT)
+     }
 #endif
   :: true
   fi
 }
 
 inline take_snapshot() {
+  printf("member %d is backed up\n", self);
   R4_link_new_origin(self);
   snapshot_owner = self;
   copy_store(SNAPSHOT, self)
@@ -583,6 +614,7 @@ inline take_snapshot() {
 
 /* Heals every partition, and exchanges messages until none changes anything. */
 inline settle() {
+  printf("the cluster settles\n");
   changed = true;
   do
   :: changed ->
@@ -626,12 +658,13 @@ active proctype cluster() {
 #if WRONG == FORGET_BY_AGE
        :: d_step {
             store[0].current != 0 && values_used == VALUES && !(store[0].held | store[1].held | store[2].held) ->
+            printf("all members forget origin 0\n");
             EACH(i, MEMBERS) { COUNT(i, 0) = 0; CHECKSUM(i, 0) = 0 };
             skip
           }
 #endif
 #ifdef JOURNAL
-       :: d_step { copy_store(DISK(self), self) }
+       :: d_step { printf("member %d syncs\n", self); copy_store(DISK(self), self) }
 #endif
 #ifdef ROSTER
        :: self == SEED -> change_roster()
