@@ -7,6 +7,10 @@ if(Python3_FOUND)
                        ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
   add_test(NAME released.old_names_have_the_right_values
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/values_test.py" $<TARGET_FILE:bruit>)
+  if(TARGET bruit-agent)
+    add_test(NAME released.agent_flags_settings_keys_and_metrics_remain
+      COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/agent_surface.py" $<TARGET_FILE:bruit-agent> --check)
+  endif()
 endif()
 
 file(GLOB checks CONFIGURE_DEPENDS "*/check.sh")
@@ -14,9 +18,10 @@ foreach(check ${checks})
   cmake_path(GET check PARENT_PATH release)
   cmake_path(GET release FILENAME version)
   add_test(NAME released.${version}.stored_data_opens COMMAND "${check}" "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-  set_tests_properties(released.${version}.stored_data_opens PROPERTIES LABELS slow TIMEOUT 600)
+  set_tests_properties(released.${version}.stored_data_opens PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 77)
 
-  if(NOT BRUIT_SANITIZE)  # The sanitizer would have to be in both projects.
+  # The sanitizer would have to be in both projects. Since 0.3.0 the headers and programs include the mesh.
+  if(NOT BRUIT_SANITIZE AND (version VERSION_LESS 0.3.0 OR TARGET bruit_mesh))
     add_test(NAME released.${version}.programs_build_and_run
       COMMAND "${CMAKE_COMMAND}" "-DRELEASE=${release}" "-DBUILD=${PROJECT_BINARY_DIR}"
               "-DWORK=${CMAKE_CURRENT_BINARY_DIR}/${version}" "-DCXX=${CMAKE_CXX_COMPILER}"
