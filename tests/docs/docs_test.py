@@ -219,7 +219,7 @@ class Tester:
     def rules(self, page="docs/protocol.md", code=("anti_entropy", "strategies/rounds")):
         """The page's table indexes the rules that the headers number, and each coverage mark names such a rule."""
         core = self.source / "src/bruit/core"
-        sources = "\n".join(path.read_text() for folder in code for path in sorted((core / folder).iterdir()))
+        sources = "\n".join(path.read_text() for folder in code for path in sorted((core / folder).glob("*.*")))
         rules = set(re.findall(r"^// ([SKFP]\d+) [A-Z]\w+  ", sources, re.MULTILINE))
         table = "\n".join(re.findall(r"^\|.*", (self.source / page).read_text(), re.MULTILINE))
         indexed = {f"{letter}{number}" for letter, first, last in re.findall(r"\b([SKFP])(\d+)(?: to \1(\d+))?\b", table)
