@@ -1,4 +1,4 @@
-// The encoding of the rows of format 2: unsigned LEB128 numbers and length-prefixed strings.
+// The encoding of the rows: unsigned LEB128 numbers and length-prefixed strings.
 #pragma once
 
 #include <cstddef>

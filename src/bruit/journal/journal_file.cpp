@@ -7,11 +7,11 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/journal/contents.h"
 #include "bruit/journal/damage.h"
 #include "bruit/journal/file_user.h"
 #include "bruit/journal/folder_lock.h"
 #include "bruit/journal/format1.h"
-#include "bruit/journal/format2.h"
 #include "bruit/journal/journal_place.h"
 #include "bruit/journal/sqlite.h"
 #include "bruit/journal/use_mark.h"
@@ -83,7 +83,7 @@ struct JournalFile::Sql {
   std::vector<core::MemberId> stored_ids;
   Identity identity;
   NodeMap nodes;
-  std::unique_ptr<format2::Contents> contents;  // of format 2, once it has been read
+  std::unique_ptr<schema::Contents> contents;  // of format 2, once it has been read
   std::vector<Life> format1_lives;
 };
 
@@ -116,7 +116,7 @@ JournalFile::JournalFile(std::filesystem::path file) : file_(std::move(file)) {
     open(false);
     read_identity();
     if (!sql_->identity.is_open()) return;
-    std::vector<core::MemberId> ids = format2::read_members(sql_->database);
+    std::vector<core::MemberId> ids = schema::read_members(sql_->database);
     std::erase(ids, member());
     ids.insert(ids.begin(), member());
     owner_ = {};
@@ -208,7 +208,7 @@ void JournalFile::create() {
   Database& database = sql_->database;
   database.execute("BEGIN IMMEDIATE");
   database.execute(mark_as_current);
-  format2::create(database, sql_->identity);
+  schema::create(database, sql_->identity);
   database.execute("COMMIT");
   format_ = current_format;
 }
@@ -236,8 +236,8 @@ void JournalFile::read_identity() {
   Database& database = sql_->database;
   const bool is_current = format_ == current_format;
   sql_->identity =
-      is_current ? format2::read_identity(database) : identity_of(format1::read_owner(database));
-  size_ = is_current ? format2::read_size(database) : format1::read_size(database);
+      is_current ? schema::read_identity(database) : identity_of(format1::read_owner(database));
+  size_ = is_current ? schema::read_size(database) : format1::read_size(database);
   sql_->stored_identity = sql_->identity;
   sql_->stored_ids = ids_of(sql_->identity.names);
   sql_->nodes = NodeMap(sql_->stored_ids);
@@ -282,8 +282,8 @@ void JournalFile::load(std::vector<core::Entry>* entries) {
     load_format1(entries);
     return;
   }
-  sql_->contents = std::make_unique<format2::Contents>(sql_->database, sql_->identity, sql_->nodes,
-                                                       wall_time(), entries, stored_);
+  sql_->contents = std::make_unique<schema::Contents>(sql_->database, sql_->identity, sql_->nodes,
+                                                      wall_time(), entries, stored_);
   size_ = sql_->contents->size();
 }
 
@@ -324,10 +324,10 @@ void JournalFile::begin_life(core::Incarnation incarnation) {
 void JournalFile::migrate(std::int64_t now) {
   Database& database = sql_->database;
   database.execute("BEGIN IMMEDIATE");
-  format2::create(database, sql_->identity);
+  schema::create(database, sql_->identity);
   Stored nothing;
-  auto contents = std::make_unique<format2::Contents>(database, sql_->identity, sql_->nodes, now,
-                                                      nullptr, nothing);
+  auto contents = std::make_unique<schema::Contents>(database, sql_->identity, sql_->nodes, now,
+                                                     nullptr, nothing);
   Transaction part;
   std::size_t bytes = 0;
   std::map<core::Origin, std::int64_t> starts;
@@ -340,7 +340,7 @@ void JournalFile::migrate(std::int64_t now) {
     if (life.began) starts[origin] = *life.began;
     part.records.push_back({origin, sequence, std::string(value)});
     bytes += sizeof(Record) + value.size();
-    if (bytes >= 16 * format2::chunk_bytes) copy_part();
+    if (bytes >= 16 * schema::chunk_bytes) copy_part();
   });
   copy_part();
   format1::drop_tables(database);
@@ -369,7 +369,7 @@ void JournalFile::commit(const Transaction& transaction) {
     begin_use();
     if (format_ != current_format) migrate(now);
     database.execute("BEGIN IMMEDIATE");
-    format2::Contents::Change change = sql_->contents->stage(transaction, starts_, now);
+    schema::Contents::Change change = sql_->contents->stage(transaction, starts_, now);
     is_committing = true;
     database.execute("COMMIT");
     sql_->contents->apply(std::move(change));

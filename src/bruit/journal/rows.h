@@ -1,4 +1,4 @@
-// Rows: the tables of format 2. Each maps an id to bytes.
+// Rows: the tables of a journal. Each maps an id to bytes.
 //
 // Every row has a checksum of its table, id and bytes, and row 0 of `parts` holds the sum of all
 // other checksums. A changed, missing, stale or foreign row is therefore detected.

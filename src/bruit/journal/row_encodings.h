@@ -12,7 +12,7 @@
 #include "bruit/journal/bytes.h"
 #include "bruit/journal/identity.h"
 
-namespace bruit::journal::format2 {
+namespace bruit::journal::schema {
 
 using WallTime = std::int64_t;  // microseconds since 1970
 
@@ -129,4 +129,4 @@ Row decode(std::string_view bytes) {
   return row;
 }
 
-}  // namespace bruit::journal::format2
+}  // namespace bruit::journal::schema

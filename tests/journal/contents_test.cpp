@@ -13,13 +13,13 @@
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 
-namespace bruit::journal::format2_test {
+namespace bruit::journal::contents_test {
 namespace {
 
 using core::NodeId;
 using std::chrono::seconds;
 using testing::HasSubstr;
-using Format2 = JournalFileTest;
+using JournalContents = JournalFileTest;
 
 constexpr core::Origin peer{NodeId{2}, 9};
 
@@ -30,7 +30,7 @@ Transaction window(std::uint64_t first, std::uint64_t from, std::uint64_t end) {
   return transaction;
 }
 
-TEST_F(Format2, TheFileStopsGrowing) {
+TEST_F(JournalContents, TheFileStopsGrowing) {
   std::vector<std::uintmax_t> sizes;
   for (std::uint64_t end = 0; end < 6000;) {
     {
@@ -46,7 +46,7 @@ TEST_F(Format2, TheFileStopsGrowing) {
   EXPECT_LE(sizes.back(), sizes.front() + sizes.front() / 20);
 }
 
-TEST_F(Format2, AgesIncludeTheDowntime) {
+TEST_F(JournalContents, AgesIncludeTheDowntime) {
   auto time = std::chrono::system_clock::time_point(seconds(1'000'000));
   const FileOptions options{.wall_clock = [&] { return time; }};
   Transaction transaction = window(3, 3, 4);
@@ -67,7 +67,7 @@ TEST_F(Format2, AgesIncludeTheDowntime) {
   EXPECT_EQ(journal.take_stored().state.ages.at(0), seconds(0)) << "the clock went back";
 }
 
-TEST_F(Format2, AnExpiredOriginStaysGoneInASharedChunk) {
+TEST_F(JournalContents, AnExpiredOriginStaysGoneInASharedChunk) {
   JournalFile journal(file, owner);
   Transaction transaction = window(0, 0, 3);
   transaction.records.push_back({{owner.node, 1}, 0, "not yet in a checkpoint"});
@@ -78,7 +78,7 @@ TEST_F(Format2, AnExpiredOriginStaysGoneInASharedChunk) {
   EXPECT_EQ(entries[0].origin.node, owner.node);
 }
 
-TEST_F(Format2, AddingAndTrimmingAreOneTransactionAtEveryPowerCut) {
+TEST_F(JournalContents, AddingAndTrimmingAreOneTransactionAtEveryPowerCut) {
   for (std::uint64_t step = 1, written = 0; written < 5; ++step) {
     TestDisk disk;
     disk.cut_at(step);
@@ -97,7 +97,7 @@ TEST_F(Format2, AddingAndTrimmingAreOneTransactionAtEveryPowerCut) {
   }
 }
 
-TEST_F(Format2, AFailedWriteDropsNothing) {
+TEST_F(JournalContents, AFailedWriteDropsNothing) {
   TestDisk disk;
   JournalFile journal("n1.journal", owner, disk.name());
   journal.commit(window(0, 0, 10));
@@ -108,7 +108,7 @@ TEST_F(Format2, AFailedWriteDropsNothing) {
   EXPECT_EQ(journal.read().size(), 16U);
 }
 
-TEST_F(Format2, AMissingRowIsFound) {
+TEST_F(JournalContents, AMissingRowIsFound) {
   for (const char* table : {"chunks", "origins", "parts", "salt"}) {
     std::filesystem::remove(file);
     std::filesystem::remove(file.string() + "-wal");
@@ -119,7 +119,7 @@ TEST_F(Format2, AMissingRowIsFound) {
   }
 }
 
-TEST_F(Format2, MembersMayBeAddedAndReordered) {
+TEST_F(JournalContents, MembersMayBeAddedAndReordered) {
   JournalFile(file, owner).commit(window(0, 0, 1));
   const Owner changed{.members = {"n2", "new", "n1"}, .node = NodeId{2}};
   EXPECT_EQ(JournalFile(file, changed).read().at(0).origin.node, NodeId{0});
@@ -128,7 +128,7 @@ TEST_F(Format2, MembersMayBeAddedAndReordered) {
   EXPECT_EQ(JournalFile(file).owner(), changed);
 }
 
-TEST_F(Format2, AMemberMayLeaveOnceItsValuesAreDropped) {
+TEST_F(JournalContents, AMemberMayLeaveOnceItsValuesAreDropped) {
   const Owner smaller{.members = {"n0", "n1"}, .node = NodeId{1}};
   JournalFile(file, owner).commit(window(0, 0, 2));
   EXPECT_THAT(error_of([&] { JournalFile(file, smaller); }), HasSubstr("holds values of n2"));
@@ -139,10 +139,10 @@ TEST_F(Format2, AMemberMayLeaveOnceItsValuesAreDropped) {
   EXPECT_EQ(journal.take_stored().state.checkpoint.logs.at(0).count, 2U);
 }
 
-TEST_F(Format2, FiveCoresStayBoundedOverThreeShortDays) {
+TEST_F(JournalContents, FiveCoresStayBoundedOverThreeShortDays) {
   bench::JournalWeek week({.directory = folder, .days = 3, .day = std::chrono::minutes(24)});
   EXPECT_EQ(week.run().size(), 3U);  // it throws if a claim does not hold
 }
 
 }  // namespace
-}  // namespace bruit::journal::format2_test
+}  // namespace bruit::journal::contents_test

@@ -1,4 +1,4 @@
-// The reading half of format2.h.
+// The reading half of contents.h.
 #include <algorithm>
 #include <chrono>
 #include <set>
@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "bruit/core/retention.h"
-#include "bruit/journal/format2.h"
+#include "bruit/journal/contents.h"
 
-namespace bruit::journal::format2 {
+namespace bruit::journal::schema {
 
 Identity read_identity(Database& database) {
   return decode<Identity>(Rows(database).get(Table::parts, part::identity));
@@ -168,4 +168,4 @@ std::vector<Life> Contents::lives() const {
   return lives;
 }
 
-}  // namespace bruit::journal::format2
+}  // namespace bruit::journal::schema

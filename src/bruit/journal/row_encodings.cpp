@@ -1,6 +1,6 @@
-#include "bruit/journal/format2_rows.h"
+#include "bruit/journal/row_encodings.h"
 
-namespace bruit::journal::format2 {
+namespace bruit::journal::schema {
 namespace {
 
 void write_optional(Encoder& out, const std::optional<std::int64_t>& number) {
@@ -95,4 +95,4 @@ void read(Decoder& in, ChunkEntry& row) {
          .value = in.text()};
 }
 
-}  // namespace bruit::journal::format2
+}  // namespace bruit::journal::schema

@@ -1,11 +1,11 @@
-// The writing half of format2.h.
+// The writing half of contents.h.
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "bruit/journal/format2.h"
+#include "bruit/journal/contents.h"
 
-namespace bruit::journal::format2 {
+namespace bruit::journal::schema {
 
 void create(Database& database, const Identity& identity) {
   Rows::create(database);
@@ -197,4 +197,4 @@ void Contents::apply(Change change) {
   is_identity_stored_ = true;
 }
 
-}  // namespace bruit::journal::format2
+}  // namespace bruit::journal::schema

@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "bruit/journal/chunk_index.h"
-#include "bruit/journal/format2_rows.h"
 #include "bruit/journal/journal_file.h"
+#include "bruit/journal/row_encodings.h"
 #include "bruit/journal/rows.h"
 
-namespace bruit::journal::format2 {
+namespace bruit::journal::schema {
 
 // A chunk ends with the entry that takes it beyond this size. The journal deletes whole chunks.
 inline constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
@@ -78,4 +78,4 @@ class Contents {
 inline constexpr std::uint64_t feed_stream = 0;
 inline constexpr std::uint64_t whole_stream = ~std::uint64_t{0};  // as ChunkIndex::Cut::first
 
-}  // namespace bruit::journal::format2
+}  // namespace bruit::journal::schema
