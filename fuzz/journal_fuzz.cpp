@@ -27,7 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     // What is whole can be gone on with.
     journal.append(std::vector<Record>{{{journal.owner().node, 1'000'003}, 0, "x"}});
     const auto entries = journal.read();
-    require(entries.size() == count + 1 && journal.format() == 2);
+    require(entries.size() == count + 1 && journal.format() == JournalFile::current_format);
     // A checkpoint that drops the new entry leaves no trace of it.
     journal.commit({.checkpoint = bruit::core::Checkpoint{{{entries.back().origin, 1, 1}}, {}}});
     for (const auto& entry : journal.read()) require(entry.origin != entries.back().origin);

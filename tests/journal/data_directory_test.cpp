@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bruit/core/make_strategy.h"
+#include "journal/test_disk.h"
 #include "journal/test_records.h"
 
 namespace bruit::journal::data_directory_test {
@@ -125,6 +126,76 @@ TEST_F(DataDirectoryTest, TheFeedIsTrimmedWithTheLog) {
   const Member member(folder);
   EXPECT_EQ(member.restored.entries.size(), 2U);
   EXPECT_EQ(member.read(old), "!cd");
+}
+
+// Writes a batch without entries, and returns the error.
+std::string write_state(DataDirectory& directory, const core::Feed& feed) {
+  const core::Checkpoint unchanged{.logs = {}, .contacts = {}, .is_partial = true};
+  directory.write({.entries = {}, .checkpoint = unchanged}, feed, {});
+  return directory.take_written(std::chrono::minutes(1)).value().error;
+}
+
+TEST_F(DataDirectoryTest, ANewIdIsWrittenAgainAfterAFailure) {
+  TestDisk disk;
+  const DataDirectory::Options options{
+      .path = folder, .cluster = "shop", .new_member = 5, .file = {.vfs = disk.name()}};
+  {
+    DataDirectory directory(options, {});
+    const core::Feed feed = directory.take_restored().feed;
+    EXPECT_FALSE(directory.has_unwritten(feed));
+    directory.set_member(6);
+    EXPECT_EQ(directory.member(), 6U);
+    disk.fail_syncs(true);
+    EXPECT_NE(write_state(directory, feed), "");
+    EXPECT_TRUE(directory.has_unwritten(feed));
+    disk.fail_syncs(false);
+    EXPECT_EQ(write_state(directory, feed), "");
+    EXPECT_FALSE(directory.has_unwritten(feed));
+  }
+  EXPECT_EQ(DataDirectory(options, {}).member(), 6U);
+}
+
+TEST_F(DataDirectoryTest, OpensOnAFullDiskAfterAKill) {
+  TestDisk disk;
+  const DataDirectory::Options options{
+      .path = folder, .cluster = "shop", .file = {.vfs = disk.name()}};
+  {
+    auto journal =
+        JournalFile::of_cluster(folder / DataDirectory::file_name, "shop", 5, options.file);
+    journal.append(records(0, 3000));
+    disk.cut_at(disk.steps());
+  }
+  disk.power_on(0);
+  disk.limit(0);
+  core::Cursor cursor;
+  {
+    DataDirectory directory(options, {});
+    const DataDirectory::Restored restored = directory.take_restored();
+    EXPECT_EQ(count_of(restored.entries), 3000U);
+    EXPECT_THAT(restored.warnings, testing::ElementsAre(testing::HasSubstr("the disk is full")));
+    EXPECT_THAT(write_state(directory, restored.feed), testing::HasSubstr("the disk is full"));
+    EXPECT_TRUE(directory.has_unwritten(restored.feed));
+    disk.limit(10'000'000);
+    EXPECT_EQ(write_state(directory, restored.feed), "");
+    cursor = restored.feed.cursor_at(restored.feed.end() - 1);
+  }
+  const DataDirectory::Restored restored = DataDirectory(options, {}).take_restored();
+  EXPECT_THAT(restored.warnings, testing::IsEmpty());
+  EXPECT_FALSE(restored.feed.open(cursor).has_missed) << "the run has become durable";
+}
+
+TEST_F(DataDirectoryTest, CursorsStaySignedNumbersWhateverTheClockDoes) {
+  using WallClock = std::chrono::system_clock;
+  std::uint64_t previous = 0;
+  for (const auto time :
+       {WallClock::time_point::min(), WallClock::time_point::max(), WallClock::time_point()}) {
+    DataDirectory directory(
+        {.path = folder, .cluster = "shop", .file = {.wall_clock = [time] { return time; }}}, {});
+    const std::uint64_t run = directory.take_restored().feed.runs().back().number;
+    EXPECT_GT(run, previous);
+    previous = run;
+    EXPECT_LT(run, std::uint64_t{1} << 63);
+  }
 }
 
 TEST_F(DataDirectoryTest, BelongsToOneClusterAndCanBeInspected) {

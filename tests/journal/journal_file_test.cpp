@@ -334,7 +334,7 @@ TEST_F(JournalFileTest, NamesTheVersionThatItCannotRead) {
   bytes.seekp(place_of_user_version + 3).put(9);
   bytes.close();
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr("is a journal of version 9; expected version 1 or 2"));
+              HasSubstr("is a journal of version 9; expected version 1, 2 or 3"));
 }
 
 TEST_F(JournalFileTest, ASecondProcessIsToldWhoHasIt) {

@@ -26,6 +26,11 @@ class TestDisk {
   // For JournalFile.
   const char* name() const { return name_.c_str(); }
 
+  // The file is there, and synced.
+  void add_file(const std::string& name, const std::string& bytes) {
+    files_[name] = std::make_shared<Content>(Content{bytes, bytes, {}});
+  }
+
   // Writes, syncs, truncations and deletions so far.
   std::uint64_t steps() const { return steps_; }
   // The power goes at that step: it and all after it fail.

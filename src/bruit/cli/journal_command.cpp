@@ -60,7 +60,9 @@ struct JournalCommand {
     fmt::print("{} values of {} bytes in a file of {} bytes; all checksums match\n", entries.size(),
                bytes, std::filesystem::file_size(file));
     fmt::print("format {}{}\n", found.format(),
-               found.format() == 1 ? "; the node migrates it when it next writes" : "");
+               found.format() < journal::JournalFile::current_format
+                   ? "; the node migrates it when it next writes"
+                   : "");
     std::vector<journal::Life> lives = found.lives();
     if (lives.empty()) return;
     workbench::sort_by(lives, [](const journal::Life& life) { return life.origin.node; });
@@ -78,6 +80,10 @@ struct JournalCommand {
     Table table({"latest gaps", "incarnation", "missed values"});
     for (const core::Gap& gap : gaps) {
       const bool is_known = gap.has_known_size();
+      if (gap.origin == core::Origin{}) {  // merged from the gaps of any members
+        table.add({"any member", "", is_known ? fmt::format("{} in all", gap.end) : "unknown"});
+        continue;
+      }
       table.add({owner.members[gap.origin.node.index],
                  is_known ? fmt::format("{:x}", gap.origin.incarnation) : "",
                  is_known ? fmt::format("{} to {}", gap.first, gap.end - 1) : "unknown"});

@@ -1,4 +1,5 @@
-// Contents: reads and writes a journal of format 2, and knows which of its rows are still needed.
+// Contents: reads a journal of format 2 or 3, writes format 3, and knows which rows are still
+// needed.
 //
 // A write has two steps. stage() changes the database within the caller's transaction, and apply()
 // updates this object after the commit, so a failed transaction leaves both as they were.
@@ -31,6 +32,8 @@ class Contents {
  public:
   struct Change {
     Head head;
+    Latest latest;
+    std::optional<core::MemberId> member{};
     std::map<std::uint64_t, OriginRow> origins{};  // the new and the changed ones, by id
     std::map<OriginKey, std::uint64_t> new_ids{};
     std::vector<std::uint64_t> expired{};
@@ -45,7 +48,8 @@ class Contents {
   Contents(Database& database, Identity identity, NodeMap nodes, WallTime now,
            std::vector<core::Entry>* entries, Stored& stored);
 
-  // `starts` holds Life::began for origins that may be new.
+  // `starts` holds Life::began for origins that may be new. Unless the transaction has a full
+  // checkpoint, the time is logarithmic in the number of stored origins.
   Change stage(const Transaction& transaction, const std::map<core::Origin, std::int64_t>& starts,
                WallTime now);
   void apply(Change change);
@@ -57,9 +61,7 @@ class Contents {
   class Loader;
   class Stager;
 
-  OriginKey key_of(const core::Origin& origin) const {
-    return {nodes_.id_of(origin.node), origin.incarnation};
-  }
+  OriginKey key_of(const core::Origin& origin) const;
   std::optional<core::Origin> origin_of(const OriginKey& key) const;
 
   Rows rows_;
@@ -67,6 +69,7 @@ class Contents {
   bool is_identity_stored_ = false;
   NodeMap nodes_;
   Head head_;
+  Latest latest_;
   std::map<std::uint64_t, OriginRow> origins_;
   std::map<OriginKey, std::uint64_t> ids_;
   std::vector<GapRow> gaps_;

@@ -1,11 +1,9 @@
 // The reading half of contents.h.
 #include <algorithm>
-#include <chrono>
 #include <set>
 #include <string>
 #include <utility>
 
-#include "bruit/core/retention.h"
 #include "bruit/journal/contents.h"
 
 namespace bruit::journal::schema {
@@ -25,7 +23,7 @@ std::vector<core::MemberId> read_members(Database& database) {
     members.insert(decode<OriginRow>(bytes).key.member);
   });
   for (const GapRow& gap : decode<std::vector<GapRow>>(rows.get(Table::parts, part::gaps))) {
-    members.insert(gap.key.member);
+    if (gap.key != OriginKey{}) members.insert(gap.key.member);
   }
   return {members.begin(), members.end()};
 }
@@ -54,11 +52,7 @@ class Contents::Loader {
   }
 
  private:
-  // A wall clock that has jumped gives an age of zero, or one beyond every limit of the retention.
-  core::Duration age_of(WallTime time) const {
-    constexpr WallTime age_max = 4 * (core::Retention::longest / std::chrono::microseconds(1));
-    return std::chrono::microseconds(now_ - std::clamp(time, now_ - age_max, now_));
-  }
+  core::Duration age_of(WallTime time) const { return age_at(now_, time); }
 
   template <typename Row>
   Row get(std::uint64_t part) {
@@ -74,6 +68,11 @@ class Contents::Loader {
       stored_.state.checkpoint.contacts.push_back(
           {*node, age_of(contact.started), age_of(contact.heard)});
     }
+    if (const auto latest = contents_.rows_.find(Table::parts, part::latest)) {
+      contents_.latest_ = decode<Latest>(*latest);
+    }
+    stored_.state.checkpoint.latest_own =
+        contents_.origin_of(contents_.latest_.own).value_or(core::Origin{});
     contents_.gaps_ = get<std::vector<GapRow>>(part::gaps);
     for (const GapRow& gap : contents_.gaps_) {
       const auto origin = contents_.origin_of(gap.key);
@@ -87,12 +86,19 @@ class Contents::Loader {
   }
 
   void load_origin(std::uint64_t id, const OriginRow& row) {
-    contents_.origins_.emplace(id, row);
+    contents_.origins_.emplace_hint(contents_.origins_.end(), id, row);
     contents_.ids_.emplace(row.key, id);
     const auto origin = contents_.origin_of(row.key);
     if (!origin || !row.is_listed) return;
-    stored_.state.checkpoint.logs.push_back(
-        {*origin, row.first, row.count, row.replicated, age_of(row.newest)});
+    stored_.state.checkpoint.logs.push_back({.origin = *origin,
+                                             .first = row.first,
+                                             .count = row.count,
+                                             .replicated = row.replicated,
+                                             .age = age_of(row.newest),
+                                             .published = row.published,
+                                             .checksum = row.checksum,
+                                             .link = row.link,
+                                             .anchors = row.anchors});
   }
 
   void load_chunk(std::uint64_t id, std::string_view bytes) {
@@ -153,7 +159,13 @@ Contents::Contents(Database& database, Identity identity, NodeMap nodes, WallTim
   Loader(*this, now, entries, stored).run();
 }
 
+OriginKey Contents::key_of(const core::Origin& origin) const {
+  if (origin == core::Origin{}) return {};
+  return {nodes_.id_of(origin.node), origin.incarnation};
+}
+
 std::optional<core::Origin> Contents::origin_of(const OriginKey& key) const {
+  if (key == OriginKey{}) return core::Origin{};
   const auto node = nodes_.node_of(key.member);
   if (!node) return std::nullopt;
   return core::Origin{*node, key.incarnation};

@@ -1,6 +1,7 @@
 // The writing half of contents.h.
 #include <algorithm>
 #include <chrono>
+#include <stdexcept>
 #include <utility>
 
 #include "bruit/journal/contents.h"
@@ -26,7 +27,9 @@ class Contents::Stager {
         rows_(contents.rows_),
         starts_(starts),
         now_(now),
-        change_{.head = contents.head_, .next_chunk = contents.next_chunk_} {}
+        change_{.head = contents.head_,
+                .latest = contents.latest_,
+                .next_chunk = contents.next_chunk_} {}
 
   Change run(const Transaction& transaction) {
     rows_.begin();
@@ -44,16 +47,20 @@ class Contents::Stager {
     if (transaction.roster) {
       rows_.put(Table::parts, part::roster, encode(RosterRow{*transaction.roster, now_}));
     }
-    if (!contents_.is_identity_stored_) {
-      rows_.put(Table::parts, part::identity, encode(contents_.identity_));
-    }
+    put_identity(transaction.member);
+    ++change_.latest.transaction;
+    rows_.put(Table::parts, part::latest, encode(change_.latest));
     rows_.put(Table::parts, part::head, encode(change_.head));
     rows_.finish();
     return std::move(change_);
   }
 
  private:
-  WallTime time_of(core::Duration age) const { return now_ - age / std::chrono::microseconds(1); }
+  // An age is measured before its transaction reads the clock, so an unchanged row yields a
+  // slightly different time in every checkpoint. That alone must not rewrite the row.
+  static constexpr core::Duration age_tolerance = std::chrono::seconds(1);
+
+  WallTime time_of(core::Duration age) const { return time_before(now_, age); }
 
   // Adds a row if the origin has none.
   std::uint64_t id_of(const core::Origin& origin) {
@@ -64,8 +71,9 @@ class Contents::Stager {
     const auto [added, is_new] = change_.new_ids.try_emplace(key, change_.head.next_origin);
     if (is_new) {
       OriginRow& row = change_.origins[change_.head.next_origin++] = {.key = key};
-      if (const auto start = starts_.find(origin); start != starts_.end())
+      if (const auto start = starts_.find(origin); start != starts_.end()) {
         row.began = start->second;
+      }
     }
     return added->second;
   }
@@ -81,27 +89,27 @@ class Contents::Stager {
   }
 
   void take_log(std::uint64_t id, const core::Checkpoint::Log& log) {
-    OriginRow row = row_of(id);
-    const std::uint64_t first = std::max(row.first, log.first);
-    if (row.is_listed && row.first == first && row.count == log.count &&
-        row.replicated == log.replicated) {
-      return;
-    }
-    if (first > row.first) cut(id, first);
-    row.is_listed = true;
-    row.first = first;
-    row.count = log.count;
-    row.replicated = log.replicated;
-    row.newest = time_of(log.age);
-    change_.origins[id] = row;
+    const OriginRow& stored = row_of(id);
+    OriginRow row{.key = stored.key,
+                  .began = stored.began,
+                  .is_listed = true,
+                  .first = std::max(stored.first, log.first),
+                  .count = log.count,
+                  .replicated = log.replicated,
+                  .newest = stored.newest,
+                  .published = log.published,
+                  .checksum = log.checksum,
+                  .link = log.link,
+                  .anchors = log.anchors};
+    const WallTime newest = time_of(log.age);
+    const core::Duration drift = age_at(now_, newest) - age_at(now_, stored.newest);
+    if (row == stored && std::chrono::abs(drift) < age_tolerance) return;
+    row.newest = newest;
+    if (row.first > stored.first) cut(id, row.first);
+    change_.origins[id] = std::move(row);
   }
 
-  void take_checkpoint(const core::Checkpoint& checkpoint) {
-    std::vector<std::uint64_t> listed;
-    for (const core::Checkpoint::Log& log : checkpoint.logs) {
-      listed.push_back(id_of(log.origin));
-      take_log(listed.back(), log);
-    }
+  void expire_all_but(std::vector<std::uint64_t> listed) {
     std::ranges::sort(listed);
     for (const auto& [id, row] : contents_.origins_) {
       // The strategy cannot list a member that has left the list. Its counts stay, so that its
@@ -113,11 +121,32 @@ class Contents::Stager {
       change_.expired.push_back(id);
       cut(id, whole_stream);
     }
+  }
+
+  void take_checkpoint(const core::Checkpoint& checkpoint) {
+    std::vector<std::uint64_t> listed;
+    for (const core::Checkpoint::Log& log : checkpoint.logs) {
+      listed.push_back(id_of(log.origin));
+      take_log(listed.back(), log);
+    }
+    if (!checkpoint.is_partial) expire_all_but(std::move(listed));
+    change_.latest.own = contents_.key_of(checkpoint.latest_own);
     change_.head.contacts.clear();
     for (const core::Contact& contact : checkpoint.contacts) {
       change_.head.contacts.push_back({contents_.nodes_.id_of(contact.member),
                                        time_of(contact.started), time_of(contact.heard)});
     }
+  }
+
+  void put_identity(std::optional<core::MemberId> member) {
+    if (contents_.is_identity_stored_ && !member) return;
+    Identity identity = contents_.identity_;
+    if (member && !identity.is_open()) {
+      throw std::invalid_argument("a member of a fixed list cannot take another id");
+    }
+    identity.self = member.value_or(identity.self);
+    change_.member = member;
+    rows_.put(Table::parts, part::identity, encode(identity));
   }
 
   void put_entries(const Transaction& transaction) {
@@ -164,10 +193,11 @@ class Contents::Stager {
     rows_.put(Table::chunks, change_.next_chunk++, chunk.bytes());
   }
 
-  void put_gaps(const std::vector<core::Gap>& gaps) {
+  void put_gaps(std::span<const core::Gap> gaps) {
     std::vector<GapRow>& all = change_.gaps.emplace(contents_.gaps_);
-    for (const core::Gap& gap : gaps)
+    for (const core::Gap& gap : gaps.last(std::min(gaps.size(), Stored::gaps_max))) {
       all.push_back({contents_.key_of(gap.origin), gap.first, gap.end});
+    }
     const auto kept = static_cast<std::ptrdiff_t>(std::min(all.size(), Stored::gaps_max));
     all.erase(all.begin(), all.end() - kept);
     rows_.put(Table::parts, part::gaps, encode(all));
@@ -187,8 +217,10 @@ Contents::Change Contents::stage(const Transaction& transaction,
 
 void Contents::apply(Change change) {
   head_ = std::move(change.head);
+  latest_ = change.latest;
+  identity_.self = change.member.value_or(identity_.self);
   for (const std::uint64_t id : change.expired) ids_.erase(origins_.extract(id).mapped().key);
-  for (const auto& [id, row] : change.origins) origins_[id] = row;
+  for (auto& [id, row] : change.origins) origins_[id] = std::move(row);
   ids_.merge(change.new_ids);
   for (const ChunkIndex::Cut& cut : change.cuts) index_.cut(cut);
   for (const ChunkIndex::Piece& piece : change.pieces) index_.add(piece);

@@ -1,13 +1,13 @@
 #include "bruit/journal/data_directory.h"
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <random>
 #include <utility>
 
 #include "bruit/core/check.h"
 #include "bruit/journal/journal_folder.h"
+#include "bruit/journal/wall_time.h"
 
 namespace bruit::journal {
 namespace {
@@ -111,9 +111,12 @@ FeedOrder order_of(const core::Feed& feed, std::uint64_t from, core::Time now) {
 }
 
 std::uint64_t next_run(const FeedOrder& order, const FileOptions& options) {
-  using std::chrono::milliseconds;
-  const std::int64_t time = options.wall_clock().time_since_epoch() / milliseconds(1);
-  return core::new_run(static_cast<std::uint64_t>(std::max<std::int64_t>(time, 0)), random_id(),
+  // Runs only ascend, so one start in the far future would leave all later cursors too large for
+  // clients that parse them as signed numbers.
+  constexpr std::int64_t year_2200 = 7'258'118'400'000;
+  const std::int64_t milliseconds =
+      std::clamp<std::int64_t>(wall_time_of(options.wall_clock()) / 1000, 0, year_2200);
+  return core::new_run(static_cast<std::uint64_t>(milliseconds), random_id(),
                        order.runs.empty() ? 0 : order.runs.back().number);
 }
 
@@ -132,15 +135,25 @@ DataDirectory::DataDirectory(Options options, core::Time now)
   const RestoredEntries lookup(entries, stored.state, now);
   core::Feed feed(options.retention, next_run(stored.feed, options.file), now,
                   restore_feed(stored.feed, lookup, now));
-  // The run must be durable before a cursor names it. The undelivered values must wait for a
-  // checkpoint that counts them, or another crash would append them twice.
-  file.commit({.feed = order_of(feed, feed.end(), now)});
-  submitted_ = durable_ = {.feed_end = feed.end()};
+  // The run should be durable before a cursor names it, or that cursor's reader is told after a
+  // crash that it has missed items. The undelivered values must wait for a checkpoint that counts
+  // them, or another crash would append them twice.
+  durable_ = progress(feed);
+  try {
+    file.commit({.feed = order_of(feed, feed.end(), now)});
+  } catch (const JournalError& error) {
+    durable_.has_run = false;
+    stored.warnings.push_back(
+        std::string("The member starts, but accepts no values until it can write its journal: ") +
+        error.what() + ".");
+  }
+  submitted_ = durable_;
   lookup.append_undelivered(feed);
   feed.trim(now);
 
   restored_.emplace(Restored{std::move(entries), std::move(stored.state), std::move(feed),
-                             std::move(stored.roster), stored.roster_age});
+                             std::move(stored.roster), stored.roster_age,
+                             std::move(stored.warnings)});
   writer_ = std::make_unique<JournalWriter>(std::move(file), std::move(options.on_written));
 }
 
@@ -154,13 +167,19 @@ void DataDirectory::set_roster(std::string roster) {
   ++roster_version_;
 }
 
+void DataDirectory::set_member(core::MemberId member) {
+  member_ = member;
+  ++member_version_;
+}
+
 void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Feed& feed,
                           core::Time now) {
   BRUIT_CHECK(batch.checkpoint.has_value());
   Transaction transaction = transaction_of(batch);
   transaction.feed = order_of(feed, durable_.feed_end, now);
   if (roster_version_ != durable_.roster_version) transaction.roster = roster_;
-  submitted_ = {.feed_end = feed.end(), .roster_version = roster_version_};
+  if (member_version_ != durable_.member_version) transaction.member = member_;
+  submitted_ = progress(feed);
   writer_->commit(std::move(transaction));
 }
 
@@ -176,7 +195,14 @@ std::optional<JournalWriter::Written> DataDirectory::take_written(core::Duration
 }
 
 bool DataDirectory::has_unwritten(const core::Feed& feed) const {
-  return feed.end() != submitted_.feed_end || roster_version_ != submitted_.roster_version;
+  return progress(feed) != submitted_;
+}
+
+DataDirectory::Progress DataDirectory::progress(const core::Feed& feed) const {
+  return {.has_run = true,
+          .feed_end = feed.end(),
+          .roster_version = roster_version_,
+          .member_version = member_version_};
 }
 
 }  // namespace bruit::journal

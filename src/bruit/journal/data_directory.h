@@ -52,18 +52,22 @@ class DataDirectory {
   struct Restored {
     std::vector<core::Entry> entries;  // for StrategyOptions::journal
     core::JournalState state;          // for StrategyOptions::journal_state
-    core::Feed feed;                   // its new run is already durable
+    core::Feed feed;                   // its new run is durable, unless a warning says otherwise
     std::string roster;                // empty if none was stored
     core::Duration roster_age{};       // the wall-clock time since the roster was stored
+    // Whole sentences for the log: the journal has lost writes, or cannot be written at present.
+    std::vector<std::string> warnings{};
   };
 
   // The name of the journal in the directory.
   static constexpr const char* file_name = "member.journal";
 
   // Locks, checks and reads the journal, in time linear in its size. Throws JournalError if it is
-  // in use, damaged, of another cluster or not writable.
+  // in use, damaged, of another cluster or read-only. An existing journal also opens on a full
+  // disk, with a warning; has_unwritten() is then true until a write() succeeds.
   DataDirectory(Options options, core::Time now);
 
+  // Returns the id that the directory holds, or that of the latest set_member().
   core::MemberId member() const { return member_; }
   const std::string& cluster() const { return cluster_; }
   // May be called once.
@@ -71,27 +75,36 @@ class DataDirectory {
 
   // Replaces the roster, an opaque string, in the next write().
   void set_roster(std::string roster);
-  // Starts a transaction with the batch, the feed's new items and a changed roster, and returns at
-  // once. The result of the previous transaction must have been taken.
+  // Replaces the member's id in the next write(). The entries of the former id stay.
+  void set_member(core::MemberId member);
+  // Starts a transaction with the batch, the feed's new items and a changed roster or id, and
+  // returns at once. The result of the previous transaction must have been taken. After a failure,
+  // the next write() repeats all but the batch.
   void write(const core::JournalQueue::Batch& batch, const core::Feed& feed, core::Time now);
   // Returns the result of the transaction once, when it has ended. Waits up to `timeout`. If
   // `is_there_perhaps` is set, the outcome of the batch's own values is unknown.
   std::optional<JournalWriter::Written> take_written(core::Duration timeout = {});
-  // Whether the feed or the roster has changes that no successful or running write() holds.
+  // Whether the feed, the roster or the id has changes that no successful or running write() holds.
   bool has_unwritten(const core::Feed& feed) const;
 
  private:
-  // How far the feed and the roster have been stored.
+  // How far the feed, the roster and the id have been stored.
   struct Progress {
+    bool has_run = false;  // the feed's current one
     std::uint64_t feed_end = 0;
     std::uint64_t roster_version = 0;
+    std::uint64_t member_version = 0;
+    friend bool operator==(const Progress&, const Progress&) = default;
   };
+
+  Progress progress(const core::Feed& feed) const;
 
   std::string cluster_;
   core::MemberId member_ = 0;
   std::optional<Restored> restored_;
   std::string roster_;
   std::uint64_t roster_version_ = 0;
+  std::uint64_t member_version_ = 0;
   Progress durable_;
   Progress submitted_;
   std::unique_ptr<JournalWriter> writer_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <string_view>
 #include <utility>
 
@@ -15,16 +14,16 @@
 #include "bruit/journal/journal_place.h"
 #include "bruit/journal/sqlite.h"
 #include "bruit/journal/use_mark.h"
+#include "bruit/journal/wall_time.h"
 
 namespace bruit::journal {
 namespace {
 
 constexpr std::int64_t application_id = 0x62727574;  // "brut"
-constexpr int current_format = 2;
 
 constexpr const char* mark_as_current =
-    "PRAGMA application_id = 1651668340; PRAGMA user_version = 2";
-static_assert(application_id == 1651668340);
+    "PRAGMA application_id = 1651668340; PRAGMA user_version = 3";
+static_assert(application_id == 1651668340 && JournalFile::current_format == 3);
 
 std::string list(const std::vector<std::string>& names) {
   constexpr std::size_t shown = 5;
@@ -83,7 +82,7 @@ struct JournalFile::Sql {
   std::vector<core::MemberId> stored_ids;
   Identity identity;
   NodeMap nodes;
-  std::unique_ptr<schema::Contents> contents;  // of format 2, once it has been read
+  std::unique_ptr<schema::Contents> contents;  // once it has been read, unless in format 1
   std::vector<Life> format1_lives;
 };
 
@@ -220,7 +219,7 @@ void JournalFile::check_kind() {
   const std::int64_t found = number_of(sql_->database, "PRAGMA user_version");
   if (found < 1 || found > current_format) {
     throw JournalError(file_.string() + " is a journal of version " + std::to_string(found) +
-                       "; expected version 1 or 2. Use the release of bruit that wrote it");
+                       "; expected version 1, 2 or 3. Use the release of bruit that wrote it");
   }
   format_ = static_cast<int>(found);
 }
@@ -234,10 +233,9 @@ void JournalFile::check_pages() {
 
 void JournalFile::read_identity() {
   Database& database = sql_->database;
-  const bool is_current = format_ == current_format;
   sql_->identity =
-      is_current ? schema::read_identity(database) : identity_of(format1::read_owner(database));
-  size_ = is_current ? schema::read_size(database) : format1::read_size(database);
+      format_ == 1 ? identity_of(format1::read_owner(database)) : schema::read_identity(database);
+  size_ = format_ == 1 ? format1::read_size(database) : schema::read_size(database);
   sql_->stored_identity = sql_->identity;
   sql_->stored_ids = ids_of(sql_->identity.names);
   sql_->nodes = NodeMap(sql_->stored_ids);
@@ -271,14 +269,12 @@ std::optional<std::string> JournalFile::cluster() const {
   return sql_->identity.cluster;
 }
 
-std::int64_t JournalFile::wall_time() const {
-  return options_.wall_clock().time_since_epoch() / std::chrono::microseconds(1);
-}
+std::int64_t JournalFile::wall_time() const { return wall_time_of(options_.wall_clock()); }
 
 void JournalFile::load(std::vector<core::Entry>* entries) {
   check_pages();
   stored_ = {};
-  if (format_ != current_format) {
+  if (format_ == 1) {
     load_format1(entries);
     return;
   }
@@ -321,7 +317,7 @@ void JournalFile::begin_life(core::Incarnation incarnation) {
 }
 
 // Format 1 has no times, so the ages of its entries count from the migration.
-void JournalFile::migrate(std::int64_t now) {
+void JournalFile::migrate_format1(std::int64_t now) {
   Database& database = sql_->database;
   database.execute("BEGIN IMMEDIATE");
   schema::create(database, sql_->identity);
@@ -365,10 +361,12 @@ void JournalFile::commit(const Transaction& transaction) {
   bool is_committing = false;
   try {
     const std::int64_t now = wall_time();
-    if (format_ == current_format && !sql_->contents) load(nullptr);
+    if (format_ != 1 && !sql_->contents) load(nullptr);
     begin_use();
-    if (format_ != current_format) migrate(now);
+    if (format_ == 1) migrate_format1(now);
     database.execute("BEGIN IMMEDIATE");
+    // The rows of format 2 are valid as they are.
+    if (format_ != current_format) database.execute(mark_as_current);
     schema::Contents::Change change = sql_->contents->stage(transaction, starts_, now);
     is_committing = true;
     database.execute("COMMIT");
@@ -383,7 +381,14 @@ void JournalFile::commit(const Transaction& transaction) {
       sqlite3_exec(database.get(), "ROLLBACK", nullptr, nullptr, nullptr);
     throw reason;
   }
+  format_ = current_format;
   size_ = sql_->contents->size();
+  if (transaction.member) take_member(*transaction.member);
+}
+
+void JournalFile::take_member(core::MemberId id) {
+  sql_->identity.self = id;
+  owner_.node = sql_->nodes.node_of(id).value_or(owner_.node);
 }
 
 JournalError JournalFile::explain(const std::exception& error) const {

@@ -8,8 +8,8 @@
 //   discards
 //     a damaged end of that log; docs/journal.md describes the consequences.
 //
-// The first write to a journal of format 1 migrates it to format 2, atomically. Reading changes
-// nothing.
+// The first write to a journal of format 1 or 2 migrates it to format 3, atomically. Reading
+// changes nothing.
 #pragma once
 
 #include <chrono>
@@ -76,6 +76,8 @@ struct Stored {
   FeedOrder feed;
   std::string roster;
   core::Duration roster_age{};
+  // Whole sentences for a log, about damage that did not prevent the opening.
+  std::vector<std::string> warnings{};
 };
 
 class JournalFile {
@@ -117,6 +119,8 @@ class JournalFile {
   core::MemberId member() const;
   // Returns the name of the open cluster, or nothing for a fixed list.
   std::optional<std::string> cluster() const;
+  // The format that this release writes.
+  static constexpr int current_format = 3;
   int format() const { return format_; }
   const std::filesystem::path& file() const { return file_; }
   std::uint64_t size() const { return size_; }  // retained entries
@@ -134,7 +138,8 @@ class JournalFile {
   void adopt(const Owner& owner);
   void load(std::vector<core::Entry>* entries);
   void load_format1(std::vector<core::Entry>* entries);
-  void migrate(std::int64_t now);
+  void migrate_format1(std::int64_t now);
+  void take_member(core::MemberId id);
   std::int64_t wall_time() const;
   // What a failure of SQLite means for who uses this file.
   JournalError explain(const std::exception& error) const;

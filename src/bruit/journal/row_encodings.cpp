@@ -13,6 +13,12 @@ std::optional<std::int64_t> read_optional(Decoder& in) {
   return in.signed_number();
 }
 
+// Wraps around instead of overflowing, whatever a file holds.
+WallTime add(WallTime time, std::int64_t difference) {
+  return static_cast<WallTime>(static_cast<std::uint64_t>(time) +
+                               static_cast<std::uint64_t>(difference));
+}
+
 }  // namespace
 
 void write(Encoder& out, const Identity& row) {
@@ -29,7 +35,11 @@ void write(Encoder& out, const OriginRow& row) {
   out.number(row.key.member).number(row.key.incarnation);
   write_optional(out, row.began);
   out.number(row.is_listed ? 1 : 0).number(row.first).number(row.count).number(row.replicated);
-  out.signed_number(row.newest);
+  out.signed_number(row.newest).number(row.published).number(row.checksum);
+  out.number(row.link.incarnation).number(row.link.count);
+  for (const core::Checkpoint::Anchor& anchor : row.anchors) {
+    out.number(anchor.sequence).number(anchor.checksum);
+  }
 }
 
 void read(Decoder& in, OriginRow& row) {
@@ -40,6 +50,11 @@ void read(Decoder& in, OriginRow& row) {
          .count = in.number(),
          .replicated = in.number(),
          .newest = in.signed_number()};
+  if (in.at_end()) return;  // a row of format 2
+  row.published = in.number();
+  row.checksum = in.number();
+  row.link = {in.number(), in.number()};
+  while (!in.at_end()) row.anchors.push_back({in.number(), in.number()});
 }
 
 void write(Encoder& out, const Head& row) {
@@ -54,6 +69,14 @@ void read(Decoder& in, Head& row) {
   while (!in.at_end()) {
     row.contacts.push_back({in.number(), in.signed_number(), in.signed_number()});
   }
+}
+
+void write(Encoder& out, const Latest& row) {
+  out.number(row.transaction).number(row.own.member).number(row.own.incarnation);
+}
+
+void read(Decoder& in, Latest& row) {
+  row = {.transaction = in.number(), .own = {in.number(), in.number()}};
 }
 
 void write(Encoder& out, const GapRow& row) {
@@ -91,7 +114,7 @@ void write(Encoder& out, const ChunkEntry& row, WallTime previous) {
 void read(Decoder& in, ChunkEntry& row) {
   row = {.origin = in.number(),
          .sequence = in.number(),
-         .born = row.born + in.signed_number(),
+         .born = add(row.born, in.signed_number()),
          .value = in.text()};
 }
 

@@ -1,5 +1,8 @@
-// The rows of format 2 and their encodings. They are in users' files, so a change needs a new
+// The rows of a journal and their encodings. They are in users' files, so a change needs a new
 // format. docs/journal.md gives an overview.
+//
+// Format 3 only adds to format 2: fields at the end of an OriginRow, and the row part::latest. Both
+// may be absent and then have their defaults, so every row of format 2 is a row of format 3.
 #pragma once
 
 #include <cstdint>
@@ -8,13 +11,13 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/core/checkpoint.h"
 #include "bruit/core/feed/feed.h"
 #include "bruit/journal/bytes.h"
 #include "bruit/journal/identity.h"
+#include "bruit/journal/wall_time.h"
 
 namespace bruit::journal::schema {
-
-using WallTime = std::int64_t;  // microseconds since 1970
 
 // The ids of the rows of Table::parts.
 namespace part {
@@ -23,6 +26,7 @@ inline constexpr std::uint64_t head = 2;
 inline constexpr std::uint64_t gaps = 3;
 inline constexpr std::uint64_t runs = 4;
 inline constexpr std::uint64_t roster = 5;
+inline constexpr std::uint64_t latest = 6;
 }  // namespace part
 
 // The first number of a row of Table::chunks. A chunk of entries continues with ChunkEntries, and
@@ -30,6 +34,7 @@ inline constexpr std::uint64_t roster = 5;
 inline constexpr std::uint64_t chunk_of_entries = 0;
 inline constexpr std::uint64_t chunk_of_feed = 1;
 
+// The default stands for the default core::Origin, which a merged gap has.
 struct OriginKey {
   core::MemberId member = 0;
   core::Incarnation incarnation = 0;
@@ -46,6 +51,11 @@ struct OriginRow {
   std::uint64_t count = 0;
   std::uint64_t replicated = 0;
   WallTime newest = 0;
+  std::uint64_t published = 0;
+  std::uint64_t checksum = 0;
+  core::OriginLink link{};
+  std::vector<core::Checkpoint::Anchor> anchors{};
+  friend bool operator==(const OriginRow&, const OriginRow&) = default;
 };
 
 struct ContactRow {
@@ -60,6 +70,11 @@ struct Head {
   std::uint64_t next_origin = 1;
   std::uint64_t feed_first = 1;
   std::vector<ContactRow> contacts{};
+};
+
+struct Latest {
+  std::uint64_t transaction = 0;  // counts the transactions of format 3
+  OriginKey own{};                // see Checkpoint::latest_own
 };
 
 struct GapRow {
@@ -89,6 +104,7 @@ struct RosterRow {
 void write(Encoder& out, const Identity& row);
 void write(Encoder& out, const OriginRow& row);
 void write(Encoder& out, const Head& row);
+void write(Encoder& out, const Latest& row);
 void write(Encoder& out, const GapRow& row);
 void write(Encoder& out, const FeedRow& row);
 void write(Encoder& out, const RosterRow& row);
@@ -99,6 +115,7 @@ void write(Encoder& out, const ChunkEntry& row, WallTime previous);
 void read(Decoder& in, Identity& row);
 void read(Decoder& in, OriginRow& row);
 void read(Decoder& in, Head& row);
+void read(Decoder& in, Latest& row);
 void read(Decoder& in, GapRow& row);
 void read(Decoder& in, FeedRow& row);
 void read(Decoder& in, RosterRow& row);

@@ -1,5 +1,7 @@
 #include "bruit/journal/rows.h"
 
+#include <utility>
+
 #include "bruit/core/fnv.h"
 #include "bruit/journal/bytes.h"
 
@@ -58,10 +60,16 @@ Rows::Statements& Rows::statements(Table table) {
 }
 
 std::string Rows::get(Table table, std::uint64_t id) {
+  std::optional<std::string> bytes = find(table, id);
+  if (!bytes) throw Damage(row_name(table, id) + " is missing");
+  return std::move(*bytes);
+}
+
+std::optional<std::string> Rows::find(Table table, std::uint64_t id) {
   Statement row(database_.get(),
                 "SELECT id, checksum, bytes FROM " + table_name(table) + " WHERE id = ?1");
   row.bind(1, static_cast<std::int64_t>(id));
-  if (!row.step()) throw Damage(row_name(table, id) + " is missing");
+  if (!row.step()) return std::nullopt;
   return std::string(checked_bytes(table, row));
 }
 
@@ -86,10 +94,10 @@ void Rows::verify() {
 void Rows::begin() { sum_ = Decoder(get(Table::parts, sum_row)).number(); }
 
 std::uint64_t Rows::stored_checksum(Table table, std::uint64_t id) {
-  Statement& find = statements(table).find;
-  find.bind(1, static_cast<std::int64_t>(id));
-  const std::int64_t found = find.step() ? find.integer(0) : 0;
-  find.reset();
+  Statement& query = statements(table).find;
+  query.bind(1, static_cast<std::int64_t>(id));
+  const std::int64_t found = query.step() ? query.integer(0) : 0;
+  query.reset();
   return static_cast<std::uint64_t>(found);
 }
 

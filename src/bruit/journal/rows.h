@@ -30,7 +30,8 @@ class Rows {
 
   // These throw Damage. verify() checks the sum, and relies on scan() for the rows themselves.
   std::string get(Table table, std::uint64_t id);
-  void scan(Table table, const Visitor& visit);  // in the order of the ids
+  std::optional<std::string> find(Table table, std::uint64_t id);  // the row may be absent
+  void scan(Table table, const Visitor& visit);                    // in the order of the ids
   void verify();
 
   // Changes stand between begin() and finish(), within one transaction of the database.

@@ -49,6 +49,9 @@ struct Transaction {
   std::optional<core::Checkpoint> checkpoint{};
   std::optional<FeedOrder> feed{};
   std::optional<std::string> roster{};
+  // The id of the journal's member from this transaction on, in an open cluster only. The entries
+  // of the former id stay.
+  std::optional<core::MemberId> member{};
 };
 
 // These copy the bytes of the values.
