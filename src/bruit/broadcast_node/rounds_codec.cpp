@@ -119,7 +119,12 @@ class FieldWriter {
         out_ += aged == first ? "],[" : ",";
         write(aged->age);
       }
-      out_ += "]]";
+      out_ += ']';
+      if (first->link != core::OriginLink{}) {
+        out_ += ',';
+        write(first->link);
+      }
+      out_ += ']';
     });
     out_ += ']';
   }
@@ -237,7 +242,11 @@ class Reader {
   void read(const json::value& value, std::vector<core::AgedEntry>& entries) const {
     for (const json::value& run : array_of(value)) {
       const json::array& parts = array_of(run);
-      if (parts.size() != 4) fail("made of [origin, sequence number, [values], [ages]]");
+      if (parts.size() != 4 && parts.size() != 5) {
+        fail("made of [origin, sequence number, [values], [ages]], and perhaps a link");
+      }
+      core::OriginLink link;
+      if (parts.size() == 5) read(parts[4], link);
       core::Origin origin;
       read(parts[0], origin);
       std::uint64_t sequence = 0;
@@ -248,7 +257,8 @@ class Reader {
       for (std::size_t i = 0; i < values.size(); ++i) {
         core::Duration age{};
         read(ages[i], age);
-        entries.push_back({{origin, sequence + i, to_value(values[i], field_)}, age});
+        entries.push_back({{origin, sequence + i, to_value(values[i], field_)}, age, link});
+        link = {};
       }
     }
   }

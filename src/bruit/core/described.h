@@ -22,19 +22,22 @@ struct Fields {
 };
 
 template <>
-struct Fields<Contact> {
-  static void describe(auto& self, auto&& field) {
-    field("member", self.member);
-    field("started", self.started);
-    field("heard", self.heard);
-  }
-};
-
-template <>
 struct Fields<anti_entropy::Version> {
   static void describe(auto& self, auto&& field) {
     field("origin", self.origin);
     field("count", self.count);
+    field("unsynced", self.unsynced);
+    field("checksum", self.checksum);
+    field("held", self.held);
+  }
+};
+
+template <>
+struct Fields<anti_entropy::Range> {
+  static void describe(auto& self, auto&& field) {
+    field("first", self.first);
+    field("end", self.end);
+    field("digest", self.digest);
     field("unsynced", self.unsynced);
   }
 };
@@ -46,6 +49,8 @@ struct Fields<anti_entropy::Skip> {
     field("first", self.first);
     field("end", self.end);
     field("age", self.age);
+    field("checksum", self.checksum);
+    field("link", self.link);
   }
 };
 
@@ -57,9 +62,14 @@ struct Fields<anti_entropy::Exchange> {
     field("reply_to", self.reply_to);
     field("more", self.more);
     field("versions", self.versions);
-    field("contacts", self.contacts);
     field("skips", self.skips);
     field("entries", self.entries);
+    field("is_partial", self.is_partial);
+    field("ranges", self.ranges);
+    field("continues", self.continues);
+    field("serial", self.serial);
+    field("serial_echo", self.serial_echo);
+    field("is_withheld", self.is_withheld);
   }
 };
 
@@ -137,7 +147,8 @@ void for_each_field(T& object, Field&& field) {
   Fields<std::remove_const_t<T>>::describe(object, field);
 }
 
-// Calls run(first, last) for each run of entries of one origin that follow each other.
+// Calls run(first, last) for each run of entries of one origin that follow each other. A run
+// that starts an origin has the link of `first`.
 template <typename Run>
 void for_each_run(const std::vector<AgedEntry>& entries, Run&& run) {
   auto first = entries.begin();

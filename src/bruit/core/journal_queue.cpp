@@ -30,15 +30,25 @@ void JournalQueue::take(Outbox& outbox, Time now) {
     learned_bytes_ += outbox.learned[i].value.bytes().size() + Retention::entry_overhead;
   }
   if (learned_bytes_ > learned_bytes_max) request_write(now);
-  for (const Gap& gap : outbox.gaps) {
-    // A driver may pass an outbox again before it clears it.
-    const Gap stored{.origin = gap.origin, .first = gap.first, .end = gap.end};
-    if (std::ranges::find(gaps_, stored) == gaps_.end()) gaps_.push_back(stored);
-  }
+  for (const Gap& gap : outbox.gaps) add_gap(gap);
   move_to_end(outbox.own, own_);
   move_to_end(outbox.learned, learned_);
   outbox.learned_ages.clear();
   outbox.checkpoint_due = false;
+}
+
+// A driver may pass an outbox again before it clears it.
+void JournalQueue::add_gap(const Gap& gap) {
+  if (!taken_gaps_.emplace(gap.origin, gap.first, gap.end).second) return;
+  gaps_.push_back({.origin = gap.origin, .first = gap.first, .end = gap.end});
+}
+
+void JournalQueue::limit_learned(std::size_t retained) {
+  if (learned_.size() <= retained + retained / 4) return;
+  const auto first = born_.end() - std::ssize(learned_);
+  const auto dropped = static_cast<std::ptrdiff_t>(learned_.size() - retained);
+  born_.erase(first, first + dropped);
+  learned_.erase(learned_.begin(), learned_.begin() + dropped);
 }
 
 void JournalQueue::request_write(Time due) { due_ = std::min(due_.value_or(due), due); }
@@ -67,18 +77,27 @@ JournalQueue::Batch& JournalQueue::start_batch() {
 const JournalQueue::Batch* JournalQueue::begin(Time now) {
   if (!is_due(now)) return nullptr;
   gaps_.clear();
+  taken_gaps_.clear();
   if (!own_.empty() || !learned_.empty()) return &start_batch();
   due_.reset();
   return nullptr;
 }
 
 const JournalQueue::Batch* JournalQueue::begin(Time now, Strategy& strategy) {
-  if (!is_due(now)) return nullptr;
+  return is_due(now) ? start_batch(strategy.begin_checkpoint(now), now) : nullptr;
+}
+
+const JournalQueue::Batch* JournalQueue::begin_partial(Time now, Strategy& strategy) {
+  return is_due(now) ? start_batch(strategy.begin_partial_checkpoint(now), now) : nullptr;
+}
+
+const JournalQueue::Batch* JournalQueue::start_batch(Checkpoint checkpoint, Time now) {
   Batch& batch = start_batch();
-  batch.checkpoint = strategy.begin_checkpoint(now);
+  batch.checkpoint = std::move(checkpoint);
   batch.ages.resize(batch.own);
   for (const Time born : born_) batch.ages.push_back(now - born);
   batch.gaps = std::exchange(gaps_, {});
+  taken_gaps_.clear();
   return &batch;
 }
 
@@ -97,7 +116,11 @@ void JournalQueue::failed(Time now) {
   move_to_end(learned_, again);
   learned_ = std::move(again);
   if (writing_->checkpoint) discard_dropped(*writing_->checkpoint);
-  gaps_.insert(gaps_.begin(), writing_->gaps.begin(), writing_->gaps.end());
+  std::vector<Gap> later = std::exchange(gaps_, {});
+  taken_gaps_.clear();
+  for (const auto* gaps : {&writing_->gaps, &later}) {
+    for (const Gap& gap : *gaps) add_gap(gap);
+  }
   if (!learned_.empty() || writing_->checkpoint) request_write(now);
   writing_.reset();
   retry_at_ = now + retry_after;

@@ -25,6 +25,8 @@
 #include <chrono>
 #include <cstddef>
 #include <optional>
+#include <set>
+#include <tuple>
 #include <vector>
 
 #include "bruit/core/strategy.h"
@@ -66,6 +68,8 @@ class JournalQueue {
   const Batch* begin(Time now);
   // Also takes the strategy's checkpoint. The batch may have no entries.
   const Batch* begin(Time now, Strategy& strategy);
+  // Does the same with Strategy::begin_partial_checkpoint().
+  const Batch* begin_partial(Time now, Strategy& strategy);
   // When begin() has something; nothing if that depends on a call. Time::min() is at once: compare
   // it with the time, and subtract nothing from it.
   std::optional<Time> next() const;
@@ -76,12 +80,18 @@ class JournalQueue {
   // Nothing of it is: Strategy::withdraw(), and say so to all clients that wait.
   void failed(Time now);
 
+  // Reports that the log holds only its latest `retained` entries (Status::retained_entries), so
+  // older ones need not be written. It bounds the queue while a write hangs. Amortised O(1).
+  void limit_learned(std::size_t retained);
+
   // Entries that are not known to be durable.
   std::size_t size() const;
 
  private:
   bool is_due(Time now) const;
   Batch& start_batch();
+  const Batch* start_batch(Checkpoint checkpoint, Time now);
+  void add_gap(const Gap& gap);
   void discard_dropped(const Checkpoint& checkpoint);
 
   std::vector<Entry> own_;
@@ -89,6 +99,7 @@ class JournalQueue {
   std::vector<Time> born_;  // of the learned entries in `writing_`, then of those in `learned_`
   std::size_t learned_bytes_ = 0;
   std::vector<Gap> gaps_;
+  std::set<std::tuple<Origin, std::uint64_t, std::uint64_t>> taken_gaps_;  // finds repeats in it
   std::optional<Time> due_;  // set if anything but `own_` waits
   std::optional<Batch> writing_;
   std::optional<Time> retry_at_;  // set from a failure to a success

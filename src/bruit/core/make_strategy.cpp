@@ -71,14 +71,7 @@ std::unique_ptr<Strategy> make_strategy(const StrategyOptions& options, const Me
   BRUIT_CHECK(options.retry.longest <= longest_option);
   BRUIT_CHECK(options.queue_limit >= 1);
   BRUIT_CHECK(!options.journal || has_journal(options.kind));
-  const RoundsOptions& rounds = options.rounds;
-  for (const Duration budget : {rounds.budget.worst, rounds.budget.median}) {
-    BRUIT_CHECK(budget > Duration::zero() && budget <= longest_option);
-  }
-  BRUIT_CHECK(rounds.fan_out >= 1 && rounds.message_size_max >= 1 && rounds.log_limit >= 1);
-  BRUIT_CHECK(rounds.latency_hint >= Duration::zero() && rounds.latency_hint <= longest_option);
-  BRUIT_CHECK(rounds.sweep_interval > Duration::zero() && rounds.sweep_interval <= longest_option);
-  BRUIT_CHECK(rounds.retention.is_valid());
+  BRUIT_CHECK(is_valid(options.rounds));
   BRUIT_CHECK(!members.is_open() || options.kind == StrategyKind::rounds);
   switch (options.kind) {
     case StrategyKind::flood:

@@ -11,8 +11,9 @@
 namespace bruit::core {
 
 // The log drops entries in the order in which the node accepted them. A member that asks for a
-// dropped entry gets a gap (Outbox::gaps). A node keeps its own entries beyond `age_max` and
-// `bytes_max` until another member holds them.
+// dropped entry gets a gap (Outbox::gaps). A node keeps its own entries beyond all limits until
+// another member holds them. An entry that is beyond the age limit when a node receives it, or when
+// its publisher learns of that, counts as half the limit old, so that it can still be read.
 struct Retention {
   static constexpr Duration forever = Duration::max();
   // The limits of a finite `age_max` or `horizon`.
@@ -25,9 +26,7 @@ struct Retention {
   Duration age_max = forever;
   std::size_t bytes_max = std::numeric_limits<std::size_t>::max();
 
-  // No entry outlives the horizon, and origins expire after it. Without a horizon the version
-  // vector grows with every restart of a member that publishes. It must be the same on all members,
-  // and far longer than any delay of a message, pause of a process or step of the wall clock.
+  // A second limit of the age: the lower of the two applies.
   Duration horizon = forever;
 
   bool is_valid() const {

@@ -57,13 +57,13 @@ struct Outbox {
   std::vector<Entry> learned;
 
   // The remaining fields are filled by `rounds` only.
-  // Values that this node will never deliver, because a peer's log dropped them first. There are
-  // none unless some member limits its retention.
+  // Values that this node will never deliver, because a peer's log dropped them first or because of
+  // a fork (see Gap). Without a fork there are none unless some member limits its retention.
   std::vector<Gap> gaps{};
   // The age of each entry of `delivered` and of `learned`, by index (see AgedEntry).
   std::vector<Duration> delivered_ages{};
   std::vector<Duration> learned_ages{};
-  // For each of `gaps`, by index: no value of the gap is younger. Zero for a gap of unknown size.
+  // For each of `gaps`, by index: no value of the gap is younger.
   std::vector<Duration> gap_ages{};
   // With a journal: the checkpoint has changed by more than new entries, so the journal should
   // write a transaction even if it has no entry to add.
@@ -105,8 +105,7 @@ struct Counters {
   std::uint64_t refused = 0;     // publishes refused at a limit
   // Messages left unacknowledged for now because a queue is at its limit; the sender repeats them.
   std::uint64_t pushed_back = 0;
-  // Own values that reached the horizon before another member confirmed them, counted as in
-  // Retention::bytes_max.
+  // Always zero: a node keeps its own values until another member confirms them.
   std::uint64_t expired_bytes = 0;
 };
 
@@ -149,8 +148,11 @@ class Strategy {
   // With StrategyOptions::journal_state: returns what the journal must store in the transaction
   // that begins now. That transaction must also hold every learned entry that is not yet durable.
   virtual Checkpoint begin_checkpoint(Time /*now*/) { return {}; }
-  // Reports that the transaction of the latest begin_checkpoint() is durable. From then on the node
-  // tells its peers that they may drop these entries.
+  // Does the same, but may list only the origins that have changed since the last checkpoint that
+  // was confirmed (Checkpoint::is_partial). Its cost does not grow with the finished origins.
+  virtual Checkpoint begin_partial_checkpoint(Time now) { return begin_checkpoint(now); }
+  // Reports that the transaction of the latest checkpoint is durable. From then on the node tells
+  // its peers that they may drop these entries.
   virtual void confirm_checkpoint() {}
 
   // Replaces the member list of a `rounds` node that was created with Members::open(). The list is
@@ -163,7 +165,7 @@ class Strategy {
   virtual void synchronize(NodeId /*peer*/, Time /*now*/, Outbox& /*outbox*/) {}
   // The size of this member's own values that no other member has confirmed, counted as in
   // Retention::bytes_max. Peers confirm values only when logs are compared, so a member that wants
-  // to leave calls synchronize() until this is zero. See also Counters::expired_bytes.
+  // to leave calls synchronize() until this is zero.
   virtual std::size_t unreplicated_bytes() const { return 0; }
   // Describes the node for status displays. Linear in the number of peers that it talks to.
   virtual Status status(Time /*now*/) const { return {}; }

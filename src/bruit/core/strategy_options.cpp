@@ -1,14 +1,20 @@
 #include "bruit/core/strategy_options.h"
 
-#include <algorithm>
-
-#include "bruit/core/timing.h"
-
 namespace bruit::core {
 
-Duration sweep_interval_of(const RoundsOptions& options) {
-  return std::min(options.sweep_interval, options.retention.horizon / timing::sweeps_per_horizon);
+bool is_valid(const RoundsOptions& options) {
+  const auto is_interval = [](Duration duration) {
+    return duration > Duration::zero() && duration <= longest_option;
+  };
+  return is_interval(options.budget.worst) && is_interval(options.budget.median) &&
+         is_interval(options.sweep_interval) &&
+         is_interval(options.confirmation_interval.value_or(longest_option)) &&
+         (options.latency_hint == Duration::zero() || is_interval(options.latency_hint)) &&
+         options.fan_out >= 1 && options.message_size_max >= 1 && options.log_limit >= 1 &&
+         options.listed_origins_max >= 1 && options.retention.is_valid();
 }
+
+Duration sweep_interval_of(const RoundsOptions& options) { return options.sweep_interval; }
 
 Duration convergence_bound(const RoundsOptions& options, std::uint32_t count,
                            std::uint32_t diameter) {

@@ -70,11 +70,21 @@ struct RoundsOptions {
   Duration latency_hint = std::chrono::milliseconds(100);
   // How often a node compares its log with the next member, whatever else happens; above zero and
   // up to longest_option. It sets the idle traffic, two messages per node and interval, and
-  // convergence_bound(). A horizon shortens it: see sweep_interval_of().
+  // convergence_bound().
   Duration sweep_interval = std::chrono::seconds(60);
+  // If it is set, a node asks a neighbour at this interval to confirm its unreplicated values, so
+  // Strategy::unreplicated_bytes() soon returns to zero. Above zero and up to longest_option.
+  // Otherwise the node asks only when those values hold up its log or its publishers.
+  std::optional<Duration> confirmation_interval{};
+  // A node that knows more origins lists only the recent ones in an exchange, and sends a digest of
+  // the rest. At least 1. The limit grows by this number for every 64 members.
+  std::size_t listed_origins_max = 128;
 };
 
-// The sweep interval that a node uses: `sweep_interval`, but at most a 32nd of the horizon.
+// Whether every option is within its range.
+bool is_valid(const RoundsOptions& options);
+
+// Returns `sweep_interval`.
 Duration sweep_interval_of(const RoundsOptions& options);
 
 // How long after the last fault every value has reached every member, at worst, if the links that
@@ -90,8 +100,8 @@ struct StrategyOptions {
   // delivered again: the shell has it. For strategies with has_journal() (make_strategy.h).
   std::optional<std::span<const Entry>> journal{};
   // For `rounds`: to be set, above 0, and never the same in two lives of one node. With the number
-  // of a former life its values would be taken for known ones, and reach nobody. It need not grow.
-  // Shells take the wall clock and random bits.
+  // of a former life its values would be taken for known ones, which causes a gap. It need not
+  // grow. Shells take the wall clock and random bits.
   Incarnation incarnation = unknown_incarnation;
   // batched-tree: how often a node's batches leave; above zero and up to longest_option. 200 ms is
   // the tutorial's choice for 3e.

@@ -1,5 +1,6 @@
-// Every timing constant of `rounds` and of its kernel, with the effect of changing it. None of them
-// affects whether a value is delivered. The options that users set are in strategy_options.h.
+// The timing constants that the parts of `rounds` and of its kernel share, with the effect of
+// changing them. None of them affects whether a value is delivered. The planner, the RTT estimator
+// and the roster keep theirs beside their code, and users' options are in strategy_options.h.
 #pragma once
 
 #include <chrono>
@@ -17,14 +18,15 @@ inline constexpr Time never = Time::max();
 
 // --- Kernel ---
 
-// With fewer sweeps per horizon, contacts spread too slowly and K6 reports needless gaps.
-inline constexpr int sweeps_per_horizon = 32;
 // A catch-up sizes its replies to take about this long, and waits at least this long for one. A
 // longer time uses slow links better, but a failed peer then delays other catch-ups for longer.
 inline constexpr Duration catch_up_step = seconds(1);
 inline constexpr Duration catch_up_patience_max = seconds(10);
 // The size of the first reply of an exchange. Several peers may send the same entries in theirs.
 inline constexpr std::size_t first_reply_bytes = std::size_t{32} << 10;
+// A larger reply holds back the next one until it has arrived (R9). A smaller limit costs a round
+// trip after more of the lost replies.
+inline constexpr std::size_t bulk_bytes = std::size_t{4} << 10;
 // Entries that overtook a missing one wait up to this size. Beyond it they are fetched again.
 inline constexpr std::size_t early_bytes_max = std::size_t{4} << 20;
 

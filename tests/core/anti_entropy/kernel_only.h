@@ -14,7 +14,7 @@ class KernelOnly final : public Strategy {
   KernelOnly(const StrategyOptions& options, const Members& members, Time start)
       : ranking_(members),
         replica_({options.rounds.retention, sweep_interval_of(options.rounds),
-                  options.rounds.message_size_max},
+                  options.rounds.message_size_max, false, options.rounds.listed_origins_max},
                  ranking_, options.incarnation, start, effects_),
         next_tick_(start) {}
 
@@ -24,7 +24,8 @@ class KernelOnly final : public Strategy {
   }
 
   PublishResult publish(Value value, Time now, Outbox& outbox) override {
-    replica_.commit(replica_.prepare(std::move(value), 0, now), now);
+    replica_.publisher().prepare(std::move(value));
+    replica_.publisher().commit(anti_entropy::Item::Source::client, now);
     tick(now, outbox);
     return PublishResult::accepted;
   }

@@ -1,5 +1,7 @@
 #include "bruit/core/anti_entropy/replica.h"
 
+#include "bruit/core/anti_entropy/reply.h"
+#include "bruit/core/anti_entropy/restore.h"
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::anti_entropy {
@@ -9,140 +11,151 @@ Replica::Replica(const Options& options, const Ranking& members, Incarnation inc
     : options_(options),
       members_(members),
       effects_(effects),
-      store_(members.self(), options.retention, effects),
-      origin_{members.self(), incarnation},
-      rotation_(digest_term(origin_, 1) >> 8),
-      started_(start),
+      store_(options.retention, options.writes_checkpoints, effects),
+      publisher_({members.self(), incarnation}, store_),
+      catch_up_(store_, options.message_size_max),
+      rotation_(digest_term(publisher_.current(), 1) >> 8),
       sweep_at_(start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021)),
-      first_window_(std::min(timing::first_reply_bytes, options.message_size_max)),
-      window_(first_window_) {}
+      bulk_gate_(mix(rotation_)) {}
 
-void Replica::restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now) {
-  store_.restore(checkpoint, items, now);
-  for (const auto& [member, started, heard] : checkpoint.contacts) {
-    if (member == origin_.node) started_ = now - started;
-    if (member != origin_.node) contacts_[member] = {now - started, now - heard};
-  }
+std::vector<Item> Replica::restore(std::span<const Entry> entries, const JournalState& state,
+                                   Time now) {
+  std::vector<Item> items = anti_entropy::restore(entries, state, now, store_, publisher_);
+  report_old_journal(state.checkpoint);
+  return items;
 }
 
-Entry Replica::prepare(Value value, std::size_t unconfirmed, Time now) {
-  if (unconfirmed == 0 && store_.is_quiet(origin_, now)) {
-    BRUIT_MARK("rounds.K5.starts-a-new-origin");
-    origin_.incarnation = mix(origin_.incarnation) >> 11 | 1;  // exact as a JSON number
-  }
-  return {origin_, store_.count_of(origin_) + unconfirmed, std::move(value)};
+// Members of release 0.3 forgot origins after a horizon, so those of a longer absence may be unknown
+// to every member by now.
+void Replica::report_old_journal(const Checkpoint& checkpoint) {
+  const auto own = std::ranges::find(checkpoint.contacts, members_.self(), &Contact::member);
+  if (own == checkpoint.contacts.end()) return;
+  effects_.checkpoint_due = true;  // it replaces the contacts, so only this start reads them
+  if (own->heard <= options_.retention.horizon) return;
+  effects_.gaps.push_back({.origin = {members_.self()}});
+  effects_.gap_ages.emplace_back();
+}
+
+// The origins in which a cluster is publishing all fit into the list.
+Summary Replica::summary() const {
+  const std::size_t listed_max = options_.listed_origins_max;
+  return {store_, listed_max * (1 + 2 * std::size_t{members_.count()} / Options{}.listed_origins_max),
+          standing_ != Standing::leaving};
 }
 
 std::size_t Replica::merge(std::span<const AgedEntry> entries, bool requested, Time now) {
-  const Retention& limits = options_.retention;
-  if (!requested && store_.is_blocked() && store_.bytes() / 2 > limits.bytes_max) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(entries, [&](const AgedEntry& of) {
-    return of.age < limits.horizon && !store_.add({of.entry, now - of.age, Item::Source::peer});
-  }));
-}
-
-// A reply and a request to one peer share a message.
-Exchange& Replica::message_to(NodeId peer) {
-  auto& sends = effects_.sends;
-  if (!sends.empty() && sends.front().first == peer) return sends.front().second;
-  Shared<Versions> versions(store_.versions(options_.writes_checkpoints));
-  return sends.emplace_back(peer, Exchange{.versions = std::move(versions)}).second;
-}
-
-void Replica::send_request(NodeId peer, std::uint64_t bytes_max, Time now) {
-  Exchange& request = message_to(peer);
-  request.requested_at = now;
-  request.bytes_max = std::max(request.bytes_max, bytes_max);
+  // A log that cannot drop its oldest entry stops at twice its limit, except for what it asks for.
+  const bool is_full = store_.is_blocked() && store_.bytes() / 2 > options_.retention.bytes_max;
+  if (is_full && !requested) return 0;
+  std::size_t duplicates = 0;
+  for (const auto& [entry, age, link] : entries) {
+    publisher_.observe(entry.origin, entry.sequence + 1, unknown_checksum, now);
+    const Time born = store_.born_at_handover(now - clamp_age(age), now);
+    const bool is_duplicate = publisher_.is_writing(entry.origin)
+                                  ? entry.sequence < store_.count_of(entry.origin)
+                                  : !store_.add({entry, born, Item::Source::peer, link}, now);
+    if (is_duplicate) ++duplicates;
+  }
+  return duplicates;
 }
 
 void Replica::receive(NodeId from, const Exchange& message, Time now) {
-  for (const Skip& skip : message.skips) store_.skip(skip, now);
-  merge(message.entries, message.reply_to.has_value(), now);
-  release(*message.versions);
-  const bool has_stalled = message.reply_to && !end_catch_up(from, message, now);
-  if (store_.covers(*message.versions)) {
-    if (message.reply_to) merge_contacts(message.contacts, std::min(*message.reply_to, now), now);
-  } else if (!has_stalled && (message.requested_at || message.more)) {
-    std::erase_if(ahead_, [&](const auto& peer) { return peer.first == from; });
-    ahead_.emplace(message.more ? ahead_.end() : ahead_.begin(), from, message.versions);
+  const std::uint64_t digest = store_.digest();
+  for (const Version& theirs : *message.versions) {
+    publisher_.observe(theirs.origin, theirs.count, theirs.checksum, now);
   }
-  if (!message.requested_at) return;
-  Exchange& reply = message_to(from);
-  reply.reply_to = message.requested_at;
-  reply.contacts = contacts(now);
-  const auto bytes_max = std::min<std::uint64_t>(message.bytes_max, options_.message_size_max);
-  store_.fill(reply, *message.versions, static_cast<std::size_t>(bytes_max), now);
+  for (const Skip& skip : message.skips) {
+    publisher_.observe(skip.origin, skip.end, skip.checksum, now);
+    if (!publisher_.is_writing(skip.origin)) store_.skip(skip, now);
+  }
+  merge(message.entries, message.reply_to.has_value(), now);
+  for (const Version& theirs : *message.versions) store_.compare(theirs, now);
+  catch_up_.on_message(from, message, store_.digest() != digest, now);
+  if (message.reply_to) {
+    bulk_gate_.on_reply(from, message);
+    prepare_handover(now);
+    if (handover_) handover_->on_reply(store_, message, now);
+  }
+  if (message.requested_at) answer(from, message, now);
 }
 
-// Returns false if the catch-up has made no progress. A reply to a later request also ends it.
-bool Replica::end_catch_up(NodeId from, const Exchange& reply, Time now) {
-  const Time asked = *reply.reply_to;
-  if (reply.more && !reply.entries.empty()) {
-    const Duration took = std::clamp(now - asked, Duration(), timing::catch_up_patience_max);
-    patience_ = std::clamp(2 * took, timing::catch_up_step, timing::catch_up_patience_max);
-    window_ = took < timing::catch_up_step ? 2 * window_ : window_ / 2;
-    window_ = std::clamp(window_, first_window_, options_.message_size_max);
+void Replica::answer(NodeId peer, const Exchange& request, Time now) {
+  const bool is_admitted = bulk_gate_.admits(peer, request);
+  if (!is_admitted) BRUIT_MARK("rounds.R9.withholds-entries");
+  const auto wanted = std::min<std::uint64_t>(request.bytes_max, options_.message_size_max);
+  Exchange reply =
+      reply_to(request, store_, summary(), is_admitted ? static_cast<std::size_t>(wanted) : 0, now);
+  reply.is_withheld = !is_admitted;
+  reply.serial = bulk_gate_.number_reply(peer, payload_bytes(reply));
+  effects_.sends.emplace_back(peer, std::move(reply));
+}
+
+void Replica::request(NodeId peer, Time now) {
+  send_request({peer}, catch_up_.is_waiting() ? 0 : catch_up_.first_window(), false, now);
+}
+
+void Replica::send_request(const CatchUp::Step& step, std::size_t bytes_max, bool continues,
+                           Time now) {
+  const Summary rows = summary();
+  const bool is_complete = step.origins.empty() && step.range.is_whole() && rows.lists_everything();
+  // Messages that list every row have the same list, so one serves for all that goes to the peer.
+  auto& sends = effects_.sends;
+  const bool is_shared = is_complete && !sends.empty() && sends.front().first == step.peer &&
+                         !sends.front().second.is_partial;
+  Exchange& request =
+      is_shared ? sends.front().second : sends.emplace_back(step.peer, Exchange{}).second;
+  if (!step.origins.empty()) {
+    rows.describe_origins(step.origins, request);
+  } else if (!is_shared) {
+    rows.describe_range(step.range, request);
   }
-  if (!catch_up_ || catch_up_->peer != from || asked < catch_up_->requested_at) return true;
-  const CatchUp ended = *std::exchange(catch_up_, std::nullopt);
-  return ended.digest != store_.digest() || asked > ended.requested_at;
+  request.requested_at = now;
+  request.bytes_max = std::max<std::uint64_t>(request.bytes_max, bytes_max);
+  request.continues = continues && request.is_partial;
+  request.serial_echo = bulk_gate_.echo_for(step.peer);
 }
 
 Time Replica::tick(Time now) {
-  if (members_.count() == 1) release(store_.versions(false));
-  const Time trim_at = store_.trim(origin_, now);
-  if (catch_up_ && now >= catch_up_->requested_at + patience_) catch_up_.reset();
-  for (; !catch_up_ && !ahead_.empty(); ahead_.pop_back()) {
-    const auto& [peer, versions] = ahead_.back();
-    if (store_.covers(*versions)) continue;
-    BRUIT_MARK("rounds.S2.catches-up");
-    catch_up_ = {peer, now, store_.digest()};
-    send_request(peer, window_, now);
+  const bool is_alone = standing_ == Standing::listed && members_.count() == 1;
+  if (is_alone || standing_ == Standing::sole) store_.confirm_all(now);
+  const Time trim_at = store_.trim(now);
+  prepare_handover(now);
+  if (const auto step = catch_up_.next_step(summary(), now)) {
+    send_request(*step, catch_up_.window(), true, now);
   }
   if (now >= sweep_at_) sweep(now);
-  return std::min({trim_at, sweep_at_, catch_up_ ? catch_up_->requested_at + patience_ : trim_at});
+  return std::min({trim_at, sweep_at_, catch_up_.deadline()});
 }
 
 void Replica::sweep(Time now) {
   sweep_at_ = now + options_.sweep_interval;
-  store_.clear_early_entries();
-  const Duration horizon = options_.retention.horizon;
-  std::erase_if(contacts_, [&](auto& seen) { return (now - seen.second.heard) / 3 >= horizon; });
-  if (horizon != Retention::forever) effects_.checkpoint_due = true;
+  store_.start_period();
+  catch_up_.forget_silent_peers();
+  bulk_gate_.forget_all_but(members_);
   if (members_.count() == 1) return;
-  BRUIT_MARK("rounds.S3.sweeps");
+  BRUIT_MARK("rounds.R3.sweeps");
   const auto other = static_cast<std::uint32_t>(++rotation_ % (members_.count() - 1));
-  const NodeId peer = members_.at(other < members_.rank_of(origin_.node) ? other : other + 1);
-  send_request(peer, first_window_, now);
+  const NodeId peer = members_.at(other < members_.rank_of(members_.self()) ? other : other + 1);
+  send_request({peer}, catch_up_.first_window(), false, now);
 }
 
-std::vector<Contact> Replica::contacts(Time now) const {
-  if (options_.retention.horizon == Retention::forever) return {};
-  std::vector<Contact> list{{origin_.node, now - started_, Duration()}};
-  for (const auto& [member, seen] : contacts_) {
-    if ((now - seen.heard) / 2 >= options_.retention.horizon) continue;
-    list.push_back({member, now - seen.started, now - seen.heard});
-  }
-  return list;
+// A node that is staying, even for a moment, may have become an heir, so its handover starts anew.
+void Replica::set_standing(Standing standing) {
+  standing_ = standing;
+  if (standing != Standing::leaving) handover_.reset();
 }
 
-// Ages count from `as_of`, when the request left, so time in transit never refreshes a contact.
-void Replica::merge_contacts(const std::vector<Contact>& theirs, Time as_of, Time now) {
-  const Duration horizon = options_.retention.horizon;
-  std::optional<NodeId> separated;
-  for (const Contact& contact : theirs) {
-    if (contact.member == origin_.node) continue;
-    const Seen latest{as_of - contact.started, as_of - contact.heard};
-    Seen& seen = contacts_[contact.member];
-    const Time before = std::max({seen.heard, latest.started, started_});
-    if (now - before > horizon && latest.heard - before > horizon / 8) separated = contact.member;
-    if (latest.heard > seen.heard) seen = latest;
-  }
-  if (!separated) return;
-  BRUIT_MARK("rounds.K6.reports-a-gap-of-unknown-size");
-  effects_.gap_ages.emplace_back();
-  effects_.gaps.push_back({.origin = {*separated}, .position = effects_.accepted.size()});
-  effects_.checkpoint_due = true;
+void Replica::prepare_handover(Time now) {
+  if (standing_ != Standing::leaving || (handover_ && !handover_->is_outdated(store_))) return;
+  if (publisher_.pending() == 0 && store_.unreplicated_bytes() == 0) handover_.emplace(store_, now);
+}
+
+Checkpoint Replica::begin_checkpoint(bool is_partial, Time now) {
+  is_partial = is_partial && options_.writes_checkpoints;
+  return {.logs = store_.begin_checkpoint(is_partial, now),
+          .contacts = {},
+          .latest_own = publisher_.latest(),
+          .is_partial = is_partial};
 }
 
 }  // namespace bruit::core::anti_entropy

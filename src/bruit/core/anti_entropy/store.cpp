@@ -1,203 +1,273 @@
 #include "bruit/core/anti_entropy/store.h"
 
-#include <bit>
-
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::anti_entropy {
 
-static Time after(Time time, int times, Duration limit) {
-  return limit == Retention::forever ? timing::never : time + times * limit;
+const Version* find_version(const Versions& versions, const Origin& origin) {
+  const auto found = std::ranges::lower_bound(versions, origin, {}, &Version::origin);
+  return found != versions.end() && found->origin == origin ? &*found : nullptr;
 }
 
 std::uint64_t count_in(const Versions& versions, const Origin& origin) {
-  const auto found = std::ranges::lower_bound(versions, origin, {}, &Version::origin);
-  return found != versions.end() && found->origin == origin ? found->count : 0;
+  const Version* version = find_version(versions, origin);
+  return version != nullptr ? version->count : 0;
 }
 
-std::size_t Store::Log::index_of(std::uint64_t sequence) const {
-  std::size_t index = 0;
-  for (std::size_t step = std::bit_floor(held.size()); step > 0; step /= 2) {
-    if (index + step <= held.size() && held[index + step - 1].sequence < sequence) index += step;
-  }
-  return index;
+Store::Store(const Retention& retention, bool writes_checkpoints, Effects& effects)
+    : age_max_(std::min(retention.age_max, retention.horizon)),
+      bytes_max_(retention.bytes_max),
+      writes_checkpoints_(writes_checkpoints),
+      effects_(effects) {}
+
+const Store::Slot* Store::find(const Origin& origin) const {
+  const auto found = rows_.find(origin);
+  return found == rows_.end() ? nullptr : &*found;
 }
 
 std::uint64_t Store::count_of(const Origin& origin) const {
-  const auto found = logs_.find(origin);
-  return found == logs_.end() ? 0 : found->second.count;
+  const Slot* slot = find(origin);
+  return slot != nullptr ? slot->second.count : 0;
 }
 
-bool Store::covers(const Versions& theirs) const {
-  return std::ranges::all_of(theirs, [&](auto& of) { return count_of(of.origin) >= of.count; });
-}
+// --- R1 Accept, R2 Skip, R4 Link ---
 
-Versions Store::versions(bool writes_checkpoints) const {
-  Versions versions;
-  for (const auto& [origin, log] : logs_) {
-    const std::uint64_t unsynced = writes_checkpoints ? log.count - log.durable : 0;
-    if (!log.is_retired) versions.push_back({origin, log.count, unsynced});
-  }
-  return versions;
-}
-
-bool Store::add(const Item& item) {
+bool Store::add(const Item& item, Time now) {
   const std::uint64_t count = count_of(item.entry.origin);
   if (item.entry.sequence < count) return false;
-  if (item.entry.sequence == count) {
-    accept(slot_of(item.entry.origin), item);
-  } else if (early_bytes_ < timing::early_bytes_max || item.source == Item::Source::journal) {
-    BRUIT_MARK("rounds.S1.buffers-an-early-entry");
-    if (early_.try_emplace({item.entry.origin, item.entry.sequence}, item).second) {
-      early_bytes_ += log_bytes(item.entry.value);
-    }
+  if (item.entry.sequence > count) {
+    BRUIT_MARK("rounds.R1.buffers-an-early-entry");
+    waiting_.add(item);
+  } else if (try_accept(item)) {
+    admit_waiting(item.entry.origin, now);
   }
   return true;
 }
 
-// Appends `next`, if there is one, and then the early entries that follow without a hole.
-void Store::accept(Slot& slot, std::optional<Item> next) {
-  while (true) {
-    if (next && next->entry.sequence == slot.second.count) {
-      hold(slot, *next);
-      advance(slot, slot.second.count + 1, next->born);
-      effects_.accepted.push_back(std::move(*next));
+void Store::skip(const Skip& skip, Time now) {
+  if (try_skip(skip, now)) admit_waiting(skip.origin, now);
+}
+
+bool Store::has_reached(const Origin& origin, const OriginLink& link) const {
+  return count_of({origin.node, link.incarnation}) >= link.count;
+}
+
+// The caller raises the count of a new row above zero.
+Store::Slot& Store::slot_for(const Origin& origin, const OriginLink& link) {
+  const auto [slot, is_new] = rows_.try_emplace(origin);
+  if (is_new) slot->second.link = link;
+  return *slot;
+}
+
+// The entry is the next of its origin. Returns false if it has to wait for its link.
+bool Store::try_accept(const Item& item) {
+  const Entry& entry = item.entry;
+  if (entry.sequence == 0 && !has_reached(entry.origin, item.link)) {
+    BRUIT_MARK("rounds.R4.waits-for-a-link");
+    waiting_.add(item);
+    return false;
+  }
+  Slot& slot = slot_for(entry.origin, item.link);
+  BRUIT_CHECK(entry.sequence == slot.second.count);
+  advance(slot, entry.sequence + 1, hold(slot, item, slot.second.checksum), item.born);
+  mark_recent(slot);
+  effects_.accepted.push_back(item);
+  return true;
+}
+
+// Returns whether the count has risen.
+bool Store::try_skip(const Skip& skip, Time now) {
+  const std::uint64_t count = count_of(skip.origin);
+  if (count < skip.first || count >= skip.end) return false;
+  if (count == 0 && !has_reached(skip.origin, skip.link)) {
+    waiting_.add(skip);
+    return false;
+  }
+  BRUIT_MARK("rounds.R2.reports-a-gap");
+  Slot& slot = slot_for(skip.origin, skip.link);
+  // The skipped entries may continue another branch. Adopting their checksum would erase the only
+  // evidence of that, if no other member knows the entries of this one.
+  if (slot.second.has_kept_entries()) {
+    create_notice(skip.origin.node, slot.second.checksum, skip.checksum, now);
+  }
+  const Duration age = clamp_age(skip.age);
+  const bool is_notice = skip.checksum == notice_checksum;
+  report(is_notice ? Gap{.origin = skip.origin} : Gap{skip.origin, count, skip.end}, age);
+  advance(slot, skip.end, skip.checksum, now - age);
+  if (count > 0) mark_recent(slot);  // a new member skips many finished origins
+  return true;
+}
+
+// Takes in all that has waited for the count of `origin`, and all that has waited for that.
+void Store::admit_waiting(const Origin& origin, Time now) {
+  if (waiting_.empty()) return;
+  for (std::vector<Origin> due{origin}; !due.empty();) {
+    const Origin next = due.back();
+    due.pop_back();
+    const std::uint64_t before = count_of(next);
+    while (admit_next(next, now)) {
     }
-    const auto early = early_.lower_bound({slot.first, 0});
-    if (early == early_.end() || early->first > std::pair(slot.first, slot.second.count)) return;
-    next = std::move(early_.extract(early).mapped());
-    early_bytes_ -= log_bytes(next->entry.value);
+    if (next != origin && count_of(next) == before) continue;
+    for (const Origin& later : waiting_.take_linked_to(next)) {
+      if (later != origin) due.push_back(later);
+    }
   }
 }
 
-void Store::clear_early_entries() {
-  std::erase_if(early_, [](auto& early) { return early.second.source == Item::Source::peer; });
-  early_bytes_ = 0;
-  for (const auto& early : early_) early_bytes_ += log_bytes(early.second.entry.value);
+bool Store::admit_next(const Origin& origin, Time now) {
+  if (const auto item = waiting_.take_entry(origin, count_of(origin))) return try_accept(*item);
+  const auto skip = waiting_.take_skip(origin);
+  return skip && try_skip(*skip, now);
 }
 
-void Store::hold(Slot& slot, const Item& item) {
-  slot.second.held.push({item.entry.sequence, item.born, item.entry.value});
+// Returns the checksum that includes the entry. `checksum` is that of the entries before it.
+std::uint64_t Store::hold(Slot& slot, const Item& item, std::uint64_t checksum) {
   arrival_.push(&slot);
   bytes_ += log_bytes(item.entry.value);
-  if (slot.first.node != self_ || item.entry.sequence < slot.second.replicated) return;
-  unreplicated_bytes_ += log_bytes(item.entry.value);
+  return slot.second.held.push({item.entry.sequence, checksum, item.born, item.entry.value});
 }
 
-void Store::advance(Slot& slot, std::uint64_t count, Time born) {
-  auto& [origin, log] = slot;
-  digest_ += digest_term(origin, count) - digest_term(origin, log.is_retired ? 0 : log.count);
-  log.count = count;
-  log.newest = std::max(log.newest, born);
-  log.is_retired = false;
-  expiry_ = std::min(expiry_, after(log.newest, 2, retention_.horizon));
+// The only place at which a count or a checksum changes.
+void Store::advance(Slot& slot, std::uint64_t count, std::uint64_t checksum, Time born) {
+  auto& [origin, row] = slot;
+  BRUIT_CHECK(count >= row.count && count > 0);
+  digest_ += digest_term(origin, count) - digest_term(origin, row.count);
+  range_digest_ -= range_term(origin, row);
+  row.count = count;
+  row.checksum = checksum;
+  range_digest_ += range_term(origin, row);
+  row.newest = std::max(row.newest, born);
+  mark_unstored(slot);
 }
 
-void Store::skip(const Skip& skip, Time now) {
-  const std::uint64_t count = count_of(skip.origin);
-  if (count < skip.first || count >= skip.end) return;
-  BRUIT_MARK("rounds.K3.reports-a-gap");
-  effects_.gap_ages.push_back(skip.age);
-  effects_.gaps.push_back({skip.origin, count, skip.end, effects_.accepted.size()});
+void Store::report(const Gap& gap, Duration age) {
+  effects_.gaps.push_back({gap.origin, gap.first, gap.end, effects_.accepted.size()});
+  effects_.gap_ages.push_back(age);
   effects_.checkpoint_due = true;
-  advance(slot_of(skip.origin), skip.end, now - skip.age);
-  accept(slot_of(skip.origin), std::nullopt);
 }
 
-void Store::fill(Exchange& reply, const Versions& theirs, std::size_t bytes_max, Time now) const {
-  std::multimap<Time, const Slot*> behind;  // by their oldest missing entry, so that none starves
-  for (const Slot& slot : logs_) {
-    const auto& [origin, log] = slot;
-    const std::uint64_t from = count_in(theirs, origin);
-    if (!log.is_retired && from < log.count) behind.emplace(log.born(log.index_of(from)), &slot);
-  }
-  reply.more = bytes_max == 0 && !behind.empty();
-  for (std::size_t left = behind.size(), bytes = 0; left > 0 && bytes_max > 0; --left) {
-    const auto& [origin, log] = *behind.extract(behind.begin()).mapped();
-    const auto is_expired = [&](auto i) { return now - log.held[i].born >= retention_.horizon; };
-    const std::uint64_t first = count_in(theirs, origin);
-    std::size_t i = log.index_of(first);
-    while (i < log.held.size() && is_expired(i)) ++i;
-    std::uint64_t next = i < log.held.size() ? log.held[i].sequence : log.count;
-    if (next > first) reply.skips.push_back({origin, first, next, now - log.born(i)});
-    const std::size_t until = bytes + (bytes_max - std::min(bytes, bytes_max) + left - 1) / left;
-    for (; bytes < until && i < log.held.size() && log.held[i].sequence == next; ++i) {
-      const Held& held = log.held[i];
-      if (is_expired(i) || (bytes > 0 && bytes + message_bytes(held.value) > bytes_max)) break;
-      bytes += message_bytes(held.value);
-      reply.entries.push_back({{origin, next++, held.value}, now - held.born});
-    }
-    reply.more = reply.more || next < log.count;
-  }
+// --- R5 Fork ---
+
+void Store::compare(const Version& theirs, Time now) {
+  const auto found = rows_.find(theirs.origin);
+  if (found == rows_.end()) return;
+  const Row& row = found->second;
+  if (theirs.count == row.count) resolve_fork(*found, theirs.checksum, now);
+  if (!row.has_kept_entries()) return;
+  // R7. The count alone is no confirmation: the peer may hold another branch.
+  const auto ours = row.checksum_at(theirs.count);
+  if (ours && agree(*ours, theirs.checksum)) confirm(*found, theirs.count - theirs.unsynced, now);
 }
 
-void Store::release(const Origin& origin, std::uint64_t count) {
-  const auto found = logs_.find(origin);
-  if (origin.node != self_ || found == logs_.end() || count <= found->second.replicated) return;
-  Log& log = found->second;
-  const std::size_t end = log.index_of(count);
-  for (std::size_t i = log.index_of(std::exchange(log.replicated, count)); i < end; ++i) {
-    unreplicated_bytes_ -= log_bytes(log.held[i].value);
+// Equal counts must end with equal checksums, or the digests of ranges would differ for good. The
+// larger checksum wins, and an unknown one wins without a report.
+void Store::resolve_fork(Slot& slot, std::uint64_t theirs, Time now) {
+  Row& row = slot.second;
+  if (row.checksum == unknown_checksum) return;
+  if (theirs != unknown_checksum) {
+    if (theirs <= row.checksum) return;
+    BRUIT_MARK("rounds.R5.finds-a-fork");
+    create_notice(slot.first.node, row.checksum, theirs, now);
+    row.durable = row.syncing = 0;  // the journal has the other branch, and no notice
   }
+  advance(slot, row.count, theirs, row.newest);
+  mark_recent(slot);
+  effects_.checkpoint_due = true;
 }
 
-Time Store::drop_entries(Time now) {
+// All members that lose the same comparison create the same notice, so each reports it once.
+void Store::create_notice(NodeId node, std::uint64_t ours, std::uint64_t theirs, Time now) {
+  const Origin name{node, mix(mix(ours) + theirs) >> 11 | 1};  // exact as a JSON number
+  if (rows_.contains(name)) return;
+  Slot& slot = slot_for(name, {});
+  advance(slot, 1, notice_checksum, now);
+  mark_recent(slot);
+  report({.origin = name}, Duration::zero());
+  ++notices_created_;
+}
+
+// --- R7 Keep ---
+
+void Store::keep(const Origin& origin, std::uint64_t end) {
+  Slot& slot = *rows_.find(origin);
+  Row& row = slot.second;
+  BRUIT_CHECK(end <= row.count);
+  if (end <= row.published) return;
+  if (!row.has_kept_entries()) keeping_.push_back(&slot);
+  const std::size_t last = row.held.index_of(end);
+  for (std::size_t i = row.held.index_of(row.published); i < last; ++i) {
+    kept_bytes_ += log_bytes(row.held[i].value);
+  }
+  row.published = end;
+  mark_unstored(slot);
+}
+
+void Store::confirm(Slot& slot, std::uint64_t count, Time now) {
+  Row& row = slot.second;
+  const std::uint64_t end = std::min(count, row.published);
+  if (end <= row.confirmed) return;
+  const std::size_t last = row.held.index_of(end);
+  for (std::size_t i = row.held.index_of(row.confirmed); i < last; ++i) {
+    kept_bytes_ -= log_bytes(row.held[i].value);
+    row.held.set_born(i, born_at_handover(row.held[i].born, now));
+  }
+  row.confirmed = end;
+  if (!row.has_kept_entries()) std::erase(keeping_, &slot);
+  BRUIT_CHECK(!keeping_.empty() || kept_bytes_ == 0);
+  mark_unstored(slot);
+}
+
+void Store::confirm_all(Time now) {
+  while (!keeping_.empty()) confirm(*keeping_.back(), keeping_.back()->second.published, now);
+}
+
+Time Store::born_at_handover(Time born, Time now) const {
+  return now - born < age_max_ ? born : now - age_max_ / 2;
+}
+
+// Entries leave in the order of acceptance, so that a journal and a feed hold one contiguous range.
+Time Store::trim(Time now) {
   is_blocked_ = false;
   while (!arrival_.empty()) {
-    auto& [origin, log] = *arrival_[0];
-    const Held& oldest = log.held[0];
-    const Time aged = after(oldest.born, 1, std::min(retention_.age_max, retention_.horizon));
-    if (bytes_ <= retention_.bytes_max && now < aged) return aged;
-    const Time expired = after(oldest.born, 1, retention_.horizon);
-    is_blocked_ = origin.node == self_ && oldest.sequence >= log.replicated && now < expired;
-    if (is_blocked_) return expired;
-    BRUIT_MARK("rounds.K1.drops-an-entry");
-    release(origin, oldest.sequence + 1);
+    Slot& slot = *arrival_[0];
+    Row& row = slot.second;
+    const Held& oldest = row.held[0];
+    const Time expiry = age_max_ == Retention::forever ? timing::never : oldest.born + age_max_;
+    if (bytes_ <= bytes_max_ && now < expiry) return expiry;
+    is_blocked_ = oldest.sequence >= row.confirmed && oldest.sequence < row.published;
+    if (is_blocked_) break;
+    BRUIT_MARK("rounds.R7.drops-an-entry");
     bytes_ -= log_bytes(oldest.value);
-    effects_.dropped.push_back(arrival_.pop()->second.held.pop().value);
+    effects_.dropped.push_back(row.held.pop());
+    arrival_.pop();
+    mark_unstored(slot);
     effects_.checkpoint_due = true;
   }
   return timing::never;
 }
 
-Time Store::trim(const Origin& current, Time now) {
-  const Time next = drop_entries(now);
-  if (now < expiry_) return std::min(next, expiry_);
-  expiry_ = timing::never;
-  for (auto slot = logs_.begin(); slot != logs_.end();) {
-    auto& [origin, log] = *slot;
-    if (now >= after(log.newest, 2, retention_.horizon) && !std::exchange(log.is_retired, true)) {
-      BRUIT_MARK("rounds.K5.retires-an-origin");
-      digest_ -= digest_term(origin, log.count);
+// --- Which rows have changed ---
+
+void Store::mark_recent(Slot& slot) {
+  if (std::exchange(slot.second.changed_in, period_) == 0) recent_.push_back(&slot);
+}
+
+void Store::mark_unstored(Slot& slot) {
+  if (writes_checkpoints_ && !std::exchange(slot.second.is_unstored, true)) {
+    unstored_.push_back(&slot);
+  }
+}
+
+void Store::start_period() {
+  waiting_.discard_those_of_peers();
+  for (Slot* slot : std::exchange(recent_, {})) {
+    if (slot->second.changed_in == period_) {
+      recent_.push_back(slot);
+    } else {
+      slot->second.changed_in = 0;
     }
-    Time due = after(log.newest, log.is_retired ? 3 : 2, retention_.horizon);
-    if (due <= now && (origin == current || !log.held.empty())) due = now + retention_.horizon;
-    if (due > now) expiry_ = std::min(expiry_, due);
-    slot = due > now ? std::next(slot) : logs_.erase(slot);
   }
-  return std::min(next, expiry_);
-}
-
-void Store::restore(const Checkpoint& checkpoint, const std::vector<Item>& items, Time now) {
-  for (const Checkpoint::Log& log : checkpoint.logs) {
-    advance(slot_of(log.origin), log.count, now - log.age);
-    slot_of(log.origin).second.replicated = log.replicated;
-  }
-  for (const Item& item : items) {
-    if (!add(item)) hold(slot_of(item.entry.origin), item);  // the checkpoint counts it
-  }
-  for (auto& [origin, log] : logs_) log.durable = log.count;
-  effects_.accepted.clear();
-}
-
-std::vector<Checkpoint::Log> Store::begin_checkpoint(Time now) {
-  std::vector<Checkpoint::Log> stored;
-  for (auto& [origin, log] : logs_) {
-    log.syncing = log.count;
-    const std::uint64_t first = log.held.empty() ? log.count : log.held[0].sequence;
-    stored.push_back({origin, first, log.count, log.replicated, now - log.newest});
-  }
-  return stored;
+  period_ = period_ % 2 + 1;
 }
 
 }  // namespace bruit::core::anti_entropy

@@ -14,6 +14,12 @@ std::size_t feed_bytes(const Feed::Item& item) {
   return Retention::entry_overhead + (entry != nullptr ? entry->value.bytes().size() : 0);
 }
 
+// F6
+Gap merged(const Gap& one, const Gap& other) {
+  if (!one.has_known_size() || !other.has_known_size()) return {};
+  return {.origin = {}, .first = 0, .end = (one.end - one.first) + (other.end - other.first)};
+}
+
 }  // namespace
 
 Feed::Feed(const Retention& retention, std::uint64_t run, Time now)
@@ -27,7 +33,10 @@ Feed::Feed(const Retention& retention, std::uint64_t run, Time now, Stored store
       items_(std::move(stored.items)),
       only_history_from_(first_) {
   BRUIT_CHECK(first_ > 0 && run > (runs_.empty() ? 0 : runs_.back().number));
-  for (const Item& item : items_) bytes_ += feed_bytes(item);
+  for (const Item& item : items_) {
+    bytes_ += feed_bytes(item);
+    if (item.entry() != nullptr) ++entries_;
+  }
   runs_.push_back({.number = run, .first = end()});
   forget_empty_runs();
 }
@@ -55,14 +64,22 @@ void Feed::append(const Outbox& outbox, Time now) {
   };
   for (std::size_t i = 0; i < outbox.gaps.size(); ++i) {
     Gap gap = outbox.gaps[i];
+    const bool is_adjacent = i > 0 && outbox.gaps[i - 1].position == gap.position;
     append_entries(std::exchange(gap.position, 0));
-    append({gap, now, gap.has_known_size() && born(outbox.gap_ages, i) < started_});
+    const bool is_history = born(outbox.gap_ages, i) < started_;
+    if (is_adjacent) {
+      Item& last = items_.back();
+      last = {merged(*last.gap(), gap), now, last.is_history && is_history};
+    } else {
+      append({gap, now, is_history});
+    }
   }
   append_entries(outbox.delivered.size());
 }
 
 void Feed::append(Item item) {
   bytes_ += feed_bytes(item);
+  if (item.entry() != nullptr) ++entries_;
   items_.push_back(std::move(item));
 }
 
@@ -72,17 +89,36 @@ Time Feed::trim(Time now) {
     const bool expires = !items_.empty() && age_max != Retention::forever;
     return expires ? items_.front().born + age_max : Time::max();
   };
-  while (!items_.empty() && (bytes_ > retention_.bytes_max || expiry() <= now)) {
-    ++first_;
-    if (!items_.front().is_history) only_history_from_ = first_;
-    bytes_ -= feed_bytes(items_.front());
-    items_.pop_front();
-  }
-  // A run that ends exactly at first() stays: a reader at its end has missed nothing.
+  while (!items_.empty() && (bytes_ > retention_.bytes_max || expiry() <= now)) drop_oldest();
+  forget_dropped_runs();
+  return expiry();
+}
+
+Time Feed::trim_to(std::size_t entries, Duration gap_age_max, Time now) {
+  const auto expiry = [&] {
+    const bool expires =
+        !items_.empty() && items_.front().gap() != nullptr && gap_age_max != Retention::forever;
+    return expires ? items_.front().born + gap_age_max : Time::max();
+  };
+  while (entries_ > entries || expiry() <= now) drop_oldest();
+  forget_dropped_runs();
+  return expiry();
+}
+
+void Feed::drop_oldest() {
+  const Item& oldest = items_.front();
+  ++first_;
+  if (!oldest.is_history) only_history_from_ = first_;
+  bytes_ -= feed_bytes(oldest);
+  if (oldest.entry() != nullptr) --entries_;
+  items_.pop_front();
+}
+
+// A run that ends exactly at first() stays: a reader at its end has missed nothing.
+void Feed::forget_dropped_runs() {
   auto kept = runs_.cbegin();
   while (end_of(kept) < first_) ++kept;
   runs_.erase(runs_.cbegin(), kept);
-  return expiry();
 }
 
 std::uint64_t Feed::end_of(std::vector<Run>::const_iterator run) const {

@@ -15,6 +15,8 @@
 //             number identify the repeat.
 // F5 History  A reader "from now" skips values that were published before this run started, and
 //             gaps that hold only such values.
+// F6 Merge    Adjacent gaps of one outbox become one item. Its origin is the default, and its range
+//             starts at zero and has the size of all of them, unless one has an unknown size.
 #pragma once
 
 #include <cstddef>
@@ -81,6 +83,9 @@ class Feed {
   void append(Item item);
   // Applies F2, and returns when an item expires next, or Time::max().
   Time trim(Time now);
+  // Instead of trim(), for a feed that follows a log: drops the oldest items until at most `entries`
+  // values are left, and then the gaps at the front that are `gap_age_max` old.
+  Time trim_to(std::size_t entries, Duration gap_age_max, Time now);
 
   // Returns a reader of the items after `cursor`. Every cursor is valid input.
   Reader open(Cursor cursor) const;
@@ -109,6 +114,8 @@ class Feed {
  private:
   std::uint64_t end_of(std::vector<Run>::const_iterator run) const;
   void forget_empty_runs();
+  void drop_oldest();
+  void forget_dropped_runs();
 
   Retention retention_;
   Time started_;
@@ -116,6 +123,7 @@ class Feed {
   std::uint64_t first_;
   std::deque<Item> items_;
   std::size_t bytes_ = 0;
+  std::size_t entries_ = 0;  // the items that are not gaps
   std::uint64_t only_history_from_;  // all dropped items from this position on were history
 };
 

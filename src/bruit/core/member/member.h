@@ -154,22 +154,23 @@ class Member {
   struct Progress {
     std::uint64_t feed_end = 0;
     std::uint64_t roster_revision = 0;
+    std::size_t unreplicated_bytes = 0;  // a confirmation changes nothing else
     NodeId member;
     friend bool operator==(const Progress&, const Progress&) = default;
   };
 
   void absorb(Time now, Output& output);
   void note_returned_values(Output& output);
-  void hold_back_gaps(Time now);
+  void append_to_feed(Time now);
   std::optional<Completion::Outcome> reason_to_refuse(Time now) const;
   std::optional<Completion::Outcome> try_to_submit(const Value& value, Time now);
   void submit_values(Time now, Output& output);
   void confirm_values(std::size_t count, Time now, Output& output);
   Progress progress() const;
   void begin_write(Time now, Output& output);
-  void watch_write(Time now);
+  void watch_write(Time now, Output& output);
 
-  Duration publish_timeout_, write_timeout_;
+  Duration publish_timeout_, write_timeout_, age_max_;
   std::size_t pending_bytes_max_, unsynced_bytes_max_;
   bool is_durable_;
   bool is_stopping_ = false;

@@ -10,9 +10,8 @@
 #include <optional>
 #include <vector>
 
+#include "bruit/core/entry.h"
 #include "bruit/core/feed/cursor.h"
-#include "bruit/core/time.h"
-#include "bruit/core/value.h"
 
 namespace bruit::core {
 
@@ -43,9 +42,10 @@ class Publishes {
 
   // Returns the oldest waiting call, or null. The next two act on that call.
   const Waiting* waiting() const { return waiting_.empty() ? nullptr : &waiting_.front(); }
-  void submit();
+  void submit(const Entry& entry);
   void refuse(Completion::Outcome outcome);
 
+  bool is_oldest_submitted(const Entry& entry) const;
   // Decides the oldest submitted value, whose write has ended.
   void decide(Completion completion);
   // Completes all submitted calls as unknown. Their values stay submitted until decide().
@@ -61,9 +61,11 @@ class Publishes {
   struct Submitted {
     std::uint64_t call;  // its number; a call below `completed_` was abandoned
     std::size_t bytes;
+    Origin origin;
+    std::uint64_t sequence;
   };
 
-  Waiting take_waiting();
+  std::size_t end_waiting(std::optional<Completion> result);
 
   std::deque<Waiting> waiting_;
   std::deque<Submitted> submitted_;

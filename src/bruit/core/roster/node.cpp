@@ -4,26 +4,16 @@
 #include <type_traits>
 #include <variant>
 
-#include "bruit/core/anti_entropy/store.h"
-#include "bruit/core/make_strategy.h"
-
 namespace bruit::core::roster {
 namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// The least time between two requests to one peer, and between two renewals that conflicts cause.
-constexpr Duration repeat_interval = milliseconds(500);
 // The interval between dials doubles from the first to the maximum, which bounds the time to notice
 // a seed that starts late, or the heal of a long partition.
 constexpr Duration dial_interval_first = milliseconds(100);
 constexpr Duration dial_interval_alone_max = seconds(2);
-// A leaving node polls at an eighth of the time that it has waited, within these limits.
-constexpr Duration leave_poll_min = milliseconds(50);
-constexpr Duration leave_poll_max = seconds(10);
-// Ages omit the time in transit, so a record of the previous run can seem this much too young.
-constexpr Duration transit_slack = seconds(5);
 
 // Returns the header of a message of `rounds`, or null.
 template <typename AnyMessage>
@@ -41,11 +31,21 @@ auto* rounds_header_of(AnyMessage& message) {
       message);
 }
 
+StrategyOptions checked(const Options& options, StrategyOptions strategy) {
+  BRUIT_CHECK(strategy.kind == StrategyKind::rounds && is_valid(strategy.rounds));
+  BRUIT_CHECK(options.remove_after >= seconds(1) && options.remove_after <= options.forget_after &&
+              options.forget_after <= Retention::longest);
+  strategy.rounds.sweep_interval =
+      std::min(strategy.rounds.sweep_interval, options.remove_after / sweeps_per_removal);
+  return strategy;
+}
+
 }  // namespace
 
-Node::Node(const Options& options, StrategyOptions strategy, Time start)
+Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
     : remove_after_(options.remove_after),
-      has_journal_(strategy.journal.has_value()),
+      joined_(options.joined),
+      rounds_(checked(options, strategy), Members::open(options.self), start),
       roster_(options.remove_after, options.forget_after),
       own_{.member = options.self,
            .run = strategy.incarnation,
@@ -60,18 +60,17 @@ Node::Node(const Options& options, StrategyOptions strategy, Time start)
       renew_at_(start),
       expire_at_(start),
       dial_at_(start) {
-  BRUIT_CHECK(strategy.kind == StrategyKind::rounds && !validate(own_));
-  BRUIT_CHECK(remove_after_ >= seconds(1) && remove_after_ <= options.forget_after &&
-              options.forget_after <= Retention::longest);
-  strategy.rounds.sweep_interval =
-      std::min(strategy.rounds.sweep_interval, remove_after_ / sweeps_per_removal);
-  rounds_ = make_strategy(strategy, Members::open(options.self), start);
+  BRUIT_CHECK(own_.member != Roster::forgotten && !validate(own_));
+  rounds_.set_standing(standing_);
   seeds_.erase(own_.address);
   for (const Record& record : options.stored) {
     if (record.member != own_.member) {
-      roster_.merge(record, start);
+      roster_.restore(record, start);
       continue;
     }
+    // The data directory was moved, or copied.
+    if (record.address != own_.address) rival_address_ = record.address;
+    rival_dials_left_ = rival_dials;
     own_.version = record.version;
     if (record.state != State::left) own_.joined = record.joined;
   }
@@ -79,21 +78,10 @@ Node::Node(const Options& options, StrategyOptions strategy, Time start)
   roster_.merge(own_, start);
 }
 
-// Puts the digest on the messages of the call, and notes a leaving node's version vector.
-template <typename Call>
-void Node::call_rounds(Outbox& outbox, Call&& call) {
-  if (own_.is_gone()) return;
-  std::size_t next = outbox.sends.size();
-  call();
-  for (; next < outbox.sends.size(); ++next) {
-    Message& message = outbox.sends[next].message;
-    if (auto* header = rounds_header_of(message)) header->roster = roster_.digest();
-    const auto* exchange = std::get_if<rounds::Exchange>(&message);
-    if (exchange == nullptr || !is_leaving() || unconfirmed_ > 0) continue;
-    const anti_entropy::Versions& held = *exchange->body.versions;
-    if (!handover_) handover_ = held;
-    std::erase_if(*handover_,
-                  [&](auto& of) { return anti_entropy::count_in(held, of.origin) == 0; });
+// Puts the digest on the messages of `rounds`.
+void Node::stamp(std::span<Send> sends) const {
+  for (Send& send : sends) {
+    if (auto* header = rounds_header_of(send.message)) header->roster = roster_.digest();
   }
 }
 
@@ -101,40 +89,39 @@ PublishResult Node::publish(Value value, Time now, Outbox& outbox) {
   if (is_leaving()) return PublishResult::refused;
   apply_roster(now, outbox);
   PublishResult result = PublishResult::refused;
-  call_rounds(outbox, [&] { result = rounds_->publish(std::move(value), now, outbox); });
-  if (result == PublishResult::accepted && has_journal_) ++unconfirmed_;
+  call_rounds(outbox, [&] { result = rounds_.publish(std::move(value), now, outbox); });
   return result;
 }
 
 void Node::confirm(std::size_t count, Time now, Outbox& outbox) {
-  unconfirmed_ -= count;
-  call_rounds(outbox, [&] { rounds_->confirm(count, now, outbox); });
-}
-
-void Node::withdraw() {
-  unconfirmed_ = 0;
-  rounds_->withdraw();
+  call_rounds(outbox, [&] { rounds_.confirm(count, now, outbox); });
 }
 
 void Node::synchronize(NodeId peer, Time now, Outbox& outbox) {
   apply_roster(now, outbox);
   if (peer == own_.member || !roster_.is_present(peer)) return;
-  call_rounds(outbox, [&] { rounds_->synchronize(peer, now, outbox); });
+  call_rounds(outbox, [&] { rounds_.synchronize(peer, now, outbox); });
 }
 
 void Node::receive(NodeId from, const Message& message, Time now, Outbox& outbox) {
-  if (from == own_.member) return;
-  if (const auto* update = std::get_if<Update>(&message)) {
+  const auto* update = std::get_if<Update>(&message);
+  if (update != nullptr && validate(*update, from, Members::open(own_.member))) {
+    ++updates_invalid_;
+    return;
+  }
+  if (from == own_.member) {
+    if (update != nullptr) receive_from_rival(*update, now, outbox);
+    return;
+  }
+  connected_at_ = connected_at_.value_or(now);
+  if (update != nullptr) {
     merge(from, *update, now, outbox);
     return;
   }
   apply_roster(now, outbox);
-  call_rounds(outbox, [&] { rounds_->receive(from, message, now, outbox); });
+  call_rounds(outbox, [&] { rounds_.receive(from, message, now, outbox); });
   if (const auto* header = rounds_header_of(message)) compare(from, header->roster, now, outbox);
-  const auto* exchange = std::get_if<rounds::Exchange>(&message);
-  if (exchange != nullptr && own_.state == State::leaving) {
-    check_handover(from, *exchange, now, outbox);
-  }
+  end_handover(now, outbox);
 }
 
 void Node::tick(Time now, Outbox& outbox) {
@@ -144,17 +131,18 @@ void Node::tick(Time now, Outbox& outbox) {
   apply_roster(now, outbox);
   if (now >= dial_at_) dial(now);
   if (now >= poll_at_) poll_heir(now, outbox);
-  call_rounds(outbox, [&] { rounds_->tick(now, outbox); });
+  call_rounds(outbox, [&] { rounds_.tick(now, outbox); });
+  end_handover(now, outbox);
 }
 
 std::optional<Time> Node::next_tick() const {
   if (has_left_) return std::nullopt;
   const Time next = std::min({expire_at_, renew_at_, dial_at_, poll_at_});
-  return own_.is_gone() ? next : std::min(next, rounds_->next_tick().value_or(next));
+  return own_.is_gone() ? next : std::min(next, rounds_.next_tick().value_or(next));
 }
 
 const Counters& Node::counters() const {
-  counters_ = rounds_->counters();
+  counters_ = rounds_.counters();
   counters_.sent += updates_sent_;
   counters_.unexpected += updates_invalid_;
   return counters_;
@@ -186,14 +174,10 @@ void Node::compare(NodeId peer, std::uint64_t digest, Time now, Outbox& outbox) 
 }
 
 void Node::merge(NodeId from, const Update& update, Time now, Outbox& outbox) {
-  if (validate(update, from, Members::open(own_.member))) {
-    ++updates_invalid_;
-    return;
-  }
   std::vector<NodeId> learned;
   for (const Record& record : update.records) {
     if (record.member == own_.member) {
-      check_own_record(record, now);
+      check_own_record(record, false, now);
       continue;
     }
     const bool was_present = roster_.is_present(record.member);
@@ -215,23 +199,13 @@ void Node::merge(NodeId from, const Update& update, Time now, Outbox& outbox) {
   }
 }
 
-void Node::check_own_record(const Record& seen, Time now) {
-  const bool is_current = seen.run == own_.run && seen.version == own_.version;
-  if (is_current && own_.is_gone() && seen.is_gone()) has_left_ = true;
-  if (!Roster::wins(seen, *roster_.find(own_.member))) return;
-  const bool is_duplicate = seen.run != own_.run && seen.age + transit_slack < now - started_;
-  if (is_duplicate) ++duplicate_ids_;
-  own_.version = std::max(own_.version, seen.version);
-  // Two processes with one id would otherwise outbid each other without a pause.
-  if (!is_duplicate) renew_at_ = std::min(renew_at_, std::max(now, renewed_ + repeat_interval));
-}
-
 void Node::renew(Time now, Outbox& outbox) {
   ++own_.version;
   roster_.merge(own_, now);
   renewed_ = now;
   renew_at_ = now + remove_after_ / renewals_per_removal;
   announce(own_.member, now, outbox);
+  if (const auto former = std::exchange(former_id_, std::nullopt)) announce(*former, now, outbox);
 }
 
 void Node::set_address(std::string address, Time now, Outbox& outbox) {
@@ -243,9 +217,10 @@ void Node::set_address(std::string address, Time now, Outbox& outbox) {
 }
 
 bool Node::remove(NodeId member, Time now, Outbox& outbox) {
-  if (member == own_.member || !roster_.is_present(member)) return false;
+  const Record* known = roster_.find(member);
+  if (member == own_.member || known == nullptr || known->state > State::removed) return false;
   Record record = roster_.record_of(member, now);
-  record.state = State::removed;
+  record.state = State::dismissed;
   roster_.merge(std::move(record), now);
   announce(member, now, outbox);
   apply_roster(now, outbox);
@@ -266,10 +241,11 @@ void Node::apply_roster(Time now, Outbox& outbox) {
   applied_revision_ = roster_.revision();
   std::vector<NodeId> members = roster_.by_rank();
   if (own_.is_gone() && members.empty()) has_left_ = true;
-  if (own_.is_gone() || members == members_) return;
-  members_ = std::move(members);
+  if (own_.is_gone()) return;
+  const bool has_new_members = std::exchange(members_, members) != members;
   has_joined_ = has_joined_ || members_.size() > 1;
-  call_rounds(outbox, [&] { rounds_->set_members(members_, now, outbox); });
+  update_standing(now, outbox);
+  if (has_new_members) call_rounds(outbox, [&] { rounds_.set_members(members_, now, outbox); });
 }
 
 // --- V4: joining ---
@@ -285,7 +261,8 @@ void Node::dial(Time now) {
   std::set<std::string> removed;
   const std::vector<Record> records = roster_.records(now);
   for (const Record& record : records) {
-    if (record.state == State::removed && !record.address.empty()) removed.insert(record.address);
+    const bool was_removed = record.is_gone() && record.state != State::left;
+    if (was_removed && !record.address.empty()) removed.insert(record.address);
   }
   for (const Record& record : records) {
     if (record.is_gone()) continue;
@@ -295,92 +272,31 @@ void Node::dial(Time now) {
   if (!removed.empty()) {
     seeds.insert(*std::next(removed.begin(), static_cast<int>(rotation_++ % removed.size())));
   }
+  if (rival_dials_left_ > 0 && !rival_address_.empty()) {
+    --rival_dials_left_;
+    seeds.insert(rival_address_);
+  }
   dials_.assign(seeds.begin(), seeds.end());
   const Duration limit = members_.size() == 1 ? dial_interval_alone_max : dial_interval_max;
   dial_interval_ = std::min({2 * dial_interval_, limit, remove_after_ / renewals_per_removal});
   dial_at_ = now + dial_interval_;
 }
 
-void Node::reached(std::string_view address, NodeId peer, Time now, Outbox& outbox) {
-  if (peer == own_.member) {
+void Node::reached(std::string_view address, NodeId peer, Incarnation run, Time now,
+                   Outbox& outbox) {
+  if (has_left_) return;
+  if (address == rival_address_) rival_dials_left_ = 0;
+  if (peer == own_.member && run == own_.run) {
     if (seeds_.contains(address)) own_seeds_.emplace(address);
-  } else if (has_left_) {
-    return;
+    apply_roster(now, outbox);
+    update_standing(now, outbox);
+  } else if (peer == own_.member) {
+    send(peer, {.is_request = true, .records = {own_}}, outbox);
   } else if (roster_.is_present(peer)) {
     send(peer, {}, outbox);  // the digest alone
   } else {
     request(peer, now, outbox);
   }
-}
-
-// --- V5: leaving ---
-
-void Node::leave(Time now, Outbox& outbox) {
-  if (is_leaving()) return;
-  own_.state = State::leaving;
-  leaving_since_ = now;
-  renew(now, outbox);
-  apply_roster(now, outbox);
-  poll_heir(now, outbox);
-}
-
-// Returns the other members that stay, or if there are none, those that are leaving too.
-std::vector<NodeId> Node::heirs() const {
-  std::vector<NodeId> others = roster_.by_rank();
-  std::erase(others, own_.member);
-  std::vector<NodeId> staying = others;
-  std::erase_if(staying, [&](NodeId other) { return roster_.find(other)->state != State::alive; });
-  return staying.empty() ? others : staying;
-}
-
-bool Node::may_be_cut_off(Time now) const {
-  std::vector<Record> others = roster_.records(now);
-  std::erase_if(others, [&](const Record& record) { return record.member == own_.member; });
-  if (others.empty()) return !has_joined();
-  const Record& latest = *std::ranges::min_element(others, {}, &Record::age);
-  return latest.state == State::removed && latest.age >= remove_after_;
-}
-
-void Node::poll_heir(Time now, Outbox& outbox) {
-  poll_at_ = now + std::clamp((now - leaving_since_) / 8, leave_poll_min, leave_poll_max);
-  if (unconfirmed_ > 0) return;
-  const std::vector<NodeId> candidates = heirs();
-  if (candidates.empty()) {
-    const bool must_wait = status(now).retained_entries > 0 && may_be_cut_off(now);
-    if (!own_.is_gone() && !must_wait) mark_left(now, outbox);
-    return;
-  }
-  const NodeId heir = candidates[polls_++ % candidates.size()];
-  if (own_.is_gone()) {
-    request(heir, now, outbox);
-  } else {
-    synchronize(heir, now, outbox);
-  }
-}
-
-// Equal digests show that the heir had not begun to leave when it sent its vector, so it will hand
-// these entries over in turn.
-void Node::check_handover(NodeId from, const rounds::Exchange& exchange, Time now, Outbox& outbox) {
-  if (!handover_ || exchange.header.roster != roster_.digest()) return;
-  if (rounds::validate(exchange, from, Members::open(own_.member))) return;
-  const std::vector<NodeId> candidates = heirs();
-  if (std::ranges::find(candidates, from) == candidates.end()) return;
-  anti_entropy::Versions durable = *exchange.body.versions;
-  for (anti_entropy::Version& of : durable) of.count -= of.unsynced;
-  const auto is_held = [&](auto& of) {
-    return anti_entropy::count_in(durable, of.origin) >= of.count;
-  };
-  if (!std::ranges::all_of(*handover_, is_held)) return;
-  mark_left(now, outbox);
-  requested_.erase(from);
-  request(from, now, outbox);
-}
-
-void Node::mark_left(Time now, Outbox& outbox) {
-  own_.state = State::left;
-  leaving_since_ = now;
-  renew(now, outbox);
-  apply_roster(now, outbox);
 }
 
 }  // namespace bruit::core::roster

@@ -8,31 +8,36 @@
 // V4 Join      A node dials its seeds and the last addresses of removed members, for as long as it
 //              runs, and exchanges rosters with the member that it reaches there. It removes other
 //              members whose record has its own address and is older than its start.
-// V5 Leave     A leaving node refuses values and waits until a member that stays has made the
-//              node's log durable. It then marks itself as left, and waits for one confirmation.
+// V5 Leave     A leaving node refuses values and waits for an heir (R8), unless it is sole. It then
+//              marks itself as left, and waits for one confirmation. If all members are leaving,
+//              the one of the highest rank is the heir of the others.
 // V6 Renew     A node renews its record four times per `remove_after`.
+// V8 Sole      A node is sole if it lists no other member, misses none (V7), and either has no seed
+//              but itself or has known another member.
+// V9 Rivals    A node that sees another run with its id names that run in its record, with the time
+//              for which it has been connected, and dials the other's address. A record that names
+//              this run proves that both are running. The one that connected later takes a new id.
 //
 // Besides the duties of strategy.h, a driver does this after every call: it dials the addresses of
 // take_dials() and reports each success with reached(). It sends a message over a connection that
 // it has with the receiver, or else to address_of() the receiver. If another member answers there,
 // it drops the message and reports that member with reached(): otherwise a stale record would hide
-// a seed. With a journal, it stores records() when revision() has changed.
+// a seed. With a journal, it stores records() when revision() has changed. Member is that driver.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "bruit/core/roster/roster.h"
-#include "bruit/core/strategy.h"
-#include "bruit/core/strategy_options.h"
+#include "bruit/core/strategies/rounds/rounds.h"
 
 namespace bruit::core::roster {
 
@@ -40,9 +45,14 @@ namespace bruit::core::roster {
 inline constexpr int renewals_per_removal = 4;
 inline constexpr int sweeps_per_removal = 16;
 inline constexpr Duration dial_interval_max = std::chrono::seconds(10);
+// The least time between two requests to one peer, and between two renewals that conflicts cause.
+inline constexpr Duration repeat_interval = std::chrono::milliseconds(500);
+// How often a node dials the address of a possible rival. If it has no answer, the two find each
+// other through the rosters of other members, within about a sweep interval.
+inline constexpr int rival_dials = 4;
 
 struct Options {
-  NodeId self;
+  NodeId self;               // not Roster::forgotten
   std::string name{};        // up to text_size_max bytes
   std::string address{};     // likewise; empty if set_address() follows
   std::uint64_t joined = 0;  // the wall clock in milliseconds; a stored record overrides it
@@ -60,31 +70,38 @@ struct Options {
 class Node final : public Strategy {
  public:
   // `strategy` selects `rounds`. All options are within their ranges; this is checked.
-  Node(const Options& options, StrategyOptions strategy, Time start);
+  Node(const Options& options, const StrategyOptions& strategy, Time start);
+
+  NodeId self() const { return own_.member; }  // V9 can change it in receive()
+  Incarnation run() const { return own_.run; }
 
   // Returns the addresses to dial now, and forgets them.
   std::vector<std::string> take_dials() { return std::exchange(dials_, {}); }
-  // Reports that the dial of `address` has reached `peer`, which may be this node.
-  void reached(std::string_view address, NodeId peer, Time now, Outbox& outbox);
+  // Reports that the dial of `address` has reached the process `run` of `peer`, perhaps this one.
+  void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Outbox& outbox);
   // Returns the member's last known address, or an empty one. The view lasts until the next call.
   std::string_view address_of(NodeId member) const;
   void set_address(std::string address, Time now, Outbox& outbox);
 
-  // Marks another member as removed. Returns false if it is this node, unknown or already gone.
+  // Dismisses a member that is present or missing. Returns false for any other, and for this node.
   bool remove(NodeId member, Time now, Outbox& outbox);
-  // Starts V5. A sole member leaves at once, unless it holds values and may only be cut off: it has
-  // not joined yet, or the last other member's record has expired.
+  // Starts V5.
   void leave(Time now, Outbox& outbox);
+  // Marks the node as left without waiting for an heir or a confirmation.
+  void force_leave(Time now, Outbox& outbox);
   bool is_leaving() const { return own_.state != State::alive; }
   // From then on the node only replies to requests for its roster.
   bool has_left() const { return has_left_; }
   // Whether the node has known another member, or has no seed other than itself.
   bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
+  bool is_sole() const;
+  bool is_catching_up() const { return !own_.is_gone() && rounds_.replica().is_catching_up(); }
+  std::size_t retained_entries() const { return rounds_.replica().store().size(); }
 
   const Roster& roster() const { return roster_; }
   std::vector<Record> records(Time now) const { return roster_.records(now); }
   std::uint64_t revision() const { return roster_.revision(); }
-  // How often the node saw a record of its id that another process wrote while this one ran.
+  // The number of other processes that were found running with its id.
   std::uint64_t duplicate_ids() const { return duplicate_ids_; }
 
   PublishResult publish(Value value, Time now, Outbox& outbox) override;
@@ -92,37 +109,56 @@ class Node final : public Strategy {
   void tick(Time now, Outbox& outbox) override;
   std::optional<Time> next_tick() const override;
   void confirm(std::size_t count, Time now, Outbox& outbox) override;
-  void withdraw() override;
-  Checkpoint begin_checkpoint(Time now) override { return rounds_->begin_checkpoint(now); }
-  void confirm_checkpoint() override { rounds_->confirm_checkpoint(); }
+  void withdraw() override { rounds_.withdraw(); }
+  Checkpoint begin_checkpoint(Time now) override { return rounds_.begin_checkpoint(now); }
+  Checkpoint begin_partial_checkpoint(Time now) override {
+    return rounds_.begin_partial_checkpoint(now);
+  }
+  void confirm_checkpoint() override { rounds_.confirm_checkpoint(); }
   void synchronize(NodeId peer, Time now, Outbox& outbox) override;
-  std::size_t unreplicated_bytes() const override { return rounds_->unreplicated_bytes(); }
-  Status status(Time now) const override { return rounds_->status(now); }
-  std::size_t pending() const override { return rounds_->pending(); }
-  bool budget_met() const override { return rounds_->budget_met(); }
+  std::size_t unreplicated_bytes() const override { return rounds_.unreplicated_bytes(); }
+  Status status(Time now) const override { return rounds_.status(now); }
+  std::size_t pending() const override { return rounds_.pending(); }
+  bool budget_met() const override { return rounds_.budget_met(); }
   const Counters& counters() const override;
 
  private:
   template <typename Call>
-  void call_rounds(Outbox& outbox, Call&& call);
+  void call_rounds(Outbox& outbox, Call&& call) {
+    if (own_.is_gone()) return;
+    const std::size_t first = outbox.sends.size();
+    call();
+    stamp(std::span(outbox.sends).subspan(first));
+  }
+  void stamp(std::span<Send> sends) const;
   void send(NodeId to, Update update, Outbox& outbox);
   void announce(NodeId subject, Time now, Outbox& outbox);
   void request(NodeId peer, Time now, Outbox& outbox);
   void compare(NodeId peer, std::uint64_t digest, Time now, Outbox& outbox);
   void merge(NodeId from, const Update& update, Time now, Outbox& outbox);
-  void check_own_record(const Record& seen, Time now);
   void renew(Time now, Outbox& outbox);
   void apply_roster(Time now, Outbox& outbox);
   void dial(Time now);
+
+  // node_leaving.cpp
   std::vector<NodeId> heirs() const;
-  bool may_be_cut_off(Time now) const;
+  anti_entropy::Standing standing() const;
+  void update_standing(Time now, Outbox& outbox);
   void poll_heir(Time now, Outbox& outbox);
-  void check_handover(NodeId from, const rounds::Exchange& exchange, Time now, Outbox& outbox);
+  void end_handover(Time now, Outbox& outbox);
   void mark_left(Time now, Outbox& outbox);
 
+  // node_rivals.cpp
+  void check_own_record(const Record& seen, bool is_direct, Time now);
+  void outbid(const Record& seen, Time now);
+  void meet_rival(const Record& seen, Time now);
+  void receive_from_rival(const Update& update, Time now, Outbox& outbox);
+  void take_new_id(Record winner, Time now);
+  std::uint64_t entropy(Time now) const;
+
   Duration remove_after_;
-  bool has_journal_;
-  std::unique_ptr<Strategy> rounds_;
+  std::uint64_t joined_;  // when this run started, on the wall clock
+  rounds::Rounds rounds_;
   Roster roster_;
   Record own_;
   std::vector<NodeId> members_;  // as `rounds` knows them
@@ -140,9 +176,14 @@ class Node final : public Strategy {
   Time started_, renewed_, renew_at_, expire_at_, dial_at_;
   Time leaving_since_{}, poll_at_ = Time::max();
   std::uint64_t polls_ = 0;
-  std::optional<anti_entropy::Versions> handover_;  // what an heir must hold
-  std::size_t unconfirmed_ = 0;
+  anti_entropy::Standing standing_ = anti_entropy::Standing::staying;  // as `rounds` knows it
   bool has_joined_ = false, has_left_ = false;
+
+  std::optional<Time> connected_at_;  // of the first message from another member
+  std::string rival_address_;         // at which a process with this id may be running
+  int rival_dials_left_ = 0;
+  Incarnation proven_rival_ = unknown_incarnation;
+  std::optional<NodeId> former_id_;  // its record is announced with the next renewal
 
   std::uint64_t duplicate_ids_ = 0, updates_sent_ = 0, updates_invalid_ = 0;
   mutable Counters counters_;

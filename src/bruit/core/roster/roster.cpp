@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/core/mix.h"
+#include "bruit/core/retention.h"
 
 namespace bruit::core::roster {
 namespace {
@@ -31,18 +32,45 @@ bool Roster::merge(Record record, Time now) {
   if (record.age >= remove_after_) record.state = std::max(record.state, State::removed);
   const Record* known = find(record.member);
   if (known != nullptr ? !wins(record, *known) : record.age >= forget_after_) return false;
+  store(std::move(record), now);
+  return true;
+}
+
+// A member that was present is removed at worst, so the node still dials its address for a while.
+void Roster::restore(Record record, Time now) {
+  record.age = std::min(record.age, record.is_gone() ? forget_after_ : remove_after_);
+  store(std::move(record), now);
+}
+
+void Roster::store(Record record, Time now) {
   const Row absent{{.member = record.member, .state = State::left}, now};
   Row& row = rows_.try_emplace(record.member, absent).first->second;
   row.renewed = now - record.age;
   replace(row, std::move(record));
-  return true;
+}
+
+void Roster::forget(NodeId member, Time now) {
+  const bool was_missing = rows_.extract(member).mapped().record.state == State::removed;
+  ++revision_;
+  const Record* mark = find(forgotten);
+  if (!was_missing || (mark != nullptr && mark->state == State::removed)) return;
+  store({.member = forgotten,
+         .version = mark != nullptr ? mark->version + 1 : 1,
+         .state = State::removed,
+         .name = "forgotten"},
+        now);
+}
+
+std::size_t Roster::count_missing() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      rows_, [](const auto& row) { return row.second.record.state == State::removed; }));
 }
 
 Time Roster::expire(NodeId self, Time now) {
   Time next = Time::max();
   std::vector<std::pair<Time, NodeId>> gone;
   for (auto& [member, row] : rows_) {
-    if (member == self) continue;
+    if (member == self || member == forgotten) continue;
     if (!row.record.is_gone() && now >= row.renewed + remove_after_) {
       Record removed = row.record;
       removed.state = State::removed;
@@ -60,8 +88,7 @@ Time Roster::expire(NodeId self, Time now) {
     if (left-- <= gone_max && now < renewed + forget_after_) {
       return std::min(next, renewed + forget_after_);
     }
-    rows_.erase(member);
-    ++revision_;
+    forget(member, now);
   }
   return next;
 }
@@ -79,7 +106,7 @@ bool Roster::is_present(NodeId member) const {
 Record Roster::record_of(NodeId member, Time now) const {
   const Row& row = rows_.at(member);
   Record record = row.record;
-  record.age = now - row.renewed;
+  record.age = member == forgotten ? Duration() : std::min(now - row.renewed, Retention::longest);
   return record;
 }
 

@@ -6,6 +6,9 @@
 // V6 Expire  A record older than `remove_after` is marked as removed at its version, so a member
 //            that was wrongly removed returns by renewing. The age travels with a record, so no
 //            stale copy can bring back a member that others have forgotten.
+// V7 Missing A member that was removed automatically may only be cut off. It is *missing* until it
+//            returns, leaves or is dismissed by an operator. When its record is forgotten, the
+//            record of `forgotten` becomes missing instead. That one is never forgotten.
 //
 // The digest covers only members that are not gone. Nodes may therefore forget the others at
 // different times: after `forget_after`, or the oldest first when there are more than `gone_max`.
@@ -23,12 +26,16 @@ namespace bruit::core::roster {
 class Roster {
  public:
   static constexpr std::size_t gone_max = 128;
+  // No member has this id.
+  static constexpr NodeId forgotten{};
 
   Roster(Duration remove_after, Duration forget_after)
       : remove_after_(remove_after), forget_after_(forget_after) {}
 
   // Stores `record` unless the present record of that member wins. Returns whether it did.
   bool merge(Record record, Time now);
+  // Takes a record from a journal. No clock that has jumped makes it forget a member unnoticed.
+  void restore(Record record, Time now);
   // Applies V6 to all members but `self`, and returns when it must be called next.
   Time expire(NodeId self, Time now);
 
@@ -40,6 +47,8 @@ class Roster {
   std::vector<Record> records(Time now) const;
   // The members that are not gone, highest rank first.
   std::vector<NodeId> by_rank() const;
+  std::size_t size() const { return rows_.size(); }
+  std::size_t count_missing() const;
 
   std::uint64_t digest() const { return digest_; }
   // Rises with every change of a record.
@@ -52,7 +61,9 @@ class Roster {
     Record record;
     Time renewed;
   };
+  void store(Record record, Time now);
   void replace(Row& row, Record record);
+  void forget(NodeId member, Time now);
 
   Duration remove_after_, forget_after_;
   std::map<NodeId, Row> rows_;

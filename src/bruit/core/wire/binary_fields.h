@@ -137,6 +137,7 @@ class BinaryWriter {
     for_each_run(entries, [this](auto first, auto last) {
       write(first->entry.origin);
       write(first->entry.sequence);
+      if (first->entry.sequence == 0) write(first->link);
       write(static_cast<std::uint64_t>(last - first));
       for (; first != last; ++first) {
         write(first->age);
@@ -269,10 +270,13 @@ class BinaryReader {
       read(origin);
       std::uint64_t sequence = 0;
       read(sequence);
+      OriginLink link;
+      if (sequence == 0) read(link);
       for (std::uint64_t left = read_count(); left > 0 && wrong_.empty(); --left) {
         Duration age{};
         read(age);
-        entries.push_back({{origin, sequence++, Value(take(read_count()))}, age});
+        entries.push_back({{origin, sequence++, Value(take(read_count()))}, age, link});
+        link = {};
       }
     }
   }

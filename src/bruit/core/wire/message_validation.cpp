@@ -43,10 +43,8 @@ class Validator {
     require(count < count_max, field, "numbered below 2^61");
   }
   void check(const std::vector<AgedEntry>& entries) {
-    for (const auto& [entry, age] : entries) {
-      check(entry.origin, entry.sequence, "entries");
-      check(age, "age");
-    }
+    // The kernel clamps ages, so that no wrong clock causes a refusal.
+    for (const AgedEntry& aged : entries) check(aged.entry.origin, aged.entry.sequence, "entries");
   }
   void check(const Entries& entries) {
     if (entries) check(*entries);
@@ -93,21 +91,19 @@ std::optional<std::string> validate(const Exchange& exchange, NodeId sender,
   validator.require(body.versions != nullptr, "versions", "present");
   if (!body.versions) return validator.result();
   const Origin* previous = nullptr;
-  for (const auto& [origin, count, unsynced] : *body.versions) {
+  for (const auto& [origin, count, unsynced, checksum, held] : *body.versions) {
     validator.check(origin, count, "versions");
     validator.require(unsynced <= count, "unsynced", "at most the count");
+    validator.require(held <= count, "held", "at most the count");
     validator.require(previous == nullptr || *previous < origin, "versions", "ordered by origin");
     previous = &origin;
   }
-  for (const Contact& contact : body.contacts) {
-    validator.check(contact.member, "contacts");
-    validator.check(contact.started, "started");
-    validator.check(contact.heard, "heard");
+  for (const anti_entropy::Skip& skip : body.skips) validator.check(skip.origin, skip.end, "skips");
+  for (const anti_entropy::Range& range : body.ranges) {
+    validator.check(range.first.node, "ranges");
+    validator.check(range.end.node, "ranges");
   }
-  for (const anti_entropy::Skip& skip : body.skips) {
-    validator.check(skip.origin, skip.end, "skips");
-    validator.check(skip.age, "age");
-  }
+  validator.require(body.is_partial || body.ranges.empty(), "ranges", "of a partial message");
   return validator.result();
 }
 

@@ -78,7 +78,7 @@ void OpenCluster::dial(std::uint32_t node, const std::string& address, Time show
   const Machine& peer = machines_[found->second];
   if (peer.running == nullptr) return;
   machines_[node].connections[found->second] = peer.epoch;
-  machines_[node].running->reached(address, peer.member, shown, outbox);
+  machines_[node].running->reached(address, peer.member, peer.running->run(), shown, outbox);
 }
 
 void OpenCluster::drive(std::uint32_t node, Time shown, core::Outbox& outbox) {

@@ -21,7 +21,7 @@ inline std::uint64_t digest_of(const Entry& entry) {
 inline std::vector<AgedEntry> to_entries(const std::vector<Item>& items, Time now) {
   std::vector<AgedEntry> entries;
   entries.reserve(items.size());
-  for (const Item& item : items) entries.push_back({item.entry, now - item.born});
+  for (const Item& item : items) entries.push_back({item.entry, now - item.born, item.link});
   std::sort(entries.begin(), entries.end(), [](const AgedEntry& a, const AgedEntry& b) {
     return std::tie(a.entry.origin, a.entry.sequence) < std::tie(b.entry.origin, b.entry.sequence);
   });

@@ -13,8 +13,7 @@
 #include <vector>
 
 #include "bruit/core/anti_entropy/exchange.h"
-#include "bruit/core/wire/deprecated_messages.h"  // IWYU pragma: export
-#include "bruit/core/entry.h"                // IWYU pragma: export
+#include "bruit/core/entry.h"  // IWYU pragma: export
 
 namespace bruit::core::rounds {
 

@@ -3,113 +3,64 @@
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::rounds {
-namespace {
-
-// Returns the entries that the checkpoint retains. The origins interleave as in the journal, and
-// the entries of each ascend, which a journal of format 1 does not guarantee.
-std::vector<Item> retained_items(std::span<const Entry> entries, const JournalState& state,
-                                 Time now) {
-  std::map<Origin, std::uint64_t> first;
-  for (const Checkpoint::Log& log : state.checkpoint.logs) first[log.origin] = log.first;
-  std::map<Origin, std::vector<std::size_t>> places;
-  std::vector<Item> items;
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    if (entries[i].sequence < first[entries[i].origin]) continue;
-    places[entries[i].origin].push_back(items.size());
-    const Duration age = i < state.ages.size() ? state.ages[i] : Duration::zero();
-    items.push_back({entries[i], now - age, Item::Source::journal});
-  }
-  std::vector<Item> ordered = items;
-  for (const auto& [origin, own] : places) {
-    std::vector<std::size_t> sorted = own;
-    std::ranges::sort(sorted, {}, [&](std::size_t i) { return items[i].entry.sequence; });
-    for (std::size_t i = 0; i < own.size(); ++i) ordered[own[i]] = items[sorted[i]];
-  }
-  return ordered;
-}
-
-}  // namespace
 
 Rounds::Rounds(const StrategyOptions& options, const Members& members, Time start)
     : options_(options.rounds),
       members_(members),
       ranking_(members),
       has_journal_(options.journal.has_value()),
-      writes_checkpoints_(has_journal_ && options.journal_state != nullptr),
       replica_({options_.retention, sweep_interval_of(options_), options_.message_size_max,
-                writes_checkpoints_},
+                has_journal_ && options.journal_state != nullptr, options_.listed_origins_max},
                ranking_, options.incarnation, start, effects_),
+      deliveries_(options),
       peers_(options_, ranking_, options.incarnation + members.self().bits(), start),
       hub_(options_, replica_.store(), peers_),
       follower_(options_, replica_.store(), peers_),
       polled_at_(start),
       next_tick_(start) {
   BRUIT_CHECK(options.incarnation != unknown_incarnation);
-  if (!options.journal) return;
-  const JournalState none;
-  const JournalState& state = writes_checkpoints_ ? *options.journal_state : none;
-  const std::vector<Item> items = retained_items(*options.journal, state, start);
-  for (const Item& item : items) {
-    BRUIT_CHECK(members.admits(item.entry.origin.node));
-    BRUIT_CHECK(item.entry.origin != (Origin{members.self(), options.incarnation}));
+  for (const Entry& entry : options.journal.value_or(std::span<const Entry>())) {
+    BRUIT_CHECK(members.admits(entry.origin.node));
+    BRUIT_CHECK(entry.origin != replica_.publisher().current());
   }
-  replica_.restore(state.checkpoint, items, start);
-  if (options_.equal_values_are_one) restore_known(items, start);
-}
-
-// A journal of format 1 can have entries beyond a hole that no peer fills, and the kernel does not
-// pass those on. The node repeats their values under its own origin, where they cause no duplicate.
-// With a limited retention, it would make old values young again.
-void Rounds::restore_known(const std::vector<Item>& items, Time now) {
-  std::vector<Value> beyond_holes;
-  for (const auto& [entry, born, source] : items) {
-    if (entry.sequence < replica_.store().count_of(entry.origin)) {
-      known_.insert(entry.value);
-    } else {
-      beyond_holes.push_back(entry.value);
-    }
-  }
-  for (const Value& value : beyond_holes) {
-    if (!known_.insert(value) || options_.retention != Retention{}) continue;
-    const AgedEntry copy{replica_.prepare(value, 0, now)};
-    replica_.merge({&copy, 1}, true, now);
-  }
+  deliveries_.restore(options, replica_, start);
 }
 
 PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
   if (value.bytes().size() > options_.message_size_max) return PublishResult::too_large;
-  if (options_.equal_values_are_one && known_.contains(value)) return PublishResult::duplicate;
+  if (deliveries_.is_known(value)) return PublishResult::duplicate;
+  anti_entropy::Publisher& publisher = replica_.publisher();
   const std::size_t waiting = unreplicated_bytes();
-  if (replica_.store().size() + unconfirmed_.size() >= options_.log_limit ||
+  if (replica_.store().size() + publisher.pending() >= options_.log_limit ||
       (waiting > 0 && waiting + log_bytes(value) > unreplicated_max())) {
-    BRUIT_MARK("rounds.K4.refuses-a-value");
+    BRUIT_MARK("rounds.R7.refuses-a-value");
     ++counters_.refused;
     if (!std::exchange(has_refused_, true)) next_tick_ = std::min(next_tick_, now);
     return PublishResult::refused;
   }
-  Entry entry = replica_.prepare(std::move(value), unconfirmed_.size(), now);
+  Entry entry = publisher.prepare(std::move(value));
   if (has_journal_) {
-    unconfirmed_bytes_ += log_bytes(entry.value);
-    outbox.own.push_back(entry);
-    unconfirmed_.push(std::move(entry));
+    outbox.own.push_back(std::move(entry));
   } else {
-    replica_.commit(std::move(entry), now);
-    tick(now, outbox);
+    confirm(1, now, outbox);
   }
   return PublishResult::accepted;
 }
 
 void Rounds::confirm(std::size_t count, Time now, Outbox& outbox) {
-  for (; count > 0; --count) {
-    unconfirmed_bytes_ -= log_bytes(unconfirmed_[0].value);
-    replica_.commit(unconfirmed_.pop(), now);
-  }
+  for (; count > 0; --count) replica_.publisher().commit(Item::Source::client, now);
   tick(now, outbox);
 }
 
-void Rounds::withdraw() {
-  unconfirmed_ = {};
-  unconfirmed_bytes_ = 0;
+void Rounds::rename(const Origin& origin) {
+  BRUIT_CHECK(members_.is_open());
+  members_ = Members::open(origin.node);
+  ranking_ = Ranking(members_);
+  replica_.publisher().rename(origin);
+  peers_.state = {};
+  peers_.state.hub = origin.node;
+  hub_.state = {};
+  follower_.state = {};
 }
 
 void Rounds::set_members(std::span<const NodeId> by_rank, Time now, Outbox& outbox) {
@@ -194,12 +145,10 @@ void Rounds::settle(Route route, Time now, Outbox& outbox, std::optional<NodeId>
   const bool is_from_hub = from == peers_.hub();
   forward(route, is_from_hub, now, outbox);
   run_rounds(is_from_hub, now, outbox);
-  const std::size_t unreplicated = unreplicated_bytes();
   const Time kernel_at = replica_.tick(now);
-  if (ranking_.count() > 1) counters_.expired_bytes += unreplicated - unreplicated_bytes();
   const Time poll_at = poll_for_release(now);
   send_exchanges(now, outbox);
-  deliver(now, outbox);
+  deliveries_.carry_out(effects_, now, outbox);
   counters_.sent += outbox.sends.size() - sends_before;
   if (late_until_ <= now) late_until_ = timing::never;
   next_tick_ = std::min({kernel_at, poll_at, peers_.next_tick(), late_until_,
@@ -274,7 +223,11 @@ Time Rounds::poll_for_release(Time now) {
   const bool holds_up_publishers = store.unreplicated_bytes() > unreplicated_max() / 4 ||
                                    (store.unreplicated_bytes() > 0 && has_refused_);
   has_refused_ = has_refused_ && holds_up_publishers;
-  if (!store.is_blocked() && !holds_up_publishers) return timing::never;
+  const bool is_urgent = store.is_blocked() || holds_up_publishers;
+  kept_since_ = store.unreplicated_bytes() > 0 ? std::min(kept_since_, now) : timing::never;
+  if (!is_urgent && (!options_.confirmation_interval || kept_since_ == timing::never)) {
+    return timing::never;
+  }
   // A root polls its followers in turn, because the disk of any one of them may be full.
   std::optional<NodeId> chosen;
   for (const auto& [node, peer] : peers_.state.peers) {
@@ -283,7 +236,9 @@ Time Rounds::poll_for_release(Time now) {
     if (!chosen || peer.requested_at < peers_.at(*chosen).requested_at) chosen = node;
   }
   if (!chosen) return timing::never;
-  if (now < polled_at_ + timing::replication_poll) return polled_at_ + timing::replication_poll;
+  const Time due = is_urgent ? polled_at_ + timing::replication_poll
+                             : std::max(polled_at_, kept_since_) + *options_.confirmation_interval;
+  if (now < due) return due;
   BRUIT_MARK("rounds.F8.polls-for-a-release");
   polled_at_ = now;
   peers_.request(*chosen);
@@ -314,42 +269,12 @@ void Rounds::note_age(Duration age, Time now) {
   if (age > options_.budget.worst) late_until_ = now + options_.budget.worst;
 }
 
-void Rounds::deliver(Time now, Outbox& outbox) {
-  // A shell that clears only the lists it knows must not make the others grow.
-  outbox.delivered_ages.resize(outbox.delivered.size());
-  outbox.learned_ages.resize(outbox.learned.size());
-  outbox.gap_ages.resize(outbox.gaps.size());
-  for (const Duration age : std::exchange(effects_.gap_ages, {})) outbox.gap_ages.push_back(age);
-  auto gap = effects_.gaps.begin();
-  for (std::size_t i = 0; i <= effects_.accepted.size(); ++i) {
-    for (; gap != effects_.gaps.end() && gap->position == i; ++gap) {
-      outbox.gaps.push_back({gap->origin, gap->first, gap->end, outbox.delivered.size()});
-    }
-    if (i == effects_.accepted.size()) break;
-    auto& [entry, born, source] = effects_.accepted[i];
-    if (source == Item::Source::journal) continue;
-    if (has_journal_ && source == Item::Source::peer) {
-      outbox.learned.push_back(entry);
-      outbox.learned_ages.push_back(now - born);
-    }
-    if (options_.equal_values_are_one && !known_.insert(entry.value)) continue;
-    outbox.deliver(std::move(entry));
-    outbox.delivered_ages.push_back(now - born);
-  }
-  for (const Value& value : effects_.dropped) known_.erase_copy(value);
-  if (std::exchange(effects_.checkpoint_due, false) && writes_checkpoints_)
-    outbox.checkpoint_due = true;
-  effects_.accepted.clear();
-  effects_.gaps.clear();
-  effects_.dropped.clear();
-}
-
 std::size_t Rounds::unreplicated_max() const {
   return std::min(options_.unreplicated_bytes_max, options_.retention.bytes_max);
 }
 
 std::size_t Rounds::unreplicated_bytes() const {
-  return replica_.store().unreplicated_bytes() + unconfirmed_bytes_;
+  return replica_.store().unreplicated_bytes() + replica_.publisher().pending_bytes();
 }
 
 Status Rounds::status(Time now) const {
@@ -359,7 +284,7 @@ Status Rounds::status(Time now) const {
           .retained_entries = store.size(),
           .retained_bytes = store.bytes(),
           .oldest_age = store.size() > 0 ? now - store.oldest_born() : Duration::zero(),
-          .origins = store.versions(false).size()};
+          .origins = store.rows().size()};
 }
 
 std::size_t Rounds::pending() const {

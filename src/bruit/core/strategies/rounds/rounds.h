@@ -20,6 +20,7 @@
 // F7 Ack       A follower acknowledges a scatter that it did not gather for. Otherwise the hub
 //              sends a request.
 // F8 Release   A node whose unconfirmed entries block its log or its publishers polls a neighbour.
+//              With a `confirmation_interval` it also does so, slowly, for any unconfirmed entry.
 //
 // Peers (peers.h)
 // P1 Suspect   A peer that leaves two requests unanswered is suspected until it replies.
@@ -37,10 +38,10 @@
 #include <span>
 
 #include "bruit/core/anti_entropy/replica.h"
+#include "bruit/core/deliveries.h"
 #include "bruit/core/strategies/rounds/follower.h"
 #include "bruit/core/strategies/rounds/hub.h"
 #include "bruit/core/strategy_options.h"
-#include "bruit/core/value_set.h"
 
 namespace bruit::core::rounds {
 
@@ -55,8 +56,11 @@ class Rounds final : public Strategy {
   void tick(Time now, Outbox& outbox) override { settle(Route::gather, now, outbox); }
   std::optional<Time> next_tick() const override { return next_tick_; }
   void confirm(std::size_t count, Time now, Outbox& outbox) override;
-  void withdraw() override;
-  Checkpoint begin_checkpoint(Time now) override { return replica_.begin_checkpoint(now); }
+  void withdraw() override { replica_.publisher().withdraw(); }
+  Checkpoint begin_checkpoint(Time now) override { return replica_.begin_checkpoint(false, now); }
+  Checkpoint begin_partial_checkpoint(Time now) override {
+    return replica_.begin_checkpoint(true, now);
+  }
   void confirm_checkpoint() override { replica_.confirm_checkpoint(); }
   void set_members(std::span<const NodeId> by_rank, Time now, Outbox& outbox) override;
   void synchronize(NodeId peer, Time now, Outbox& outbox) override;
@@ -66,6 +70,12 @@ class Rounds final : public Strategy {
   std::size_t pending() const override;
   bool budget_met() const override;
   const Counters& counters() const override { return counters_; }
+
+  // For the roster of an open cluster. These two take effect with the next call.
+  void set_standing(anti_entropy::Standing standing) { replica_.set_standing(standing); }
+  // Continues under another member id, alone until set_members().
+  void rename(const Origin& origin);
+  const anti_entropy::Replica& replica() const { return replica_; }
 
   // For tests, which overwrite the soft state and then call tick().
   std::tuple<Peers::State&, Hub::State&, Follower::State&> soft_state() {
@@ -86,7 +96,6 @@ class Rounds final : public Strategy {
   Route on(NodeId from, const Scatter& scatter, Time now);
   Route on(NodeId from, const Push& push, Time now);
   Route on(NodeId from, const Exchange& exchange, Time now);
-  void restore_known(const std::vector<Item>& items, Time now);
   void merge(const Entries& entries, Time now);
 
   // Ends every call: runs the timers, and carries out what the kernel and the fast path want.
@@ -99,27 +108,24 @@ class Rounds final : public Strategy {
   void send_exchanges(Time now, Outbox& outbox);
   void watch_lateness(Route route, NodeId from, Time now);
   void note_age(Duration age, Time now);
-  void deliver(Time now, Outbox& outbox);
   std::size_t unreplicated_max() const;
 
   RoundsOptions options_;
   Members members_;
   Ranking ranking_;
   bool has_journal_;
-  bool writes_checkpoints_;
   Counters counters_;
 
   anti_entropy::Effects effects_;
   anti_entropy::Replica replica_;
-  ValueSet known_;           // the retained values, if equal values are one
-  Fifo<Entry> unconfirmed_;  // on their way into the journal
-  std::size_t unconfirmed_bytes_ = 0;
+  Deliveries deliveries_;
 
   Peers peers_;
   Hub hub_;
   Follower follower_;
   bool has_refused_ = false;  // a value, since the last time that all own entries were confirmed
   Time polled_at_;
+  Time kept_since_ = timing::never;  // set while an own entry is unconfirmed
   Time late_until_ = timing::never;  // set while budget_met() reports late values
   Time next_tick_;
 };

@@ -1,0 +1,325 @@
+#include "bruit/core/member/member.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "bruit/core/anti_entropy/restore.h"
+
+namespace bruit::core {
+namespace {
+
+using Outcome = Completion::Outcome;
+
+// A peer makes a value durable within JournalQueue::learned_wait, so one poll usually suffices.
+constexpr Duration default_confirmation_interval = std::chrono::seconds(1);
+// A longer wait merges more gaps of a slow catch-up, and reports a loss later.
+constexpr Duration gap_hold_max = std::chrono::seconds(5);
+
+// The highest incarnation under which the journal shows that `self` has published.
+Incarnation last_incarnation(const Member::Stored& stored, NodeId self) {
+  Incarnation last = unknown_incarnation;
+  const auto note = [&](const Origin& origin) {
+    if (origin.node == self) last = std::max(last, origin.incarnation);
+  };
+  note(anti_entropy::latest_own(stored.state->checkpoint, self));
+  for (const Entry& entry : stored.entries) note(entry.origin);
+  return last;
+}
+
+StrategyOptions strategy_of(const Member::Options& options,
+                            const std::optional<Member::Stored>& stored) {
+  const Incarnation last = stored ? last_incarnation(*stored, options.roster.self) : 0;
+  // A member in memory also has a journal, an empty one, so that it can confirm values in batches.
+  StrategyOptions strategy{.rounds = options.rounds,
+                           .journal = stored ? stored->entries : std::span<const Entry>(),
+                           .incarnation = anti_entropy::incarnation_after(last, options.random),
+                           .journal_state = stored ? stored->state : nullptr};
+  strategy.rounds.equal_values_are_one = false;
+  strategy.rounds.confirmation_interval =
+      options.rounds.confirmation_interval.value_or(default_confirmation_interval);
+  return strategy;
+}
+
+template <typename T>
+void move_all(std::vector<T>& from, std::vector<T>& to) {
+  if (to.empty()) {
+    std::swap(from, to);
+  } else {
+    std::move(from.begin(), from.end(), std::back_inserter(to));
+  }
+}
+
+}  // namespace
+
+void Member::Output::clear() {
+  outbox.clear();
+  dials.clear();
+  completions.clear();
+  events.clear();
+  write.reset();
+}
+
+Member::Member(const Options& options, const std::optional<Stored>& stored, Feed feed, Time now)
+    : publish_timeout_(options.publish_timeout),
+      write_timeout_(options.write_timeout),
+      age_max_(std::min(options.rounds.retention.age_max, options.rounds.retention.horizon)),
+      pending_bytes_max_(options.pending_bytes_max),
+      unsynced_bytes_max_(options.unsynced_bytes_max),
+      is_durable_(stored.has_value()),
+      node_(options.roster, strategy_of(options, stored), now),
+      reported_self_(self()),
+      feed_(std::move(feed)),
+      stored_{.member = self()} {
+  // The first write shows whether the journal works.
+  if (is_durable_) queue_.request_write(now);
+}
+
+// --- Inputs ---
+
+bool Member::publish(Value value, Time now) {
+  if (publishes_.bytes() >= pending_bytes_max_) return false;
+  publishes_.add(std::move(value), now + publish_timeout_);
+  submit_at_ = now;
+  return true;
+}
+
+void Member::leave(Time now, Output& output) {
+  submit_values(now, output);
+  node_.leave(now, outbox_);
+  absorb(now, output);
+}
+
+// Values that are not durable yet are never sent, but a restart may find them.
+void Member::force_leave(Time now, Output& output) {
+  node_.force_leave(now, outbox_);
+  absorb(now, output);
+  publishes_.abandon();
+  publishes_.complete(output.completions);
+}
+
+bool Member::remove(NodeId member, Time now, Output& output) {
+  const bool is_removed = node_.remove(member, now, outbox_);
+  absorb(now, output);
+  return is_removed;
+}
+
+void Member::stop(Time now, Output& output) {
+  is_stopping_ = true;
+  submit_values(now, output);
+}
+
+void Member::receive(NodeId from, const Message& message, Time now, Output& output) {
+  node_.receive(from, message, now, outbox_);
+  absorb(now, output);
+}
+
+void Member::reached(std::string_view address, NodeId peer, Incarnation run, Time now,
+                     Output& output) {
+  node_.reached(address, peer, run, now, outbox_);
+  absorb(now, output);
+}
+
+void Member::reconnected(NodeId peer, Time now, Output& output) {
+  node_.synchronize(peer, now, outbox_);
+  absorb(now, output);
+}
+
+void Member::set_address(std::string address, Time now, Output& output) {
+  node_.set_address(std::move(address), now, outbox_);
+  absorb(now, output);
+}
+
+void Member::settle(Time now, Output& output) {
+  if (node_.next_tick().value_or(Time::max()) <= now) {
+    node_.tick(now, outbox_);
+    absorb(now, output);
+  }
+  watch_write(now, output);
+  submit_values(now, output);
+  if (held_back_ && (!node_.is_catching_up() || now >= held_back_->until)) held_back_.reset();
+  if (is_durable_) begin_write(now, output);
+}
+
+Time Member::next_settle() const {
+  const bool may_hang = writing_ && health_ != JournalHealth::hanging;
+  return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_,
+                   held_back_ ? held_back_->until : Time::max(),
+                   queue_.next().value_or(Time::max()),
+                   may_hang ? writing_->since + write_timeout_ : Time::max()});
+}
+
+// --- What the strategy has produced ---
+
+void Member::absorb(Time now, Output& output) {
+  if (std::exchange(reported_self_, self()) != self()) output.events.push_back(Event::took_new_id);
+  append_to_feed(now);
+  if (is_durable_) {
+    note_returned_values(output);
+    queue_.take(outbox_, now);
+    queue_.limit_learned(node_.retained_entries());
+  }
+  Outbox& passed = output.outbox;
+  for (Gap& gap : outbox_.gaps) gap.position += passed.delivered.size();
+  move_all(outbox_.sends, passed.sends);
+  move_all(outbox_.delivered, passed.delivered);
+  move_all(outbox_.delivered_ages, passed.delivered_ages);
+  move_all(outbox_.gaps, passed.gaps);
+  move_all(outbox_.gap_ages, passed.gap_ages);
+  outbox_.clear();
+  for (std::string& address : node_.take_dials()) output.dials.push_back(std::move(address));
+}
+
+// A value is durable before any peer gets it, so only a loss of stored data explains these.
+void Member::note_returned_values(Output& output) {
+  if (has_reported_returned_values_) return;
+  const auto is_own = [this](const Entry& entry) { return entry.origin.node == self(); };
+  const auto has_own = [this](const Gap& gap) {
+    return gap.has_known_size() && gap.origin.node == self();
+  };
+  has_reported_returned_values_ =
+      std::ranges::any_of(outbox_.learned, is_own) || std::ranges::any_of(outbox_.gaps, has_own);
+  if (has_reported_returned_values_) output.events.push_back(Event::own_values_returned);
+}
+
+// --- The feed ---
+
+void Member::append_to_feed(Time now) {
+  feed_.append(outbox_, now);
+  if (!outbox_.delivered.empty()) held_back_.reset();
+  const bool ends_with_gap =
+      !outbox_.gaps.empty() && outbox_.gaps.back().position == outbox_.delivered.size();
+  if (ends_with_gap && !held_back_) held_back_ = {feed_.end() - 1, now + gap_hold_max};
+}
+
+std::uint64_t Member::readable_end() const {
+  return held_back_ ? std::max(held_back_->position, feed_.first()) : feed_.end();
+}
+
+// The log and the feed have the same values in the same order, so the feed needs no limits.
+void Member::trim_feed(Time now) {
+  feed_trim_at_ = feed_.trim_to(node_.retained_entries(), age_max_, now);
+}
+
+// --- Publishing ---
+
+std::optional<Outcome> Member::reason_to_refuse(Time now) const {
+  if (is_stopping_) return Outcome::stopped;
+  if (node_.is_leaving()) return Outcome::leaving;
+  if (health_ == JournalHealth::hanging || !queue_.accepts(now)) return Outcome::broken_journal;
+  return std::nullopt;
+}
+
+// Returns what the value has to wait for, or nothing if the strategy has taken it.
+std::optional<Outcome> Member::try_to_submit(const Value& value, Time now) {
+  // After a restart, the journal's id tells which of its uncounted entries are own ones.
+  const bool awaits_new_id = is_durable_ && stored_.member != self();
+  if (awaits_new_id || publishes_.submitted_bytes() >= unsynced_bytes_max_) {
+    return Outcome::slow_journal;
+  }
+  const PublishResult result = node_.publish(value, now, outbox_);
+  BRUIT_CHECK(result != PublishResult::too_large);
+  if (result != PublishResult::accepted) return Outcome::unconfirmed;
+  publishes_.submit(outbox_.own.back());
+  return std::nullopt;
+}
+
+void Member::submit_values(Time now, Output& output) {
+  submit_at_ = Time::max();
+  if (publishes_.waiting() == nullptr) return;
+  const std::optional<Outcome> reason = reason_to_refuse(now);
+  while (const Publishes::Waiting* call = publishes_.waiting()) {
+    const std::optional<Outcome> obstacle = reason ? reason : try_to_submit(call->value, now);
+    if (!obstacle) continue;
+    // In memory there is room again when this batch is confirmed, below.
+    const bool is_next_batch = !is_durable_ && obstacle == Outcome::slow_journal;
+    if (is_next_batch || (!reason && now < call->deadline)) {
+      submit_at_ = is_next_batch ? now : call->deadline;
+      break;
+    }
+    publishes_.refuse(*obstacle);
+  }
+  absorb(now, output);
+  if (!is_durable_ && publishes_.submitted() > 0) {
+    confirm_values(publishes_.submitted(), now, output);
+    if (publishes_.waiting() != nullptr) submit_at_ = now;  // a sole member has room again
+  }
+  publishes_.complete(output.completions);
+}
+
+void Member::confirm_values(std::size_t count, Time now, Output& output) {
+  std::uint64_t position = feed_.end();
+  node_.confirm(count, now, outbox_);
+  absorb(now, output);
+  for (; count > 0 && position < feed_.end(); ++position) {
+    const Entry* entry = feed_.at(position).entry();
+    if (entry == nullptr || !publishes_.is_oldest_submitted(*entry)) continue;
+    publishes_.decide({Outcome::published, feed_.cursor_at(position)});
+    --count;
+  }
+  // A member that has left delivers nothing more.
+  BRUIT_CHECK(count == 0 || node_.has_left());
+  for (; count > 0; --count) publishes_.decide({Outcome::unknown});
+}
+
+// --- The journal ---
+
+Member::Progress Member::progress() const {
+  return {feed_.end(), node_.revision(), node_.unreplicated_bytes(), self()};
+}
+
+bool Member::is_flushed() const {
+  if (!is_durable_) return true;
+  if (writing_) return false;
+  return health_ != JournalHealth::working || (queue_.size() == 0 && stored_ == progress());
+}
+
+void Member::begin_write(Time now, Output& output) {
+  if (writing_) return;
+  Progress next = progress();
+  const bool has_new_id = next.member != stored_.member;
+  if (next != stored_ || queue_.size() > 0) {
+    queue_.request_write(is_stopping_ || has_new_id ? now : now + JournalQueue::learned_wait);
+  }
+  const JournalQueue::Batch* batch = queue_.begin_partial(now, node_);
+  if (batch == nullptr) return;
+  // Values of the former id are written under that id, and the roster goes with the new one.
+  if (has_new_id && batch->own > 0) {
+    next.member = stored_.member;
+    next.roster_revision = stored_.roster_revision;
+  }
+  Write& write = output.write.emplace(Write{batch});
+  if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
+  if (next.member != stored_.member) write.member = next.member;
+  writing_ = {next, batch->own, now};
+}
+
+// A call that waited for a hanging write would hold up all later ones, which complete in order.
+void Member::watch_write(Time now, Output& output) {
+  if (!writing_ || now < writing_->since + write_timeout_) return;
+  health_ = JournalHealth::hanging;
+  publishes_.abandon();
+  publishes_.complete(output.completions);
+}
+
+void Member::end_write(WriteResult result, Time now, Output& output) {
+  BRUIT_CHECK(writing_.has_value());
+  const Writing ended = *std::exchange(writing_, std::nullopt);
+  if (result == WriteResult::durable) {
+    health_ = JournalHealth::working;
+    stored_ = ended.progress;
+    node_.confirm_checkpoint();
+    confirm_values(queue_.written(), now, output);
+  } else {
+    health_ = JournalHealth::failing;
+    queue_.failed(now);
+    node_.withdraw();
+    for (std::size_t i = 0; publishes_.submitted() > 0; ++i) {
+      const bool may_be_durable = i < ended.own && result == WriteResult::unknown;
+      publishes_.decide({may_be_durable ? Outcome::unknown : Outcome::broken_journal});
+    }
+  }
+  publishes_.complete(output.completions);
+}
+
+}  // namespace bruit::core

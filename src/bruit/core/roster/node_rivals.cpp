@@ -1,0 +1,101 @@
+// The part of node.h that deals with other records of the node's own id: rules V1 and V9.
+//
+// Such a record is usually one of an earlier run. No age can prove that its process is running,
+// because a wrong clock falsifies ages. A record that names this run can.
+#include <algorithm>
+#include <tuple>
+
+#include "bruit/core/fnv.h"
+#include "bruit/core/roster/node.h"
+
+namespace bruit::core::roster {
+namespace {
+
+// Any process that has been connected is senior to one that has only been running.
+constexpr std::uint64_t seniority_of_connection = std::uint64_t{1} << 48;
+
+}  // namespace
+
+// `is_direct`: the record came from a process with this id.
+void Node::check_own_record(const Record& seen, bool is_direct, Time now) {
+  const bool wins = Roster::wins(seen, *roster_.find(own_.member));
+  if (own_.is_gone()) {
+    if (seen.run == own_.run && seen.version == own_.version && seen.is_gone()) has_left_ = true;
+  } else {
+    // Only a copy of this process's memory writes under its run. From here on the two differ.
+    const bool is_of_copy = seen.version > own_.version ||
+                            (seen.version == own_.version && seen.address != own_.address);
+    if (seen.run == own_.run && is_of_copy) own_.run = mix(entropy(now)) >> 11 | 1;
+    const bool is_proof = seen.rival == own_.run && seen.state != State::left;
+    if (seen.run != own_.run && (wins || is_direct || is_proof)) meet_rival(seen, now);
+    if (seen.run != own_.run && is_proof) {
+      if (std::exchange(proven_rival_, seen.run) != seen.run) ++duplicate_ids_;
+      if (std::tie(own_.seniority, own_.run) < std::tie(seen.seniority, seen.run)) {
+        take_new_id(seen, now);
+        return;
+      }
+    }
+  }
+  if (wins) outbid(seen, now);
+}
+
+// V1. Two processes with one id would outbid each other without a pause.
+void Node::outbid(const Record& seen, Time now) {
+  own_.version = std::max(own_.version, seen.version);
+  renew_at_ = std::min(renew_at_, std::max(now, renewed_ + repeat_interval));
+}
+
+// The seniority is fixed for this rival, so that both sides compare the same two numbers.
+void Node::meet_rival(const Record& seen, Time now) {
+  if (std::exchange(own_.rival, seen.run) == seen.run) return;
+  const Duration since = now - connected_at_.value_or(started_);
+  own_.seniority = (connected_at_ ? seniority_of_connection : 0) +
+                   static_cast<std::uint64_t>(since / std::chrono::milliseconds(1));
+  outbid(seen, now);
+  if (seen.address == own_.address) return;
+  rival_address_ = seen.address;
+  rival_dials_left_ = rival_dials;
+  dial_at_ = std::min(dial_at_, now);
+}
+
+// The two exchange their records until one has taken a new id: a request, a reply, and a last one.
+void Node::receive_from_rival(const Update& update, Time now, Outbox& outbox) {
+  const NodeId shared = own_.member;
+  if (has_left_ || update.records.size() != 1 || update.records[0].member != shared) return;
+  check_own_record(update.records[0], true, now);
+  if (own_.member == shared && (update.is_request || update.is_reply)) {
+    send(shared, {.is_reply = update.is_request, .records = {own_}}, outbox);
+  }
+  if (now >= renew_at_) renew(now, outbox);
+  apply_roster(now, outbox);
+}
+
+// Members may hold this run's record of the id, with this node's address. They get the winner's
+// record back at a higher version, or they would not reach the winner until it notices.
+void Node::take_new_id(Record winner, Time now) {
+  winner.version = std::max(winner.version, own_.version) + 1;
+  winner.rival = unknown_incarnation;
+  winner.age = Duration::zero();
+  former_id_ = winner.member;
+  roster_.merge(std::move(winner), now);
+  const std::uint64_t random = entropy(now);
+  own_ = {.member = NodeId::from_bits(mix(random) | 1),
+          .state = own_.state,
+          .run = anti_entropy::incarnation_after(unknown_incarnation, random + 1),
+          .joined = joined_,
+          .name = own_.name,
+          .address = own_.address};
+  roster_.merge(own_, now);
+  rounds_.rename({own_.member, own_.run});
+  members_ = {own_.member};
+  requested_.clear();
+  rival_dials_left_ = 0;
+  renew_at_ = now;
+}
+
+// Copies of one process share all their randomness, but hardly their time and address too.
+std::uint64_t Node::entropy(Time now) const {
+  return mix(own_.run ^ fnv1a(own_.address)) + mix(now.time_since_epoch().count());
+}
+
+}  // namespace bruit::core::roster
