@@ -213,6 +213,13 @@ TEST(JournalPowerCut, WhatFollowsAFailedSyncTakesItsPlace) {
   EXPECT_EQ(count_of(JournalFile("n1.journal", owner, disk.name()).read()), 1U);
 }
 
+TEST(JournalPowerCut, EverySyncFlushesTheCacheOfTheDrive) {
+  const TestDisk disk;
+  JournalFile("n1.journal", owner, disk.name()).append(records(0, 1));
+  EXPECT_GT(disk.steps(), 0U);
+  EXPECT_EQ(disk.weak_syncs(), 0U);
+}
+
 // --- Damage ---
 
 TEST_F(JournalFileTest, ChangedBytesAreFoundOrHarmless) {

@@ -60,8 +60,9 @@ struct TestDisk::Methods {
     if (!self.disk->has_power()) return SQLITE_IOERR_TRUNCATE;
     return change(self, {.offset = size, .bytes = {}, .truncates = true});
   }
-  static int sync(sqlite3_file* base, int) {
+  static int sync(sqlite3_file* base, int flags) {
     const File& self = file(base);
+    if ((flags & SQLITE_SYNC_FULL) != SQLITE_SYNC_FULL) ++self.disk->weak_syncs_;
     if (!self.disk->has_power() || !self.disk->step()) return SQLITE_IOERR_FSYNC;
     if (self.disk->syncs_fail_) return SQLITE_IOERR_FSYNC;
     (*self.content)->synced = (*self.content)->now;

@@ -31,8 +31,12 @@ class TestDisk {
     files_[name] = std::make_shared<Content>(Content{bytes, bytes, {}});
   }
 
+  const std::string& file(const std::string& name) const { return files_.at(name)->now; }
+
   // Writes, syncs, truncations and deletions so far.
   std::uint64_t steps() const { return steps_; }
+  // The syncs that did not ask for F_FULLFSYNC, where a system has that.
+  std::uint64_t weak_syncs() const { return weak_syncs_; }
   // The power goes at that step: it and all after it fail.
   void cut_at(std::uint64_t step) { cut_at_ = step; }
   // What survived is there again. Who had files open must have closed them.
@@ -67,6 +71,7 @@ class TestDisk {
   sqlite3_vfs vfs_{};
   std::map<std::string, std::shared_ptr<Content>> files_;
   std::uint64_t steps_ = 0;
+  std::uint64_t weak_syncs_ = 0;
   std::uint64_t cut_at_ = never;
   std::uint64_t limit_ = never;
   bool syncs_fail_ = false;

@@ -36,13 +36,15 @@ struct JournalCommand {
     try {
       journal::JournalFile found{std::filesystem::path(file)};
       const std::vector<core::Entry> entries = found.read();
+      const journal::Stored stored = found.take_stored();
       if (values) {
         for (const core::Entry& entry : entries) fmt::print("{}\n", entry.value.bytes());
-        return exit_valid;
+      } else {
+        print(found, entries);
+        print_gaps(found.owner(), stored.gaps);
       }
-      print(found, entries);
-      print_gaps(found.owner(), found.take_stored().gaps);
-      return exit_valid;
+      for (const std::string& warning : stored.warnings) workbench::say("{}\n", warning);
+      return stored.warnings.empty() ? exit_valid : exit_invalid;
     } catch (const journal::JournalError& error) {
       workbench::say("{}\n", error.what());
       return exit_invalid;

@@ -56,6 +56,8 @@ class Contents {
 
   std::uint64_t size() const { return head_.entries; }
   std::vector<Life> lives() const;
+  std::uint64_t transactions() const { return latest_.transaction; }  // zero in format 2
+  std::uint64_t salt() const { return salt_; }                        // differs between journals
 
  private:
   class Loader;
@@ -68,6 +70,7 @@ class Contents {
   Identity identity_;
   bool is_identity_stored_ = false;
   NodeMap nodes_;
+  std::uint64_t salt_ = 0;
   Head head_;
   Latest latest_;
   std::map<std::uint64_t, OriginRow> origins_;

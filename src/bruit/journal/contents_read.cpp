@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "bruit/core/fnv.h"
 #include "bruit/journal/contents.h"
 
 namespace bruit::journal::schema {
@@ -41,7 +42,7 @@ class Contents::Loader {
     std::ranges::sort(stored_.state.checkpoint.logs, {}, &core::Checkpoint::Log::origin);
     contents_.rows_.scan(
         Table::chunks, [this](std::uint64_t id, std::string_view bytes) { load_chunk(id, bytes); });
-    contents_.rows_.get(Table::salt, 1);
+    contents_.salt_ = core::fnv1a(contents_.rows_.get(Table::salt, 1));
     contents_.rows_.verify();
     for (const ChunkIndex::Piece& piece : pieces_.all()) contents_.index_.add(piece);
     if (contents_.index_.has_overlap()) throw Damage("it holds an entry twice");

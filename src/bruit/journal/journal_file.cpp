@@ -6,12 +6,14 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/journal/commit_count.h"
 #include "bruit/journal/contents.h"
 #include "bruit/journal/damage.h"
 #include "bruit/journal/file_user.h"
 #include "bruit/journal/folder_lock.h"
 #include "bruit/journal/format1.h"
 #include "bruit/journal/journal_place.h"
+#include "bruit/journal/log_check.h"
 #include "bruit/journal/sqlite.h"
 #include "bruit/journal/use_mark.h"
 #include "bruit/journal/wall_time.h"
@@ -61,6 +63,14 @@ Identity identity_of(const Owner& owner) {
   return {.self = ids_of(owner.members).at(owner.node.index), .names = owner.members};
 }
 
+// Returns what is wrong with the write-ahead log, or an empty string.
+std::string describe_damage(LogState state, const Database& database) {
+  if (state == LogState::damaged_header) return "has a damaged header";
+  if (state == LogState::damaged_frame) return "is damaged before its end";
+  if (state == LogState::empty && UseMark::is_set_in(database)) return "is empty after a crash";
+  return "";
+}
+
 }  // namespace
 
 struct JournalFile::Sql {
@@ -78,7 +88,9 @@ struct JournalFile::Sql {
   JournalPlace place;
   Database database;
   std::optional<UseMark> use;
-  Identity stored_identity;  // when the file was opened
+  std::optional<CommitCount> commit_count;  // absent with a VFS of a test
+  std::string log_damage;                   // as found at the opening, until the first write
+  Identity stored_identity;                 // when the file was opened
   std::vector<core::MemberId> stored_ids;
   Identity identity;
   NodeMap nodes;
@@ -156,9 +168,11 @@ bool JournalFile::open(bool may_create) {
   // Of processes that open it at the same time one gets it. The lock is of the folder, since
   // closing another descriptor of the file would release SQLite's.
   std::optional<FolderLock> turn;
+  LogState log_state = LogState::absent;
   if (vfs == nullptr) {
     turn.emplace(std::filesystem::absolute(place.file()).parent_path());
     place.check();
+    log_state = check_log(place.log());
   }
   const int flags =
       SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (may_create ? SQLITE_OPEN_CREATE : 0);
@@ -179,6 +193,8 @@ bool JournalFile::open(bool may_create) {
   // Some builds of SQLite overwrite deleted pages, which would double the writes. The write-ahead
   // log shrinks again after a large transaction.
   database.execute("PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608");
+  // On macOS, fsync() leaves the data in the drive's cache. Other systems ignore these.
+  database.execute("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
   // Before anything is written, and the mode is: the file may be another program's.
   const bool is_new = number_of(database, "SELECT count(*) FROM sqlite_schema") == 0;
   if (!is_new) check_kind();
@@ -190,11 +206,20 @@ bool JournalFile::open(bool may_create) {
   if (mode.bytes(0) != "wal") throw Damage("SQLite cannot keep a write-ahead log here");
   mode.reset();
   database.execute("PRAGMA synchronous = FULL; BEGIN EXCLUSIVE; COMMIT");
-  if (vfs == nullptr) sql_->place.remember();
+  if (vfs == nullptr) {
+    sql_->place.remember();
+    sql_->commit_count.emplace(sql_->place.file());
+    sql_->log_damage = describe_damage(log_state, database);
+  }
   return is_new;
 }
 
 void JournalFile::begin_use() {
+  if (!sql_->log_damage.empty()) {
+    // SQLite may reuse the log's salt, and the discarded frames would then look like new damage.
+    sql_->database.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    sql_->log_damage.clear();
+  }
   if (sql_->use) {
     sql_->use->set();
   } else {
@@ -300,10 +325,31 @@ std::vector<core::Entry> JournalFile::read() {
     constexpr std::uint64_t reserved_most = 10'000'000;
     entries.reserve(std::min(size_, reserved_most));
     load(&entries);
+    report_lost_writes();
     return entries;
   } catch (const std::exception& error) {
     throw explain(error);
   }
+}
+
+void JournalFile::report_lost_writes() {
+  std::uint64_t lost = 0;
+  if (sql_->contents && sql_->commit_count) {
+    const std::uint64_t committed = sql_->commit_count->load(sql_->contents->salt());
+    lost = committed - std::min(committed, sql_->contents->transactions());
+  }
+  if (lost == 0 && sql_->log_damage.empty()) return;
+  const std::string loss =
+      lost == 0 ? "may have lost its latest transactions"
+                : "has lost its latest " +
+                      (lost == 1 ? "transaction" : std::to_string(lost) + " transactions");
+  const std::string damage =
+      sql_->log_damage.empty() ? "is truncated, damaged or outdated" : sql_->log_damage;
+  stored_.warnings.push_back(
+      "The journal " + file_.string() + " " + loss + ": its write-ahead log " +
+      sql_->place.log().string() + " " + damage +
+      ". Peers return the values that they hold, and acknowledged values that no peer holds are "
+      "lost. Check the disk.");
 }
 
 Stored JournalFile::take_stored() { return std::exchange(stored_, {}); }
@@ -383,6 +429,9 @@ void JournalFile::commit(const Transaction& transaction) {
   }
   format_ = current_format;
   size_ = sql_->contents->size();
+  if (sql_->commit_count) {
+    sql_->commit_count->store(sql_->contents->salt(), sql_->contents->transactions());
+  }
   if (transaction.member) take_member(*transaction.member);
 }
 

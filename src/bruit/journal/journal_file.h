@@ -4,9 +4,9 @@
 //     disk keeps what it has synced (write-ahead log, synchronous=FULL).
 //   * A write is atomic. It adds entries and deletes those that its checkpoint has dropped.
 //   * read() detects changed, missing and foreign content.
-//   * Opening detects a write-ahead log that has gone missing after a kill. SQLite silently
-//   discards
-//     a damaged end of that log; docs/journal.md describes the consequences.
+//   * Opening refuses a journal whose write-ahead log has gone missing after a kill. If that log is
+//     damaged, the journal opens without its latest transactions, and Stored::warnings says so.
+//     docs/journal.md describes the damage that cannot be detected.
 //
 // The first write to a journal of format 1 or 2 migrates it to format 3, atomically. Reading
 // changes nothing.
@@ -138,6 +138,7 @@ class JournalFile {
   void adopt(const Owner& owner);
   void load(std::vector<core::Entry>* entries);
   void load_format1(std::vector<core::Entry>* entries);
+  void report_lost_writes();
   void migrate_format1(std::int64_t now);
   void take_member(core::MemberId id);
   std::int64_t wall_time() const;

@@ -28,6 +28,10 @@ bool UseMark::is_left_in(const std::filesystem::path& file) {
   const std::string address = escaped(std::filesystem::absolute(file).string());
   const Database database("file:" + address + "?immutable=1",
                           SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, nullptr);
+  return is_set_in(database);
+}
+
+bool UseMark::is_set_in(const Database& database) {
   Statement mark(database.get(), "SELECT 1 FROM sqlite_schema WHERE name = 'in_use'");
   return mark.step();
 }

@@ -15,6 +15,7 @@ class UseMark {
   // Whether the last process that used the file was killed. Looks at the file alone, and leaves
   // nothing beside it. For one that nobody uses.
   static bool is_left_in(const std::filesystem::path& file);
+  static bool is_set_in(const Database& database);
 
   // Sets the mark.
   explicit UseMark(Database& database);
