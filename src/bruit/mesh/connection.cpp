@@ -32,8 +32,9 @@ Connection::Connection(boost::asio::io_context& context, const TlsContext& tls,
       advanced_at_(active_at_) {}
 
 void Connection::dial(const Address& address) {
-  dialer_ =
-      std::make_shared<Dialer>(context_, [this](Tcp::socket* socket, const std::string& error) {
+  dialer_ = std::make_shared<Dialer>(
+      context_, [this] { advanced_at_ = clock_now(); },
+      [this](Tcp::socket* socket, const std::string& error) {
         const auto self = shared_from_this();
         if (socket == nullptr) {
           fail(Failure::broken, error);
@@ -161,6 +162,10 @@ void Connection::on_written(const boost::system::error_code& error) {
   outgoing_.clear();
   if (error) fail(Failure::broken, error.message());
   flush();
+}
+
+core::Time Connection::advanced_at() const {
+  return dialer_ && dialer_->is_resolving() ? clock_now() : advanced_at_;
 }
 
 void Connection::excuse(Duration pause, core::Time now) {

@@ -48,8 +48,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Health watch(core::Time now);
   // Does not count `pause`, during which this process did not run, against the peer.
   void excuse(Duration pause, core::Time now);
-  // When the connection was last created, connected or secured.
-  core::Time advanced_at() const { return advanced_at_; }
+  // When the connection was last created, resolved, connected or secured. During the lookup of a
+  // name it is the present, because the dialer has its own time limit for that.
+  core::Time advanced_at() const;
 
   bool had_choice_of_address() const { return dialer_ && dialer_->had_choice(); }
   bool is_secured() const { return tls_.is_established(); }

@@ -1,38 +1,58 @@
 #include "bruit/mesh/dialer.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "bruit/mesh/keys.h"
 #include "bruit/mesh/limits.h"
 
 namespace bruit::mesh::detail {
+namespace {
 
-Dialer::Dialer(boost::asio::io_context& context, Done done)
-    : done_(std::move(done)), resolver_(context), timer_(context) {}
+// A dial fails if its lookup takes longer, so that the member logs it. The lookup continues, and
+// the next dial of the name waits for it again.
+constexpr auto lookup_timeout = std::chrono::seconds(60);
+
+}  // namespace
+
+Dialer::Dialer(boost::asio::io_context& context, std::function<void()> on_resolved, Done done)
+    : context_(context),
+      on_resolved_(std::move(on_resolved)),
+      done_(std::move(done)),
+      timer_(context) {}
 
 void Dialer::start(const Address& address) {
   boost::system::error_code is_name;
   const auto ip = boost::asio::ip::make_address(address.host, is_name);
-  if (!is_name) {
-    endpoints_.emplace_back(ip, address.port);
-    attempt();
+  if (is_name) {
+    look_up(address);
     return;
   }
-  resolver_.async_resolve(address.host, std::to_string(address.port),
-                          Tcp::resolver::numeric_service,
-                          [self = shared_from_this()](const boost::system::error_code& error,
-                                                      const Tcp::resolver::results_type& results) {
-                            if (!self->done_) return;
-                            for (const auto& result : results)
-                              self->endpoints_.push_back(result.endpoint());
-                            if (self->endpoints_.empty()) {
-                              self->finish(nullptr, error.message());
-                            } else {
-                              self->choose_first();
-                              self->attempt();
-                            }
-                          });
+  endpoints_.emplace_back(ip, address.port);
+  attempt();
+}
+
+void Dialer::look_up(const Address& address) {
+  lookup_.emplace(context_, address, [this](NameLookup::Result result) {
+    shared_from_this()->take_endpoints(std::move(result));
+  });
+  timer_.expires_after(lookup_timeout);
+  timer_.async_wait([self = shared_from_this()](const boost::system::error_code& error) {
+    if (!error && self->is_resolving()) self->finish(nullptr, "the lookup of its name hangs");
+  });
+}
+
+void Dialer::take_endpoints(NameLookup::Result result) {
+  lookup_.reset();
+  endpoints_ = std::move(result.endpoints);
+  if (endpoints_.empty()) {
+    finish(nullptr, result.error);
+    return;
+  }
+  on_resolved_();
+  choose_first();
+  attempt();
 }
 
 // The resolver puts the nearest address first, which for a name of all members is this member's.
@@ -83,7 +103,7 @@ void Dialer::finish(Tcp::socket* socket, const std::string& error) {
 
 void Dialer::cancel() {
   done_ = nullptr;
-  resolver_.cancel();
+  lookup_.reset();
   timer_.cancel();
   boost::system::error_code ignored;
   for (const auto& socket : std::exchange(attempts_, {})) socket->close(ignored);

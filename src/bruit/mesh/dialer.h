@@ -7,10 +7,12 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "bruit/mesh/address.h"
+#include "bruit/mesh/name_lookup.h"
 
 namespace bruit::mesh::detail {
 
@@ -21,25 +23,31 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   // Receives the connected socket, or null and the cause.
   using Done = std::function<void(Tcp::socket* socket, const std::string& error)>;
 
-  Dialer(boost::asio::io_context& context, Done done);
+  // `on_resolved` is called when a name has been looked up and the first attempt starts.
+  Dialer(boost::asio::io_context& context, std::function<void()> on_resolved, Done done);
 
   // Tries until an attempt succeeds, every address of the host has failed, or cancel() is called.
   // `done` is never called within this call.
   void start(const Address& address);
   // `done` is not called afterwards.
   void cancel();
+  bool is_resolving() const { return lookup_.has_value(); }
   // Whether the host has several addresses of one family. The first attempt goes to a random one.
   bool had_choice() const { return choices_ > 1; }
 
  private:
+  void look_up(const Address& address);
+  void take_endpoints(NameLookup::Result result);
   void choose_first();
   void attempt();
   void on_connect(const std::shared_ptr<Tcp::socket>& socket,
                   const boost::system::error_code& error);
   void finish(Tcp::socket* socket, const std::string& error);
 
+  boost::asio::io_context& context_;
+  std::function<void()> on_resolved_;
   Done done_;
-  Tcp::resolver resolver_;
+  std::optional<NameLookup> lookup_;
   boost::asio::steady_timer timer_;
   std::vector<Tcp::endpoint> endpoints_;
   std::vector<std::shared_ptr<Tcp::socket>> attempts_;
