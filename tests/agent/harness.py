@@ -1,16 +1,18 @@
 """Processes and a minimal RESP client for the tests of bruit-agent. BRUIT_AGENT names the program."""
+import contextlib
 import json
 import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
 AGENT = os.path.abspath(os.environ.get("BRUIT_AGENT", "build/release/bin/bruit-agent"))
-PATIENCE = 90  # Seconds. Only a failing test waits this long.
+PATIENCE = int(os.environ.get("BRUIT_PATIENCE", 90))  # Seconds. Only a failing test waits this long.
 
 
 def wait_for(condition, what="the condition"):
@@ -26,6 +28,10 @@ def free_port():
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return probe.getsockname()[1]
+
+
+def numbered(prefix, count):
+    return [f"{prefix}-{number}" for number in range(count)]
 
 
 def request(*words):
@@ -87,18 +93,40 @@ class Client:
             return b""
 
 
+class Reader:
+    """Reads the topic "t" of one agent from its start, and continues across the agent's restarts."""
+
+    def __init__(self, agent):
+        self.agent, self.cursor, self.values, self.gaps = agent, "0-0", [], []
+
+    def read(self):
+        """Returns all values so far."""
+        with contextlib.closing(Client(self.agent.socket)) as client:
+            while True:
+                [[_, entries, self.cursor]] = client.call("XREAD", "EXTENDED", "STREAMS", "t", self.cursor)
+                if not entries:
+                    return self.values
+                self.values += [fields[1] for _, fields, _ in entries if fields[0] != "gap"]
+                self.gaps += [fields[1:] for _, fields, _ in entries if fields[0] == "gap"]
+
+    def has(self, values):
+        return set(values) <= set(self.read())
+
+
 class Agent:
-    def __init__(self, test, name, flags):
-        self.test, self.name, self.flags = test, name, flags
+    def __init__(self, test, name, flags, environment):
+        self.test, self.name, self.flags, self.environment = test, name, flags, environment
+        self.reader = Reader(self)
         self.socket = test.directory / f"{name}.sock"
         self.log = test.directory / f"{name}.log"
-        self.listen = "127.0.0.1:0"
+        self.port = test.reserve_port()
+        self.listen = f"127.0.0.1:{self.port}"
         self.start()
-        self.listen = self.status()["address"]
 
     def start(self):
         self.process = self.test.spawn(AGENT, "run", "--name", self.name, "--listen", self.listen, "--key-file", "key",
-                                       "--socket", self.socket, *self.flags, log=self.log)
+                                       "--socket", self.socket, *self.flags, log=self.log,
+                                       env={**os.environ, **self.environment})
         wait_for(self.answers, f"agent {self.name}")
 
     def answers(self):
@@ -109,6 +137,21 @@ class Agent:
         self.process.kill()
         self.process.wait()
 
+    def stop(self):
+        self.process.terminate()
+        self.test.assertEqual(self.process.wait(PATIENCE), 0, self.log.read_text())
+
+    def call(self, *words):
+        with contextlib.closing(Client(self.socket)) as client:
+            return client.call(*words)
+
+    def publish(self, values):
+        """Publishes to the topic "t", and returns `values` when all are acknowledged."""
+        with contextlib.closing(Client(self.socket)) as client:
+            for reply in client.pipeline([("XADD", "t", "*", "value", value) for value in values]):
+                self.test.assertRegex(reply, r"^\d+-\d+$")
+        return values
+
     def cli(self, command, *words, **options):
         return self.test.cli(command, "--socket", self.socket, *words, **options)
 
@@ -117,6 +160,19 @@ class Agent:
 
     def status(self):
         return json.loads(self.cli("status", "--json").stdout)
+
+    def wait_for_status(self, **expected):
+        found = {}
+
+        def matches():
+            status = json.loads(self.call("BRUIT", "STATUS", "JSON"))
+            found.update((key, status[key]) for key in expected)
+            return found == expected
+
+        try:
+            wait_for(matches)
+        except AssertionError:
+            self.test.fail(f"agent {self.name} has {found}; expected {expected}. Its log:\n{self.log.read_text()}")
 
     def client(self):
         return self.test.connect(self.socket)
@@ -158,13 +214,32 @@ class AgentTest(unittest.TestCase):
         self.addCleanup(client.close)
         return client
 
-    def agent(self, name="a", *flags, durable=True):
-        return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])])
+    def reserve_port(self):
+        """On Linux the port stays bound, so that no other process gets it while its agent is stopped."""
+        if sys.platform != "linux":
+            return free_port()
+        holder = socket.socket()
+        self.addCleanup(holder.close)
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        return holder.getsockname()[1]
+
+    def agent(self, name="a", *flags, durable=True, environment=None):
+        return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])], environment or {})
+
+    def wait_for_roster(self, *agents):
+        for agent in agents:
+            agent.wait_for_status(members=len(agents))
+
+    def assert_delivers(self, agent, values):
+        """The agent's reader has these values, in this order, and has had no other value and no gap."""
+        wait_for(lambda: agent.reader.has(values) or agent.reader.gaps, f"the values on agent {agent.name}")
+        self.assertEqual((agent.reader.values, agent.reader.gaps), (values, []))
 
     def cluster(self, names, *flags):
         first = self.agent(names[0], *flags)
         agents = [first, *(self.agent(name, "--join", first.listen, *flags) for name in names[1:])]
-        wait_for(lambda: all(agent.status()["members"] == len(names) for agent in agents), "the roster")
+        self.wait_for_roster(*agents)
         return agents
 
     def lines(self, name):

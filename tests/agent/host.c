@@ -1,0 +1,93 @@
+// A preloaded library that stands in for the clocks, the disk, the resolver and the hypervisor of
+// one agent. Files in the directory $BRUIT_TEST_HOST control it; host.py writes them.
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#define REAL(function) ((__typeof__(function)*)dlsym(RTLD_NEXT, #function))
+
+static int controls = -1;
+
+// A control is a symbolic link to a number, because one call replaces or reads that.
+static long control(const char* name) {
+  const int saved = errno;
+  char text[32] = "";
+  const long value = readlinkat(controls, name, text, sizeof text - 1) > 0 ? atol(text) : 0;
+  errno = saved;
+  return value;
+}
+
+int clock_gettime(clockid_t clock, struct timespec* time) {
+  const int result = REAL(clock_gettime)(clock, time);
+  if (clock == CLOCK_REALTIME) time->tv_sec += control("clock_offset");
+  if (clock == CLOCK_MONOTONIC) time->tv_sec -= control("suspended_seconds");
+  return result;
+}
+
+static void wait_for_disk(void) {
+  while (control("disk_hangs")) usleep(10000);
+}
+
+int fsync(int file) {
+  wait_for_disk();
+  return REAL(fsync)(file);
+}
+
+int fdatasync(int file) {
+  wait_for_disk();
+  return REAL(fdatasync)(file);
+}
+
+// Only the journal writes at offsets. As on a copy-on-write file system, overwriting fails too.
+static int is_disk_full(void) {
+  if (!control("disk_is_full")) return 0;
+  errno = ENOSPC;
+  return 1;
+}
+
+ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
+  return is_disk_full() ? -1 : REAL(pwrite)(file, bytes, size, offset);
+}
+
+ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
+  return is_disk_full() ? -1 : REAL(pwrite64)(file, bytes, size, offset);
+}
+
+// Every name below .test is loopback. Its lookup waits while the control of that name is set.
+int getaddrinfo(const char* name, const char* port, const struct addrinfo* hints,
+                struct addrinfo** found) {
+  if (name != NULL && strstr(name, ".test") != NULL) {
+    const int lookups = openat(controls, "lookups", O_WRONLY | O_APPEND | O_CREAT, 0600);
+    dprintf(lookups, "%s\n", name);
+    close(lookups);
+    while (control(name)) usleep(10000);
+    name = "127.0.0.1";
+  }
+  return REAL(getaddrinfo)(name, port, hints, found);
+}
+
+// A snapshot is a fork that waits until it is resumed. It ends if its test does.
+static void take_snapshot(int signal_number) {
+  (void)signal_number;
+  if (fork() != 0) return;
+  char pid[32];
+  snprintf(pid, sizeof pid, "%d", getpid());
+  if (symlinkat(pid, controls, "snapshot") != 0) _exit(1);
+  while (!control("snapshot_runs")) {
+    if (!control("snapshot")) _exit(1);
+    usleep(10000);
+  }
+}
+
+__attribute__((constructor)) static void start(void) {
+  controls = open(getenv("BRUIT_TEST_HOST"), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  signal(SIGUSR2, take_snapshot);
+}

@@ -1,0 +1,36 @@
+"""Host: changes what one agent sees of its machine, through the preloaded library host.c."""
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from harness import PATIENCE, lines_of
+
+
+class Host:
+    """Skips the test where the library cannot be used. Pass `environment` to the agent."""
+
+    def __init__(self, test):
+        if sys.platform != "linux" or os.environ.get("BRUIT_SANITIZED") == "1" or not shutil.which("cc"):
+            test.skipTest("a preloaded library needs Linux, cc and a build without sanitizers")
+        self.directory = test.directory / "host"
+        self.directory.mkdir()
+        library = self.directory / "host.so"
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("host.c"), "-ldl"],
+                       check=True, timeout=PATIENCE)
+        self.environment = {"LD_PRELOAD": str(library), "BRUIT_TEST_HOST": str(self.directory)}
+
+    def set(self, control, value=1):
+        """host.c has the names of the controls."""
+        link = self.directory / "new"
+        link.symlink_to(str(int(value)))
+        link.replace(self.directory / control)
+
+    def get(self, control):
+        link = self.directory / control
+        return int(os.readlink(link)) if link.is_symlink() else 0
+
+    def lookups(self):
+        """Returns the name of each lookup that has started."""
+        return lines_of(self.directory / "lookups")
