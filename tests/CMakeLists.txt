@@ -122,7 +122,7 @@ bruit_planted_faults(faults explores bruit_workbench)      # the explorer must f
 bruit_planted_faults(kernel properties bruit_core)         # a property check must find it
 bruit_planted_faults(fast_path loses_nothing bruit_core)   # nothing may be lost in spite of it
 
-add_test(NAME structure.the_kernel_is_small_and_stands_alone
+add_test(NAME structure.the_kernel_stands_alone
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/structure/kernel.sh" "${PROJECT_SOURCE_DIR}/src" "${CMAKE_CXX_COMPILER}")
 
 # Tests with real processes in real time, 10 to 40 seconds each, most of it waiting. Clusters of 25
@@ -137,6 +137,7 @@ gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "LargeClusters.*"
                      PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE)
 
+add_subdirectory(model)
 add_subdirectory(released)
 if(TARGET bruit-agent)
   add_subdirectory(agent)
@@ -188,6 +189,11 @@ find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_test(NAME serve.pages_do_not_wait_for_simulations
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/serve/load_test.py" $<TARGET_FILE:bruit> 2 2000)
+endif()
+
+if(Python3_FOUND)
+  add_test(NAME package.the_set_up_checks_versions
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/package/set_up_test.py")
 endif()
 
 # What hunts have found fails on this machine too. But for nodes that look at a clock or race a timer: they need a calm one.

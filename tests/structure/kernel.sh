@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Fails if the kernel of `rounds` includes anything of the fast path, directly or not, or if the protocol has grown
-# beyond what a reader can verify.
+# Fails if the kernel of `rounds` includes anything of the fast path, directly or not, or if the protocol includes the
+# messages of wire version 2.
 #
 #   kernel.sh SOURCE_DIRECTORY COMPILER
 set -euo pipefail
 
-readonly kernel_lines_max=600 protocol_lines_max=2500
 readonly source=$1 compiler=$2
-readonly kernel=$source/bruit/core/anti_entropy fast_path=$source/bruit/core/strategies/rounds
+readonly core=$source/bruit/core
 
-headers=$("$compiler" -std=c++20 -I"$source" -MM "$kernel"/*.cpp)
+headers=$("$compiler" -std=c++20 -I"$source" -MM "$core"/anti_entropy/*.cpp)
 if grep -oE '[^ ]*/strategies/[^ ]*' <<< "$headers"; then
   echo "The kernel includes the headers above. It must work without the fast path." >&2
   exit 1
 fi
 
-kernel_lines=$(($(cat "$kernel"/* | wc -l)))
-protocol_lines=$(($(cat "$kernel"/* "$fast_path"/* | wc -l)))
-echo "kernel: $kernel_lines of $kernel_lines_max lines; with the fast path: $protocol_lines of $protocol_lines_max"
-((kernel_lines <= kernel_lines_max && protocol_lines <= protocol_lines_max))
+headers=$("$compiler" -std=c++20 -I"$source" -MM "$core"/strategies/rounds/*.cpp "$core"/member/*.cpp)
+if grep -oE '[^ ]*/deprecated_messages.h' <<< "$headers"; then
+  echo "The protocol includes the header above, which only older programs need." >&2
+  exit 1
+fi

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <utility>
 
-#include "bruit/mesh/bytes.h"
 #include "bruit/mesh/limits.h"
+#include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_roster.h"
 
 namespace bruit::mesh::detail {
@@ -21,10 +21,6 @@ std::uint64_t unix_milliseconds() {
   return static_cast<std::uint64_t>(std::max<decltype(count + 0)>(count, 0));
 }
 
-core::Retention retention_of(const Options& options) {
-  return {options.retain_for, options.retain_bytes, options.horizon};
-}
-
 core::RoundsOptions rounds_options_of(const Options& options) {
   // A user who sets a budget has a network that can keep it: six hops fit into the budget.
   const Duration latency_hint = std::clamp<Duration>(
@@ -34,13 +30,9 @@ core::RoundsOptions rounds_options_of(const Options& options) {
       .message_size_max =
           std::max(limits::message_bytes, options.value_size_max + topic_size_max + 1),
       .equal_values_are_one = false,
-      .retention = retention_of(options),
+      .retention = {options.retain_for, options.retain_bytes, options.horizon},
       .unreplicated_bytes_max = std::min(options.unreplicated_bytes_max, options.retain_bytes / 2),
       .latency_hint = latency_hint};
-}
-
-std::string describe_member(const core::roster::Record& record) {
-  return "Member " + in_quotes(record.name) + " (" + format_member_id(record.member.bits()) + ")";
 }
 
 }  // namespace
@@ -48,12 +40,11 @@ std::string describe_member(const core::roster::Record& record) {
 Engine::Engine(boost::asio::io_context& context, Options options)
     : context_(context), options_(checked(std::move(options))), timer_(context) {}
 
+// The feed has no retention of its own, because the member trims it with its log.
 journal::DataDirectory::Restored Engine::restore(core::Time now) {
-  const core::Retention retention = retention_of(options_);
   if (options_.data_dir.empty()) {
-    self_ = core::NodeId::from_bits(random_number());
     const std::uint64_t run = core::new_run(unix_milliseconds(), random_number());
-    return {{}, {}, core::Feed(retention, run, now), {}};
+    return {{}, {}, core::Feed({}, run, now), {}};
   }
   const auto on_written = [&context = context_, engine = weak_from_this()] {
     boost::asio::post(context, [engine] {
@@ -62,62 +53,73 @@ journal::DataDirectory::Restored Engine::restore(core::Time now) {
   };
   try {
     directory_ = std::make_unique<journal::DataDirectory>(
-        journal::DataDirectory::Options{.path = options_.data_dir,
-                                        .cluster = options_.cluster,
-                                        .retention = retention,
-                                        .on_written = on_written},
+        journal::DataDirectory::Options{
+            .path = options_.data_dir, .cluster = options_.cluster, .on_written = on_written},
         now);
   } catch (const std::runtime_error& error) {
     throw Error(error.what());
   }
-  self_ = core::NodeId::from_bits(directory_->member());
   return directory_->take_restored();
 }
 
-void Engine::start() {
-  std::vector<Key> keys = read_key_file(options_.key_file);
-  const core::Time now = started_ = clock_now();
-  journal::DataDirectory::Restored restored = restore(now);
+core::Member::Options Engine::member_options(
+    const journal::DataDirectory::Restored& restored) const {
   auto stored = decode_roster(restored.roster, restored.roster_age);
   if (!stored) {
     throw Error("The roster in " + options_.data_dir.string() +
                 " has an unknown format. Use the release of bruit that wrote it.");
   }
-  const std::uint64_t run = random_number();
+  const MemberId id = directory_ ? directory_->member() : random_number() | 1;
+  return {.roster = {.self = core::NodeId::from_bits(id),
+                     .name = options_.name,
+                     .address = transport_->advertised(),
+                     .joined = unix_milliseconds(),
+                     .seeds = options_.seeds,
+                     .remove_after = options_.remove_after,
+                     .forget_after = std::max({options_.remove_after * 2, options_.horizon,
+                                               limits::forget_after}),
+                     .stored = std::move(*stored)},
+          .rounds = rounds_options_of(options_),
+          .random = random_number(),
+          .publish_timeout = options_.publish_timeout,
+          .pending_bytes_max = options_.publish_queue_bytes_max,
+          .unsynced_bytes_max = limits::unconfirmed_bytes,
+          .write_timeout = limits::write_timeout};
+}
+
+void Engine::start() {
+  std::vector<Key> keys = read_key_file(options_.key_file);
+  const core::Time now = member_now();
+  journal::DataDirectory::Restored restored = restore(now);
+  for (const std::string& warning : restored.warnings) options_.log(LogLevel::warning, warning);
   Transport::Observer& observer = *this;
-  transport_ = std::make_shared<Transport>(context_, options_, std::move(keys),
-                                           Hello{.member = self_.bits(),
-                                                 .run = run,
-                                                 .horizon = options_.horizon,
-                                                 .cluster = options_.cluster},
-                                           counters_, observer);
-  // A member in memory also has a journal, an empty one, so that it can confirm values in batches.
-  node_ = std::make_unique<core::roster::Node>(
-      core::roster::Options{.self = self_,
-                            .name = options_.name,
-                            .address = transport_->advertised(),
-                            .joined = unix_milliseconds(),
-                            .seeds = options_.seeds,
-                            .remove_after = options_.remove_after,
-                            .forget_after = std::max(options_.remove_after * 2, options_.horizon),
-                            .stored = std::move(*stored)},
-      core::StrategyOptions{.rounds = rounds_options_of(options_),
-                            .journal = restored.entries,
-                            .incarnation = run,
-                            .journal_state = directory_ ? &restored.state : nullptr},
-      now);
-  feed_ = std::make_unique<TopicFeed>(std::move(restored.feed));
-  for (const auto& record : node_->records(now))
-    reported_members_[record.member] = record.is_gone();
+  transport_ =
+      std::make_shared<Transport>(context_, options_, std::move(keys), counters_, observer);
+  const core::Member::Options options = member_options(restored);
+  std::optional<core::Member::Stored> stored;
+  if (directory_) stored = {restored.entries, &restored.state};
+  member_ = std::make_unique<core::Member>(options, stored, std::move(restored.feed), now);
+  feed_ = std::make_unique<TopicFeed>(member_->feed());
+  reporter_ = std::make_unique<Reporter>(options_, *member_, counters_, now);
+  for (const core::roster::Record& record : options.roster.stored) {
+    if (record.member == member_->self()) transport_->expect_silence(record.address);
+  }
+  transport_->set_identity(member_->self(), member_->run());
   transport_->start();
+  // No reader may see what the retention has dropped while the member was down.
+  settle_member({});
+  member_->trim_feed(member_now());
+  feed_->update(member_->readable_end());
   request_settle();
 }
 
 void Engine::stop() {
   if (std::exchange(is_stopped_, true)) return;
   timer_.cancel();
-  submit_values(clock_now());
-  if (directory_) drain_journal();
+  pass([&](core::Time now) { member_->stop(now, output_); });
+  do {
+    settle_member(directory_ && !member_->is_flushed() ? limits::write_poll : Duration());
+  } while (!member_->is_flushed());
   transport_->stop();
   directory_.reset();
   publishes_.complete(counters_);
@@ -127,89 +129,54 @@ void Engine::stop() {
 
 // --- Events ---
 
-void Engine::on_message(core::NodeId from, const core::Message& message, Duration round_trip) {
-  const core::Time now = clock_now();
-  node_->receive(from, message, now, outbox_);
-  count_latencies(round_trip / 2, now);
-  absorb(now);
+template <typename Input>
+void Engine::pass(Input&& input) {
+  const core::Time now = member_now();
+  input(now);
+  carry_out(now);
   request_settle();
 }
 
-void Engine::on_reached(const std::string& address, core::NodeId peer) {
-  const core::Time now = clock_now();
-  node_->reached(address, peer, now, outbox_);
-  absorb(now);
-  request_settle();
+void Engine::on_message(core::NodeId from, const core::Message& message, Duration round_trip) {
+  pass([&](core::Time now) {
+    member_->receive(from, message, now, output_);
+    reporter_->count_latencies(output_.outbox.delivered_ages, round_trip / 2, now);
+  });
+}
+
+void Engine::on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) {
+  pass([&](core::Time now) { member_->reached(address, peer, run, now, output_); });
 }
 
 void Engine::on_reconnected(core::NodeId peer) {
-  const core::Time now = clock_now();
-  node_->synchronize(peer, now, outbox_);
-  absorb(now);
-  request_settle();
+  pass([&](core::Time now) { member_->reconnected(peer, now, output_); });
 }
 
 void Engine::on_new_address() {
-  const core::Time now = clock_now();
   options_.log(LogLevel::info, "This member advertises the address " + address() + ".");
-  node_->set_address(transport_->advertised(), now, outbox_);
-  absorb(now);
-  request_settle();
+  pass([&](core::Time now) { member_->set_address(transport_->advertised(), now, output_); });
 }
 
-// Takes the outputs of a call of the strategy.
-void Engine::absorb(core::Time now) {
-  feed_->append(outbox_, now);
-  counters_.delivered += outbox_.delivered.size();
-  if (!outbox_.gaps.empty()) report_gaps();
-  if (directory_) journal_queue_.take(outbox_, now);
-  for (core::Send& send : outbox_.sends) {
-    transport_->send(send.to, node_->address_of(send.to), std::move(send.message));
+void Engine::carry_out(core::Time now) {
+  feed_->update(member_->readable_end());
+  reporter_->report(output_, now);
+  transport_->set_identity(member_->self(), member_->run());
+  for (core::Send& send : output_.outbox.sends) {
+    transport_->send(send.to, member_->address_of(send.to), std::move(send.message));
   }
-  outbox_.clear();
-  for (const std::string& address : node_->take_dials()) transport_->dial(address);
-  if (node_->revision() != reported_revision_) report_roster(now);
+  for (const std::string& address : output_.dials) transport_->dial(address);
+  for (const core::Completion& completion : output_.completions) {
+    publishes_.decide(reporter_->result_of(completion));
+  }
+  if (output_.write) start_write(*output_.write, now);
+  output_.clear();
 }
 
-void Engine::count_latencies(Duration transit, core::Time now) {
-  for (const Duration age : outbox_.delivered_ages) {
-    if (now - age < started_) continue;
-    const Duration latency = age + transit;
-    const auto* bound = std::lower_bound(latency_bounds.data(),
-                                         latency_bounds.data() + latency_bounds.size(), latency);
-    ++counters_.latency_buckets[static_cast<std::size_t>(bound - latency_bounds.data())];
-    counters_.latency_sum += latency;
-    if (latency > options_.max_latency) ++counters_.late;
-  }
-}
-
-void Engine::report_gaps() {
-  for (const core::Gap& gap : outbox_.gaps) {
-    ++counters_.gaps;
-    counters_.values_missed += gap.end - gap.first;
-  }
-  const core::Time now = clock_now();
-  if (now < gap_logged_at_ + std::chrono::seconds(10)) return;
-  gap_logged_at_ = now;
-  options_.log(LogLevel::warning,
-               "The peers dropped values before this member received them, so subscribers get a "
-               "gap. Unless this member is new, consider a larger retention.");
-}
-
-void Engine::report_roster(core::Time now) {
-  reported_revision_ = node_->revision();
-  const std::vector<core::roster::Record> records = node_->records(now);
-  if (directory_) directory_->set_roster(encode_roster(records));
-  const auto before = std::exchange(reported_members_, {});
-  for (const core::roster::Record& record : records) {
-    reported_members_[record.member] = record.is_gone();
-    const auto known = before.find(record.member);
-    if (record.is_gone() == (known == before.end() || known->second)) continue;
-    const char* event = record.state == core::roster::State::left ? " has left."
-                        : record.is_gone()                        ? " was removed."
-                                                                  : " has joined.";
-    options_.log(LogLevel::info, describe_member(record) + event);
-  }
+void Engine::start_write(const core::Member::Write& write, core::Time now) {
+  if (write.roster) directory_->set_roster(encode_roster(*write.roster));
+  if (write.member) directory_->set_member(write.member->bits());
+  directory_->write(*write.batch, member_->feed(), now);
+  is_writing_ = true;
 }
 
 // --- The loop ---
@@ -219,44 +186,48 @@ void Engine::request_settle() {
   boost::asio::post(context_, [self = shared_from_this()] { self->settle(); });
 }
 
+// Waits up to `write_wait` for the end of a running write.
+void Engine::settle_member(Duration write_wait) {
+  const auto written = is_writing_ ? directory_->take_written(write_wait) : std::nullopt;
+  const core::Time now = member_now();
+  if (written) {
+    using Result = core::Member::WriteResult;
+    const Result failure = written->is_there_perhaps ? Result::unknown : Result::failed;
+    is_writing_ = false;
+    reporter_->note_write(written->error);
+    member_->end_write(written->error.empty() ? Result::durable : failure, now, output_);
+  }
+  member_->settle(now, output_);
+  carry_out(now);
+}
+
 void Engine::settle() {
   is_settle_due_ = false;
   if (is_stopped_) return;
-  const core::Time now = clock_now();
-  if (const auto written = directory_ ? directory_->take_written() : std::nullopt) {
-    end_write(*written, now);
-  }
-  if (node_->next_tick().value_or(core::Time::max()) <= now) {
-    node_->tick(now, outbox_);
-    absorb(now);
-  }
-  submit_values(now);
-  if (directory_) begin_write(now);
+  settle_member({});
   transport_->flush();
-  if (node_->duplicate_ids() > 0 && !std::exchange(has_reported_duplicate_, true)) {
-    options_.log(LogLevel::error,
-                 "Another process uses this member's id " + format_member_id(self_.bits()) +
-                     ", so a data directory was copied. Stop the copy and give it an empty one.");
-  }
-
   publishes_.complete(counters_);
   pump_readers();
+  const core::Time now = member_now();
   complete_leavers(now);
+  member_->trim_feed(now);
+  feed_->update(member_->readable_end());
 
-  core::Time next = std::min({feed_->trim(now), node_->next_tick().value_or(core::Time::max()),
-                              journal_queue_.next().value_or(core::Time::max())});
-  if (const auto* call = publishes_.waiting(); call != nullptr && call->deadline > now) {
-    next = std::min(next, call->deadline);
-  }
+  core::Time next = member_->next_settle();
   for (const Leaver& leaver : leavers_) next = std::min(next, leaver.deadline);
-  arm_timer(std::max(next, now));
+  if (next <= now) {
+    request_settle();
+  } else if (next != core::Time::max()) {
+    arm_timer(next - now);
+  }
 }
 
 // A timer that fires too early costs less than setting it again for each event.
-void Engine::arm_timer(core::Time at) {
-  if (at >= timer_at_) return;
+void Engine::arm_timer(Duration delay) {
+  const core::Time at = clock_now() + delay;
+  if (at + limits::timer_slack >= timer_at_) return;
   timer_at_ = at;
-  timer_.expires_after(at - clock_now());
+  timer_.expires_after(delay);
   timer_.async_wait([self = shared_from_this()](const boost::system::error_code& error) {
     if (error) return;
     self->timer_at_ = core::Time::max();
@@ -274,118 +245,26 @@ void Engine::publish(std::string_view topic, std::string_view bytes, OnPublished
     return;
   }
   request_settle();
+  const auto fail = [&](PublishError error, std::string reason) {
+    publishes_.add_failed({error, {}, std::move(reason)}, std::move(done));
+  };
   if (topic.empty() || topic.size() > topic_size_max) {
-    publishes_.add_failed(PublishError::invalid_topic,
-                          "The topic has " + std::to_string(topic.size()) + " bytes. Use 1 to 255.",
-                          std::move(done));
-  } else if (bytes.size() > options_.value_size_max) {
-    publishes_.add_failed(
-        PublishError::too_large,
-        "The value has " + std::to_string(bytes.size()) + " bytes, and the limit is " +
-            std::to_string(options_.value_size_max) + ". Publish a reference to it instead.",
-        std::move(done));
-  } else if (publishes_.bytes() >= options_.publish_queue_bytes_max) {
-    publishes_.add_failed(
+    return fail(PublishError::invalid_topic,
+                "The topic has " + std::to_string(topic.size()) + " bytes. Use 1 to 255.");
+  }
+  if (bytes.size() > options_.value_size_max) {
+    return fail(PublishError::too_large, "The value has " + std::to_string(bytes.size()) +
+                                             " bytes, and the limit is " +
+                                             std::to_string(options_.value_size_max) +
+                                             ". Publish a reference to it instead.");
+  }
+  join_topic(topic, bytes, joined_value_);
+  if (!member_->publish(core::Value(joined_value_), member_now())) {
+    return fail(
         PublishError::refused,
-        "Too many values are waiting to be published. Retry when earlier ones have completed.",
-        std::move(done));
-  } else {
-    join_topic(topic, bytes, joined_value_);
-    publishes_.add(core::Value(joined_value_), clock_now() + options_.publish_timeout,
-                   std::move(done));
+        "Too many values are waiting to be published. Retry when earlier ones have completed.");
   }
-}
-
-std::optional<std::string> Engine::reason_to_refuse(core::Time now) const {
-  if (is_stopped_) return "The member has stopped.";
-  if (node_->is_leaving()) return "The member is leaving the cluster. Publish on another member.";
-  if (!journal_queue_.accepts(now)) return "The journal cannot be written: " + journal_error_;
-  return std::nullopt;
-}
-
-void Engine::submit_values(core::Time now) {
-  if (publishes_.waiting() == nullptr) return;
-  const std::optional<std::string> reason = reason_to_refuse(now);
-  while (const PublishQueue::Call* call = publishes_.waiting()) {
-    if (reason) {
-      publishes_.refuse(*reason);
-    } else if (publishes_.submitted_bytes() >= limits::unconfirmed_bytes) {
-      if (!directory_ || now < call->deadline) break;
-      publishes_.refuse("The disk does not keep up with the values. Retry later.");
-    } else if (call->value &&
-               node_->publish(*call->value, now, outbox_) == core::PublishResult::accepted) {
-      publishes_.submit();
-    } else if (now >= call->deadline) {
-      publishes_.refuse("No other member has confirmed this member's last " +
-                        std::to_string(node_->unreplicated_bytes()) +
-                        " bytes. Retry later, or remove the members that will not return.");
-    } else {
-      break;
-    }
-  }
-  absorb(now);
-  if (directory_ || publishes_.submitted() == 0) return;
-  confirm(publishes_.submitted(), now);
-  if (publishes_.waiting() != nullptr) request_settle();  // there may be room now
-}
-
-void Engine::confirm(std::size_t count, core::Time now) {
-  std::uint64_t position = feed_->feed().end();
-  node_->confirm(count, now, outbox_);
-  absorb(now);
-  for (; count > 0; ++position) {
-    const core::Entry* entry = feed_->feed().at(position).entry();
-    if (entry == nullptr || entry->origin.node != self_) continue;
-    publishes_.confirm(feed_->cursor_at(position));
-    --count;
-  }
-}
-
-// --- The journal ---
-
-void Engine::begin_write(core::Time now) {
-  if (directory_->has_unwritten(feed_->feed())) {
-    journal_queue_.request_write(now + core::JournalQueue::learned_wait);
-  }
-  const core::JournalQueue::Batch* batch = journal_queue_.begin(now, *node_);
-  if (batch == nullptr) return;
-  values_being_written_ = batch->own;
-  directory_->write(*batch, feed_->feed(), now);
-}
-
-void Engine::end_write(const journal::JournalWriter::Written& written, core::Time now) {
-  const bool has_changed = std::exchange(journal_error_, written.error) != written.error;
-  if (written.error.empty()) {
-    if (has_changed) options_.log(LogLevel::info, "The journal can be written again.");
-    node_->confirm_checkpoint();
-    confirm(journal_queue_.written(), now);
-    return;
-  }
-  const std::string reason = "The journal cannot be written: " + written.error;
-  if (has_changed) options_.log(LogLevel::error, reason);
-  journal_queue_.failed(now);
-  node_->withdraw();
-  if (written.is_there_perhaps) {
-    publishes_.fail(values_being_written_, PublishError::unknown,
-                    "The value may or may not be delivered. " + reason);
-  }
-  publishes_.fail(publishes_.submitted(), PublishError::refused, reason);
-}
-
-// Writes until nothing is left or a write fails.
-void Engine::drain_journal() {
-  while (true) {
-    const core::Time now = clock_now();
-    if (journal_queue_.size() > 0 || directory_->has_unwritten(feed_->feed())) {
-      journal_queue_.request_write(now);
-    }
-    begin_write(now);
-    if (!journal_queue_.is_writing()) return;
-    if (const auto written = directory_->take_written(std::chrono::seconds(1))) {
-      end_write(*written, clock_now());
-      if (!written->error.empty()) return;
-    }
-  }
+  publishes_.add(std::move(done));
 }
 
 // --- Readers, members and status ---
@@ -406,34 +285,37 @@ void Engine::pump_readers() {
 }
 
 bool Engine::remove(MemberId id) {
-  const core::Time now = clock_now();
-  if (is_stopped_ || !node_->remove(core::NodeId::from_bits(id), now, outbox_)) return false;
-  absorb(now);
-  request_settle();
-  return true;
+  if (is_stopped_) return false;
+  bool is_removed = false;
+  pass([&](core::Time now) {
+    is_removed = member_->remove(core::NodeId::from_bits(id), now, output_);
+  });
+  return is_removed;
 }
 
 void Engine::leave(Duration timeout, std::function<void(bool)> done) {
   if (is_stopped_) {
-    boost::asio::post(context_, [done = std::move(done), has_left = node_->has_left()] {
+    boost::asio::post(context_, [done = std::move(done), has_left = member_->has_left()] {
       if (done) done(has_left);
     });
     return;
   }
-  const core::Time now = clock_now();
-  submit_values(now);
-  node_->leave(now, outbox_);
-  absorb(now);
-  leavers_.push_back({now + std::min(timeout, core::Retention::longest), std::move(done)});
-  request_settle();
+  pass([&](core::Time now) {
+    member_->leave(now, output_);
+    leavers_.push_back({now + std::min(timeout, core::Retention::longest), std::move(done)});
+  });
+}
+
+void Engine::force_leave() {
+  if (!is_stopped_) pass([&](core::Time now) { member_->force_leave(now, output_); });
 }
 
 void Engine::complete_leavers(core::Time now) {
   for (Leaver& leaver : std::exchange(leavers_, {})) {
-    if (!node_->has_left() && now < leaver.deadline) {
+    if (!member_->has_left() && now < leaver.deadline) {
       leavers_.push_back(std::move(leaver));
     } else if (leaver.done) {
-      leaver.done(node_->has_left());
+      leaver.done(member_->has_left());
     }
   }
 }
@@ -451,53 +333,18 @@ std::string Engine::address() const {
 }
 
 std::vector<Member> Engine::members() const {
-  const core::Time now = clock_now();
-  const core::Status rounds = node_->status(now);
-  std::vector<Member> members;
-  for (const core::roster::Record& record : node_->records(now)) {
-    const bool is_suspected = std::ranges::count(rounds.suspected, record.member) > 0;
-    const MemberState present = is_suspected ? MemberState::suspected : MemberState::alive;
-    const bool is_self = record.member == self_;
-    members.push_back(
-        {.id = record.member.bits(),
-         .name = record.name,
-         .address = is_self ? address() : record.address,
-         .state = record.is_gone() ? MemberState::gone : present,
-         .joined = std::chrono::system_clock::time_point(std::chrono::milliseconds(record.joined)),
-         .is_self = is_self,
-         .is_hub = record.member == rounds.hub && !record.is_gone()});
+  std::vector<Member> members = reporter_->members(member_now());
+  for (Member& member : members) {
+    if (member.is_self) member.address = address();
   }
-  std::ranges::stable_sort(members, {}, [](const Member& member) {
-    return std::pair(member.state == MemberState::gone, member.joined);
-  });
   return members;
 }
 
 Status Engine::status() const {
-  const core::Time now = clock_now();
-  const core::Status rounds = node_->status(now);
-  const core::Feed& feed = feed_->feed();
-  Status status{
-      .id = self_.bits(),
-      .name = options_.name,
-      .cluster = options_.cluster,
-      .address = address(),
-      .hub = rounds.hub.bits(),
-      .is_durable = !options_.data_dir.empty(),
-      .has_joined = node_->has_joined(),
-      .is_leaving = node_->is_leaving(),
-      .budget_met = node_->budget_met(),
-      .journal_error = journal_error_,
-      .members = node_->roster().by_rank().size(),
-      .suspected = rounds.suspected.size(),
-      .connections = transport_->connections(),
-      .retained_values = feed_->length(all_topics),
-      .retained_bytes = std::max(rounds.retained_bytes, feed.bytes()),
-      .oldest_age = feed.first() < feed.end() ? now - feed.at(feed.first()).born : Duration(),
-      .unreplicated_bytes = node_->unreplicated_bytes(),
-      .publish_queue_bytes = publishes_.bytes(),
-      .counters = counters_};
-  status.counters.duplicate_id += node_->duplicate_ids();
+  Status status = reporter_->status(member_now());
+  status.address = address();
+  status.connections = transport_->connections();
+  status.retained_values = feed_->length(all_topics);
   return status;
 }
 

@@ -1,6 +1,5 @@
 #include "bruit/mesh/frames.h"
 
-#include <chrono>
 #include <utility>
 
 #include "bruit/mesh/bytes.h"
@@ -10,14 +9,7 @@ namespace {
 
 constexpr std::string_view hello_magic = "bruit-mesh";
 constexpr std::size_t frame_length_size = 4;
-
-std::string versions_of(const Hello& hello) {
-  return std::to_string(hello.version_min) + " to " + std::to_string(hello.version_max);
-}
-
-std::string horizon_of(const Hello& hello) {
-  return std::to_string(std::chrono::floor<std::chrono::seconds>(hello.horizon).count()) + " s";
-}
+constexpr std::size_t reserved_size = 8;
 
 }  // namespace
 
@@ -49,7 +41,7 @@ std::string encode_hello(const Hello& hello) {
   put_number(bytes, hello.member, 8);
   put_number(bytes, hello.run, 8);
   put_number(bytes, hello.receiver, 8);
-  put_number(bytes, static_cast<std::uint64_t>(hello.horizon.count()), 8);
+  put_number(bytes, 0, reserved_size);
   put_text(bytes, hello.cluster);
   return bytes;
 }
@@ -61,37 +53,25 @@ std::optional<Hello> decode_hello(std::string_view bytes) {
               .version_max = static_cast<std::uint8_t>(reader.number(1)),
               .member = reader.number(8),
               .run = reader.number(8),
-              .receiver = reader.number(8),
-              .horizon = Duration(static_cast<std::int64_t>(reader.number(8))),
-              .cluster = std::string(reader.text())};
-  if (reader.is_cut_short() || hello.cluster.size() > name_size_max ||
-      hello.horizon < Duration::zero()) {
-    return std::nullopt;
-  }
+              .receiver = reader.number(8)};
+  reader.take(reserved_size);
+  hello.cluster = reader.text();
+  if (reader.is_cut_short() || hello.cluster.size() > name_size_max) return std::nullopt;
   return hello;
 }
 
 std::optional<Refusal> check_hello(const Hello& ours, const Hello& theirs) {
   if (theirs.version_min > ours.version_max || theirs.version_max < ours.version_min) {
     return Refusal{&Counters::unknown_version,
-                   "it speaks wire versions " + versions_of(theirs) + ", and this member " +
-                       versions_of(ours) + ". Upgrade the older member, one release at a time."};
+                   "it speaks wire version " + std::to_string(theirs.version_max) +
+                       ", and this member version " + std::to_string(ours.version_max) +
+                       ". Upgrade the older member. Until then each keeps its values for the other."};
   }
   if (theirs.cluster != ours.cluster) {
     return Refusal{&Counters::foreign_cluster,
                    "it belongs to the cluster " + in_quotes(theirs.cluster) +
                        ", and this member to " + in_quotes(ours.cluster) +
                        ". Check the seeds and the cluster names."};
-  }
-  if (theirs.horizon != ours.horizon) {
-    return Refusal{&Counters::foreign_cluster, "its horizon is " + horizon_of(theirs) +
-                                                   ", and this member's is " + horizon_of(ours) +
-                                                   ". Set the same horizon on all members."};
-  }
-  if (theirs.member == ours.member && theirs.run != ours.run) {
-    return Refusal{&Counters::duplicate_id,
-                   "it has this member's id " + format_member_id(ours.member) +
-                       ", so a data directory was copied. Stop the copy and give it an empty one."};
   }
   return std::nullopt;
 }

@@ -7,11 +7,11 @@
 //     versions           1 byte each: the lowest and the highest wire version of the sender
 //     member, run        8 bytes each
 //     receiver           8 bytes: the member that a dialling sender expects, or zero
-//     horizon            8 bytes, in nanoseconds
+//     reserved           8 bytes, zero
 //     cluster            a length of 2 bytes, and the name
 //
-// Numbers are little-endian. Later releases may only append fields, which this one ignores. The two
-// sides use the highest version that both speak.
+// Numbers are little-endian. Later releases may only append fields, which this one ignores. No
+// release speaks more than one wire version, and members with different ones refuse each other.
 #pragma once
 
 #include <cstddef>
@@ -54,7 +54,6 @@ struct Hello {
   MemberId member = 0;
   std::uint64_t run = 0;
   MemberId receiver = 0;
-  Duration horizon{};
   std::string cluster{};
   friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -68,7 +67,7 @@ struct Refusal {
   std::string text;
 };
 
-// Returns nothing if the two may talk, or if `theirs` is from this very process.
+// Returns nothing if the two may talk. They may have the same id: core::Member resolves that.
 std::optional<Refusal> check_hello(const Hello& ours, const Hello& theirs);
 
 }  // namespace bruit::mesh::detail

@@ -26,6 +26,14 @@ using std::chrono::milliseconds;
 inline constexpr std::size_t message_bytes = std::size_t{256} << 10;
 // Own values that are accepted but not durable yet. It bounds a transaction and the burst after it.
 inline constexpr std::size_t unconfirmed_bytes = std::size_t{1} << 20;
+// A write that takes longer makes the member refuse values and report an error. A healthy disk can
+// take several seconds while it flushes the writes of other programs.
+inline constexpr Duration write_timeout = std::chrono::seconds(10);
+inline constexpr Duration write_poll = std::chrono::seconds(1);  // while the member stops
+// How long a member dials the address of a removed one, at least. After that only seeds reunite.
+inline constexpr Duration forget_after = std::chrono::hours(24 * 7);
+// The timer is not set again to gain less than this.
+inline constexpr Duration timer_slack = std::chrono::microseconds(50);
 // A connection drops messages while this much waits for its socket. A larger queue absorbs longer
 // bursts, and costs that much memory for each stopped peer.
 inline constexpr std::size_t send_queue_bytes = std::size_t{4} << 20;
@@ -49,6 +57,8 @@ inline constexpr Duration refusal_pause = milliseconds(1000);
 inline constexpr Duration ack_delay = milliseconds(700);
 inline constexpr Duration stall_time = milliseconds(3000);
 inline constexpr Duration idle_time = std::chrono::minutes(5);
+// A peer's messages move its route to their connection if the route has been quiet for this long.
+inline constexpr Duration route_quiet_time = milliseconds(1000);
 // How often these times are checked while any of them but `idle_time` is running.
 inline constexpr Duration watch_interval = milliseconds(100);
 inline constexpr Duration watch_interval_idle = std::chrono::seconds(30);

@@ -269,6 +269,10 @@ void Mesh::async_leave(Duration timeout, std::function<void(bool)> done) {
   driver_->call([&](Engine& engine) { engine.leave(timeout, std::move(done)); });
 }
 
+void Mesh::force_leave() {
+  driver_->call([](Engine& engine) { engine.force_leave(); });
+}
+
 std::size_t Mesh::reload_keys() {
   return driver_->call([](Engine& engine) { return engine.reload_keys(); });
 }

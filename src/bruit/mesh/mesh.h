@@ -57,12 +57,12 @@ struct Value {
 };
 
 enum class GapReason {
-  missed,          // the peers dropped values before this member received them
+  missed,          // this member never received some values: its peers dropped them, or a fork
   cursor_expired,  // this member dropped values before the reader read them
   cursor_unknown,  // the cursor is from another member, or from a run of which nothing is left
 };
 
-// Values of any topic may be missing at this place.
+// Values of any topic may be missing at this place. Adjacent gaps reach a reader as one.
 struct Gap {
   Cursor cursor{};  // resume from here to get what follows this gap
   GapReason reason = GapReason::missed;
@@ -90,8 +90,8 @@ enum class PublishError {
   none,
   invalid_topic,  // empty, or longer than topic_size_max
   too_large,      // above Options::value_size_max
-  refused,        // not published: back-pressure, a full disk, or a member that is leaving
-  unknown,        // a write failed midway, and the value may still be delivered after a restart
+  refused,        // not published: back-pressure, a broken disk, or a member that is leaving
+  unknown,        // a write hangs or has failed midway, and the value may still be delivered
 };
 
 struct PublishResult {
@@ -168,16 +168,20 @@ class Mesh {
 
   // The roster: members by rank, oldest first, and then those that are gone.
   std::vector<Member> members() const;
-  // Marks another member as gone. If it is still running, it returns by itself. Returns false if
-  // the id is this member's, unknown, or already gone.
+  // Says that another member, which may be missing, will not return. If it is still running, it
+  // returns by itself. Returns false if the id is this member's, unknown, or of a member that has
+  // left or was removed by this call before.
   bool remove(MemberId id);
 
-  // Refuses further values, waits until another member holds this member's values, and tells the
-  // cluster that it is gone. Returns false if that did not happen within `timeout`; the member then
-  // keeps trying. Reading remains possible. Throws std::logic_error on the member's thread.
+  // Refuses further values, waits until a staying member holds all that this one holds, and tells
+  // the cluster that it is gone. The last member leaves at once, unless another is missing. Returns
+  // false if that did not happen within `timeout`; the member then keeps trying. Reading remains
+  // possible. Throws std::logic_error on the member's thread.
   bool leave(Duration timeout = std::chrono::seconds(30));
   // Like leave(), but calls `done` on the member's thread, never within this call.
   void async_leave(Duration timeout, std::function<void(bool)> done);
+  // Leaves at once. The values that only this member holds are lost without a gap.
+  void force_leave();
 
   // Reads the key file again, closes the connections whose key was removed, and returns the number
   // of keys. Throws Error and keeps the previous keys if the file is unusable.

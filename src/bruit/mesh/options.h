@@ -55,11 +55,11 @@ struct Options {
   Duration max_latency = std::chrono::milliseconds(100);
   // The log drops its oldest values beyond either limit. Each value counts with its topic and 65
   // more bytes. `retain_for` is above zero and is capped by `horizon`; `retain_bytes` is at least
-  // 64 KiB and at least twice `value_size_max`.
+  // 64 KiB and at least twice `value_size_max`. A member keeps its own values beyond both limits
+  // until another member holds them.
   Duration retain_for = std::chrono::hours(24);
   std::size_t retain_bytes = 64 << 20;
-  // No older value is sent, and a member that was away for longer gets a gap of unknown
-  // size. From 1 second to 10 years. Members with different horizons refuse each other.
+  // Caps `retain_for`, and has no other effect on values. From 1 second to 10 years.
   Duration horizon = std::chrono::hours(24 * 7);
   // The largest value that this member publishes, up to value_size_limit.
   std::size_t value_size_max = 64 << 10;

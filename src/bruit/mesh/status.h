@@ -11,7 +11,8 @@
 
 namespace bruit::mesh {
 
-// Identifies a member for as long as its data directory exists.
+// Identifies a member for as long as its data directory exists. A copy of a data directory takes a
+// new id when it finds the original running.
 using MemberId = std::uint64_t;
 
 // Returns 16 hexadecimal digits.
@@ -31,6 +32,10 @@ struct Member {
   std::chrono::system_clock::time_point joined{};  // on that member's clock
   bool is_self = false;
   bool is_hub = false;
+  // It is gone because it was unreachable, so it may still be running. While a member is missing,
+  // the last remaining one keeps its values for it. Mesh::remove() says that it will not return.
+  // The id zero stands for missing members whose records were forgotten.
+  bool is_missing = false;
 };
 
 // The upper bounds of Counters::latency_buckets.
@@ -45,7 +50,7 @@ struct Counters {
   std::uint64_t published = 0;
   std::uint64_t publishes_failed = 0;
   std::uint64_t delivered = 0;  // values of all members, including this one
-  std::uint64_t gaps = 0;
+  std::uint64_t gaps = 0;       // adjacent ones that one message causes count as one
   std::uint64_t values_missed = 0;  // in gaps of known size
 
   // The latency of values from peers, without fetched history. It is an estimate that needs no
@@ -64,8 +69,8 @@ struct Counters {
 
   // Connections that were refused or closed, by cause.
   std::uint64_t wrong_key = 0;  // any failed TLS handshake: another key, a certificate, garbage
-  std::uint64_t foreign_cluster = 0;  // another cluster name or horizon
-  std::uint64_t duplicate_id = 0;
+  std::uint64_t foreign_cluster = 0;  // another cluster name
+  std::uint64_t duplicate_id = 0;     // other processes that were running with this member's id
   std::uint64_t unknown_version = 0;
   std::uint64_t malformed = 0;             // an invalid frame from an authenticated peer
   std::uint64_t handshakes_abandoned = 0;  // at Options::handshake_timeout or handshakes_max
@@ -82,7 +87,7 @@ struct Status {
   bool has_joined = false;
   bool is_leaving = false;  // also true after it has left
   bool budget_met = true;
-  std::string journal_error{};  // why the latest write failed; empty if it succeeded
+  std::string journal_error{};  // why the latest write failed or hangs; empty if it succeeded
 
   std::size_t members = 0;  // including this one, without those that are gone
   std::size_t suspected = 0;
@@ -93,6 +98,8 @@ struct Status {
   std::size_t unreplicated_bytes = 0;
   std::size_t publish_queue_bytes = 0;
   Counters counters{};
+  std::size_t missing = 0;  // members; see Member::is_missing
+  std::size_t origins = 0;  // runs of members that have published; they are never forgotten
 };
 
 }  // namespace bruit::mesh

@@ -10,7 +10,8 @@
 namespace bruit::mesh::detail {
 namespace {
 
-constexpr std::uint64_t roster_format = 1;
+// Format 1 has the same fields. It lacks the state `dismissed`, so its removals count as automatic.
+constexpr std::uint64_t roster_format = 2;
 
 }  // namespace
 
@@ -35,7 +36,8 @@ std::optional<std::vector<core::roster::Record>> decode_roster(std::string_view 
   constexpr core::Duration longest = core::Retention::longest;
   std::vector<core::roster::Record> records;
   ByteReader reader(bytes);
-  if (!bytes.empty() && reader.number(1) != roster_format) return std::nullopt;
+  const std::uint64_t format = bytes.empty() ? roster_format : reader.number(1);
+  if (format < 1 || format > roster_format) return std::nullopt;
   while (!reader.is_at_end()) {
     core::roster::Record record{.member = core::NodeId::from_bits(reader.number(8)),
                                 .version = reader.number(8),

@@ -18,19 +18,25 @@ std::pair<std::string_view, std::string_view> split_topic(std::string_view bytes
   return {topic, bytes.substr(1 + topic.size())};
 }
 
-TopicFeed::TopicFeed(core::Feed feed)
-    : feed_(std::move(feed)), runs_(feed_.runs()), drops_(feed_.first() - 1) {
+TopicFeed::TopicFeed(const core::Feed& feed)
+    : feed_(feed),
+      first_(feed.first()),
+      readable_end_(feed.end()),
+      runs_(feed.runs()),
+      drops_(feed.first() - 1) {
   index_new_items();
 }
 
-void TopicFeed::append(const core::Outbox& outbox, core::Time now) {
-  feed_.append(outbox, now);
+// The feed drops only items that a previous call has indexed.
+void TopicFeed::update(std::uint64_t readable_end) {
+  forget_dropped_items();
   index_new_items();
+  readable_end_ = readable_end;
 }
 
 void TopicFeed::index_new_items() {
   Topics::value_type* topic = nullptr;
-  for (std::uint64_t at = feed_.first() + topic_of_.size(); at < feed_.end(); ++at) {
+  for (std::uint64_t at = first_ + topic_of_.size(); at < feed_.end(); ++at) {
     const core::Entry* entry = feed_.at(at).entry();
     if (entry == nullptr) {
       gaps_.push(at);
@@ -47,9 +53,8 @@ void TopicFeed::index_new_items() {
   }
 }
 
-core::Time TopicFeed::trim(core::Time now) {
-  const core::Time next = feed_.trim(now);
-  while (topic_of_.size() > feed_.end() - feed_.first()) {
+void TopicFeed::forget_dropped_items() {
+  for (; first_ < feed_.first(); ++first_) {
     Topics::value_type* topic = topic_of_.pop();
     if (topic == nullptr) {
       drops_.add_for_any_topic(gaps_.pop());
@@ -58,7 +63,6 @@ core::Time TopicFeed::trim(core::Time now) {
     drops_.add(topic->first, topic->second.pop());
     if (topic->second.empty()) topics_.erase(topics_.find(topic->first));
   }
-  return next;
 }
 
 TopicFeed::Place TopicFeed::open(std::string_view topic, Cursor cursor, bool skips_history) const {
@@ -121,19 +125,33 @@ bool TopicFeed::report_missed(std::string_view topic, Place& place, const OnGap&
   return true;
 }
 
+// Moves `place` past the gaps that follow `first`.
+Gap TopicFeed::merge_gaps(const core::Gap& first, Place& place) const {
+  bool has_known_size = first.has_known_size();
+  std::uint64_t count = first.end - first.first;
+  for (; place.position < readable_end_; ++place.position) {
+    const core::Gap* gap = feed_.at(place.position).gap();
+    if (gap == nullptr) break;
+    has_known_size = has_known_size && gap->has_known_size();
+    count += gap->end - gap->first;
+  }
+  return {cursor_before(place), GapReason::missed,
+          has_known_size ? std::optional(count) : std::nullopt};
+}
+
 bool TopicFeed::next(std::string_view topic, Place& place, const OnValue& on_value,
                      const OnGap& on_gap) const {
   if (report_missed(topic, place, on_gap)) return true;
   const core::Feed::Item* item = nullptr;
   do {
     place.position = next_position(topic, place.position);
-    if (place.position >= feed_.end()) return false;
+    if (place.position >= readable_end_) return false;
     item = &feed_.at(place.position++);
   } while (item->is_history && place.skips_history);
 
   if (const core::Gap* gap = item->gap()) {
-    const auto count = gap->has_known_size() ? std::optional(gap->end - gap->first) : std::nullopt;
-    if (on_gap) on_gap({cursor_before(place), GapReason::missed, count});
+    const Gap merged = merge_gaps(*gap, place);
+    if (on_gap) on_gap(merged);
   } else if (on_value) {
     const core::Entry& entry = *item->entry();
     const auto [name, payload] = split_topic(entry.value.bytes());

@@ -46,14 +46,14 @@ Refusal malformed(const std::string& cause) {
 }  // namespace
 
 Transport::Transport(boost::asio::io_context& context, const Options& options,
-                     std::vector<Key> keys, Hello hello, Counters& counters, Observer& observer)
+                     std::vector<Key> keys, Counters& counters, Observer& observer)
     : context_(context),
       options_(options),
-      hello_(std::move(hello)),
+      hello_{.cluster = options.cluster},
       counters_(counters),
       observer_(&observer),
       tls_(std::move(keys)),
-      codec_(core::NodeId::from_bits(hello_.member), hello_.cluster),
+      codec_(core::NodeId{}, options.cluster),
       acceptor_(context),
       logged_since_(clock_now()),
       timer_(context) {
@@ -87,6 +87,14 @@ void Transport::listen() {
   bound_ = acceptor_.local_endpoint();
 }
 
+void Transport::set_identity(core::NodeId self, std::uint64_t run) {
+  hello_.run = run;
+  if (std::exchange(hello_.member, self.bits()) == self.bits()) return;
+  codec_ = core::BinaryCodec(self, hello_.cluster);
+  paused_.clear();
+  close_all();
+}
+
 void Transport::start() { accept(); }
 
 void Transport::stop() {
@@ -95,6 +103,10 @@ void Transport::stop() {
   boost::system::error_code ignored;
   acceptor_.close(ignored);
   timer_.cancel();
+  close_all();
+}
+
+void Transport::close_all() {
   routes_.clear();
   for (const auto& link : std::exchange(links_, {})) link->connection->close();
 }
@@ -185,9 +197,14 @@ void Transport::dial(const std::string& address) {
   if (link == nullptr) return;
   link->reports_reached = true;
   if (!link->is_greeted || !link->peer) return;
-  boost::asio::post(context_, [self = shared_from_this(), address, peer = *link->peer] {
-    if (self->observer_ != nullptr) self->observer_->on_reached(address, peer);
+  boost::asio::post(context_, [self = shared_from_this(), address, peer = *link->peer,
+                               run = link->run] {
+    if (self->observer_ != nullptr) self->observer_->on_reached(address, peer, run);
   });
+}
+
+void Transport::expect_silence(const std::string& address) {
+  if (std::ranges::count(options_.seeds, address) == 0) silent_address_ = address;
 }
 
 // --- Sending ---
@@ -199,6 +216,7 @@ void Transport::send(core::NodeId to, std::string_view address, core::Message me
     transmit(*link, to, message);
     return;
   }
+  if (to.bits() == hello_.member) return;
   if (link == nullptr || (link->dialled != address && !address.empty())) {
     link = dial_link(std::string(address));
   }
@@ -299,11 +317,12 @@ void Transport::greet(Link& link, std::string_view frame) {
   const auto peer = core::NodeId::from_bits(hello->member);
   const bool is_unexpected = (link.peer && link.peer != peer) ||
                              (hello->receiver != 0 && hello->receiver != hello_.member);
-  if (is_unexpected || hello->member == hello_.member) {
+  const bool is_this_process = hello->member == hello_.member && hello->run == hello_.run;
+  if (is_unexpected || is_this_process) {
     drop(link);
     if (link.dialled.empty()) return;
-    if (hello->member == hello_.member) {
-      observer_->on_reached(link.dialled, peer);
+    if (is_this_process) {
+      observer_->on_reached(link.dialled, peer, hello->run);
     } else {
       dial(link.dialled);  // the roster may not know the member that has taken over the address
     }
@@ -312,6 +331,8 @@ void Transport::greet(Link& link, std::string_view frame) {
   }
   link.peer = peer;
   link.is_greeted = true;
+  link.run = hello->run;
+  link.heard_at = clock_now();
   if (!link.dialled.empty() && logged_.erase("dial " + link.dialled) > 0) {
     options_.log(LogLevel::info, "Connected to " + link.dialled + ".");
   }
@@ -319,7 +340,7 @@ void Transport::greet(Link& link, std::string_view frame) {
   if (previous != nullptr && !previous->connection->is_secured())
     send_waiting(*previous, link, peer);
   learn_address(link);
-  if (link.reports_reached) observer_->on_reached(link.dialled, peer);
+  if (link.reports_reached) observer_->on_reached(link.dialled, peer, link.run);
   report_reconnection(peer);
 }
 
@@ -333,7 +354,19 @@ void Transport::receive(Link& link, std::string_view frame) {
   ++counters_.messages_received;
   counters_.bytes_received += frame.size();
   watch_within(limits::watch_interval);
+  follow(link, received->from);
   observer_->on_message(received->from, received->message, link.connection->round_trip());
+}
+
+// Two processes can share an id for a moment. Each must get the replies to its own messages, or it
+// would never learn of the other. One process keeps its route, so that messages keep their order.
+void Transport::follow(Link& link, core::NodeId peer) {
+  link.heard_at = clock_now();
+  Link*& route = routes_[peer];
+  if (route == nullptr || route->run != link.run ||
+      link.heard_at - route->heard_at > limits::route_quiet_time) {
+    route = &link;
+  }
 }
 
 // A loopback address serves only until a peer on another host is met.
@@ -364,7 +397,8 @@ void Transport::refuse(Link& link, const Refusal& refusal) {
 
 void Transport::lose(Link& link, const std::string& cause) {
   if (link.peer) troubled_[*link.peer] = clock_now();
-  if (!link.dialled.empty() && !link.is_greeted) {
+  const bool is_expected = link.dialled == silent_address_ && !link.peer;
+  if (!link.dialled.empty() && !link.is_greeted && !is_expected) {
     ++counters_.dials_failed;
     paused_[link.dialled] = clock_now() + limits::redial_pause;
     log_once("dial " + link.dialled,

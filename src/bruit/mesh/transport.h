@@ -28,8 +28,8 @@ class Transport : public std::enable_shared_from_this<Transport> {
     virtual ~Observer() = default;
     virtual void on_message(core::NodeId from, const core::Message& message,
                             Duration round_trip) = 0;
-    // dial() has reached `peer`, which may be this member.
-    virtual void on_reached(const std::string& address, core::NodeId peer) = 0;
+    // dial() has reached the process `run` of `peer`, which may be this one.
+    virtual void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) = 0;
     // There is a connection with `peer` again, after messages to it may have been lost.
     virtual void on_reconnected(core::NodeId peer) = 0;
     // advertised() has changed.
@@ -38,17 +38,21 @@ class Transport : public std::enable_shared_from_this<Transport> {
 
   // Listens at once. `options` are checked; all references stay valid until stop(). Throws Error.
   Transport(boost::asio::io_context& context, const Options& options, std::vector<Key> keys,
-            Hello hello, Counters& counters, Observer& observer);
+            Counters& counters, Observer& observer);
+  // Sets what the hello says. It comes before start(). A new id closes all connections.
+  void set_identity(core::NodeId self, std::uint64_t run);
   void start();
   void stop();
 
   // Queues the message. Without a connection to the member it dials `address`, unless that is
-  // empty.
+  // empty. A message to the member's own id needs a connection with another process of that id.
   void send(core::NodeId to, std::string_view address, core::Message message);
   // Starts to write what send() has queued.
   void flush();
   // Finds out which member is at `address`.
   void dial(const std::string& address);
+  // Does not log that no member answers at `address`, unless that is a seed.
+  void expect_silence(const std::string& address);
   void set_keys(std::vector<Key> keys);
 
   // Empty while a member that listens on a wildcard has met no peer.
@@ -68,6 +72,8 @@ class Transport : public std::enable_shared_from_this<Transport> {
     std::string dialled;               // empty if the peer dialled
     std::optional<core::NodeId> peer;  // until `is_greeted`, the member that is expected
     bool is_greeted = false;           // the peer's hello was accepted
+    std::uint64_t run = 0;             // of that hello
+    core::Time heard_at{};             // of its hello or its latest message
     bool reports_reached = false;
     std::vector<Waiting> waiting;  // for the TLS handshake
 
@@ -86,11 +92,13 @@ class Transport : public std::enable_shared_from_this<Transport> {
   void send_waiting(Link& holder, Link& carrier, core::NodeId to);
   void greet(Link& link, std::string_view frame);
   void receive(Link& link, std::string_view frame);
+  void follow(Link& link, core::NodeId peer);
   void learn_address(const Link& link);
   void report_reconnection(core::NodeId peer);
   void refuse(Link& link, const Refusal& refusal);
   void lose(Link& link, const std::string& cause);
   void drop(Link& link);
+  void close_all();
   void unroute(const Link& link);
   void log_once(const std::string& subject, const std::string& line);
   void watch_within(Duration delay);
@@ -116,6 +124,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
       troubled_;                              // members that may have missed messages, since when
   std::map<std::string, core::Time> paused_;  // addresses that are not dialled until then
   std::set<std::string> logged_;
+  std::string silent_address_;
   core::Time logged_since_;
   std::string encoded_;
   boost::asio::steady_timer timer_;

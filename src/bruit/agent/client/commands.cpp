@@ -18,12 +18,13 @@ void print(std::string_view text) {
   }
 }
 
-int administer(const std::string& socket, std::string_view action, std::string_view member,
+int administer(const std::string& socket, std::string_view action, std::string_view argument,
                bool json) {
   Connection connection(socket);
   const std::string_view format = json ? "JSON" : "TEXT";
-  const Reply reply = action == "remove" ? connection.call({"BRUIT", action, member, format})
-                                         : connection.call({"BRUIT", action, format});
+  const Reply reply = action == "remove" || !argument.empty()
+                          ? connection.call({"BRUIT", action, argument, format})
+                          : connection.call({"BRUIT", action, format});
   if (reply.is_error) throw std::runtime_error(reply.reason());
   print(reply.text);
   return 0;

@@ -32,8 +32,8 @@ struct SubscribeOptions {
 };
 int subscribe(const std::string& socket, const SubscribeOptions& options);
 
-// Sends "BRUIT action [member] TEXT|JSON" and prints the reply.
-int administer(const std::string& socket, std::string_view action, std::string_view member,
+// Sends "BRUIT action [argument] TEXT|JSON" and prints the reply.
+int administer(const std::string& socket, std::string_view action, std::string_view argument,
                bool json);
 
 }  // namespace bruit::agent

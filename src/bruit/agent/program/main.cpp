@@ -53,9 +53,12 @@ class CommandLine {
     add_administration("members", "List the members of the cluster");
     add_administration("status", "Print the state and the counters of the agent");
     add_administration("leave",
-                       "Hand over the agent's values, leave the cluster and stop the agent");
+                       "Hand over the agent's values, leave the cluster and stop the agent")
+        ->add_flag_callback(
+            "--force", [this] { argument_ = "FORCE"; },
+            "Leave after 3 s at the latest, and give up values that no other member holds");
     add_administration("remove", "Remove a member that will not return")
-        ->add_option("member", member_, "Remove the member with this name or id")
+        ->add_option("member", argument_, "Remove the member with this name or id")
         ->required();
     add_reference();
   }
@@ -151,7 +154,8 @@ class CommandLine {
   CLI::App* add_administration(const std::string& name, const std::string& description) {
     CLI::App* command = add_client(name, description);
     command->add_flag("--json", json_, "Print JSON");
-    return command->callback([this, name] { status_ = administer(socket_, name, member_, json_); });
+    return command->callback(
+        [this, name] { status_ = administer(socket_, name, argument_, json_); });
   }
 
   void add_reference() {
@@ -171,7 +175,7 @@ class CommandLine {
   std::string socket_{default_socket};
   SubscribeOptions subscription_;
   std::string value_;
-  std::string member_;
+  std::string argument_;  // of an administrative command
   std::string shell_;
   bool json_ = false;
   int status_ = 0;

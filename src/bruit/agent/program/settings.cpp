@@ -106,7 +106,7 @@ constexpr auto settings = std::to_array<Setting>({
     {"retain-bytes", "Storage", "SIZE", "64MiB", "Drop the oldest values beyond this total size",
      [](Config& config, Text text) { config.mesh.retain_bytes = size_value(text); }},
     {"horizon", "Storage", "DURATION", "7d",
-     "Limit all retention to this age; it must be the same on every agent",
+     "Cap --retain-for at this age",
      [](Config& config, Text text) { config.mesh.horizon = duration_value(text); }},
     {"max-value-bytes", "Storage", "SIZE", "64KiB", "Refuse to publish larger values (up to 1MiB)",
      [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
@@ -210,7 +210,7 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   }
   if (config.mesh.retain_for > config.mesh.horizon &&
       config.mesh.retain_for > mesh::Options{}.retain_for) {
-    throw UsageError("--retain-for is longer than --horizon. Raise --horizon on every agent");
+    throw UsageError("--retain-for is longer than --horizon. Raise --horizon");
   }
   return config;
 }

@@ -1,9 +1,11 @@
 #include "bruit/agent/server/administration.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +21,7 @@ namespace bruit::agent {
 namespace {
 
 constexpr std::chrono::seconds leave_timeout{30};
+constexpr std::chrono::seconds forced_leave_timeout{3};  // enough for a reachable heir
 
 // `rest` is empty, or the word TEXT or JSON.
 Format format_argument(Arguments rest) {
@@ -27,47 +30,77 @@ Format format_argument(Arguments rest) {
   throw CommandError(syntax_error);
 }
 
-// A name may belong to several members, such as the runs of an agent without a data directory.
-mesh::Member find_member(const mesh::Mesh& mesh, std::string_view name_or_id) {
+// A name may belong to several members, such as the runs of an agent without a data directory. It
+// selects all that are missing, and at most one that is present.
+std::vector<mesh::Member> find_members(const mesh::Mesh& mesh, std::string_view name_or_id) {
   std::vector<mesh::Member> members = mesh.members();
   std::erase_if(members, [&](const mesh::Member& member) {
-    return member.state == mesh::MemberState::gone ||
+    return (member.state == mesh::MemberState::gone && !member.is_missing) ||
            (member.name != name_or_id && mesh::format_member_id(member.id) != name_or_id);
   });
-  if (members.size() == 1) return members[0];
+  if (std::ranges::any_of(members, &mesh::Member::is_missing)) {
+    std::erase_if(members, [](const mesh::Member& member) { return member.is_self; });
+  }
+  const auto present = std::ranges::count(members, false, &mesh::Member::is_missing);
+  if (!members.empty() && present <= 1) return members;
   throw CommandError(
       fmt::format("ERR {} members have the name or id \"{}\". `bruit-agent members` lists the ids",
                   members.empty() ? "no" : "several", name_or_id.substr(0, mesh::name_size_max)));
 }
 
 void remove_member(Server& server, Session& session, std::string_view name, Format format) {
-  const mesh::Member member = find_member(server.mesh(), name);
-  if (member.is_self || !server.mesh().remove(member.id)) {
-    throw CommandError("ERR an agent cannot remove itself. Use `bruit-agent leave`");
+  const std::vector<mesh::Member> members = find_members(server.mesh(), name);
+  std::string text;
+  for (const mesh::Member& member : members) {
+    if (!server.mesh().remove(member.id)) {
+      throw CommandError("ERR an agent cannot remove itself. Use `bruit-agent leave`");
+    }
+    text += fmt::format("removed {} ({}); it returns by itself if it is running\n",
+                        one_line(member.name), mesh::format_member_id(member.id));
   }
-  const std::string id = mesh::format_member_id(member.id);
-  session.reply().verbatim(
-      format == Format::json
-          ? fmt::format("{{\"removed\":\"{}\",\"name\":{}}}\n", id, json_string(member.name))
-          : fmt::format("removed {} ({}); it returns by itself if it is running\n",
-                        one_line(member.name), id));
+  const mesh::Member& first = members.front();
+  session.reply().verbatim(format == Format::json
+                               ? fmt::format("{{\"removed\":\"{}\",\"name\":{}}}\n",
+                                             mesh::format_member_id(first.id),
+                                             json_string(first.name))
+                               : text);
 }
 
-void leave_cluster(Server& server, Session& session, Format format) {
+std::string why_not_left(const mesh::Mesh& mesh) {
+  std::set<std::string> missing;
+  for (const mesh::Member& member : mesh.members()) {
+    if (member.is_missing) missing.insert(one_line(member.name));
+  }
+  std::string text =
+      "ERR no staying member has taken over this agent's values. The agent refuses publishes and "
+      "keeps trying. Run `bruit-agent leave` again when a member is reachable, or give the values "
+      "up with `bruit-agent leave --force`";
+  if (missing.empty()) return text;
+  return fmt::format("{}. It also waits for missing members, until `bruit-agent remove NAME`: {}",
+                     text, fmt::join(missing, ", "));
+}
+
+void leave_cluster(Server& server, Session& session, Arguments rest) {
+  const bool is_forced = !rest.empty() && is_word(rest[0], "force");
+  const Format format = format_argument(rest.subspan(is_forced ? 1 : 0));
   session.state().awaits_leave = true;
-  server.mesh().async_leave(leave_timeout, [&server, client = session.shared_from_this(),
-                                            format](bool has_left) {
+  const auto reply = [&server, client = session.shared_from_this(), format,
+                      is_forced](bool has_left) {
     client->state().awaits_leave = false;
     client->schedule_turn();
+    if (!has_left && !is_forced) return client->reply().error(why_not_left(server.mesh()));
+    const std::string_view loss =
+        has_left ? "" : " without a handover, giving up the values that only this agent holds";
     if (!has_left) {
-      return client->reply().error(
-          "ERR no other member has confirmed this agent's values and departure. The agent refuses "
-          "publishes and keeps trying; run `bruit-agent leave` again when a member is reachable");
+      log_event(mesh::LogLevel::warning, fmt::format("leaving{}", loss));
+      server.mesh().force_leave();
     }
-    client->reply().verbatim(format == Format::json ? "{\"left\":true}\n"
-                                                    : "left the cluster; the agent is exiting\n");
+    client->reply().verbatim(
+        format == Format::json ? fmt::format("{{\"left\":true,\"handed_over\":{}}}\n", has_left)
+                               : fmt::format("left the cluster{}; the agent is exiting\n", loss));
     server.context().stop();
-  });
+  };
+  server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);
 }
 
 mesh::Cursor named_cursor(const mesh::Mesh& mesh, Arguments rest) {
@@ -96,7 +129,7 @@ void run_bruit(Server& server, Session& session, Arguments arguments) {
   } else if (is_word(action, "cursor")) {
     session.reply().bulk(id_text(named_cursor(mesh, rest)).view());
   } else if (is_word(action, "leave")) {
-    leave_cluster(server, session, format_argument(rest));
+    leave_cluster(server, session, rest);
   } else if (is_word(action, "remove") && !rest.empty()) {
     remove_member(server, session, rest[0], format_argument(rest.subspan(1)));
   } else {

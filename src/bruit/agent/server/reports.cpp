@@ -36,9 +36,11 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
   return {
       {"members", status.members, "Members in the roster, including this one."},
       {"suspected_members", status.suspected, "Members that were unreachable at the last attempt."},
+      {"missing_members", status.missing, "Members that were removed as unreachable."},
       {"retained_values", status.retained_values, "Values in the log."},
       {"retained_bytes", status.retained_bytes, "Size of the log, as --retain-bytes counts it."},
       {"oldest_retained_seconds", in_seconds(oldest), "Age of the oldest value in the log."},
+      {"origins", status.origins, "Runs of members that have published."},
       {"backlog_bytes", status.unreplicated_bytes, "Own values that no other member holds yet."},
       {"publish_queue_bytes", status.publish_queue_bytes, "Publishes that await their reply."},
       {"published_total", counters.published, "Values published through this agent."},
@@ -53,7 +55,7 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"peer_dials_failed_total", counters.dials_failed, "Failed connections to members."},
       {"peer_wrong_key_total", counters.wrong_key, "Failed TLS handshakes."},
       {"peer_foreign_cluster_total", counters.foreign_cluster, "Peers of another cluster."},
-      {"peer_duplicate_id_total", counters.duplicate_id, "Peers with an id that is in use."},
+      {"peer_duplicate_id_total", counters.duplicate_id, "Other processes with this id."},
       {"peer_unknown_version_total", counters.unknown_version, "Peers with no common version."},
       {"peer_malformed_total", counters.malformed, "Invalid frames from authenticated peers."},
       {"peer_handshakes_abandoned_total", counters.handshakes_abandoned, "Stalled handshakes."},
@@ -70,10 +72,10 @@ std::string_view state_name(mesh::MemberState state) {
 }
 
 std::string member_json(const mesh::Member& member) {
-  return fmt::format(R"({{"name":{},"id":"{}","address":{},"state":"{}","self":{},"hub":{}}})",
-                     json_string(member.name), mesh::format_member_id(member.id),
-                     json_string(member.address), state_name(member.state), member.is_self,
-                     member.is_hub);
+  return fmt::format(
+      R"({{"name":{},"id":"{}","address":{},"state":"{}","self":{},"hub":{},"missing":{}}})",
+      json_string(member.name), mesh::format_member_id(member.id), json_string(member.address),
+      state_name(member.state), member.is_self, member.is_hub, member.is_missing);
 }
 
 std::string members_table(const std::vector<mesh::Member>& members) {
@@ -92,7 +94,8 @@ std::string members_table(const std::vector<mesh::Member>& members) {
   std::string table = row("NAME", "ID", "ADDRESS", "STATE");
   for (const mesh::Member& member : members) {
     table += row(member.name, mesh::format_member_id(member.id), member.address,
-                 fmt::format("{}{}{}", state_name(member.state), member.is_hub ? ", hub" : "",
+                 fmt::format("{}{}{}{}", state_name(member.state), member.is_hub ? ", hub" : "",
+                             member.is_missing ? ", missing" : "",
                              member.is_self ? ", this agent" : ""));
   }
   return table;

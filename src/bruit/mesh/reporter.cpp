@@ -1,0 +1,221 @@
+#include "bruit/mesh/reporter.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "bruit/mesh/bytes.h"
+#include "bruit/mesh/limits.h"
+
+namespace bruit::mesh::detail {
+namespace {
+
+using core::roster::Record;
+using core::roster::Roster;
+using core::roster::State;
+
+std::string describe_member(const Record& record) {
+  return "Member " + in_quotes(record.name) + " (" + format_member_id(record.member.bits()) + ")";
+}
+
+// A time that no clock should show must not overflow the conversion.
+std::chrono::system_clock::time_point join_time(const Record& record) {
+  using std::chrono::milliseconds;
+  constexpr auto latest = std::chrono::floor<milliseconds>(Duration::max()).count();
+  return std::chrono::system_clock::time_point(
+      milliseconds(std::min<std::uint64_t>(record.joined, latest)));
+}
+
+}  // namespace
+
+Reporter::Reporter(const Options& options, const core::Member& member, Counters& counters,
+                   core::Time now)
+    : options_(options),
+      member_(member),
+      counters_(counters),
+      started_(now),
+      reported_self_(member.self()) {
+  for (const Record& record : member.node().records(now)) {
+    reported_members_[record.member] = record.is_gone();
+  }
+}
+
+void Reporter::report(const core::Member::Output& output, core::Time now) {
+  counters_.delivered += output.outbox.delivered.size();
+  for (const core::Member::Event event : output.events) report_event(event);
+  if (!output.outbox.gaps.empty()) report_gaps(output.outbox.gaps, now);
+  if (member_.node().revision() != reported_revision_) report_roster(now);
+  report_journal();
+}
+
+void Reporter::count_latencies(const std::vector<Duration>& ages, Duration transit,
+                               core::Time now) {
+  for (const Duration age : ages) {
+    if (now - age < started_) continue;
+    const Duration latency = age + transit;
+    const auto* bound = std::lower_bound(latency_bounds.data(),
+                                         latency_bounds.data() + latency_bounds.size(), latency);
+    ++counters_.latency_buckets[static_cast<std::size_t>(bound - latency_bounds.data())];
+    counters_.latency_sum += latency;
+    if (latency > options_.max_latency) ++counters_.late;
+  }
+}
+
+void Reporter::report_event(core::Member::Event event) {
+  if (event == core::Member::Event::own_values_returned) {
+    options_.log(LogLevel::warning,
+                 "A peer has values of this member that its journal lacks, so the data directory "
+                 "was damaged, restored or copied. The member fetches what its peers still hold. "
+                 "Values that only the lost part held are gone.");
+    return;
+  }
+  const core::NodeId former = std::exchange(reported_self_, member_.self());
+  options_.log(LogLevel::warning,
+               "Another running member has the id " + format_member_id(former.bits()) +
+                   ", so a data directory or a machine was copied. This member connected later, "
+                   "and continues under the new member id " +
+                   format_member_id(member_.self().bits()) + ".");
+}
+
+void Reporter::report_gaps(const std::vector<core::Gap>& gaps, core::Time now) {
+  const core::Gap* unknown = nullptr;
+  for (std::size_t i = 0; i < gaps.size(); ++i) {
+    if (i == 0 || gaps[i].position != gaps[i - 1].position) ++counters_.gaps;
+    counters_.values_missed += gaps[i].end - gaps[i].first;
+    if (!gaps[i].has_known_size()) unknown = &gaps[i];
+  }
+  if (unknown != nullptr && unknown->origin.incarnation == core::unknown_incarnation) {
+    options_.log(LogLevel::warning,
+                 "Release 0.3 last wrote this data directory more than a horizon ago. The members "
+                 "may have forgotten values of that time, so subscribers get a gap.");
+  } else if (unknown != nullptr) {
+    options_.log(LogLevel::warning,
+                 "The member " + format_member_id(unknown->origin.node.bits()) +
+                     " may have given the same numbers to different values, as a virtual machine "
+                     "does that is reverted while it runs. Subscribers get a gap.");
+  } else if (now >= gap_logged_at_ + std::chrono::seconds(10)) {
+    gap_logged_at_ = now;
+    options_.log(LogLevel::warning,
+                 "The peers dropped values before this member received them, so subscribers get a "
+                 "gap. Unless this member is new, consider a larger retention.");
+  }
+}
+
+void Reporter::report_roster(core::Time now) {
+  reported_revision_ = member_.node().revision();
+  const auto before = std::exchange(reported_members_, {});
+  for (const Record& record : member_.node().records(now)) {
+    reported_members_[record.member] = record.is_gone();
+    const auto known = before.find(record.member);
+    if (record.is_gone() == (known == before.end() || known->second)) continue;
+    const char* event = record.state == State::left ? " has left."
+                        : record.is_gone()          ? " was removed."
+                                                    : " has joined.";
+    options_.log(LogLevel::info, describe_member(record) + event);
+  }
+}
+
+std::string Reporter::journal_error() const {
+  if (member_.journal_health() != core::Member::JournalHealth::hanging) return write_error_;
+  const auto limit = std::chrono::floor<std::chrono::seconds>(limits::write_timeout).count();
+  return "a write to " + options_.data_dir.string() + " has not ended for more than " +
+         std::to_string(limit) + " s. Check the disk";
+}
+
+void Reporter::report_journal() {
+  const bool was_working = reported_journal_error_.empty();
+  if (was_working && member_.journal_health() == core::Member::JournalHealth::working) return;
+  const std::string error = journal_error();
+  if (std::exchange(reported_journal_error_, error) == error) return;
+  if (error.empty()) {
+    options_.log(LogLevel::info, "The journal can be written again.");
+  } else {
+    options_.log(LogLevel::error, "The journal cannot be written: " + error);
+  }
+}
+
+std::string Reporter::why_unconfirmed() const {
+  return "No other member has confirmed this member's last " +
+         std::to_string(member_.node().unreplicated_bytes()) +
+         " bytes. Retry later, or remove the members that will not return.";
+}
+
+PublishResult Reporter::result_of(const core::Completion& completion) const {
+  using Outcome = core::Completion::Outcome;
+  const auto refused = [](std::string reason) {
+    return PublishResult{PublishError::refused, {}, std::move(reason)};
+  };
+  switch (completion.outcome) {
+    case Outcome::published:
+      return {.cursor = {completion.cursor.run, completion.cursor.position}};
+    case Outcome::stopped:
+      return refused("The member has stopped.");
+    case Outcome::leaving:
+      return refused("The member is leaving the cluster. Publish on another member.");
+    case Outcome::unconfirmed:
+      return refused(why_unconfirmed());
+    case Outcome::slow_journal:
+      return refused("The disk does not keep up with the values. Retry later.");
+    case Outcome::broken_journal:
+      return refused("The journal cannot be written: " + journal_error());
+    case Outcome::unknown:
+      break;
+  }
+  return {PublishError::unknown,
+          {},
+          "The value may or may not be delivered. " +
+              (member_.has_left() ? "The member has left the cluster."
+                                  : "The journal cannot be written: " + journal_error())};
+}
+
+std::vector<Member> Reporter::members(core::Time now) const {
+  const core::Status rounds = member_.node().status(now);
+  std::vector<Member> members;
+  for (const Record& record : member_.node().records(now)) {
+    const bool is_missing = record.state == State::removed;
+    if (record.member == Roster::forgotten && !is_missing) continue;
+    const bool is_suspected = std::ranges::count(rounds.suspected, record.member) > 0;
+    const MemberState present = is_suspected ? MemberState::suspected : MemberState::alive;
+    members.push_back({.id = record.member.bits(),
+                       .name = record.name,
+                       .address = record.address,
+                       .state = record.is_gone() ? MemberState::gone : present,
+                       .joined = join_time(record),
+                       .is_self = record.member == member_.self(),
+                       .is_hub = record.member == rounds.hub && !record.is_gone(),
+                       .is_missing = is_missing});
+  }
+  std::ranges::stable_sort(members, {}, [](const Member& member) {
+    return std::pair(member.state == MemberState::gone, member.joined);
+  });
+  return members;
+}
+
+Status Reporter::status(core::Time now) const {
+  const core::roster::Node& node = member_.node();
+  const core::Status rounds = node.status(now);
+  const core::Feed& feed = member_.feed();
+  Status status{
+      .id = member_.self().bits(),
+      .name = options_.name,
+      .cluster = options_.cluster,
+      .hub = rounds.hub.bits(),
+      .is_durable = !options_.data_dir.empty(),
+      .has_joined = node.has_joined(),
+      .is_leaving = node.is_leaving(),
+      .budget_met = node.budget_met(),
+      .journal_error = journal_error(),
+      .members = node.roster().by_rank().size(),
+      .suspected = rounds.suspected.size(),
+      .retained_bytes = rounds.retained_bytes,
+      .oldest_age = feed.first() < feed.end() ? now - feed.at(feed.first()).born : Duration(),
+      .unreplicated_bytes = node.unreplicated_bytes(),
+      .publish_queue_bytes = member_.pending_bytes(),
+      .counters = counters_,
+      .missing = node.roster().count_missing(),
+      .origins = rounds.origins};
+  status.counters.duplicate_id = node.duplicate_ids();
+  return status;
+}
+
+}  // namespace bruit::mesh::detail

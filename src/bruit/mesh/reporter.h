@@ -1,0 +1,51 @@
+// Reporter: turns what a core::Member does into log lines, counters and the results of calls.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "bruit/core/member/member.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::mesh::detail {
+
+class Reporter {
+ public:
+  // All references outlive it. The member has just started.
+  Reporter(const Options& options, const core::Member& member, Counters& counters, core::Time now);
+
+  void report(const core::Member::Output& output, core::Time now);
+  // Counts the latencies of values that one message has brought.
+  void count_latencies(const std::vector<Duration>& ages, Duration transit, core::Time now);
+  // `error` is empty if the write has succeeded.
+  void note_write(std::string error) { write_error_ = std::move(error); }
+  PublishResult result_of(const core::Completion& completion) const;
+
+  // These leave out what only the transport knows.
+  std::vector<Member> members(core::Time now) const;
+  Status status(core::Time now) const;
+
+ private:
+  std::string journal_error() const;
+  std::string why_unconfirmed() const;
+  void report_event(core::Member::Event event);
+  void report_gaps(const std::vector<core::Gap>& gaps, core::Time now);
+  void report_roster(core::Time now);
+  void report_journal();
+
+  const Options& options_;
+  const core::Member& member_;
+  Counters& counters_;
+  core::Time started_;
+  std::string write_error_;
+
+  core::NodeId reported_self_;
+  std::string reported_journal_error_;
+  std::uint64_t reported_revision_ = 0;
+  std::map<core::NodeId, bool> reported_members_;  // whether each is gone
+  core::Time gap_logged_at_ = core::Time::min();
+};
+
+}  // namespace bruit::mesh::detail
