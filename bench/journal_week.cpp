@@ -39,16 +39,16 @@ int main(int argc, char** argv) {
     if (argc > 2) options.days = std::max(3, std::stoi(argv[2]));
     if (argc > 3) options.day = std::chrono::minutes(std::max(24, std::stoi(argv[3])));
     if (argc > 4) options.seed = std::stoull(argv[4]);
-    print_row("day", "values", "gaps", "unknown", "log kB", "origins", "file kB", "WAL kB",
-              "message B", "mean B", "process kB");
+    print_row("day", "values", "gaps", "log kB", "origins", "file kB", "WAL kB", "message B",
+              "mean B", "process kB");
     options.on_day = [number = 0](const bruit::bench::Day& day) mutable {
-      print_row(++number, day.values, day.gaps, day.unknown_gaps, day.log_bytes / 1000, day.origins,
+      print_row(++number, day.values, day.gaps, day.log_bytes / 1000, day.origins,
                 day.file_bytes / 1000, day.wal_bytes / 1000, day.message_bytes,
                 day.sent_bytes / day.messages, peak_memory_kb());
     };
     bruit::bench::JournalWeek(options).run();
     std::cout << "Every value was delivered once or lies in a gap, short cuts caused no gap, and "
-                 "the sizes levelled off.\n";
+                 "the sizes levelled off but for the origins' rows.\n";
   } catch (const std::exception& error) {
     std::cerr << "journal_week: " << error.what() << "\n";
     status = 1;

@@ -1,6 +1,7 @@
 // Five cores with journal files, in virtual time, under restarts and cuts. The run checks that each
 // value is delivered once or lies in a gap, that only long cuts cause gaps, and that sizes level
-// off. journal_week.cpp runs a week, and a test runs the same schedule with shorter days.
+// off but for a row per origin. journal_week.cpp runs a week, and a test runs the same schedule
+// with shorter days.
 //
 // With a day of 24 hours, the retention is 30 minutes and the horizon 2 hours. Each second a random
 // member publishes 10 values. Every 10 minutes a random member crashes and restarts. Each day a
@@ -34,7 +35,6 @@ namespace bruit::bench {
 struct Day {
   std::uint64_t values = 0;
   std::uint64_t gaps = 0;
-  std::uint64_t unknown_gaps = 0;
   std::uint64_t log_bytes = 0;
   std::uint64_t origins = 0;
   std::uint64_t file_bytes = 0;  // without the write-ahead log
@@ -91,7 +91,6 @@ class JournalWeek {
     core::JournalQueue queue;
     std::optional<core::Time> synced_at;
     std::map<core::Origin, std::uint64_t> counts;  // delivered or in a gap, as this program saw it
-    core::Time unknown_gap_at = core::Time::min();
     bool is_cut_off = false;
   };
   struct Flight {
@@ -171,11 +170,7 @@ class JournalWeek {
       require(entry.sequence == stored[entry.origin]++, "a journal has a hole");
       note_published(entry);
     }
-    for (auto& [origin, delivered] : member.counts) {
-      const bool is_recent = now_ - published_[origin].last < minutes(120);
-      if (is_recent) delivered = 0;
-    }
-    for (const auto& [origin, number] : stored) member.counts[origin] = number;
+    member.counts = std::move(stored);
   }
 
   void note_published(const core::Entry& entry) {
@@ -269,15 +264,10 @@ class JournalWeek {
 
   void check_gap(Member& member, const core::Gap& gap) {
     require(now_ < gaps_allowed_until_, "a gap has no long cut as its cause");
-    if (!gap.has_known_size()) {
-      ++today_.unknown_gaps;
-      member.unknown_gap_at = now_;
-      return;
-    }
+    require(gap.has_known_size(), "a gap of unknown size has no fork as its cause");
     ++today_.gaps;
     std::uint64_t& delivered = member.counts[gap.origin];
-    // A member that has forgotten an origin may get a gap that starts among its deliveries.
-    require(gap.first <= delivered && delivered <= gap.end, "a gap does not continue its origin");
+    require(gap.first == delivered, "a gap does not continue its origin");
     delivered = gap.end;
   }
 
@@ -301,7 +291,7 @@ class JournalWeek {
     for (auto& [origin, published] : published_) {
       if (published.count == 0 || now_ - published.last < minutes(20)) continue;
       for (Member& member : members_) {
-        require(member.counts[origin] == published.count || member.unknown_gap_at > published.last,
+        require(member.counts[origin] == published.count,
                 "a value was neither delivered nor reported in a gap");
       }
     }
@@ -316,10 +306,13 @@ class JournalWeek {
 
   // The days are random samples of one distribution, so the limit leaves room for their spread.
   void check_sizes() const {
-    for (const auto size : {&Day::log_bytes, &Day::origins, &Day::file_bytes, &Day::wal_bytes,
-                            &Day::message_bytes, &Day::sent_bytes}) {
+    constexpr std::uint64_t bytes_per_origin = 80;
+    const std::uint64_t new_origins = days_.back().origins - days_.at(1).origins;
+    for (const auto size : {&Day::log_bytes, &Day::file_bytes, &Day::wal_bytes, &Day::message_bytes,
+                            &Day::sent_bytes}) {
       const std::uint64_t early = std::max(days_.at(0).*size, days_.at(1).*size);
-      require(days_.back().*size <= early + early / 4,
+      const std::uint64_t rows = size == &Day::file_bytes ? new_origins * bytes_per_origin : 0;
+      require(days_.back().*size <= early + early / 4 + rows,
               "a size on the last day exceeds that of the first two days by more than a quarter");
     }
   }
