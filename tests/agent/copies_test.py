@@ -27,7 +27,7 @@ class Copies(AgentTest):
             for agent in agents:
                 self.assert_delivers(agent, values)
 
-        copy.kill()
+        copy.stop()
         copy.start()
         self.assert_delivers(copy, values + original.publish(["last"]))
         copy.wait_for_status(id=new_id, ready=True)
