@@ -39,6 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if ((limits & 0x10) != 0) options.retention.age_max = milliseconds(300);
   if ((limits & 0x20) != 0) options.retention.bytes_max = 200;
   if ((limits & 0x40) != 0) options.retention.horizon = std::chrono::seconds(2);
+  if ((limits & 0x80) != 0) options.listed_origins_max = 1 + budget % 4;
   const auto strategy = make_strategy({.rounds = options, .incarnation = own_life}, members, now);
   Strategy& rounds = *strategy;
   Outbox outbox;
@@ -48,8 +49,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       require(send.to.index < count && send.to != members.self());
       require(!validate(send.message, members.self(), Members(send.to, count)));
     }
-    // With a horizon, a peer that lies about ages can bring back a forgotten origin.
-    if (options.retention.horizon != Retention::forever) next.clear();
     for (const Entry& entry : outbox.delivered) {
       require(entry.sequence >= next[entry.origin]);
       next[entry.origin] = entry.sequence + 1;

@@ -70,6 +70,7 @@ class Filler {
     aged.entry.sequence = small_or_any() / 4;
     fill(aged.entry.value);
     fill(aged.age);
+    fill(aged.link);
   }
   template <typename T>
   void fill(std::vector<T>& list) {
@@ -119,9 +120,11 @@ inline void repair_versions(anti_entropy::Exchange& body) {
   anti_entropy::Versions versions;
   for (auto& [origin, version] : by_origin) {
     version.unsynced = std::min(version.unsynced, version.count);
+    version.held = std::min(version.held, version.count);
     versions.push_back(version);
   }
   body.versions = Shared<anti_entropy::Versions>(std::move(versions));
+  body.is_partial = body.is_partial || !body.ranges.empty();
 }
 
 template <typename Kind>

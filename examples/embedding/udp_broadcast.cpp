@@ -90,7 +90,9 @@ class UdpNode {
     if (!journal.empty()) {
       JournalFile file(journal, {.members = names, .node = self});
       held = file.read();
-      state = file.take_stored().state;
+      const Stored stored = file.take_stored();
+      for (const std::string& warning : stored.warnings) std::cerr << warning << '\n';
+      state = stored.state;
       for (const Entry& entry : held) print(entry);  // it is not delivered again
       options.journal = held;
       options.journal_state = &state;
@@ -114,9 +116,6 @@ class UdpNode {
     if (!is_confirmed()) {
       fail("no other member has confirmed the last lines; start one, and "s +
            (writer_ && lines_.empty() ? "restart with this journal" : "send them again"));
-    }
-    if (strategy_->counters().expired_bytes > 0) {
-      fail("some lines reached the horizon before another member confirmed them; send them again");
     }
     return has_failed_ || !std::cout ? 1 : 0;
   }

@@ -220,9 +220,9 @@ class Tester:
         """The page's table indexes the rules that the headers number, and each coverage mark names such a rule."""
         core = self.source / "src/bruit/core"
         sources = "\n".join(path.read_text() for folder in code for path in sorted((core / folder).glob("*.*")))
-        rules = set(re.findall(r"^// ([SKFP]\d+) [A-Z]\w+  ", sources, re.MULTILINE))
+        rules = set(re.findall(r"^// ([RFP]\d+) [A-Z]\w+  ", sources, re.MULTILINE))
         table = "\n".join(re.findall(r"^\|.*", (self.source / page).read_text(), re.MULTILINE))
-        indexed = {f"{letter}{number}" for letter, first, last in re.findall(r"\b([SKFP])(\d+)(?: to \1(\d+))?\b", table)
+        indexed = {f"{letter}{number}" for letter, first, last in re.findall(r"\b([RFP])(\d+)(?: to \1(\d+))?\b", table)
                    for number in range(int(first), int(last or first) + 1)}
         marked = set(re.findall(r'BRUIT_MARK\("rounds\.(\w+)\.', sources))
         for name in sorted(rules - indexed):

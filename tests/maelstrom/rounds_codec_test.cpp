@@ -37,15 +37,16 @@ const rounds::Header full_header{.hub = NodeId{2},
 // Each message with the members of its body.
 std::vector<std::pair<core::Message, std::string>> examples() {
   const std::string header =
-      R"("wire":3,"hub":2,"sent_at":1000,"echo":-2000,"echo_held":3,"roster":4,)";
+      R"("wire":4,"hub":2,"sent_at":1000,"echo":-2000,"echo_held":3,"roster":4,)";
   const std::string entries =
       R"("entries":[[[4294967299,18446744073709551615],7,[1,[null]],[5,0]],)"
       R"([[4294967299,18446744073709551615],10,[2],[6]],[[4,1],11,["x"],[7]]])";
   const rounds::Entries shared(three_runs());
   using Versions = core::Shared<core::anti_entropy::Versions>;
   const core::Origin origin{NodeId{1}, 9};
+  const core::anti_entropy::Versions rows{{origin, 5, 1, 6, 3}};
   return {
-      {rounds::Gather{}, R"("type":"gather","wire":3,"hub":0,"sent_at":0)"},
+      {rounds::Gather{}, R"("type":"gather","wire":4,"hub":0,"sent_at":0)"},
       {rounds::Gather{.header = full_header, .entries = shared, .digest = 18446744073709551615U},
        R"("type":"gather",)" + header + entries + R"(,"digest":18446744073709551615)"},
       {rounds::Scatter{
@@ -63,20 +64,26 @@ std::vector<std::pair<core::Message, std::string>> examples() {
       {rounds::Exchange{
            .header = {},
            .body = {.requested_at = at(0), .versions = Versions(core::anti_entropy::Versions{})}},
-       R"("type":"exchange","wire":3,"hub":0,"sent_at":0,"requested_at":0,"versions":[])"},
+       R"("type":"exchange","wire":4,"hub":0,"sent_at":0,"requested_at":0,"versions":[])"},
       {rounds::Exchange{.header = full_header,
                         .body = {.requested_at = at(1),
                                  .bytes_max = 2,
                                  .reply_to = at(3),
                                  .more = true,
-                                 .versions = Versions(core::anti_entropy::Versions{{origin, 5, 1}}),
-                                 .contacts = {{NodeId{1}, nanoseconds(6), nanoseconds(7)}},
-                                 .skips = {{origin, 0, 2, nanoseconds(8)}},
-                                 .entries = three_runs()}},
+                                 .versions = Versions(rows),
+                                 .skips = {{origin, 0, 2, nanoseconds(8), 7, {3, 4}}},
+                                 .entries = {{{origin, 0, core::Value("1")}, {}, {3, 4}}},
+                                 .is_partial = true,
+                                 .ranges = {{{}, origin, 5, 6}},
+                                 .continues = true,
+                                 .serial = 7,
+                                 .serial_echo = 8,
+                                 .is_withheld = true}},
        R"("type":"exchange",)" + header +
-           R"("requested_at":1,"bytes_max":2,"reply_to":3,"more":true,"versions":[[[1,9],5,1]],)"
-           R"("contacts":[[1,6,7]],"skips":[[[1,9],0,2,8]],)" +
-           entries}};
+           R"("requested_at":1,"bytes_max":2,"reply_to":3,"more":true,"versions":[[[1,9],5,1,6,3]],)"
+           R"("skips":[[[1,9],0,2,8,7,[3,4]]],"entries":[[[1,9],0,[1],[0],[3,4]]],)"
+           R"("is_partial":true,"ranges":[[[0,0],[1,9],5,6]],"continues":true,"serial":7,)"
+           R"("serial_echo":8,"is_withheld":true)"}};
 }
 
 TEST(RoundsCodec, WritesWhatItsHeaderSays) {
@@ -92,7 +99,7 @@ TEST(RoundsCodec, EveryMessageSurvives) {
 
 TEST(RoundsCodec, ReadsAnEmptyRunAsNoEntries) {
   const auto gather = std::get<rounds::Gather>(
-      decode_members(R"("type":"gather","wire":3,"entries":[[[1,2],3,[],[]]])"));
+      decode_members(R"("type":"gather","wire":4,"entries":[[[1,2],3,[],[]]])"));
   EXPECT_EQ(gather.entries, nullptr);
 }
 
@@ -100,12 +107,12 @@ TEST(RoundsCodec, RefusesAPeerOfAnotherWireVersion) {
   for (const std::string type : {"gather", "scatter", "push", "hello", "seek"}) {
     EXPECT_EQ(decoding_error(R"("type":")" + type + R"(","sender":7,"times":[1000,null,null])"),
               "10 the peer runs an incompatible version of bruit: it uses an earlier wire version, "
-              "and this node uses version 3; run the same release on all nodes");
+              "and this node uses version 4; run the same release on all nodes");
   }
-  EXPECT_NE(decoding_error(R"("type":"exchange","wire":4)").find("it uses wire version 4"),
+  EXPECT_NE(decoding_error(R"("type":"exchange","wire":5)").find("it uses wire version 5"),
             std::string::npos);
-  EXPECT_EQ(decoding_error(R"("type":"hello","wire":3)"),
-            "10 wire version 3 has no message of this type");
+  EXPECT_EQ(decoding_error(R"("type":"hello","wire":4)"),
+            "10 wire version 4 has no message of this type");
 }
 
 TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
@@ -124,14 +131,15 @@ TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
       {"schedule", "[1,2,4294967296,4]", "below 4294967296"},
       {"suspected", R"(["n0"])", "made of integers from 0"},
       {"direct", "1", "true or false"},
-      {"entries", "[[[1,2],3,[4]]]", "made of [origin, sequence number, [values], [ages]]"},
+      {"entries", "[[[1,2],3,[4]]]",
+       "made of [origin, sequence number, [values], [ages]], and perhaps a link"},
       {"entries", "[[[1,2],3,4,[]]]", "made of arrays"},
       {"entries", "[[[1,2],-3,[],[]]]", "made of integers from 0"},
       {"entries", "[[[1,2],3,[4,5],[6]]]", "made of runs with one age for each value"},
       {"entries", "[[[1,2],3,[4],[0.5]]]", "made of nanoseconds"},
   };
   for (const auto& [field, text, expected] : bad) {
-    EXPECT_EQ(decoding_error(R"("type":"scatter","wire":3,")" + field + "\":" + text),
+    EXPECT_EQ(decoding_error(R"("type":"scatter","wire":4,")" + field + "\":" + text),
               "12 field \"" + field + "\" must be " + expected)
         << text;
   }

@@ -52,12 +52,17 @@ TEST_F(MeshTest, RefusesAWrongKeyAndAForeignClusterAndLogsEachOnce) {
   EXPECT_EQ(log.count("\"elsewhere\""), 1);
 }
 
-TEST_F(MeshTest, RefusesACopiedDataDirectory) {
+TEST_F(MeshTest, ACopiedDataDirectoryTakesANewId) {
   { const Mesh first(options(nullptr, "a")); }
   std::filesystem::copy(directory / "a", directory / "copy");
   const Mesh a(options(nullptr, "a"));
+  const MemberId id = a.status().id;
+  std::this_thread::sleep_for(std::chrono::milliseconds(200));  // which makes it the senior
   const Mesh copy(options(&a, "copy"));
-  EXPECT_TRUE(eventually([&] { return a.status().counters.duplicate_id > 0; }));
+  EXPECT_TRUE(eventually([&] { return a.status().members == 2 && copy.status().members == 2; }));
+  EXPECT_EQ(a.status().id, id);
+  EXPECT_NE(copy.status().id, id);
+  EXPECT_EQ(a.status().counters.duplicate_id, 1U);
 }
 
 TEST_F(MeshTest, ClosesGarbageAndSilentConnectionsWhileMembersJoin) {

@@ -48,12 +48,12 @@ TEST(EmbeddingPipe, FailsIfNoMemberConfirms) {
   EXPECT_THAT(sender.errors(), HasSubstr("no other member has confirmed"));
 }
 
-TEST(EmbeddingPipe, FailsIfALineExpiresUnconfirmed) {
+TEST(EmbeddingPipe, KeepsAnUnconfirmedLineBeyondTheHorizon) {
   Child sender("udp-broadcast", arguments(1, {"--horizon", "1"}));
   sender.give("alone");
   sender.close_input();
   EXPECT_EQ(sender.wait(), 1);
-  EXPECT_THAT(sender.errors(), HasSubstr("reached the horizon"));
+  EXPECT_THAT(sender.errors(), HasSubstr("no other member has confirmed"));
 }
 
 TEST(EmbeddingPipe, PrintsAGapForDroppedValues) {

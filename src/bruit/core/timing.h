@@ -24,6 +24,11 @@ inline constexpr Duration catch_up_step = seconds(1);
 inline constexpr Duration catch_up_patience_max = seconds(10);
 // The size of the first reply of an exchange. Several peers may send the same entries in theirs.
 inline constexpr std::size_t first_reply_bytes = std::size_t{32} << 10;
+// Before a node reports a gap, it waits this long for other members to say whether they hold the
+// entries, unless it has asked them within the pause. It believes each answer for a while.
+inline constexpr Duration survey_time = seconds(1);
+inline constexpr Duration survey_pause = seconds(10);
+inline constexpr Duration holder_patience = seconds(3);
 // A larger reply holds back the next one until it has arrived (R9). A smaller limit costs a round
 // trip after more of the lost replies.
 inline constexpr std::size_t bulk_bytes = std::size_t{4} << 10;

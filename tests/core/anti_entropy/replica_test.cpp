@@ -1,124 +1,208 @@
-// The rules of the kernel, one at a time, between replicas whose messages the test passes by hand.
-#include "bruit/core/anti_entropy/replica.h"
-
+// The rules R1, R2, R3, R7 and R9 of the kernel, between replicas with few origins.
 #include <gmock/gmock.h>
-#include <gtest/gtest.h>
 
 #include <set>
-#include <string>
-#include <vector>
+
+#include "core/anti_entropy/site.h"
 
 namespace bruit::core::anti_entropy::replica_test {
 namespace {
 
-using namespace std::chrono_literals;
+using namespace test_site;
+using test_site::exchange;
 using testing::ElementsAre;
 using testing::IsEmpty;
+using testing::SizeIs;
 
-constexpr Time start{1000s};
-constexpr Duration horizon = 100s;
-
-struct Site {
-  explicit Site(std::uint32_t index, Retention retention = {},
-                std::size_t message_size_max = 1 << 20, bool writes_checkpoints = false,
-                std::uint32_t count = 3)
-      : id{index},
-        members(Members(id, count)),
-        replica({retention, 24h, message_size_max, writes_checkpoints}, members, 10 + index, start,
-                effects) {}
-
-  void publish(const std::string& text, Time now = start) {
-    replica.commit(replica.prepare(Value(text), 0, now), now);
-    replica.tick(now);
-  }
-  std::vector<std::string> accepted() const {
-    std::vector<std::string> texts;
-    texts.reserve(effects.accepted.size());
-    for (const Item& item : effects.accepted) texts.emplace_back(item.entry.value.bytes());
-    return texts;
-  }
-  // Returns the one message that the replica has sent.
-  Exchange sent() {
-    EXPECT_EQ(effects.sends.size(), 1U);
-    return std::exchange(effects.sends, {}).at(0).second;
-  }
-  void receive(const Site& from, const Exchange& message, Time now = start) {
-    replica.receive(from.id, message, now);
-    replica.tick(now);
-  }
-  const Store& store() const { return replica.store(); }
-
-  NodeId id;
-  Ranking members;
-  Effects effects;
-  Replica replica;
-};
-
-// Runs one exchange to its end, and returns the number of its messages.
-int exchange(Site& requester, Site& replier, Time now = start) {
-  requester.replica.tick(now);
-  replier.replica.tick(now);
-  requester.replica.request(replier.id, now);
-  int messages = 0;
-  for (Site *from = &requester, *to = &replier; !from->effects.sends.empty(); std::swap(from, to)) {
-    to->receive(*from, from->sent(), now);
-    ++messages;
-  }
-  return messages;
-}
-
-AgedEntry entry(std::uint64_t sequence, Duration age = {}) {
-  return {{{NodeId{2}, 12}, sequence, Value(std::to_string(sequence))}, age};
-}
-
-TEST(Kernel, RepliesWithTheOriginThatHasWaitedLongestFirst) {
-  const std::string large(900, 'x');
-  Site replier(0, {}, 1000);
-  Site requester(1, {}, 1000);
-  replier.replica.merge(std::vector<AgedEntry>{{{{NodeId{2}, 12}, 0, Value(large)}, 5s}}, true,
-                        start);
-  replier.publish(std::string(200, 'y'));
-  exchange(requester, replier);
-  EXPECT_THAT(requester.accepted(), ElementsAre(large, std::string(200, 'y')));
-}
-
-TEST(Kernel, AcceptsEachOriginOnceAndInOrder) {
+TEST(R1Accept, AcceptsEachOriginOnceAndInOrder) {
   Site site(0);
-  site.replica.merge(std::vector{entry(2), entry(1), entry(2)}, false, start);
+  EXPECT_EQ(site.replica.merge(std::vector{entry(2), entry(1), entry(2)}, false, start), 0U);
   EXPECT_THAT(site.accepted(), IsEmpty());
   EXPECT_EQ(site.replica.merge(std::vector{entry(0), entry(1)}, false, start), 1U);
   EXPECT_THAT(site.accepted(), ElementsAre("0", "1", "2"));
 }
 
-TEST(Kernel, BoundsTheBufferOfEarlyEntries) {
+TEST(R1Accept, BoundsTheEntriesThatWaitAndFreesTheirRoom) {
   Site site(0);
-  const std::string large(timing::early_bytes_max / 4, 'x');
-  for (std::uint64_t sequence = 1; sequence < 10; ++sequence) {
-    site.replica.merge(std::vector<AgedEntry>{{{{NodeId{2}, 12}, sequence, Value(large)}}}, false,
-                       start);
+  const Value large(std::string(timing::early_bytes_max / 4, 'x'));
+  for (const std::uint64_t first : {0, 5}) {
+    for (std::uint64_t sequence = first + 1; sequence < first + 10; ++sequence) {
+      site.replica.merge(std::vector<AgedEntry>{{{remote, sequence, large}}}, false, start);
+    }
+    site.replica.merge(std::vector{entry(first)}, false, start);
+    EXPECT_EQ(site.store().size(), first + 5);
   }
-  site.replica.merge(std::vector{entry(0)}, false, start);
-  EXPECT_EQ(site.store().size(), 5U);
 }
 
-TEST(Kernel, AnExchangeLeavesBothSidesEqual) {
+TEST(R1Accept, ASweepDiscardsTheEntriesThatWait) {
+  Site site(0);
+  site.replica.merge(std::vector{entry(1)}, false, start);
+  site.replica.tick(start + 48h);
+  site.replica.merge(std::vector{entry(0)}, false, start + 48h);
+  EXPECT_THAT(site.accepted(), ElementsAre("0"));
+}
+
+TEST(R1Accept, NoAgeCausesARefusal) {
+  Site site(0, {.retention = {.horizon = 100s}});
+  site.replica.merge(std::vector{entry(0, Duration::max()), entry(1, Duration::min()), entry(2, 99s)},
+                     false, start);
+  ASSERT_THAT(site.accepted(), ElementsAre("0", "1", "2"));
+  EXPECT_EQ(site.effects.accepted[0].born, start - 50s) << "it stays readable for half the limit";
+  EXPECT_EQ(site.effects.accepted[1].born, start);
+  EXPECT_EQ(site.effects.accepted[2].born, start - 99s);
+  EXPECT_EQ(site.replica.tick(start), start + 50s);
+}
+
+// A site that has dropped the entries 0 to 2 of five.
+std::unique_ptr<Site> trimmed_site(std::uint32_t count = 2) {
+  auto site = std::make_unique<Site>(
+      0, Config{.retention = {.bytes_max = 2 * log_bytes(Value("0"))}, .count = count});
+  site->replica.merge(std::vector{entry(0), entry(1), entry(2), entry(3, 7s), entry(4)}, false,
+                      start);
+  site->replica.tick(start);
+  return site;
+}
+
+TEST(R2Skip, ReportsDroppedEntriesAsAGapAtItsPlace) {
+  const auto small = trimmed_site();
+  EXPECT_EQ(small->store().size(), 2U);
+  EXPECT_EQ(small->effects.dropped.size(), 3U);
+  EXPECT_EQ(small->replica.merge(std::vector{entry(0)}, false, start), 1U) << "it still counts";
+  Site late(1);
+  late.replica.merge(std::vector{entry(0)}, false, start);
+  exchange(late, *small);
+  EXPECT_THAT(late.accepted(), ElementsAre("0", "3", "4"));
+  EXPECT_THAT(late.effects.gaps, ElementsAre(Gap{remote, 1, 3, 1}));
+  EXPECT_THAT(late.effects.gap_ages, ElementsAre(7s));
+  EXPECT_TRUE(late.effects.checkpoint_due);
+  EXPECT_EQ(late.store().range_digest(), small->store().range_digest());
+}
+
+TEST(R2Skip, IgnoresASkipThatStartsBeyondTheCountOrEndsBelowIt) {
+  Site site(0);
+  site.replica.merge(std::vector{entry(0), entry(1)}, false, start);
+  site.replica.receive(
+      NodeId{1}, {.versions = Shared(Versions{}), .skips = {{remote, 3, 5}, {remote, 0, 2}}}, start);
+  EXPECT_THAT(site.effects.gaps, IsEmpty());
+  EXPECT_EQ(site.store().count_of(remote), 2U);
+}
+
+TEST(R2Skip, PassesOnWhatItHoldsOnBothSidesOfAGap) {
+  Site site(1);
+  site.replica.merge(std::vector{entry(0)}, false, start);
+  const auto small = trimmed_site();
+  exchange(site, *small);
+  Site fresh(0);
+  exchange(fresh, site);
+  EXPECT_THAT(fresh.accepted(), ElementsAre("0", "3", "4"));
+  EXPECT_THAT(fresh.effects.gaps, ElementsAre(Gap{remote, 1, 3, 1}));
+  EXPECT_EQ(fresh.store().range_digest(), small->store().range_digest());
+}
+
+TEST(R2Skip, NoOriginIsEverForgotten) {
+  Site a(0, {.retention = {.horizon = 100s}});
+  a.replica.merge(std::vector{entry(0)}, false, start);
+  for (Time now = start; now < start + 20h; now += 1h) a.replica.tick(now);
+  Site b(1);
+  exchange(b, a, start + 11h);
+  EXPECT_THAT(b.effects.gaps, ElementsAre(Gap{remote, 0, 1}));
+}
+
+class R2Survey : public testing::Test {
+ protected:
+  // The late site has asked the site that has dropped entries, and now asks the third.
+  void SetUp() override {
+    small_->receive(late_, late_.request_to(*small_));
+    late_.receive(*small_, small_->sent());
+    ASSERT_THAT(late_.effects.gaps, IsEmpty());
+    ASSERT_THAT(late_.effects.sends, SizeIs(1));
+    ASSERT_EQ(late_.effects.sends[0].first, third_.id);
+    ASSERT_TRUE(late_.replica.is_catching_up());
+  }
+  void fill_third() {
+    third_.replica.merge(std::vector{entry(0), entry(1), entry(2), entry(3), entry(4)}, false, start);
+  }
+
+  std::unique_ptr<Site> small_ = trimmed_site(3);
+  Site late_{1, {.count = 3}};
+  Site third_{2, {.count = 3, .incarnation = 99}};
+};
+
+TEST_F(R2Survey, FetchesFromAMemberThatStillHoldsTheEntries) {
+  fill_third();
+  settle(late_, third_);
+  EXPECT_THAT(late_.accepted(), ElementsAre("0", "1", "2", "3", "4"));
+  EXPECT_THAT(late_.effects.gaps, IsEmpty());
+}
+
+TEST_F(R2Survey, ReportsTheGapAtOnceIfNoMemberHoldsThem) {
+  third_.receive(late_, late_.sent());
+  late_.receive(third_, third_.sent());
+  settle(late_, *small_);
+  EXPECT_THAT(late_.effects.gaps, ElementsAre(Gap{remote, 0, 3}));
+  EXPECT_FALSE(late_.replica.is_catching_up());
+}
+
+TEST_F(R2Survey, ReportsTheGapIfAMemberDoesNotAnswer) {
+  late_.effects.sends.clear();
+  EXPECT_EQ(late_.replica.tick(start), start + timing::survey_time);
+  EXPECT_THAT(late_.effects.sends, IsEmpty());
+  late_.replica.tick(start + timing::survey_time);
+  settle(late_, *small_, start + timing::survey_time);
+  EXPECT_THAT(late_.effects.gaps, ElementsAre(Gap{remote, 0, 3}));
+}
+
+TEST_F(R2Survey, WaitsForAHolderOnlyForAWhile) {
+  fill_third();
+  third_.receive(late_, late_.sent());
+  late_.receive(third_, third_.sent());
+  Time now = start;
+  for (int ticks = 0; ticks < 20 && late_.effects.gaps.empty(); ++ticks) {
+    settle(late_, *small_, now);  // the holder has died
+    if (late_.effects.gaps.empty()) now = late_.replica.tick(now), late_.replica.tick(now);
+  }
+  EXPECT_THAT(late_.effects.gaps, ElementsAre(Gap{remote, 0, 3}));
+  EXPECT_EQ(now, start + timing::holder_patience);
+}
+
+TEST(R3Exchange, LeavesBothSidesEqual) {
   Site a(0);
   Site b(1);
-  EXPECT_EQ(exchange(a, b), 2);
+  EXPECT_THAT(exchange(a, b), SizeIs(2));
   a.publish("a");
   b.publish("b");
-  EXPECT_EQ(exchange(a, b), 3);
+  EXPECT_THAT(exchange(a, b), SizeIs(3));
   EXPECT_THAT(a.accepted(), ElementsAre("a", "b"));
   EXPECT_THAT(b.accepted(), ElementsAre("b", "a"));
   EXPECT_EQ(a.store().digest(), b.store().digest());
 }
 
-TEST(Kernel, CatchesUpOneMessageAtATimeAndIgnoresADuplicateReply) {
-  Site a(0, {}, 100);
-  Site b(1, {}, 100);
+TEST(R3Exchange, RepliesWithTheOriginThatHasWaitedLongestFirst) {
+  const std::string large(900, 'x');
+  Site replier(0, {.message_size_max = 1000});
+  Site requester(1, {.message_size_max = 1000});
+  replier.replica.merge(std::vector<AgedEntry>{{{remote, 0, Value(large)}, 5s}}, true, start);
+  replier.publish(std::string(200, 'y'));
+  exchange(requester, replier);
+  EXPECT_THAT(requester.accepted(), ElementsAre(large, std::string(200, 'y')));
+  EXPECT_EQ(requester.effects.accepted[0].born, start - 5s);
+}
+
+TEST(R3Exchange, OriginsShareAReplyEvenly) {
+  Site replier(0, {.message_size_max = 4 * message_bytes(Value("0"))});
+  Site requester(1);
+  replier.replica.merge(std::vector{entry(0, 1s), entry(1), entry(2), entry(3)}, true, start);
+  for (const char* text : {"a", "b", "c"}) replier.publish(text);
+  replier.receive(requester, requester.request_to(replier));
+  requester.receive(replier, replier.sent());
+  EXPECT_THAT(requester.accepted(), ElementsAre("0", "1", "a", "b"));
+}
+
+TEST(R3Exchange, CatchesUpOneMessageAtATimeAndIgnoresADuplicateReply) {
+  Site a(0, {.message_size_max = 100, .count = 3});
+  Site b(1, {.message_size_max = 100, .count = 3});
   for (char letter = 'a'; letter < 'g'; ++letter) b.publish(std::string(40, letter));
-  a.replica.request(b.id, start);
-  b.receive(a, a.sent());
+  b.receive(a, a.request_to(b));
   const Exchange first = b.sent();
   EXPECT_EQ(first.entries.size(), 2U);
   a.receive(b, first, start + 1ms);
@@ -128,88 +212,106 @@ TEST(Kernel, CatchesUpOneMessageAtATimeAndIgnoresADuplicateReply) {
   a.replica.request(NodeId{2}, start + 2ms);
   EXPECT_EQ(a.sent().bytes_max, 0U) << "another peer would send the same entries";
   b.receive(a, again, start + 3ms);
-  a.receive(b, b.sent(), start + 4ms);
-  b.receive(a, a.sent(), start + 5ms);
-  a.receive(b, b.sent(), start + 6ms);
+  EXPECT_THAT(settle(a, b, start + 4ms), SizeIs(3));
   EXPECT_EQ(a.store().size(), 6U);
-  EXPECT_THAT(a.effects.sends, IsEmpty());
+  EXPECT_FALSE(a.replica.is_catching_up());
 }
 
-TEST(Kernel, StopsACatchUpThatMakesNoProgress) {
-  Site a(0, {.horizon = horizon}, 100);
-  Site b(1, {}, 100);  // misconfigured: it sends entries that `a` refuses as too old
-  for (char letter = 'a'; letter < 'g'; ++letter) b.publish(std::string(40, letter));
-  EXPECT_EQ(exchange(a, b, start + 2 * horizon), 4);
-  EXPECT_THAT(a.accepted(), IsEmpty());
+TEST(R3Exchange, TurnsToTheNextPeerWhenAReplyIsOverdue) {
+  Site a(0, {.count = 3});
+  Site b(1, {.count = 3});
+  Site c(2, {.count = 3});
+  b.publish("b");
+  c.publish("c");
+  a.receive(b, b.request_to(a));
+  EXPECT_TRUE(a.sent().requested_at);
+  a.receive(c, c.request_to(a));
+  EXPECT_FALSE(a.sent().requested_at);
+  const Time overdue = a.replica.tick(start);
+  EXPECT_EQ(overdue, start + timing::catch_up_step);
+  a.replica.tick(overdue);
+  settle(a, c, overdue);
+  EXPECT_THAT(a.accepted(), ElementsAre("c"));
+  a.replica.tick(overdue + 1min);
+  EXPECT_THAT(a.effects.sends, IsEmpty()) << "the silent peer is left to the sweep";
 }
 
-TEST(Kernel, SweepsEveryOtherMemberInTurn) {
-  Site site(3, {}, 100, false, 6);
+TEST(R3Exchange, SizesItsRepliesByTheirDuration) {
+  Site a(0);
+  Site b(1);
+  for (int i = 0; i < 1000; ++i) b.publish(std::string(1000, 'x'));
+  Exchange request = a.request_to(b);
+  std::vector<std::uint64_t> windows{request.bytes_max >> 10};
+  Time now = start;
+  for (const Duration took : {10ms, 10ms, 3000ms, 3000ms, 3000ms}) {
+    b.receive(a, request, now);
+    a.receive(b, b.sent(), now += took);
+    request = a.sent();
+    windows.push_back(request.bytes_max >> 10);
+  }
+  EXPECT_THAT(windows, ElementsAre(32, 64, 128, 64, 32, 32));
+  EXPECT_EQ(a.replica.tick(now), now + 6s) << "it waits twice as long as the last reply took";
+}
+
+TEST(R3Exchange, SweepsEveryOtherMemberInTurn) {
+  Site site(3, {.count = 6});
   std::set<std::uint32_t> asked;
   Time now = start;
   while (asked.size() < 5 && now <= start + 7 * 24h) {
     const Time next = site.replica.tick(now);
     for (const auto& [to, message] : std::exchange(site.effects.sends, {})) {
       EXPECT_TRUE(asked.insert(to.index).second);
+      EXPECT_GT(message.bytes_max, 0U);
     }
     now = next;
   }
   EXPECT_THAT(asked, ElementsAre(0, 1, 2, 4, 5));
 }
 
-TEST(Kernel, ReportsDroppedEntriesAsAGapAtItsPlace) {
-  Site small(0, {.bytes_max = 2 * log_bytes(Value("0"))});
-  small.replica.merge(std::vector{entry(0), entry(1), entry(2), entry(3), entry(4)}, false, start);
-  small.replica.tick(start);
-  EXPECT_EQ(small.store().size(), 2U);
-  EXPECT_EQ(small.replica.merge(std::vector{entry(0)}, false, start), 1U) << "it still counts";
-  Site late(1);
-  late.replica.merge(std::vector{entry(0)}, false, start);
-  exchange(late, small);
-  EXPECT_THAT(late.accepted(), ElementsAre("0", "3", "4"));
-  EXPECT_THAT(late.effects.gaps, ElementsAre(Gap{entry(0).entry.origin, 1, 3, 1}));
-}
-
-TEST(Kernel, PassesOnWhatItHoldsOnBothSidesOfAGap) {
-  Site site(0);
-  site.replica.merge(std::vector{entry(0)}, false, start);
-  const Origin origin = entry(0).entry.origin;
-  site.replica.receive(NodeId{2},
-                       {.reply_to = start,
-                        .versions = Shared<Versions>(Versions{{origin, 4}}),
-                        .skips = {{origin, 1, 3}},
-                        .entries = {entry(3)}},
-                       start);
-  Site fresh(1);
-  exchange(fresh, site);
-  EXPECT_THAT(fresh.accepted(), ElementsAre("0", "3"));
-  EXPECT_THAT(fresh.effects.gaps, ElementsAre(Gap{origin, 1, 3, 1}));
-}
-
-TEST(Kernel, KeepsOwnEntriesUntilAPeerHasThemOnDisk) {
-  Site a(0, {.age_max = 1s});
-  Site b(1, {}, 1 << 20, true);
+TEST(R7Keep, KeepsOwnEntriesBeyondEveryLimitUntilAPeerHasThemOnDisk) {
+  Site a(0, {.retention = {.age_max = 1s, .bytes_max = 1, .horizon = 2s}});
+  Site b(1, {.has_journal = true});
   a.publish("a");
   exchange(b, a, start + 10s);
   exchange(b, a, start + 11s);
   EXPECT_TRUE(a.store().is_blocked());
   EXPECT_EQ(a.store().unreplicated_bytes(), log_bytes(Value("a")));
-  b.replica.begin_checkpoint(start + 11s);
+  b.replica.begin_checkpoint(true, start + 11s);
+  a.publish("b", start + 11s);
+  exchange(b, a, start + 11s);
   b.replica.confirm_checkpoint();
   exchange(b, a, start + 12s);
-  EXPECT_EQ(a.store().size(), 0U);
-  EXPECT_EQ(a.store().unreplicated_bytes(), 0U);
+  EXPECT_EQ(a.store().size(), 1U) << "the second entry came after the checkpoint had begun";
+  EXPECT_EQ(a.store().unreplicated_bytes(), log_bytes(Value("b")));
 }
 
-TEST(Kernel, ASoleMemberDropsAtOnce) {
-  Site alone(0, {.bytes_max = 1}, 100, false, 1);
+TEST(R7Keep, AnOldEntryStaysForHalfTheLimitAfterItsConfirmation) {
+  Site a(0, {.retention = {.age_max = 10s}});
+  Site b(1);
+  a.publish("a");
+  exchange(b, a, start + 1h);
+  exchange(b, a, start + 1h);
+  EXPECT_FALSE(a.store().is_blocked());
+  EXPECT_EQ(a.replica.tick(start + 1h), start + 1h + 5s);
+  a.replica.tick(start + 1h + 5s);
+  EXPECT_EQ(a.store().size(), 0U);
+}
+
+TEST(R7Keep, OnlyASoleMemberDropsAtOnce) {
+  Site alone(0, {.retention = {.bytes_max = 1}, .count = 1});
   alone.publish("a");
   EXPECT_THAT(alone.accepted(), ElementsAre("a"));
   EXPECT_EQ(alone.store().size(), 0U);
+  alone.replica.set_standing(Standing::staying);
+  alone.publish("b");
+  EXPECT_EQ(alone.store().size(), 1U) << "its list is short only because it is cut off";
+  alone.replica.set_standing(Standing::sole);
+  alone.replica.tick(start);
+  EXPECT_EQ(alone.store().size(), 0U);
 }
 
-TEST(Kernel, ABlockedLogTakesOnlyWhatItRequested) {
-  Site site(0, {.bytes_max = log_bytes(Value("0"))});
+TEST(R7Keep, ABlockedLogTakesOnlyWhatItRequested) {
+  Site site(0, {.retention = {.bytes_max = log_bytes(Value("0"))}});
   site.publish("a");
   for (std::uint64_t sequence = 0; sequence < 5; ++sequence) {
     site.replica.merge(std::vector{entry(sequence)}, false, start);
@@ -220,57 +322,56 @@ TEST(Kernel, ABlockedLogTakesOnlyWhatItRequested) {
   EXPECT_EQ(site.store().size(), 4U);
 }
 
-TEST(Kernel, WithdrawnValuesDoNotKeepAnOriginAlive) {
-  Site a(0, {.horizon = horizon});
-  a.publish("old");
-  EXPECT_EQ(a.replica.prepare(Value("withdrawn"), 0, start + horizon / 2).sequence, 1U);
-  EXPECT_EQ(a.replica.prepare(Value("new"), 0, start + horizon).sequence, 0U);
-}
-
-TEST(Kernel, OriginsExpireAndAQuietNodeStartsANewOne) {
-  Site a(0, {.horizon = horizon});
-  a.publish("old");
-  a.replica.tick(start + horizon);
-  EXPECT_EQ(a.store().size(), 0U) << "the horizon also ends K4";
-  EXPECT_EQ(a.store().versions(false).size(), 1U);
-  a.publish("new", start + horizon);
-  const Entry old = a.effects.accepted[0].entry;
-  EXPECT_NE(a.effects.accepted[1].entry.origin, old.origin);
-  EXPECT_EQ(a.effects.accepted[1].entry.sequence, 0U);
-  a.replica.tick(start + 2 * horizon);
-  EXPECT_EQ(a.store().versions(false).size(), 1U);
-  EXPECT_EQ(a.store().count_of(old.origin), 1U) << "a peer's clock may lag";
-  a.replica.tick(start + 3 * horizon);
-  EXPECT_EQ(a.store().count_of(old.origin), 0U);
-  EXPECT_EQ(a.store().digest(), 0U);
-}
-
-TEST(Kernel, ReportsAnUnknownGapOnceAfterMoreThanAHorizonApart) {
-  Site a(0, {.horizon = horizon});
-  Site b(1, {.horizon = horizon});
-  exchange(b, a, start + horizon - 1s);
-  EXPECT_THAT(b.effects.gaps, IsEmpty());
-  a.publish("expires unseen", start + horizon);
-  exchange(b, a, start + 5 * horizon);
-  exchange(b, a, start + 5 * horizon + 1s);
-  ASSERT_EQ(b.effects.gaps.size(), 1U);
-  EXPECT_FALSE(b.effects.gaps[0].has_known_size());
-  EXPECT_EQ(b.effects.gaps[0].origin.node, a.id);
-}
-
-TEST(Kernel, AMemberThatNeverReturnsCausesNoGap) {
-  Site a(0, {.horizon = horizon});
-  Site b(1, {.horizon = horizon});
-  Site gone(2, {.horizon = horizon});
-  gone.publish("last words", start + 1s);
-  exchange(a, gone, start + 2s);
-  for (Time now = start + 3s; now < start + 5 * horizon; now += 7s) {
-    exchange(b, a, now);
-    exchange(a, b, now);
+class R9Bulk : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (int i = 0; i < 3; ++i) source_.publish(std::string(timing::first_reply_bytes, 'x'));
+    source_.receive(site_, site_.request_to(source_));
+    bulk_ = source_.sent();
+    ASSERT_THAT(bulk_.entries, SizeIs(1));
   }
-  EXPECT_THAT(b.accepted(), ElementsAre("last words"));
-  EXPECT_THAT(a.effects.gaps, IsEmpty());
-  EXPECT_THAT(b.effects.gaps, IsEmpty());
+  Exchange reply_to_retry(Time now) {
+    source_.receive(site_, site_.request_to(source_, now), now);
+    return source_.sent();
+  }
+
+  Site source_{0};
+  Site site_{1};
+  Exchange bulk_;
+};
+
+TEST_F(R9Bulk, RetriesGetNoEntriesWhileAReplyIsInFlight) {
+  const Exchange second = reply_to_retry(start + 1min);
+  const Exchange third = reply_to_retry(start + 2min);
+  EXPECT_THAT(second.entries, IsEmpty());
+  EXPECT_THAT(third.entries, IsEmpty());
+  for (const Exchange& reply : {bulk_, second, third}) site_.receive(source_, reply, start + 3min);
+  std::size_t entries = 0;
+  for (const Exchange& message : settle(site_, source_, start + 3min)) {
+    entries += message.entries.size();
+  }
+  EXPECT_EQ(entries, 2U);
+  EXPECT_EQ(site_.store().size(), 3U);
+}
+
+TEST_F(R9Bulk, ALaterReplyShowsThatTheLargeOneWasLost) {
+  site_.receive(source_, reply_to_retry(start + 1s), start + 1s);
+  settle(site_, source_, start + 1s);
+  EXPECT_EQ(site_.store().size(), 3U);
+}
+
+TEST_F(R9Bulk, ACatchUpGoesOnAfterItsOwnRequestWasRefused) {
+  Site restarted(1);  // it has no serial to echo
+  restarted.receive(source_, source_.request_to(restarted));
+  settle(restarted, source_);
+  EXPECT_EQ(restarted.store().size(), 3U);
+}
+
+TEST_F(R9Bulk, AnEchoOfAnotherRunOpensNothing) {
+  Exchange request = site_.request_to(source_);
+  request.serial_echo = bulk_.serial + 1;
+  source_.receive(site_, request);
+  EXPECT_TRUE(source_.sent().is_withheld);
 }
 
 }  // namespace

@@ -112,8 +112,9 @@ class OpenCluster {
     events_.emplace(now_ + latency, [this, from, to] {
       if (!connects(from, to)) return;
       const NodeId peer = processes_.at(to).id;
+      const Incarnation run = node(to).run();
       connections_[{from, peer}] = to;
-      call(from, [&](Node& at, Outbox& out) { at.reached(to, peer, now_, out); });
+      call(from, [&](Node& at, Outbox& out) { at.reached(to, peer, run, now_, out); });
     });
   }
 

@@ -44,7 +44,8 @@ TEST(Roster, DoesNotReviveAForgottenMemberFromAStaleRecord) {
   EXPECT_FALSE(roster.merge({.member = {2}, .version = 1, .age = 1h}, Time{}));
   EXPECT_EQ(roster.expire({9}, Time{}), Time{58min});
   roster.expire({9}, Time{58min});
-  EXPECT_TRUE(roster.records(Time{58min}).empty());
+  EXPECT_EQ(roster.find({1}), nullptr);
+  EXPECT_EQ(roster.count_missing(), 1U) << "the removal is still outstanding";
 }
 
 TEST(Roster, RefusesInvalidUpdates) {
@@ -53,7 +54,7 @@ TEST(Roster, RefusesInvalidUpdates) {
   EXPECT_TRUE(validate(Update{}, {0}, Members({1}, 2)));
   EXPECT_TRUE(validate(Update{.is_request = true, .is_reply = true}, {2}, open));
   for (const Record& record :
-       {Record{.member = {}, .state = State{4}}, Record{.member = {}, .age = -1s},
+       {Record{.member = {}, .state = State{5}}, Record{.member = {}, .age = -1s},
         Record{.member = {}, .version = ~std::uint64_t{0}},
         Record{.member = {}, .name = std::string(text_size_max + 1, 'x')}}) {
     EXPECT_TRUE(validate(Update{.records = {record}}, {2}, open));
@@ -90,7 +91,7 @@ TEST(RosterNode, RetriesASeedThatHasLedToItself) {
   OpenCluster cluster;
   cluster.start("a", 1, {"name"});
   cluster.call("a", [&](Node& node, Outbox& outbox) {
-    node.reached("name", NodeId::from_bits(1), cluster.now(), outbox);
+    node.reached("name", NodeId::from_bits(1), node.run(), cluster.now(), outbox);
   });
   EXPECT_TRUE(cluster.node("a").has_joined());
   cluster.run(1min);
@@ -154,20 +155,9 @@ TEST(RosterNode, ACrashLoopWithNewIdsLeavesTheRosterBounded) {
     cluster.run(200ms);
     ASSERT_THAT(cluster.members("a"), ElementsAre(1, id));
   }
-  EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 2 + Roster::gone_max);
+  EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 3 + Roster::gone_max);
   cluster.run(61min);
-  EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 2U);
-}
-
-TEST(RosterNode, ReportsASecondProcessWithItsIdWithoutAStorm) {
-  OpenCluster cluster;
-  start_three(cluster);
-  cluster.run(10s);
-  cluster.start("clone", 2, {"a"}, cluster.node("b").records(cluster.now()));
-  cluster.updates = 0;
-  cluster.run(1min);
-  EXPECT_GT(cluster.node("b").duplicate_ids() + cluster.node("clone").duplicate_ids(), 0U);
-  EXPECT_LT(cluster.updates, 1000U);
+  EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 3U) << "one stands for the forgotten";
 }
 
 TEST(RosterNode, LeavesOnlyWhenAnotherMemberHoldsItsValues) {

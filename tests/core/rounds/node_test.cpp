@@ -186,7 +186,9 @@ TEST_F(RoundsNode, RestoresItsCheckpoint) {
   const JournalState state{{.logs = {{remote, 5, 8, 0, 1s}}, .contacts = {}}, {9s, 1s, 5s}};
   options.journal_state = &state;
   create_with_journal(stored);
-  EXPECT_EQ(node->begin_checkpoint(start), state.checkpoint);
+  Checkpoint expected = state.checkpoint;
+  expected.logs[0].anchors = {{5, 0}, {7, 0}};  // it has no checksums
+  EXPECT_EQ(node->begin_checkpoint(start), expected);
   EXPECT_EQ(node->status(start).retained_entries, 2U);
   EXPECT_EQ(node->status(start).oldest_age, 5s);
   node->receive(peer, push(6, "in a gap"), start, outbox);
@@ -215,7 +217,7 @@ TEST_F(RoundsNode, IgnoresAndCountsInvalidMessages) {
   };
   EXPECT_THAT(refusal(push(0, "a"), NodeId{0}), Optional(HasSubstr("sender")));
   EXPECT_THAT(refusal(push(0, "a"), NodeId{1, 1}), Optional(HasSubstr("sender")));
-  EXPECT_THAT(refusal(push(0, "a", -1s)), Optional(HasSubstr("age")));
+  EXPECT_THAT(refusal(exchange({{remote, 1, 0, 0, 2}})), Optional(HasSubstr("held")));
   EXPECT_THAT(refusal(push(~std::uint64_t{0}, "a")), Optional(HasSubstr("entries")));
   EXPECT_THAT(refusal(rounds::Gather{{NodeId{2}}}), Optional(HasSubstr("hub")));
   EXPECT_THAT(refusal(rounds::Gather{{peer, Time::max()}}), Optional(HasSubstr("sent_at")));
@@ -234,7 +236,7 @@ TEST(RoundsBound, FollowsTheSweepIntervalAndSaturates) {
   EXPECT_EQ(convergence_bound(options, 3, 2), 480s);
   EXPECT_EQ(convergence_bound(options, 1'000'000, 1'000'000), Duration::max());
   options.retention.horizon = 64s;
-  EXPECT_EQ(convergence_bound(options, 3, 2), 16s);
+  EXPECT_EQ(convergence_bound(options, 3, 2), 480s) << "a horizon only caps the retention";
 }
 
 }  // namespace

@@ -167,12 +167,13 @@ inline std::string check_own_entries_are_kept(std::uint64_t seed) {
   return wrong.empty() && cluster.gap_count() > 0 ? "the only copy of a value was dropped" : wrong;
 }
 
-// Across expiry nothing is delivered twice, a node that missed a value has reported a gap, and the
-// origins expire in the end.
+// However long a node is cut off, it delivers each value or reports its exact gap, also when an
+// exchange lists only a few of the many origins.
 inline std::string check_horizon(std::uint64_t seed) {
   Config setup = random_setup(seed);
   setup.has_journals = true;
   setup.options.retention.horizon = 60s;
+  setup.options.listed_origins_max = 1 + seed % 8;
   TestCluster cluster(setup);
   for (int phase = 0; phase < 4; ++phase) {
     run_chaos(cluster, 20, 1s, [](std::uint32_t) {});
@@ -181,18 +182,10 @@ inline std::string check_horizon(std::uint64_t seed) {
     cluster.run_for(cluster.dice.up_to(240s));
   }
   cluster.heal();
-  cluster.run_for(240s);
-  if (!cluster.violations.empty()) return cluster.violations.front();
-  for (Node& node : cluster.nodes) {
-    if (node.strategy->status(cluster.now).origins > 0) return "an origin did not expire";
-    const auto has_more = [&](const Node& other) {
-      return std::ranges::any_of(other.next,
-                                 [&](const auto& of) { return node.next[of.first] < of.second; });
-    };
-    if (node.unknown_gaps == 0 && std::ranges::any_of(cluster.nodes, has_more))
-      return "a loss was silent";
-  }
-  return "";
+  std::string wrong = outcome(cluster, convergence_bound(setup.options, setup.count, 1));
+  const auto has_unknown_gap = [](const Node& node) { return node.unknown_gaps > 0; };
+  if (wrong.empty() && std::ranges::any_of(cluster.nodes, has_unknown_gap)) return "a false fork";
+  return wrong;
 }
 
 }  // namespace bruit::core::test_cluster

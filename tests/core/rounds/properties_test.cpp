@@ -24,7 +24,7 @@ TEST(RoundsProperties, EachValueIsDeliveredOrInAGap) { for_seeds(300, check_rete
 
 TEST(RoundsProperties, TheOnlyCopyOfAValueIsKept) { for_seeds(50, check_own_entries_are_kept); }
 
-TEST(RoundsProperties, ExpiryHidesNoLossAndRepeatsNoValue) { for_seeds(200, check_horizon); }
+TEST(RoundsProperties, NoAbsenceHidesALossOrRepeatsAValue) { for_seeds(200, check_horizon); }
 
 }  // namespace
 }  // namespace bruit::core::test_cluster::properties_test

@@ -173,10 +173,6 @@ class TestCluster {
 
   static void age(Checkpoint& checkpoint, Duration by) {
     for (Checkpoint::Log& log : checkpoint.logs) log.age += by;
-    for (Contact& contact : checkpoint.contacts) {
-      contact.started += by;
-      contact.heard += by;
-    }
   }
 
   static std::int64_t bytes_of(const Message& message) {
@@ -233,10 +229,7 @@ class TestCluster {
 
   void check(std::uint32_t index, const Origin& origin, std::uint64_t first, std::uint64_t end) {
     std::uint64_t& next = nodes[index].next[origin];
-    // A node that has forgotten an expired origin reports a gap from its beginning.
-    const bool is_forgotten = first == 0 && end > next && end - first > 1 &&
-                              setup.options.retention.horizon != Retention::forever;
-    if (first != next && !is_forgotten) {
+    if (first != next) {
       violations.push_back("n" + std::to_string(index) + " got " + std::to_string(first) + " of n" +
                            std::to_string(origin.node.index) + " instead of " +
                            std::to_string(next));

@@ -46,9 +46,9 @@ class FieldWriter {
   std::string text() const { return text_; }
 
  private:
-  // Timestamps, digests and contacts differ in each script, and are tested elsewhere.
+  // Timestamps, digests and ranges differ in each script, and are tested elsewhere.
   void add(std::string_view, const rounds::Header&) {}
-  void add(std::string_view, const std::vector<Contact>&) {}
+  void add(std::string_view, const std::vector<anti_entropy::Range>&) {}
   void add(std::string_view, std::uint64_t) {}
   void add(std::string_view, const anti_entropy::Exchange& body) { write_fields(body); }
   void add(std::string_view name, bool flag) {

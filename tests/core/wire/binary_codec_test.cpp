@@ -62,10 +62,15 @@ std::vector<Message> one_of_each_kind() {
       .bytes_max = 1000,
       .reply_to = Time(milliseconds(-5)),
       .more = true,
-      .versions = Shared(anti_entropy::Versions{{own, 9, 2}, {{NodeId{2}, 1}, 1, 0}}),
-      .contacts = {{NodeId{2}, milliseconds(7), milliseconds(3)}},
-      .skips = {{own, 1, 4, milliseconds(9)}},
-      .entries = two_entries()};
+      .versions = Shared(anti_entropy::Versions{{own, 9, 2, 77, 5}, {{NodeId{2}, 1}, 1, 0}}),
+      .skips = {{own, 0, 4, milliseconds(9), 78, {3, 4}}},
+      .entries = {{{own, 0, Value("first")}, {}, {3, 4}}, {{own, 1, Value("second")}}},
+      .is_partial = true,
+      .ranges = {{{}, own, 5, 1}, {own, {}, 6}},
+      .continues = true,
+      .serial = 7,
+      .serial_echo = 8,
+      .is_withheld = true};
   const rounds::Schedule schedule{milliseconds(1), milliseconds(2), 3, milliseconds(4)};
   return {a_gather(),
           rounds::Gather{{sender}},
@@ -143,7 +148,7 @@ TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {
   std::string older = bytes;
   older[1] = 2;
   EXPECT_EQ(refusal_of(older),
-            "uses version 2 of the protocol, but this node uses version 3; run the same release on "
+            "uses version 2 of the protocol, but this node uses version 4; run the same release on "
             "all nodes");
 
   // Another order is another list: it ranks the members differently.

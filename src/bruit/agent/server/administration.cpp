@@ -95,8 +95,9 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
       log_event(mesh::LogLevel::warning, fmt::format("leaving{}", loss));
       server.mesh().force_leave();
     }
+    const std::string_view json_loss = has_left ? "" : R"(,"handed_over":false)";
     client->reply().verbatim(
-        format == Format::json ? fmt::format("{{\"left\":true,\"handed_over\":{}}}\n", has_left)
+        format == Format::json ? fmt::format("{{\"left\":true{}}}\n", json_loss)
                                : fmt::format("left the cluster{}; the agent is exiting\n", loss));
     server.context().stop();
   };

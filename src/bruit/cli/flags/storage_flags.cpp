@@ -2,6 +2,7 @@
 
 #include <CLI/App.hpp>
 #include <charconv>
+#include <iostream>
 #include <memory>
 #include <stdexcept>
 #include <utility>
@@ -15,9 +16,9 @@ namespace {
 class FileJournal final : public maelstrom::Journal {
  public:
   FileJournal(journal::JournalFile file, std::vector<core::Entry> entries,
-              std::shared_ptr<maelstrom::Waker> waker)
+              core::JournalState state, std::shared_ptr<maelstrom::Waker> waker)
       : entries_(std::move(entries)),
-        state_(file.take_stored().state),
+        state_(std::move(state)),
         writer_(std::move(file), [waker = std::move(waker)] { waker->wake(); }) {}
 
   std::vector<core::Entry> take_entries() override { return std::exchange(entries_, {}); }
@@ -95,7 +96,10 @@ maelstrom::StorageOptions storage_options(const StorageFlags& flags,
                               {.members = members, .node = node});
     std::vector<core::Entry> entries = file.read();
     file.begin_life(life);
-    return std::make_unique<FileJournal>(std::move(file), std::move(entries), waker);
+    journal::Stored stored = file.take_stored();
+    for (const std::string& warning : stored.warnings) std::cerr << "warning: " << warning << '\n';
+    return std::make_unique<FileJournal>(std::move(file), std::move(entries),
+                                         std::move(stored.state), waker);
   };
   return options;
 }

@@ -21,9 +21,11 @@ void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced
   learn(lead, message, std::move(lack));
   if (message.reply_to && message.is_partial) {
     lead.has_advanced = lead.has_advanced || has_advanced;
-    lead.was_blocked = lead.was_blocked || has_left_out(message);
+    lead.was_blocked = drop_blocked(lead, message) || lead.was_blocked;
   }
-  if (lead.requested_at && message.reply_to >= lead.requested_at) end_request(lead, message);
+  if (lead.requested_at && message.reply_to >= lead.requested_at) {
+    end_request(lead, message, has_advanced);
+  }
   review(lead);
   if (!lead.has_work() && !lead.requested_at) return;
   // A peer that is being fetched from stays first, and any other queues behind those before it.
@@ -63,24 +65,34 @@ void CatchUp::learn(Lead& lead, const Exchange& message, Lack lack) {
 }
 
 // The reply to a later request also ends the wait, since the earlier reply is then probably lost.
-void CatchUp::end_request(Lead& lead, const Exchange& reply) {
+void CatchUp::end_request(Lead& lead, const Exchange& reply, bool has_advanced) {
   const bool is_answer = reply.reply_to == lead.requested_at && !reply.is_withheld;
   const auto requested = std::exchange(lead.requested, {});
   lead.requested_at.reset();
   if (waiting_for_ == lead.peer) waiting_for_.reset();
-  const bool has_progress = std::ranges::any_of(
-      requested, [this](const auto& row) { return store_.count_of(row.first) > row.second; });
-  if (!is_answer || has_progress) return;
+  // Without a blocked origin, the next reply has room for others.
+  const bool has_progress = std::ranges::any_of(requested, [&](const auto& row) {
+    return store_.count_of(row.first) > row.second || !lead.counts.contains(row.first);
+  });
+  if (!is_answer || has_progress || has_advanced) return;
   // Asking for these again would bring the same reply.
   for (const auto& [origin, count] : requested) lead.counts.erase(origin);
 }
 
-bool CatchUp::has_left_out(const Exchange& reply) const {
-  const auto is_open = [this](const Skip& skip) { return store_.count_of(skip.origin) < skip.end; };
-  const auto is_waiting = [this](const AgedEntry& aged) {
-    return aged.entry.sequence == 0 && store_.count_of(aged.entry.origin) == 0;
+// Leaves the origins of which the node could not take the reply's next part to another pass, so
+// that they do not hold up this one. Returns whether there are any.
+bool CatchUp::drop_blocked(Lead& lead, const Exchange& reply) const {
+  bool has_blocked = false;
+  const auto drop_unless_counted = [&](const Origin& origin, std::uint64_t end) {
+    if (store_.count_of(origin) >= end) return;
+    lead.counts.erase(origin);
+    has_blocked = true;
   };
-  return std::ranges::any_of(reply.skips, is_open) || std::ranges::any_of(reply.entries, is_waiting);
+  for (const Skip& skip : reply.skips) drop_unless_counted(skip.origin, skip.end);
+  for (const AgedEntry& aged : reply.entries) {
+    if (aged.entry.sequence == 0) drop_unless_counted(aged.entry.origin, 1);
+  }
+  return has_blocked;
 }
 
 // Removes what the node has got in the meantime, and starts another pass if one is due.
@@ -93,7 +105,6 @@ void CatchUp::review(Lead& lead) const {
 }
 
 std::optional<CatchUp::Step> CatchUp::next_step(const Summary& summary, Time now) {
-  if (now >= deadline()) waiting_for_.reset();
   for (std::size_t i = leads_.size(); !is_waiting() && i-- > 0;) {
     if (!leads_[i].is_due) continue;
     review(leads_[i]);

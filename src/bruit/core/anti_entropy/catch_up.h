@@ -27,6 +27,10 @@ class CatchUp {
 
   // Follows the merging of the message. `has_advanced`: a count has risen by that.
   void on_message(NodeId from, const Exchange& message, bool has_advanced, Time now);
+  // Stops waiting for a reply that is overdue. It can still arrive, and then counts.
+  void expire(Time now) {
+    if (now >= deadline()) waiting_for_.reset();
+  }
   // Returns the request to send now, if one is due.
   std::optional<Step> next_step(const Summary& summary, Time now);
   // Forgets the peers that have not replied in time.
@@ -60,8 +64,8 @@ class CatchUp {
 
   void adapt_window(const Exchange& reply, Time now);
   static void learn(Lead& lead, const Exchange& message, Lack lack);
-  void end_request(Lead& lead, const Exchange& reply);
-  bool has_left_out(const Exchange& reply) const;
+  void end_request(Lead& lead, const Exchange& reply, bool has_advanced);
+  bool drop_blocked(Lead& lead, const Exchange& reply) const;
   void review(Lead& lead) const;
   Step start_step(Lead& lead, const Summary& summary, Time now);
 

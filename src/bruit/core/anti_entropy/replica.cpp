@@ -14,6 +14,7 @@ Replica::Replica(const Options& options, const Ranking& members, Incarnation inc
       store_(options.retention, options.writes_checkpoints, effects),
       publisher_({members.self(), incarnation}, store_),
       catch_up_(store_, options.message_size_max),
+      survey_(store_, members),
       rotation_(digest_term(publisher_.current(), 1) >> 8),
       sweep_at_(start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021)),
       bulk_gate_(mix(rotation_)) {}
@@ -64,9 +65,11 @@ void Replica::receive(NodeId from, const Exchange& message, Time now) {
   for (const Version& theirs : *message.versions) {
     publisher_.observe(theirs.origin, theirs.count, theirs.checksum, now);
   }
+  survey_.on_message(from, message, now);
   for (const Skip& skip : message.skips) {
     publisher_.observe(skip.origin, skip.end, skip.checksum, now);
-    if (!publisher_.is_writing(skip.origin)) store_.skip(skip, now);
+    if (publisher_.is_writing(skip.origin) || survey_.holds_back(from, skip, now)) continue;
+    store_.skip(skip, now);
   }
   merge(message.entries, message.reply_to.has_value(), now);
   for (const Version& theirs : *message.versions) store_.compare(theirs, now);
@@ -105,9 +108,9 @@ void Replica::send_request(const CatchUp::Step& step, std::size_t bytes_max, boo
   Exchange& request =
       is_shared ? sends.front().second : sends.emplace_back(step.peer, Exchange{}).second;
   if (!step.origins.empty()) {
-    rows.describe_origins(step.origins, request);
+    rows.ask_for_origins(step.origins, request);
   } else if (!is_shared) {
-    rows.describe_range(step.range, request);
+    rows.ask_for_range(step.range, request);
   }
   request.requested_at = now;
   request.bytes_max = std::max<std::uint64_t>(request.bytes_max, bytes_max);
@@ -120,11 +123,21 @@ Time Replica::tick(Time now) {
   if (is_alone || standing_ == Standing::sole) store_.confirm_all(now);
   const Time trim_at = store_.trim(now);
   prepare_handover(now);
+  send_due_requests(now);
+  if (now >= sweep_at_) sweep(now);
+  return std::min({trim_at, sweep_at_, catch_up_.deadline(), survey_.next_tick()});
+}
+
+void Replica::send_due_requests(Time now) {
+  for (const NodeId peer : survey_.take_peers_to_ask()) {
+    send_request({peer, survey_.origins()}, 0, true, now);
+  }
+  catch_up_.expire(now);
+  if (survey_.is_running(now)) return;
   if (const auto step = catch_up_.next_step(summary(), now)) {
     send_request(*step, catch_up_.window(), true, now);
   }
-  if (now >= sweep_at_) sweep(now);
-  return std::min({trim_at, sweep_at_, catch_up_.deadline()});
+  for (const NodeId peer : survey_.take_peers_to_retry(now)) request(peer, now);
 }
 
 void Replica::sweep(Time now) {

@@ -5,7 +5,8 @@
 //
 // R1 Accept    A node delivers an entry only if it is the next of its origin. (store.h)
 // R2 Skip      A reply names requested entries that are gone. The requester adopts the count and the
-//              checksum at their end, and reports a gap. (reply.h, store.h)
+//              checksum at their end, and reports a gap. It first looks for another member that
+//              still holds them. (reply.h, store.h, survey.h)
 // R3 Exchange  A request describes the sender's rows: all of them, or some and a digest of the rest.
 //              The reply has the replier's rows and what the requester lacks, and divides a range
 //              whose digest differs. A side that still lacks something requests again. Once per
@@ -46,6 +47,7 @@
 #include "bruit/core/anti_entropy/catch_up.h"
 #include "bruit/core/anti_entropy/handover.h"
 #include "bruit/core/anti_entropy/publisher.h"
+#include "bruit/core/anti_entropy/survey.h"
 #include "bruit/core/ranking.h"
 
 namespace bruit::core::anti_entropy {
@@ -90,7 +92,9 @@ class Replica {
   void set_standing(Standing standing);
   // Whether a leaving node may stop: it has an heir, or has counted nothing.
   bool has_handed_over() const { return handover_ && handover_->is_done(); }
-  bool is_catching_up() const { return catch_up_.is_waiting(); }
+  bool is_catching_up() const {
+    return catch_up_.is_waiting() || survey_.next_tick() != timing::never;
+  }
 
   Checkpoint begin_checkpoint(bool is_partial, Time now);
   void confirm_checkpoint() { store_.confirm_checkpoint(); }
@@ -101,6 +105,7 @@ class Replica {
   void report_old_journal(const Checkpoint& checkpoint);
   void answer(NodeId peer, const Exchange& request, Time now);
   void send_request(const CatchUp::Step& step, std::size_t bytes_max, bool continues, Time now);
+  void send_due_requests(Time now);
   void sweep(Time now);
   void prepare_handover(Time now);
 
@@ -110,6 +115,7 @@ class Replica {
   Store store_;
   Publisher publisher_;
   CatchUp catch_up_;
+  Survey survey_;
   std::uint64_t rotation_;
   Time sweep_at_;
   BulkGate bulk_gate_;

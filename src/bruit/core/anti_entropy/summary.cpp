@@ -130,12 +130,18 @@ std::vector<Range> Summary::split(const Range& range, const Versions& listed) co
   return parts;
 }
 
-void Summary::describe_origins(const std::set<Origin>& origins, Exchange& request) const {
-  request.is_partial = true;
-  request.versions = Shared<Versions>(versions_of(origins));
+void Summary::describe_origins(const std::set<Origin>& origins, Exchange& message) const {
+  message.is_partial = true;
+  message.versions = Shared<Versions>(versions_of(origins));
 }
 
-void Summary::describe_range(const Range& range, Exchange& request) const {
+// The recent rows let the fast path take every exchange as a comparison of the live origins.
+void Summary::ask_for_origins(std::set<Origin> origins, Exchange& request) const {
+  add_recent({}, origins);
+  describe_origins(origins, request);
+}
+
+void Summary::ask_for_range(const Range& range, Exchange& request) const {
   if (range.is_whole() && lists_everything()) {
     list_everything(request);
     return;

@@ -51,8 +51,8 @@ class Summary {
   std::size_t listed_max() const { return listed_max_; }
 
   // For a request that asks for these origins, or for all in a range.
-  void describe_origins(const std::set<Origin>& origins, Exchange& request) const;
-  void describe_range(const Range& range, Exchange& request) const;
+  void ask_for_origins(std::set<Origin> origins, Exchange& request) const;
+  void ask_for_range(const Range& range, Exchange& request) const;
   // For the reply to `request`. The replier has not sent all that the requester lacks of the
   // origins `unfinished`. In a range that the requester has listed fully, it has stopped at `rest`.
   void describe_for_reply(const Exchange& request, std::set<Origin> unfinished,
@@ -61,6 +61,7 @@ class Summary {
  private:
   Version version_of(const Origin& origin, const Row& row) const;
   Versions versions_of(const std::set<Origin>& origins) const;
+  void describe_origins(const std::set<Origin>& origins, Exchange& message) const;
   void list_everything(Exchange& message) const;
   void add_recent(const Range& range, std::set<Origin>& listed) const;
   bool add_unlisted_if_few(const Range& range, std::set<Origin>& listed) const;

@@ -150,6 +150,7 @@ class Node final : public Strategy {
 
   // node_rivals.cpp
   void check_own_record(const Record& seen, bool is_direct, Time now);
+  bool withstand_rival(const Record& seen, bool wins, bool is_direct, Time now);
   void outbid(const Record& seen, Time now);
   void meet_rival(const Record& seen, Time now);
   void receive_from_rival(const Update& update, Time now, Outbox& outbox);

@@ -19,24 +19,30 @@ constexpr std::uint64_t seniority_of_connection = std::uint64_t{1} << 48;
 // `is_direct`: the record came from a process with this id.
 void Node::check_own_record(const Record& seen, bool is_direct, Time now) {
   const bool wins = Roster::wins(seen, *roster_.find(own_.member));
-  if (own_.is_gone()) {
-    if (seen.run == own_.run && seen.version == own_.version && seen.is_gone()) has_left_ = true;
-  } else {
+  if (seen.run == own_.run && seen.version == own_.version && seen.is_gone() && own_.is_gone()) {
+    has_left_ = true;
+  }
+  if (!own_.is_gone() && !withstand_rival(seen, wins, is_direct, now)) {
+    take_new_id(seen, now);
+  } else if (wins) {
+    outbid(seen, now);
+  }
+}
+
+// Returns false if the record proves that a senior process is running with this id.
+bool Node::withstand_rival(const Record& seen, bool wins, bool is_direct, Time now) {
+  if (seen.run == own_.run) {
     // Only a copy of this process's memory writes under its run. From here on the two differ.
     const bool is_of_copy = seen.version > own_.version ||
                             (seen.version == own_.version && seen.address != own_.address);
-    if (seen.run == own_.run && is_of_copy) own_.run = mix(entropy(now)) >> 11 | 1;
-    const bool is_proof = seen.rival == own_.run && seen.state != State::left;
-    if (seen.run != own_.run && (wins || is_direct || is_proof)) meet_rival(seen, now);
-    if (seen.run != own_.run && is_proof) {
-      if (std::exchange(proven_rival_, seen.run) != seen.run) ++duplicate_ids_;
-      if (std::tie(own_.seniority, own_.run) < std::tie(seen.seniority, seen.run)) {
-        take_new_id(seen, now);
-        return;
-      }
-    }
+    if (!is_of_copy) return true;
+    own_.run = mix(entropy(now)) >> 11 | 1;
   }
-  if (wins) outbid(seen, now);
+  const bool names_this_run = seen.rival == own_.run && seen.state != State::left;
+  const bool is_running = is_direct || names_this_run;
+  if (wins || is_running) meet_rival(seen, now);
+  if (is_running && std::exchange(proven_rival_, seen.run) != seen.run) ++duplicate_ids_;
+  return !names_this_run || std::tie(own_.seniority, own_.run) > std::tie(seen.seniority, seen.run);
 }
 
 // V1. Two processes with one id would outbid each other without a pause.

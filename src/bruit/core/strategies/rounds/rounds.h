@@ -38,7 +38,7 @@
 #include <span>
 
 #include "bruit/core/anti_entropy/replica.h"
-#include "bruit/core/deliveries.h"
+#include "bruit/core/strategies/deliveries.h"
 #include "bruit/core/strategies/rounds/follower.h"
 #include "bruit/core/strategies/rounds/hub.h"
 #include "bruit/core/strategy_options.h"

@@ -1,4 +1,4 @@
-#include "bruit/core/deliveries.h"
+#include "bruit/core/strategies/deliveries.h"
 
 namespace bruit::core {
 

@@ -1,0 +1,219 @@
+// MemberCluster: Members at addresses, with disks in memory, on a network in virtual time.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "bruit/core/member/member.h"
+
+namespace bruit::core::member_cluster {
+
+using namespace std::chrono_literals;
+
+struct Disk {
+  NodeId member;
+  std::vector<Entry> entries{};
+  JournalState state{};
+  std::vector<roster::Record> roster{};
+};
+
+struct Process {
+  std::unique_ptr<Member> member;
+  std::optional<Disk> disk{};
+  // Writes end with this result after 2 ms. Without one they hang.
+  std::optional<Member::WriteResult> disk_result = Member::WriteResult::durable;
+  std::optional<Member::Write> write{};
+  Time write_ends{};
+  std::size_t writes = 0;
+  std::map<NodeId, std::string> routes{};  // the address from which each id was last heard
+
+  std::vector<std::string> delivered{};
+  std::vector<Gap> gaps{};
+  std::vector<Completion> completions{};
+  std::vector<Member::Event> events{};
+
+  std::vector<Completion::Outcome> outcomes() const {
+    std::vector<Completion::Outcome> all;
+    all.reserve(completions.size());
+    for (const Completion& completion : completions) all.push_back(completion.outcome);
+    return all;
+  }
+};
+
+class MemberCluster {
+ public:
+  Member::Options options{.roster = {.self = {}, .remove_after = 1min, .forget_after = 1h},
+                          .rounds = {.budget = {100ms, 100ms}, .latency_hint = 5ms}};
+  std::function<bool(const std::string&, const std::string&)> is_cut = [](auto&, auto&) {
+    return false;
+  };
+  Time now{1000h};
+  std::size_t messages = 0;
+
+  Process& operator[](const std::string& address) { return processes_.at(address); }
+  Member& member(const std::string& address) { return *processes_.at(address).member; }
+  NodeId new_id() { return NodeId{++ids_}; }
+  void isolate(const std::string& address) {
+    is_cut = [address](auto& from, auto& to) { return from == address || to == address; };
+  }
+  void heal() {
+    is_cut = [](auto&, auto&) { return false; };
+  }
+  void kill(const std::string& address) { processes_.erase(address); }
+
+  // Starts a process, in place of any other at that address. Without a disk it runs in memory.
+  void start(const std::string& address, std::vector<std::string> seeds,
+             std::optional<Disk> disk = {}) {
+    Member::Options own = options;
+    own.random = own.roster.joined = ++starts_;
+    own.roster.self = disk ? disk->member : new_id();
+    own.roster.name = own.roster.address = address;
+    own.roster.seeds = std::move(seeds);
+    std::optional<Member::Stored> stored;
+    if (disk) {
+      own.roster.stored = disk->roster;
+      stored = {disk->entries, &disk->state};
+    }
+    auto member = std::make_unique<Member>(own, stored, Feed({}, starts_, now), now);
+    processes_[address] = {.member = std::move(member), .disk = std::move(disk)};
+  }
+  void start_durable(const std::string& address, std::vector<std::string> seeds = {}) {
+    start(address, std::move(seeds), Disk{new_id()});
+  }
+
+  void call(const std::string& address, const std::function<void(Member&, Member::Output&)>& input) {
+    Process& process = processes_.at(address);
+    Member::Output output;
+    input(*process.member, output);
+    process.member->settle(now, output);
+    carry_out(address, process, output);
+    process.member->trim_feed(now);
+  }
+  bool publish(const std::string& address, const std::string& value) {
+    bool is_queued = false;
+    call(address, [&](Member& at, auto&) { is_queued = at.publish(Value(value), now); });
+    return is_queued;
+  }
+  void leave(const std::string& address) {
+    call(address, [&](Member& at, auto& output) { at.leave(now, output); });
+  }
+  bool remove(const std::string& address, NodeId id) {
+    bool is_removed = false;
+    call(address, [&](Member& at, auto& output) { is_removed = at.remove(id, now, output); });
+    return is_removed;
+  }
+
+  void run(Duration duration) {
+    const Time end = now + duration;
+    for (std::size_t steps = 0; step(end); ++steps) ASSERT_LT(steps, 2'000'000U) << "it spins";
+    now = end;
+  }
+
+ private:
+  static constexpr Duration latency = 5ms;
+
+  bool step(Time end) {
+    Time next = events_.empty() ? Time::max() : events_.begin()->first;
+    const std::string* due = nullptr;
+    for (const auto& [address, process] : processes_) {
+      const bool ends = process.write && process.disk_result;
+      const Time at = std::min(process.member->next_settle(), ends ? process.write_ends : next);
+      if (at < next) next = at, due = &address;
+    }
+    if (next > end) return false;
+    now = std::max(now, next);
+    if (due == nullptr) {
+      events_.extract(events_.begin()).mapped()();
+    } else {
+      call(*due, [&](Member&, Member::Output& output) { end_write(processes_.at(*due), output); });
+    }
+    return true;
+  }
+
+  void end_write(Process& process, Member::Output& output) const {
+    if (!process.write || !process.disk_result || now < process.write_ends) return;
+    if (process.disk_result == Member::WriteResult::durable) store(*process.write, *process.disk);
+    process.write.reset();
+    process.member->end_write(*process.disk_result, now, output);
+  }
+
+  static void store(const Member::Write& write, Disk& disk) {
+    disk.member = write.member.value_or(disk.member);
+    disk.roster = write.roster.value_or(disk.roster);
+    disk.entries.insert(disk.entries.end(), write.batch->entries.begin(), write.batch->entries.end());
+    std::map<Origin, Checkpoint::Log> logs;
+    for (const Checkpoint::Log& log : disk.state.checkpoint.logs) logs[log.origin] = log;
+    for (const Checkpoint::Log& log : write.batch->checkpoint->logs) logs[log.origin] = log;
+    disk.state.checkpoint = {.logs = {}, .contacts = {}, .latest_own = write.batch->checkpoint->latest_own};
+    for (const auto& [origin, log] : logs) disk.state.checkpoint.logs.push_back(log);
+  }
+
+  void carry_out(const std::string& address, Process& process, const Member::Output& output) {
+    for (const Entry& entry : output.outbox.delivered) {
+      process.delivered.emplace_back(entry.value.bytes());
+    }
+    const auto append = [](auto& to, const auto& from) {
+      to.insert(to.end(), from.begin(), from.end());
+    };
+    append(process.gaps, output.outbox.gaps);
+    append(process.completions, output.completions);
+    append(process.events, output.events);
+    if (output.write) {
+      ASSERT_FALSE(process.write) << "one write at a time";
+      process.write = output.write;
+      process.write_ends = now + 2ms;
+      ++process.writes;
+    }
+    for (const Send& send : output.outbox.sends) transmit(address, process, send);
+    for (const std::string& target : output.dials) dial(address, target);
+  }
+
+  bool connects(const std::string& from, const std::string& to) const {
+    return processes_.contains(from) && processes_.contains(to) && !is_cut(from, to) &&
+           !is_cut(to, from);
+  }
+
+  void dial(const std::string& from, const std::string& to) {
+    events_.emplace(now + latency, [this, from, to] {
+      if (!connects(from, to)) return;
+      const Member& peer = member(to);
+      if (from != to) processes_.at(from).routes[peer.self()] = to;
+      call(from, [&](Member& at, auto& out) { at.reached(to, peer.self(), peer.run(), now, out); });
+    });
+  }
+
+  void transmit(const std::string& from, const Process& sender, const Send& send) {
+    ++messages;
+    const auto route = sender.routes.find(send.to);
+    const bool is_open = route != sender.routes.end() && processes_.contains(route->second) &&
+                         member(route->second).self() == send.to;
+    const std::string to(is_open ? route->second : sender.member->address_of(send.to));
+    events_.emplace(now + latency, [this, from, to, send, id = sender.member->self()] {
+      if (from == to || !connects(from, to) || member(to).self() != send.to) return;
+      processes_.at(to).routes[id] = from;
+      call(to, [&](Member& at, auto& out) { at.receive(id, send.message, now, out); });
+    });
+  }
+
+  std::uint32_t ids_ = 0;
+  std::uint64_t starts_ = 0;
+  std::map<std::string, Process> processes_;
+  std::multimap<Time, std::function<void()>> events_;
+};
+
+// Three durable members with the seed "a", which rank in the order of their addresses.
+inline void start_three(MemberCluster& cluster) {
+  for (const char* address : {"a", "b", "c"}) {
+    cluster.start_durable(address, {"a"});
+    cluster.run(100ms);
+  }
+  cluster.run(2s);
+}
+
+}  // namespace bruit::core::member_cluster
