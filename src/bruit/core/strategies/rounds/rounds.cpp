@@ -35,7 +35,8 @@ PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
       (waiting > 0 && waiting + log_bytes(value) > unreplicated_max())) {
     BRUIT_MARK("rounds.R7.refuses-a-value");
     ++counters_.refused;
-    if (!std::exchange(has_refused_, true)) next_tick_ = std::min(next_tick_, now);
+    // Only a confirmation can help, so only the first refusal before it asks for a tick.
+    if (waiting > 0 && !std::exchange(has_refused_, true)) next_tick_ = std::min(next_tick_, now);
     return PublishResult::refused;
   }
   Entry entry = publisher.prepare(std::move(value));
@@ -222,7 +223,7 @@ Time Rounds::poll_for_release(Time now) {
   const anti_entropy::Store& store = replica_.store();
   const bool holds_up_publishers = store.unreplicated_bytes() > unreplicated_max() / 4 ||
                                    (store.unreplicated_bytes() > 0 && has_refused_);
-  has_refused_ = has_refused_ && holds_up_publishers;
+  has_refused_ = has_refused_ && unreplicated_bytes() > 0;  // including those being written
   const bool is_urgent = store.is_blocked() || holds_up_publishers;
   kept_since_ = store.unreplicated_bytes() > 0 ? std::min(kept_since_, now) : timing::never;
   if (!is_urgent && (!options_.confirmation_interval || kept_since_ == timing::never)) {
