@@ -47,7 +47,11 @@ void read_as(Workload workload, std::string_view text) {
     require(parse_scenario(to_text(scenario, options.test.nodes), bounds) == scenario);
     make_requests(scenario, options.test);
     if (workload != Workload::broadcast || !is_small(scenario)) return;
-    options.strategy.kind = bruit::core::StrategyKind::flood;
+    if (needs_open_cluster(scenario)) {
+      options.test.journal_sync = std::chrono::milliseconds(2);
+    } else {
+      options.strategy.kind = bruit::core::StrategyKind::flood;
+    }
     options.test.scenario = std::make_shared<const Scenario>(scenario);
     require(!simulate(options).early_end.has_value());
   } catch (const ScenarioError& error) {

@@ -57,7 +57,9 @@ constexpr std::array<std::string_view, 13> not_of_a_smaller_run{
     "--nemesis-interval", "--faults",     "--only-operations"};
 
 struct SimCommand {
-  explicit SimCommand(CLI::App& command) : app(command), flags(command) {}
+  explicit SimCommand(CLI::App& command) : app(command), flags(command) {
+    flags.add_random_options(command);
+  }
 
   CLI::App& app;
   SimulationFlags flags;
@@ -108,11 +110,15 @@ struct SimCommand {
       fmt::print("{}: {}\n", workbench::violation_name(static_cast<workbench::Invariant>(i)),
                  workbench::count_of(summary.violations_of[i], "violation"));
     }
+    fmt::print("{}", exceptions_text(summary));
     if (summary.extended_runs > 0) {
       fmt::print(
           "{} had not converged after the recovery time, and waited for the sweep; "
           "--expect-convergence sets a limit\n",
           workbench::count_of(summary.extended_runs, "run"));
+    }
+    if (test.random_options && results.size() == 1) {
+      fmt::print("\n{}", drawn_options_text(options, results.front().seed));
     }
     print_failed(summary, results);
     if (summary.unknown > 0) fmt::print("\ninconclusive:\n");

@@ -119,10 +119,10 @@ void read_faults(Reader& reader, TestOptions& test) {
           "\"schedule\": disk and wipe faults are not supported, because these nodes have no "
           "disks");
     }
-    if (changes_membership(scenario)) {
+    if (needs_open_cluster(scenario)) {
       throw LiveRequestError(
           "\"schedule\": the members of the live page are fixed. Use bruit sim for join, leave, "
-          "remove and move");
+          "remove, move, clock steps, suspend, snapshot, restore, revert and clone");
     }
   } else {
     scenario = generate_faults(test);

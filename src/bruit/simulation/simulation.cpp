@@ -44,7 +44,8 @@ unsigned threads(unsigned jobs) {
 std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& schedule,
                                                          const workbench::TestOptions& test) {
   const bool complete = schedule.find(workbench::scenario_header) != std::string::npos ||
-                        schedule.find(workbench::scenario_header_2) != std::string::npos;
+                        schedule.find(workbench::scenario_header_2) != std::string::npos ||
+                        schedule.find(workbench::scenario_header_3) != std::string::npos;
   const workbench::ScenarioBounds bounds{.nodes = test.nodes,
                                          .clients = test.concurrency,
                                          .time_limit = test.time_limit,

@@ -134,7 +134,7 @@ TEST(RetentionInvariants, GapsCatchesAnInventedGap) {
   const auto with_gap = [](const core::Gap& gap) {
     return tampered(cluster("", {.age_max = 2s}), [gap](Outbox& out) { out.gaps.push_back(gap); });
   };
-  expect_violation(with_gap({.origin = {}}), Invariant::gaps, "the horizon has not elapsed");
+  expect_violation(with_gap({.origin = {}}), Invariant::gaps, "no origin has forked");
   expect_violation(with_gap({.origin = {}, .end = 5}), Invariant::gaps, "never published");
 }
 

@@ -41,6 +41,30 @@ TEST_F(FaultyNetwork, LosesTheShareThatItIsTold) {
   EXPECT_EQ(network.stats().servers.send_count, static_cast<std::uint64_t>(many));
 }
 
+TEST_F(FaultyNetwork, ASlowLinkTransmitsOneMessageAfterTheOther) {
+  conditions.set_rate({.links = {{0}, {1}}, .bytes_per_second = 10});
+  send(0, n0, n1, "12345");
+  conditions.set_latency({}, constant(1));
+  send(0, n0, n1, "6");
+  send(0, n0, n1, "78");
+  send(0, n1, n0, "back");
+  run_until(10'000);
+  EXPECT_THAT(delivered,
+              ElementsAre(Seen{"back", 1}, Seen{"12345", 600}, Seen{"6", 601}, Seen{"78", 801}));
+}
+
+TEST_F(FaultyNetwork, ASlowLinkKeepsTheOrderAndDrainsWhenItsLimitIsLifted) {
+  conditions.set_rate({.links = {{0}, {1}}, .bytes_per_second = 1});
+  send(0, n0, n1, "first");
+  conditions.set_latency({}, constant(1));
+  send(0, n0, n1, "second");
+  run_until(1000);
+  conditions.set_rate({.links = {{0}, {1}}});
+  network.drain_unlimited_links(at(1000));
+  run_until(60'000);
+  EXPECT_THAT(delivered, ElementsAre(Seen{"first", 1100}, Seen{"second", 1100}));
+}
+
 TEST_F(FaultyNetwork, LosesNothingOfClients) {
   conditions.loss = 1;
   send(0, c0, n0, "request");

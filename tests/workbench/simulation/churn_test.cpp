@@ -172,47 +172,19 @@ TEST_P(Churn, ANewMemberAtTheAddressOfASeedIsFoundAtOnce) {
   expect_no_loss(simulate(with_schedule(options, "2s kill n0\n4s join n0\n3s client 1 broadcast")));
 }
 
-// Nodes 1 and 2 hold an acknowledged value, which the faults destroy.
-bool is_loss_excused(const std::vector<Fault>& faults) {
-  Invariants invariants(six_nodes(0, false).test, {}, {});
-  ElementTable elements;
-  const ElementId value = elements.intern("7");
-  for (const OpType type : {OpType::invoke, OpType::ok}) {
-    Op op{};
-    op.type = type;
-    op.value = value;
-    invariants.on_operation(op, Time{});
-  }
-  for (const std::uint32_t node : {1U, 2U}) invariants.on_visible(node, value, Time{});
-  for (const Fault& fault : faults) invariants.on_fault(fault, Time{1s});
-  const InvariantReport report = invariants.finish({}, elements, Time{2s});
-  EXPECT_EQ(report.counts[static_cast<std::size_t>(Invariant::no_loss)] + report.died, 1U);
-  return report.died == 1;
-}
-
-TEST(ChurnInvariants, AValueThatLeavesWithItsOnlyHolderIsLostUnlessNoMemberStays) {
-  EXPECT_FALSE(is_loss_excused({Leave{1}, Left{1}, Leave{2}, Left{2}}));
-  EXPECT_TRUE(is_loss_excused({Leave{1}, Left{1}, Leave{2}, Left{2, false}}));
-}
-
-TEST(ChurnInvariants, OnlyACrashDuringTheHandoverExcusesALeavingMember) {
-  EXPECT_FALSE(is_loss_excused({Kill{1}, Leave{2}, Left{2}}));
-  EXPECT_TRUE(is_loss_excused({Leave{2}, Kill{1}, Left{2}}));
-  EXPECT_TRUE(is_loss_excused({Leave{2}, Kill{1}, Leave{2}, Left{2}}));
-}
-
 TEST(ChurnInvariants, RostersMustListTheRunningMembersInOneOrder) {
   const core::NodeId a{0, 1};
   const core::NodeId b{1, 2};
   const auto check = [&](const RosterView& second) {
-    const std::array<RosterView, 2> rosters{{{a, false, {a, b}}, second}};
+    const std::array<RosterView, 2> rosters{{{0, a, false, {a, b}}, second}};
     return check_membership(rosters, numbered_nodes(2));
   };
-  EXPECT_EQ(check({b, false, {a, b}}), std::nullopt);
-  EXPECT_THAT(check({b, true, {a, b}}), Optional(HasSubstr("n1 has not finished leaving")));
-  EXPECT_THAT(check({b, false, {b}}), Optional(HasSubstr("n1 lacks n0")));
-  EXPECT_THAT(check({b, false, {a, {1, 1}, b}}), Optional(HasSubstr("a former member of n1")));
-  EXPECT_THAT(check({b, false, {b, a}}), Optional(HasSubstr("rank the members differently")));
+  EXPECT_EQ(check({1, b, false, {a, b}}), std::nullopt);
+  EXPECT_THAT(check({1, b, true, {a, b}}), Optional(HasSubstr("n1 has not finished leaving")));
+  EXPECT_THAT(check({1, b, false, {b}}), Optional(HasSubstr("n1 lacks n0")));
+  EXPECT_THAT(check({1, b, false, {a, {1, 1}, b}}), Optional(HasSubstr("a former member")));
+  EXPECT_THAT(check({1, b, false, {b, a}}), Optional(HasSubstr("rank the members differently")));
+  EXPECT_THAT(check({1, a, false, {a}}), Optional(HasSubstr("n0 and n1 have the same member id")));
 }
 
 TEST(ChurnSchedule, IsWrittenAsVersion2AndReadBack) {

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/simulation/explore.h"
 
 namespace bruit::workbench::coverage_test {
@@ -66,6 +67,20 @@ void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std
   simulate(options);
 }
 
+// Forks, links between runs and leaving need an open cluster.
+void simulate_members(std::uint64_t seed) {
+  SimulationOptions options;
+  TestOptions& test = options.test;
+  test.latency = milliseconds(20);
+  test.rate = 20;
+  test.time_limit = seconds(20);
+  test.nemesis_interval = seconds(6);
+  test.seed = seed;
+  test.faults = all_faults();
+  test.partition = test.random_options = true;
+  simulate(options);
+}
+
 TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {
   core::forget_coverage();
   core::StrategyOptions strategy;
@@ -82,6 +97,7 @@ TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {
   for (std::uint32_t seed = 0; seed < 400; ++seed) {
     if (core::marks_not_reached("rounds.").empty()) break;
     simulate_chaos(4 + seed % 5, 2, 5, seed);
+    simulate_members(seed);
   }
   EXPECT_THAT(core::marks_not_reached("rounds."), IsEmpty());
 }

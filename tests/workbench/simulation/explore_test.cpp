@@ -196,21 +196,18 @@ TEST(Patterns, HoldAMessageUntilTimersHaveActed) {
                                        "its sender (1.500000001s) instead of 1.1s"));
 }
 
-TEST(Patterns, HoldNoMessageForAWholeHorizon) {
-  const auto longest_hold = [](Duration horizon) {
-    ExploreOptions options = cluster(core::StrategyKind::rounds, 2, 1);
-    options.kinds = only({DeviationKind::hold}, 1);
-    options.simulation.strategy.rounds.retention.horizon = horizon;
-    Duration longest{};
-    list_patterns(options, [&](Placement, const Pattern& pattern) {
-      for (const Deviation& held : pattern) longest = std::max(longest, held.over() - held.at);
-      return true;
-    });
-    return longest;
-  };
-  EXPECT_EQ(longest_hold(seconds(11)), held_longest);
-  EXPECT_THAT(longest_hold(seconds(10)),
-              testing::AllOf(testing::Gt(Duration()), testing::Lt(seconds(10))));
+TEST(Patterns, HoldAMessageBeyondTheHorizon) {
+  ExploreOptions options = cluster(core::StrategyKind::rounds, 2, 1);
+  options.kinds = only({DeviationKind::hold}, 1);
+  options.simulation.strategy.rounds.retention.horizon = seconds(2);
+  Duration longest{};
+  list_patterns(options, [&](Placement, const Pattern& pattern) {
+    for (const Deviation& held : pattern) longest = std::max(longest, held.over() - held.at);
+    return true;
+  });
+  EXPECT_EQ(longest, held_longest);
+  const Exploration found = explore(options);
+  EXPECT_FALSE(found.smallest) << found.smallest.value_or(FoundPattern{}).what;
 }
 
 TEST(Patterns, LeaveAloneWhatIsFarFromEveryChange) {

@@ -119,7 +119,8 @@ using NamedFlags = std::pair<std::string_view, std::string_view>;
 // A flag that is not listed here is shown under "Other flags".
 constexpr std::array<NamedFlags, 9> flag_topics{{
     {"Cluster",
-     "--node-count --node --nodes --nodes-file --topology --start-spread --remove-after"},
+     "--node-count --node --nodes --nodes-file --topology --start-spread --remove-after "
+     "--random-options"},
     {"Load",
      "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
      "--max-writes-per-key --only-operations --values"},

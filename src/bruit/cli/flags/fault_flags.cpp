@@ -64,7 +64,7 @@ std::string with_standard_fault_name(const std::string& text) {
   return name + text.substr(equals);
 }
 
-// "oneway", "loss=0.05", ...; "chaos" is none of them. Adds to `options`; throws
+// "oneway", "loss=0.05", ...; "chaos" and "all" are none of them. Adds to `options`; throws
 // CLI::ValidationError.
 void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   const std::size_t equals = text.find('=');
@@ -110,6 +110,12 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   choose("drift", options.drift);
   choose("disk", options.disk);
   choose("churn", options.churn);
+  choose("slow-link", options.slow_link);
+  choose("clock-step", options.clock_step);
+  choose("suspend", options.suspend);
+  choose("restore", options.restore);
+  choose("clone", options.clone);
+  choose("revert", options.revert);
   choose("jitter", options.jitter);
   choose("slow-host", options.slow_host);
   choose("start-noise", options.start_noise);
@@ -117,8 +123,9 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
     throw CLI::ValidationError(
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
-                    "latency-jump, pause, kill, drift, disk, churn, jitter, slow-host, start-noise, "
-                    "stall=TIME, stall-node=TIME or chaos",
+                    "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, suspend, "
+                    "restore, clone, revert, jitter, slow-host, start-noise, stall=TIME, "
+                    "stall-node=TIME, chaos or all",
                     text));
   }
 }
@@ -137,7 +144,13 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "drift: skew clock rates by up to 1 % (strategies only)\n"
          "disk: fill or slow a disk (with --journal)\n"
          "chaos: inject partitions and all of the above\n"
+         "slow-link: limit the links of a node to between 500 B/s and 64 kB/s temporarily\n"
          "churn: make members join, leave, crash permanently and change addresses (rounds only)\n"
+         "clock-step: move wall clocks by up to decades (rounds only)\n"
+         "suspend: stop a machine while its clock advances, and drop its messages (rounds only)\n"
+         "restore, clone: start from an older disk, or from a copy of another's (with --journal)\n"
+         "revert: return a process and its disk to a snapshot, without a restart (rounds only)\n"
+         "all: inject partitions and all of the above (rounds only)\n"
          "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
          "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
@@ -235,6 +248,10 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
     options.faults = workbench::chaos();
     options.partition = true;
   }
+  if (std::find(faults_.begin(), faults_.end(), "all") != faults_.end()) {
+    options.faults = workbench::all_faults();
+    options.partition = true;
+  }
   for (const auto& fault : faults_) {
     const std::string name = fault.substr(0, fault.find('='));
     if (!named.insert(name).second) {
@@ -245,7 +262,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
     }
     if (fault == "partition") {
       options.partition = true;
-    } else if (fault != "chaos" && fault != "none") {
+    } else if (fault != "chaos" && fault != "all" && fault != "none") {
       parse_fault(fault, options.faults);
     }
   }
@@ -286,13 +303,20 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
   if (nodes == Nodes::programs && workbench::is_open_cluster(options)) {
     throw CLI::ValidationError(flag,
                                "the members of a program's cluster are fixed. Remove churn, join, "
-                               "leave, remove and move, or test --strategy rounds without --bin");
+                               "leave, remove, move, clock steps, suspend, snapshot, restore, clone "
+                               "and revert, or test --strategy rounds without --bin");
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
-  if (nodes == Nodes::strategies && needs_journal && !options.journal_sync) {
+  if (nodes == Nodes::programs || options.journal_sync || options.random_options) return;
+  if (needs_journal) {
     throw CLI::ValidationError(
         flag,
         "disk and wipe faults need nodes with journals. Add --journal, with --strategy rounds");
+  }
+  if (asked("restore") || asked("clone") ||
+      workbench::has_fault<workbench::RestoreBackup, workbench::CloneDisk>(scenario)) {
+    throw CLI::ValidationError(
+        flag, "restore and clone need nodes with journals. Add --journal, with --strategy rounds");
   }
 }
 

@@ -16,7 +16,7 @@ using workbench::Workload;
 bool has_faults_in_turn(const TestOptions& test) {
   return test.partition || test.nemesis_kill || test.nemesis_pause || test.faults.one_way ||
          test.faults.pause || test.faults.kill || test.faults.latency_jump || test.faults.disk ||
-         test.faults.churn;
+         test.faults.slow_link || test.faults.needs_open_cluster();
 }
 
 // Empty if the flag makes a difference.

@@ -25,6 +25,17 @@ SimulationFlags::SimulationFlags(CLI::App& app) : app_(app) {
   faults_.add_to(app);
 }
 
+void SimulationFlags::add_random_options(CLI::App& app) {
+  CLI::Option* flag = app.add_flag(
+      "--random-options", random_options_,
+      "Run an open cluster, and draw its retention, journals, --remove-after, message size and the "
+      "lifetimes of its members from the seed (rounds)");
+  for (const char* drawn :
+       {"--retain-for", "--retain-bytes", "--horizon", "--remove-after", "--journal"}) {
+    flag->excludes(drawn);
+  }
+}
+
 workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const {
   workbench::TestOptions test;
   std::optional<core::Budget> budget;
@@ -39,6 +50,7 @@ workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const 
         "only broadcast can be simulated. To test another workload, run bruit test --bin PROGRAM");
   }
   workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
+  options.test.random_options = random_options_;
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
   if (workbench::is_open_cluster(options.test)) check_open_cluster(options);
   for (const IdleFlag& idle : idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies)) {

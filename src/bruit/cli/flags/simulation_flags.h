@@ -22,6 +22,9 @@ class SimulationFlags {
   SimulationFlags(const SimulationFlags&) = delete;
   SimulationFlags& operator=(const SimulationFlags&) = delete;
 
+  // Also adds --random-options.
+  void add_random_options(CLI::App& app);
+
   // What was parsed. Throws CLI::ValidationError, which names the flag. Calls `on_idle` for each
   // flag that makes no difference. Without --seed one is drawn.
   workbench::SimulationOptions options(OnIdleFlag on_idle = note_or_refuse_idle_flag) const;
@@ -32,6 +35,7 @@ class SimulationFlags {
  private:
   const CLI::App& app_;
   std::string challenge_;
+  bool random_options_ = false;
   SimulatedStrategy strategy_;
   TestFlags test_;
   FaultFlags faults_;

@@ -65,8 +65,7 @@ void add_retention_options(CLI::App& app, core::RoundsOptions& options) {
                   "Drop the oldest values when the log exceeds this size; each value "
                   "counts 64 bytes extra (rounds)");
   add_duration_option(app, "--horizon", retention.horizon,
-                      "Drop every value at this age, and forget superseded incarnations; "
-                      "must be the same on all nodes (rounds)",
+                      "Drop confirmed values at this age at the latest (rounds)",
                       core::Retention::shortest_horizon)
       ->default_str("no limit");
   add_size_option(app, "--unreplicated-bytes", options.unreplicated_bytes_max,

@@ -13,8 +13,10 @@
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/csv_cell.h"
 #include "bruit/cli/output/table.h"
+#include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/hosts/members/cluster_options.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
 #include "bruit/workbench/simulation/time_needed.h"
@@ -98,6 +100,16 @@ json::object violations_json(const SimulationSummary& summary) {
   return object;
 }
 
+json::value exceptions_json(const SimulationSummary& summary) {
+  if (!summary.exceptions) return nullptr;
+  json::object object;
+  for (std::size_t i = 0; i < workbench::exception_names.size(); ++i) {
+    object[workbench::exception_names[i].key] = json::object{
+        {"values", summary.exceptions->values[i]}, {"runs", summary.exceptions->runs[i]}};
+  }
+  return object;
+}
+
 json::value faults_json(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return "schedule";
   const auto& faults = test.faults;
@@ -111,6 +123,12 @@ json::value faults_json(const workbench::TestOptions& test) {
                       {"drift", faults.drift},
                       {"disk", faults.disk},
                       {"churn", faults.churn},
+                      {"slow_link", faults.slow_link},
+                      {"clock_step", faults.clock_step},
+                      {"suspend", faults.suspend},
+                      {"restore", faults.restore},
+                      {"clone", faults.clone},
+                      {"revert", faults.revert},
                       {"jitter", faults.jitter},
                       {"slow_host", faults.slow_host},
                       {"start_noise", faults.start_noise},
@@ -197,7 +215,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 15> all{{
+  const std::array<std::pair<bool, std::string>, 22> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
@@ -209,10 +227,17 @@ std::string faults_text(const workbench::TestOptions& test) {
       {faults.drift, "clock drift"},
       {faults.disk, "disk faults"},
       {faults.churn, "churn"},
+      {faults.slow_link, "slow links"},
+      {faults.clock_step, "clock steps"},
+      {faults.suspend, "suspends"},
+      {faults.restore, "restored backups"},
+      {faults.clone, "cloned disks"},
+      {faults.revert, "memory reverts"},
       {faults.jitter || faults.start_noise, "noise"},
       {faults.slow_host, "a slow host"},
       {faults.stall > workbench::Duration::zero(), "a stall"},
       {faults.stall_node > workbench::Duration::zero(), "a node that stalls"},
+      {test.random_options, "random options"},
   }};
   std::string text;
   for (const auto& [given, name] : all) {
@@ -236,6 +261,40 @@ std::string simulation_table(const SimulationSummary& summary) {
   add_row(table, "quiescent after, ms", summary.silent_after);
   if (summary.gaps > 0) add_row(table, "gaps reported", summary.gaps_per_run);
   return table.text();
+}
+
+std::string exceptions_text(const SimulationSummary& summary) {
+  if (!summary.exceptions) return {};
+  Table table({"documented exceptions", "values", "runs"});
+  for (std::size_t i = 0; i < workbench::exception_names.size(); ++i) {
+    table.add({std::string(workbench::exception_names[i].text),
+               std::to_string(summary.exceptions->values[i]),
+               std::to_string(summary.exceptions->runs[i])});
+  }
+  return "\n" + table.text();
+}
+
+std::string drawn_options_text(workbench::SimulationOptions options, std::uint64_t seed) {
+  options.test.seed = seed;
+  const auto cluster = workbench::cluster_options(options.test, options.strategy.rounds);
+  const auto time = [](workbench::Duration limit) {
+    return limit == core::Retention::forever ? "-" : core::format_duration(limit);
+  };
+  Table table({"node", "sync", "retain for", "retain bytes", "horizon"});
+  for (std::size_t node = 0; node < cluster.machines.size(); ++node) {
+    const auto& [rounds, sync] = cluster.machines[node];
+    const std::size_t bytes_max = rounds.retention.bytes_max;
+    table.add({options.test.nodes[node], sync ? core::format_duration(*sync) : "no journal",
+               time(rounds.retention.age_max),
+               bytes_max == core::Retention().bytes_max ? "-" : std::to_string(bytes_max),
+               time(rounds.retention.horizon)});
+  }
+  const core::RoundsOptions& rounds = cluster.machines.front().rounds;
+  return fmt::format(
+      "random options: remove after {}, values padded by {} bytes, messages of up to {} bytes, "
+      "listed origins {}\n{}",
+      core::format_duration(cluster.remove_after), cluster.value_padding, rounds.message_size_max,
+      rounds.listed_origins_max, table.text());
 }
 
 std::string simulation_csv(const std::vector<SimulationResult>& results) {
@@ -297,6 +356,7 @@ json::object simulation_json(const SimulationSummary& summary, workbench::SeedRa
           {"died", summary.died},
           {"excused", summary.died},  // its name in release 0.1
           {"gaps", summary.gaps},
+          {"exceptions", exceptions_json(summary)},
           {"extended_runs", summary.extended_runs},
           {"violations", summary.violations},
           {"failing_seeds", std::move(failing)},
@@ -345,6 +405,7 @@ json::object options_json(const workbench::SimulationOptions& options) {
                                 : json::value(nullptr)},
           {"faults", faults_json(test)},
           {"journal_sync", milliseconds_json(test.journal_sync)},
+          {"random_options", test.random_options},
           {"start_spread", milliseconds_of(test.start_spread)},
           {"regions", test.regions},
           {"region_latency", milliseconds_of(test.region_latency)},

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,12 @@ std::string faults_text(const workbench::TestOptions& test);
 
 // A table of all figures.
 std::string simulation_table(const workbench::SimulationSummary& summary);
+
+// A table of how often the runs needed each documented exception; empty for a fixed list of members.
+std::string exceptions_text(const workbench::SimulationSummary& summary);
+
+// What TestOptions::random_options draws from this seed.
+std::string drawn_options_text(workbench::SimulationOptions options, std::uint64_t seed);
 
 // One line for each run, with a header; times in milliseconds, empty where there is no figure.
 std::string simulation_csv(const std::vector<workbench::SimulationResult>& results);

@@ -37,6 +37,7 @@ enum class EventKind : std::uint8_t {
   request_timeout,  // subject: worker; token: its request
   generator,        // the next client operation is due
   final_operation,  // subject: worker, whose next operation at the end is due
+  link_free,        // subject: source node; token: destination node of a slow link
   nemesis,          // the next fault of the scenario is due
   phase,            // the current phase's time is over; token: the phase
 };

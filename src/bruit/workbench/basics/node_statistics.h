@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
+#include "bruit/core/retention.h"
 #include "bruit/core/strategy.h"
 
 namespace bruit::workbench {
@@ -34,9 +36,11 @@ struct LogStatistics {
 
   // To be called after each call of one node's strategy.
   void observe(const core::Strategy& strategy, core::Time now) {
-    const core::Status status = strategy.status(now);
+    observe(strategy.status(now), strategy.unreplicated_bytes());
+  }
+  void observe(const core::Status& status, std::size_t unreplicated_bytes) {
     latest = {status.retained_bytes, status.oldest_age};
-    if (strategy.unreplicated_bytes() == 0) peak.raise_to(latest);
+    if (unreplicated_bytes == 0) peak.raise_to(latest);
   }
   void merge(const LogStatistics& other) {
     peak.raise_to(other.peak);
@@ -44,8 +48,15 @@ struct LogStatistics {
   }
 };
 
-// The roster of a running member of an open cluster. The `index` of an id is the member's node.
+// The logs of the members that one node of an open cluster has run, and their limits.
+struct MemberLogs {
+  core::Retention retention;
+  LogStatistics log;
+};
+
+// The roster of a running member of an open cluster.
 struct RosterView {
+  std::uint32_t node = 0;
   core::NodeId self;
   bool is_leaving = false;
   std::vector<core::NodeId> members;  // by rank
@@ -57,7 +68,9 @@ struct NodeStatistics {
   std::size_t pending_now = 0;    // Strategy::pending(), all nodes together
   std::size_t pending_worst = 0;  // of a single node, at any time
   LogStatistics log{};
-  std::vector<RosterView> rosters{};  // empty for a fixed list of members
+  // These two are empty for a fixed list of members. They leave `log` empty otherwise.
+  std::vector<RosterView> rosters{};
+  std::vector<MemberLogs> member_logs{};
 };
 
 }  // namespace bruit::workbench

@@ -7,16 +7,16 @@
 namespace bruit::workbench {
 
 DeliveryLog::DeliveryLog(std::size_t node_count, const core::Retention& retention)
-    : retention_(retention), nodes_(node_count) {}
+    : retention_(retention), excused_(node_count) {}
 
 DeliveryLog::Stream& DeliveryLog::stream_of(const core::Origin& origin) {
   Stream& stream = streams_[origin];
-  stream.next.resize(nodes_.size());
+  stream.next.resize(excused_.size());
   return stream;
 }
 
 void DeliveryLog::excuse(std::uint32_t node, ElementId element) {
-  std::vector<bool>& excused = nodes_[node].excused;
+  std::vector<bool>& excused = excused_[node];
   if (element >= excused.size()) excused.resize(element + 1);
   excused[element] = true;
 }
@@ -35,13 +35,9 @@ void DeliveryLog::on_broadcast(ElementId element, core::Time now) {
   broadcast_at_[element] = std::min(broadcast_at_[element], now);
 }
 
-void DeliveryLog::on_start(std::uint32_t node, bool remembers, core::Time now) {
+void DeliveryLog::on_start(std::uint32_t node, bool remembers) {
   for (auto& stream : streams_) stream.second.next[node] = 0;
-  if (remembers) return;
-  nodes_[node] = {};
-  if (retention_.horizon != core::Retention::forever) {
-    nodes_[node].excused_before = now - retention_.horizon;
-  }
+  if (!remembers) excused_[node].clear();
 }
 
 std::optional<std::string> DeliveryLog::on_entry(std::uint32_t node, ElementId element,
@@ -63,18 +59,10 @@ std::optional<std::string> DeliveryLog::on_entry(std::uint32_t node, ElementId e
   return std::nullopt;
 }
 
-std::optional<std::string> DeliveryLog::on_unknown_gap(std::uint32_t node, core::Time now) {
-  if (!is_older(core::Time{}, retention_.horizon, now)) {
-    return "reported a gap of unknown size, but the horizon has not elapsed";
-  }
-  nodes_[node].excused_before = now;
-  return std::nullopt;
-}
-
 std::optional<std::string> DeliveryLog::on_gap(std::uint32_t node, const core::Gap& gap,
                                                core::Time now) {
   if (!may_drop()) return "reported a gap, but the retention keeps every value";
-  if (!gap.has_known_size()) return on_unknown_gap(node, now);
+  if (!gap.has_known_size()) return "reported a gap of unknown size, but no origin has forked";
   Stream& stream = stream_of(gap.origin);
   const auto last = stream.elements.find(gap.end - 1);
   if (last == stream.elements.end()) {
@@ -95,9 +83,7 @@ std::optional<std::string> DeliveryLog::on_gap(std::uint32_t node, const core::G
 }
 
 bool DeliveryLog::excuses(std::uint32_t node, ElementId element) const {
-  const Node& state = nodes_[node];
-  return (element < state.excused.size() && state.excused[element]) ||
-         broadcast_at(element) < state.excused_before;
+  return element < excused_[node].size() && excused_[node][element];
 }
 
 }  // namespace bruit::workbench

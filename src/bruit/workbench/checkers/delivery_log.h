@@ -1,7 +1,8 @@
 // DeliveryLog: what each node has delivered of each origin, and which gaps it has reported. It
 // checks the invariants "order" and "gaps" of invariants.h, and tells a gap from a loss.
 //
-// Only strategies that number their values take part.
+// Only fixed lists of strategies that number their values take part. None of their faults forks an
+// origin, so every gap has a known size.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +27,7 @@ class DeliveryLog {
 
   void on_broadcast(ElementId element, core::Time now);
   // `remembers` is true if the node has a journal of its earlier runs.
-  void on_start(std::uint32_t node, bool remembers, core::Time now);
+  void on_start(std::uint32_t node, bool remembers);
   // From now on ages on the nodes' clocks say nothing about the time of the simulation.
   void on_clock_drift() { clocks_drift_ = true; }
 
@@ -36,7 +37,7 @@ class DeliveryLog {
   std::optional<std::string> on_gap(std::uint32_t node, const core::Gap& gap, core::Time now);
 
   // Whether the node may lack the value: it has reported a gap that covers the value, or delivered
-  // it before a restart with a trimmed journal, or started over a horizon after the broadcast.
+  // it before a restart with a trimmed journal.
   bool excuses(std::uint32_t node, ElementId element) const;
 
  private:
@@ -44,20 +45,15 @@ class DeliveryLog {
     std::map<std::uint64_t, ElementId> elements;  // by sequence number; only if may_drop()
     std::vector<std::uint64_t> next;              // by node: the lowest number it may deliver
   };
-  struct Node {
-    std::vector<bool> excused;                      // by element
-    core::Time excused_before = core::Time::min();  // for all values broadcast earlier
-  };
 
   Stream& stream_of(const core::Origin& origin);
   void excuse(std::uint32_t node, ElementId element);
   core::Time broadcast_at(ElementId element) const;
   bool is_older(core::Time born, core::Duration age, core::Time now) const;
-  std::optional<std::string> on_unknown_gap(std::uint32_t node, core::Time now);
 
   core::Retention retention_;
   std::map<core::Origin, Stream> streams_;
-  std::vector<Node> nodes_;
+  std::vector<std::vector<bool>> excused_;  // by node and element
   std::vector<core::Time> broadcast_at_;  // by element
   std::size_t bytes_ = 0;                 // of all entries, counted as in Retention::bytes_max
   bool clocks_drift_ = false;

@@ -51,6 +51,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
   if (!scenario.faults.empty() && options.nodes.size() <= component_nodes_max) {
     faults_.emplace(options);
   }
+  if (is_open_cluster(options)) members_.emplace(names_);
 }
 
 void Invariants::rely_on_clients() {
@@ -120,8 +121,8 @@ void Invariants::on_visible(std::uint32_t node, ElementId id, Time now) {
   }
 }
 
-void Invariants::on_node_start(std::uint32_t node, bool remembers, Time now) {
-  deliveries_.on_start(node, remembers, now);
+void Invariants::on_node_start(std::uint32_t node, bool remembers, Time /*now*/) {
+  deliveries_.on_start(node, remembers);
 }
 
 void Invariants::on_entry(std::uint32_t node, ElementId id, const core::Entry& entry,
@@ -135,6 +136,7 @@ void Invariants::on_gap(std::uint32_t node, const core::Gap& gap, Time now) {
   ++report_.gaps;
   cause(now);
   last_delivery_ = now;
+  if (members_) return;
   if (const auto wrong = deliveries_.on_gap(node, gap, now)) {
     violated(Invariant::gaps, now, names_[node] + " " + *wrong);
   }
@@ -143,6 +145,16 @@ void Invariants::on_gap(std::uint32_t node, const core::Gap& gap, Time now) {
 void Invariants::on_durable(std::uint32_t node, ElementId id, Time, Time) {
   Element& element = at(id);
   if (set(element.on_disk_of, node)) ++element.disks;
+}
+
+void Invariants::on_member(std::uint32_t node, const MemberEvent& event, Time now) {
+  if (members_) members_->on_event(node, event, now);
+  const bool reverts = std::holds_alternative<member_event::Reverted>(event);
+  if (reverts || std::holds_alternative<member_event::Stopped>(event)) forget(node, false);
+  if (reverts || std::holds_alternative<member_event::Started>(event)) {
+    revive(node);
+    nodes_[node].started_at = now;
+  }
 }
 
 void Invariants::on_operation(const Op& op, Time now) {
@@ -161,7 +173,7 @@ void Invariants::on_operation(const Op& op, Time now) {
     }
   } else if (const auto* list = std::get_if<ElementList>(&op.value)) {
     const std::uint32_t node = cluster_.node_of(op.process);
-    if (now == nodes_[node].joined_at) return;  // the former member may have sent this reply
+    if (now == nodes_[node].started_at) return;  // the former process may have sent this reply
     check_read(node, *list, now);
     if (relies_on_clients_ && op.final) forget_unlisted(node);
   } else if (op.type == OpType::invoke && op.f != "read") {
@@ -234,53 +246,36 @@ void Invariants::on_fault(const Fault& fault, Time now) {
   // Over as soon as it has struck, or when the copy arrives.
   const auto* doubled = std::get_if<DoubleMessage>(&fault);
   const bool is_momentary = doubled != nullptr || std::holds_alternative<LoseMessage>(fault) ||
-                            std::holds_alternative<WipeDisk>(fault) || changes_membership(fault);
+                            std::holds_alternative<WipeDisk>(fault) ||
+                            (needs_open_cluster(fault) && !std::holds_alternative<Suspend>(fault));
   const Time over = doubled != nullptr ? now + doubled->after : now;
   if (was_faulty || is_momentary || !faults_) last_heal_ = over;
   cause(over);
-  on_node_fault(fault, now);
+  on_node_fault(fault);
 }
 
-void Invariants::on_node_fault(const Fault& fault, Time now) {
+void Invariants::on_node_fault(const Fault& fault) {
+  if (members_) {  // on_member() has followed the processes
+    if (const auto* rate = std::get_if<SetClockRate>(&fault)) {
+      members_->on_clock_rate(rate->parts_per_million);
+    }
+    if (std::holds_alternative<StepClock>(fault)) members_->on_clock_step();
+    return;
+  }
   if (const auto* kill = std::get_if<Kill>(&fault)) {
     forget(kill->node, !has_journals_ || nodes_[kill->node].wiped);
   }
   if (std::holds_alternative<SetClockRate>(fault)) deliveries_.on_clock_drift();
-  if (const auto* disk = std::get_if<WipeDisk>(&fault)) wipe(disk->node, true);
-  if (const auto* restart = std::get_if<Restart>(&fault)) {
-    if (!nodes_[restart->node].has_left) revive(restart->node);
-  }
-  if (const auto* leave = std::get_if<Leave>(&fault)) begin_leave(leave->node);
-  if (const auto* left = std::get_if<Left>(&fault)) {
-    forget(left->node, !left->has_heir);
-    wipe(left->node, !left->has_heir);
-    nodes_[left->node].accounted.clear();
-    nodes_[left->node].has_left = true;
-  }
-  if (const auto* join = std::get_if<Join>(&fault); join != nullptr && !nodes_[join->node].live) {
-    wipe(join->node, true);
-    revive(join->node);
-    nodes_[join->node].joined_at = now;
-  }
+  if (const auto* disk = std::get_if<WipeDisk>(&fault)) wipe(disk->node);
+  if (const auto* restart = std::get_if<Restart>(&fault)) revive(restart->node);
 }
 
 void Invariants::revive(std::uint32_t node) {
   Node& state = nodes_[node];
   if (!state.left_out && !std::exchange(state.live, true)) ++live_;
-  state.has_left = false;
   state.listed.clear();
   state.listed_count = 0;
   state.last_read = {};
-}
-
-// The node must hand over what it has stored, so earlier crashes no longer excuse the loss of that.
-void Invariants::begin_leave(std::uint32_t node) {
-  if (!nodes_[node].live || std::exchange(nodes_[node].is_leaving, true)) return;
-  for (Element& element : elements_) {
-    if (is_set(has_journals_ ? element.on_disk_of : element.shown_at, node)) {
-      element.lost_a_copy = element.gone = false;
-    }
-  }
 }
 
 void Invariants::on_stall_over(const StallLinks&, Time now) {
@@ -328,13 +323,13 @@ void Invariants::lose_accounts(std::uint32_t node) {
   }
 }
 
-void Invariants::wipe(std::uint32_t node, bool is_excused) {
+void Invariants::wipe(std::uint32_t node) {
   nodes_[node].wiped = nodes_[node].live;
-  if (is_excused) lose_accounts(node);
+  lose_accounts(node);
   for (Element& element : elements_) {
     if (!is_set(element.on_disk_of, node)) continue;
     element.on_disk_of[node] = false;
-    element.lost_a_copy = element.lost_a_copy || is_excused;
+    element.lost_a_copy = true;
     if (--element.disks == 0 && element.holders == 0) element.gone = true;
   }
 }
@@ -363,7 +358,7 @@ void Invariants::check_component(const std::vector<std::uint32_t>& component, Ti
     for (const std::uint32_t node : component) {
       const auto& since = nodes_[node].since;
       const Time shown = id < since.size() ? since[id] : Time::max();
-      if (shown == Time::max() && deliveries_.excuses(node, id)) continue;
+      if (shown == Time::max() && may_lack(node, id)) continue;
       first = std::min(first, shown);
       last = std::max(last, shown);
     }
@@ -381,12 +376,24 @@ void Invariants::check_component(const std::vector<std::uint32_t>& component, Ti
   }
 }
 
+bool Invariants::may_lack(std::uint32_t node, ElementId id) const {
+  return members_ ? members_->has_accounted_for(node, id) : deliveries_.excuses(node, id);
+}
+
 bool Invariants::lacks(std::uint32_t node, ElementId id) const {
-  return nodes_[node].live && !is_set(elements_[id].shown_at, node) &&
-         !deliveries_.excuses(node, id);
+  return nodes_[node].live && !is_set(elements_[id].shown_at, node) && !may_lack(node, id);
+}
+
+bool Invariants::has_died(ElementId element) const {
+  if (members_) return of_members_.died.contains(element);
+  return element < elements_.size() && has_died(elements_[element]);
 }
 
 bool Invariants::lies_in_gaps(ElementId id) const {
+  if (members_) {
+    return id < elements_.size() && elements_[id].holders != live_ &&
+           !of_members_.lost.contains(id) && !of_members_.died.contains(id);
+  }
   if (!deliveries_.may_drop() || id >= elements_.size() || elements_[id].holders == live_) {
     return false;
   }
@@ -397,6 +404,7 @@ bool Invariants::lies_in_gaps(ElementId id) const {
 }
 
 bool Invariants::has_converged() const {
+  if (members_) return members_->has_converged();
   for (ElementId id = 0; id < elements_.size(); ++id) {
     const Element& element = elements_[id];
     const bool is_owed = element.holders > 0 || (element.acknowledged && !has_died(element));
@@ -430,7 +438,18 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
              fmt::format("value {} reached some nodes but is missing on {}", elements.text(id),
                          missing_at(id)));
   }
-  if (!everywhere || relies_on_clients_) return;
+}
+
+void Invariants::check_members(MemberChecker& members, const ElementTable& elements, Time now) {
+  of_members_ = members.finish(elements, now);
+  for (const auto& [invariant, at, what] : of_members_.findings) violated(invariant, at, what);
+  report_.died = of_members_.died.size();
+  report_.exceptions = of_members_.exceptions;
+}
+
+void Invariants::check_times(ElementId id, const ElementTable& elements) {
+  const Element& element = elements_[id];
+  if (element.holders != live_ || relies_on_clients_) return;
   if (last_heal_ && element.broadcast_at < *last_heal_) {
     const Duration took = std::max(element.last_visible - *last_heal_, Duration::zero());
     auto& worst = report_.converged_after_last_heal;
@@ -481,8 +500,8 @@ void Invariants::check_idle_traffic(Time now) {
   }
 }
 
-void Invariants::check_retention(const LogStatistics& log, Time now) {
-  const core::Retention& retention = expectations_.retention;
+void Invariants::check_retention(const LogStatistics& log, const core::Retention& retention,
+                                 Time now) {
   LogStatistics::Extent extent = log.peak;
   // An idle node has had the time to get its own values confirmed.
   if (now - last_cause_ > expectations_.silence) extent.raise_to(log.latest);
@@ -503,7 +522,11 @@ void Invariants::check_retention(const LogStatistics& log, Time now) {
 InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTable& elements,
                                    Time now) {
   if (!started_at_) started_at_ = now;
-  for (ElementId id = 0; id < elements_.size(); ++id) check_at_end(id, elements, now);
+  if (members_) check_members(*members_, elements, now);
+  for (ElementId id = 0; id < elements_.size(); ++id) {
+    if (!members_) check_at_end(id, elements, now);
+    check_times(id, elements);
+  }
   const auto count = [this](Invariant invariant) {
     return report_.counts[static_cast<std::size_t>(invariant)];
   };
@@ -516,7 +539,8 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   const Time last_change = std::max(last_broadcast_, last_heal_.value_or(Time{}));
   report_.settled_after = std::max(last_delivery_ - last_change, Duration::zero());
   check_idle_traffic(now);
-  check_retention(nodes.log, now);
+  check_retention(nodes.log, expectations_.retention, now);
+  for (const auto& [retention, log] : nodes.member_logs) check_retention(log, retention, now);
   if (auto wrong = check_membership(nodes.rosters, names_)) {
     violated(Invariant::membership, now, *std::move(wrong));
   }

@@ -23,9 +23,9 @@
 //   order               a node delivers the values of each origin in the order of publication
 //   gaps                a node reports a gap only for values that the retention may have dropped
 //   membership          in an open cluster, at the end every roster lists exactly the running
-//                       members, and no member is still leaving. A member that leaves takes no
-//                       value with it, unless a copy was lost in a crash or no member stays.
+//                       members, no two of them have one id, and none is still leaving.
 //
+// In an open cluster, members/member_checker.h decides about losses, duplicates, order and gaps.
 // How soon is in Expectations; the times themselves are measured in any case.
 #pragma once
 
@@ -38,6 +38,7 @@
 
 #include "bruit/workbench/basics/node_statistics.h"
 #include "bruit/workbench/checkers/delivery_log.h"
+#include "bruit/workbench/checkers/members/member_checker.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/options/options.h"
@@ -95,6 +96,7 @@ struct InvariantReport {
   std::uint64_t gaps = 0;  // reported by all nodes together
   // From the last broadcast or fault to the last delivery or gap.
   Duration settled_after{};
+  std::optional<ExceptionCounts> exceptions{};  // of an open cluster
 
   std::uint64_t total() const;
 };
@@ -121,16 +123,15 @@ class Invariants final : public EventLog {
                 Time now) override;
   void on_gap(std::uint32_t node, const core::Gap& gap, Time now) override;
   void on_durable(std::uint32_t node, ElementId element, Time since, Time now) override;
+  void on_member(std::uint32_t node, const MemberEvent& event, Time now) override;
   void on_operation(const Op& op, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
   void on_stall_over(const StallLinks& stall, Time now) override;
   void on_faults_over(Time now) override;
 
   // Whether there was a moment when no live node had the value, and no disk, and no strategy could
-  // have helped it.
-  bool has_died(ElementId element) const {
-    return element < elements_.size() && has_died(elements_[element]);
-  }
+  // have helped it. In an open cluster, this and lies_in_gaps() must follow finish().
+  bool has_died(ElementId element) const;
 
   // Whether some live nodes lack the value, and the retention excuses each of them.
   bool lies_in_gaps(ElementId element) const;
@@ -166,9 +167,7 @@ class Invariants final : public EventLog {
     // The last one of this life, if that listed all of these and nothing was wrong with it.
     ElementList last_read;
     bool wiped = false;  // in this life: nothing that it learns is written any more
-    bool is_leaving = false;
-    bool has_left = false;
-    Time joined_at = Time::min();
+    Time started_at = Time::min();  // in an open cluster: the latest start or revert
     std::vector<ElementId> accounted;  // when it last stopped: delivered, or reported in a gap
   };
 
@@ -186,12 +185,11 @@ class Invariants final : public EventLog {
   void forget_unlisted(std::uint32_t node);
   // Whether it was not there before.
   bool take(std::uint32_t node, Element& element, Time now);
-  void on_node_fault(const Fault& fault, Time now);
+  void on_node_fault(const Fault& fault);
   void revive(std::uint32_t node);
-  void begin_leave(std::uint32_t node);
   // If the loss `is_excused`, the node's values may disappear without a violation.
   void forget(std::uint32_t node, bool is_excused);
-  void wipe(std::uint32_t node, bool is_excused);
+  void wipe(std::uint32_t node);
   void lose_accounts(std::uint32_t node);
   static bool has_died(const Element& element) { return element.gone && element.lost_a_copy; }
   // The stretch in which `faults_` was as it is ends now.
@@ -199,7 +197,10 @@ class Invariants final : public EventLog {
   void check_components(Time now);
   void check_component(const std::vector<std::uint32_t>& nodes, Time now);
   void check_at_end(ElementId id, const ElementTable& elements, Time now);
-  void check_retention(const LogStatistics& log, Time now);
+  void check_times(ElementId id, const ElementTable& elements);
+  void check_members(MemberChecker& members, const ElementTable& elements, Time now);
+  void check_retention(const LogStatistics& log, const core::Retention& retention, Time now);
+  bool may_lack(std::uint32_t node, ElementId id) const;
   bool lacks(std::uint32_t node, ElementId id) const;
   std::string missing_at(ElementId id) const;
 
@@ -208,7 +209,9 @@ class Invariants final : public EventLog {
   Expectations expectations_;
   bool relies_on_clients_ = false;
   bool has_journals_;
-  DeliveryLog deliveries_;
+  DeliveryLog deliveries_;                // of a fixed list
+  std::optional<MemberChecker> members_;  // of an open cluster
+  MemberChecker::Report of_members_;
   std::vector<Element> elements_;
   std::vector<Node> nodes_;
   std::uint32_t live_;

@@ -9,8 +9,8 @@
 
 namespace bruit::workbench {
 
-// Returns what is wrong, unless no member is leaving and every roster lists exactly the running
-// members, in one order. `names` are those of the nodes.
+// Returns what is wrong, unless the running members have different ids, none is leaving, and every
+// roster lists exactly them, in one order. `names` are those of the nodes.
 std::optional<std::string> check_membership(std::span<const RosterView> rosters,
                                             std::span<const std::string> names);
 

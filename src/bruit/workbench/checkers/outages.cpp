@@ -33,6 +33,8 @@ Outages outages_of(const FaultStretches& faults, Time begun) {
       outages.of_nodes.push_back(outage_of(kill->node, fault, begun, restart_timeout));
     } else if (const auto* pause = std::get_if<Pause>(&fault.fault)) {
       outages.of_nodes.push_back(outage_of(pause->node, fault, begun, Duration::zero()));
+    } else if (const auto* suspend = std::get_if<Suspend>(&fault.fault)) {
+      outages.of_nodes.push_back(outage_of(suspend->node, fault, begun, Duration::zero()));
     } else if (const auto* leave = std::get_if<Leave>(&fault.fault)) {
       outages.of_nodes.push_back(outage_of(leave->node, fault, begun, Duration::zero()));
       outages.of_disks.push_back(outages.of_nodes.back());  // it refuses values before it stops
@@ -48,7 +50,7 @@ Outages outages_of(const FaultStretches& faults, Time begun) {
 bool were_apart(const FaultStretches& faults, Time begun, Time ended) {
   const auto& stretches = faults.so_far();
   return std::any_of(stretches.begin(), stretches.end(), [&](const FaultStretch& stretch) {
-    return is_one_of<StartPartition, CutLinks, StallLinks, Kill, Pause>(stretch.fault) &&
+    return is_one_of<StartPartition, CutLinks, StallLinks, Kill, Pause, Suspend>(stretch.fault) &&
            stretch.from <= ended && (!stretch.to || begun <= *stretch.to + reunion);
   });
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/workloads/workloads.h"
 
@@ -51,7 +52,9 @@ Engine::Engine(TestOptions options, EventLog* log)
       services_(options_.seed),
       start_up_(options_, *rules_, queue_, network_, clients_, *this, log),
       ticks_(options_.nodes.size()) {
-  if (has_fault<Kill, Leave>(scenario())) ever_visible_.resize(options_.nodes.size());
+  if (has_fault<Kill, Leave, RestoreBackup, RevertMemory, CloneDisk>(scenario())) {
+    ever_visible_.resize(options_.nodes.size());
+  }
 }
 
 void Engine::start(Host& host, Time now) {
@@ -133,6 +136,9 @@ void Engine::dispatch(const Event& event, Time now) {
     case EventKind::generator:
       clients_.on_generator_due(now);
       advance(now);
+      break;
+    case EventKind::link_free:
+      network_.transmit(event.subject, static_cast<std::uint32_t>(event.token), now);
       break;
     case EventKind::nemesis:
       nemesis_.on_due(now);
@@ -371,8 +377,14 @@ void Engine::durable(std::uint32_t node, std::string_view text, Time since, Time
   if (log_ != nullptr) log_->on_durable(node, history_.elements.intern(text), since, now);
 }
 
-void Engine::left(std::uint32_t node, bool has_heir, Time now) {
-  nemesis_.on_left({node, has_heir}, now);
+void Engine::on_member(std::uint32_t node, const MemberEvent& event, Time now) {
+  if (log_ != nullptr) log_->on_member(node, event, now);
+  if (std::holds_alternative<member_event::Left>(event)) nemesis_.on_left({node}, now);
+}
+
+bool Engine::are_linked(std::uint32_t node, std::uint32_t peer) const {
+  const Cuts& cuts = faults_.conditions().cuts;
+  return !cuts.contains(node, peer) && !cuts.contains(peer, node);
 }
 
 void Engine::left_behind(std::optional<std::uint32_t> node, std::string_view what) {
@@ -408,8 +420,29 @@ void Engine::change_membership(const Fault& fault, Time now) {
   if (const auto* moved = std::get_if<MoveNode>(&fault)) host_->move(moved->node, now);
 }
 
+void Engine::strike_machine(const Fault& fault, Time now) {
+  std::visit(Match{[&](const StepClock& step) { host_->step_clock(step.node, step.by, now); },
+                   [&](const Suspend& suspend) {
+                     network_.set_down(suspend.node, true);
+                     host_->suspend(suspend.node, now);
+                   },
+                   [&](const TakeSnapshot& snapshot) { host_->take_snapshot(snapshot.node, now); },
+                   [&](const RestoreBackup& restore) {
+                     network_.set_down(restore.node, false);
+                     host_->restore_backup(restore.node, now);
+                   },
+                   [&](const RevertMemory& revert) { host_->revert_memory(revert.node, now); },
+                   [&](const CloneDisk& clone) {
+                     network_.set_down(clone.node, false);
+                     host_->clone_disk(clone.node, clone.original, now);
+                   },
+                   [](const auto&) {}},
+             fault);
+}
+
 void Engine::apply_to_node(const Fault& fault, Time now) {
   if (changes_membership(fault)) change_membership(fault, now);
+  strike_machine(fault, now);
   if (const auto* killed = std::get_if<Kill>(&fault)) kill(*killed, now);
   if (const auto* again = std::get_if<Restart>(&fault)) restart(again->node, now);
   if (const auto* pause = std::get_if<Pause>(&fault)) {
@@ -417,6 +450,7 @@ void Engine::apply_to_node(const Fault& fault, Time now) {
     host_->pause(pause->node, now);
   }
   if (const auto* resume = std::get_if<Resume>(&fault)) {
+    network_.set_down(resume->node, false);  // it may have been suspended
     start_up_.on_resume(resume->node, now);
     host_->resume(resume->node, now);
   }

@@ -129,7 +129,10 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
              Time now) override;
   void gap(std::uint32_t node, const core::Gap& gap, Time now) override;
   void durable(std::uint32_t node, std::string_view text, Time since, Time now) override;
-  void left(std::uint32_t node, bool has_heir, Time now) override;
+  void on_member(std::uint32_t node, const MemberEvent& event, Time now) override;
+  bool are_linked(std::uint32_t node, std::uint32_t peer) const override;
+  std::uint64_t next_packet_id() const override { return network_.next_id(); }
+  ElementId element_of(std::string_view text) override { return history_.elements.intern(text); }
   std::string_view text_of(ElementId element) const override;
   void lapse(std::uint32_t node, Lapse kind, std::string_view what, Time now) override;
   void left_behind(std::optional<std::uint32_t> node, std::string_view what) override;
@@ -147,6 +150,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void kill(const Kill& fault, Time now);
   void restart(std::uint32_t node, Time now);
   void change_membership(const Fault& fault, Time now);
+  void strike_machine(const Fault& fault, Time now);
   void advance(Time now);
   void enter(Phase phase, Time now);
   void end_recovery(Time now);

@@ -24,6 +24,13 @@ constexpr std::uint64_t stall_stream = 17;
 constexpr std::uint64_t disk_stream = 20;
 constexpr std::uint64_t unsynced_stream = 19;
 constexpr std::uint64_t churn_stream = 31;
+constexpr std::uint64_t slow_link_stream = 41;
+constexpr std::uint64_t clock_step_stream = 42;
+constexpr std::uint64_t suspend_stream = 43;
+constexpr std::uint64_t restore_stream = 44;
+constexpr std::uint64_t revert_stream = 45;
+constexpr std::uint64_t clone_stream = 46;
+constexpr std::uint64_t lifetime_stream = 47;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -68,7 +75,10 @@ class Generator {
       strike(kill_stream, [](std::uint32_t node) { return std::pair(Kill{node}, Restart{node}); });
     }
     if (faults.churn) churn();
-    if (options_.journal_sync) {
+    if (faults.slow_link && count_ > 1) slow_links();
+    machine_faults();
+    if (options_.random_options) lifetimes();
+    if (options_.journal_sync || options_.random_options) {
       if (faults.disk) disks();
       leave_unsynced();
     }
@@ -231,6 +241,83 @@ class Generator {
     add(at + vacant, Join{node});
   }
 
+  std::uint32_t draw_node(Random& random) const {
+    return static_cast<std::uint32_t>(random.below(count_));
+  }
+
+  void slow_links() {
+    constexpr std::uint64_t rate_min = 500;
+    constexpr std::uint64_t doublings_max = 7;
+    Random random(options_.seed, slow_link_stream);
+    Links links;
+    in_turn(
+        random,
+        [&](Duration at) {
+          const std::uint32_t node = draw_node(random);
+          std::vector<std::uint32_t> others(count_);
+          std::iota(others.begin(), others.end(), 0U);
+          others.erase(others.begin() + node);
+          links = {{node}, others, true};
+          add(at, SetLinkRate{links, rate_min << random.below(doublings_max + 1)});
+        },
+        [&](Duration at) {
+          add(at, SetLinkRate{links, 0});
+        });
+  }
+
+  void machine_faults() {
+    const FaultOptions& faults = options_.faults;
+    if (faults.clock_step) clock_steps();
+    if (faults.suspend) {
+      strike(suspend_stream,
+             [](std::uint32_t node) { return std::pair(Suspend{node}, Resume{node}); });
+    }
+    if (faults.restore) {
+      strike(restore_stream,
+             [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RestoreBackup{node}); });
+    }
+    if (faults.revert) {
+      strike(revert_stream,
+             [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RevertMemory{node}); });
+    }
+    if (faults.clone && count_ > 1) clones();
+  }
+
+  void clock_steps() {
+    constexpr std::uint64_t doublings_max = 30;
+    Random random(options_.seed, clock_step_stream);
+    for (Duration at = draw(random, 2); at < options_.time_limit; at += draw(random, 2)) {
+      const std::uint32_t node = draw_node(random);
+      const std::chrono::seconds length(std::int64_t{1} << random.below(doublings_max + 1));
+      const Duration by = random.chance(0.5) ? length : -length;
+      add(at, StepClock{node, by});
+      if (random.chance(0.5)) add(at + draw(random, 1), StepClock{node, -by});
+    }
+  }
+
+  void clones() {
+    Random random(options_.seed, clone_stream);
+    for (Duration at = draw(random, 2); at < options_.time_limit; at += draw(random, 2)) {
+      const std::uint32_t node = draw_node(random);
+      const auto other = static_cast<std::uint32_t>((node + 1 + random.below(count_ - 1)) % count_);
+      add(at, CloneDisk{.node = node, .original = other});
+    }
+  }
+
+  void lifetimes() {
+    Random random(options_.seed, lifetime_stream);
+    if (random.chance(0.5)) return;
+    const auto tenths = static_cast<std::int64_t>(1 + random.below(10));
+    const auto range = static_cast<std::uint64_t>((options_.time_limit / 5 * tenths).count());
+    const auto lifetime = [&] { return Duration(1 + random.below(range + 1)); };
+    for (std::uint32_t node = 0; node < count_; ++node) {
+      for (Duration at = lifetime(); at < options_.time_limit; at += lifetime()) {
+        add(at, random.chance(0.25) ? Fault(Kill{node}) : Fault(Leave{node}));
+        add(at, Join{node});
+      }
+    }
+  }
+
   void disks() {
     Random random(options_.seed, disk_stream);
     std::uint32_t node = 0;
@@ -299,6 +386,13 @@ FaultOptions chaos() {
           .start_noise = false,
           .stall = {},
           .stall_node = {}};
+}
+
+FaultOptions all_faults() {
+  FaultOptions faults = chaos();
+  faults.churn = faults.slow_link = faults.clock_step = faults.suspend = true;
+  faults.restore = faults.clone = faults.revert = true;
+  return faults;
 }
 
 Scenario generate_faults(const TestOptions& options) { return Generator(options).run(); }

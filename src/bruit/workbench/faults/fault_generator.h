@@ -19,6 +19,13 @@
 //   churn         after each U[0, interval / 2) the membership changes: a member leaves or crashes
 //                 and a new one joins within an interval, a node moves, or a running member is
 //                 removed. One change in sixteen replaces all members within an interval.
+//   slow-link     the links of a node carry 500 B/s to 64 kB/s; suspend: a machine is suspended.
+//                 Both come after U[0, 2 * interval) and last U[0, interval)
+//   clock-step    after each U[0, 2 * interval) a wall clock jumps by a second to 34 years, in
+//                 either direction. Every second step is undone within an interval
+//   restore, revert  after U[0, 2 * interval) a node takes a snapshot, to which it returns after
+//                 U[0, interval)
+//   clone         after each U[0, 2 * interval) a node starts from the disk of another one
 //   loss, duplicate, reorder and drift last as long as the load
 //
 // and noise, which is no fault but what machines do:
@@ -28,6 +35,9 @@
 //   start-noise   for two seconds one message in 50 takes up to 300 ms longer; then jitter
 //   stall         once, after 7/20 of the load, nothing arrives anywhere for a while, and then all
 //   stall-node    then, too, one node is frozen for a while
+//
+// With random options, the members of some runs live for U[0, 2 * mean) each, with a mean of a
+// tenth to all of the load. They then leave or crash, and a new member takes their node.
 //
 // With journals each kill leaves a random part of what was being written.
 //
@@ -51,6 +61,8 @@ inline constexpr double usual_duplication = 0.02;
 inline constexpr Duration usual_stall = std::chrono::seconds(1);
 // Every fault of a fixed list of members; partitions are asked for beside it.
 FaultOptions chaos();
+// The same, and every fault of an open cluster, and slow links.
+FaultOptions all_faults();
 
 // A function of the options, their seed included. No faults if none is asked for.
 Scenario generate_faults(const TestOptions& options);

@@ -73,13 +73,38 @@ bool FaultState::apply(const Fault& fault, Time now) {
       },
       [&](const Left& left) {
         Node& node = nodes_[left.node];
-        node.frozen = node.leaving = false;
+        node.frozen = node.leaving = node.has_snapshot = false;
         node.dead = node.has_left = true;
       },
       [&](const RemoveMember& removal) {
         happens = !nodes_[removal.node].dead && !nodes_[removal.node].frozen;
       },
-      [](const MoveNode&) {}};
+      [](const MoveNode&) {},
+      [&](const SetLinkRate& rate) { conditions_.set_rate(rate); },
+      [](const StepClock&) {},
+      [&](const Suspend& suspend) {
+        happens = !nodes_[suspend.node].dead && !std::exchange(nodes_[suspend.node].frozen, true);
+      },
+      [&](const TakeSnapshot& snapshot) {
+        Node& node = nodes_[snapshot.node];
+        happens = !node.dead && !node.frozen && !node.leaving && !node.wiped;
+        if (happens) node.has_snapshot = true;
+      },
+      [&](const RestoreBackup& restore) {
+        happens = nodes_[restore.node].has_snapshot;
+        if (happens) replace_process(nodes_[restore.node]);
+      },
+      [&](const RevertMemory& revert) {
+        Node& node = nodes_[revert.node];
+        happens = node.has_snapshot && !node.dead && !node.frozen;
+        if (happens) replace_process(node);
+      },
+      [&](const CloneDisk& clone) {
+        happens = !nodes_[clone.original].has_left && !nodes_[clone.original].wiped;
+        if (!happens) return;
+        replace_process(nodes_[clone.node]);
+        nodes_[clone.node].has_snapshot = false;
+      }};
   std::visit(on, fault);
   return happens;
 }
@@ -87,8 +112,12 @@ bool FaultState::apply(const Fault& fault, Time now) {
 bool FaultState::join(Node& node) {
   node.join_waits = node.leaving;
   if (!node.dead) return false;
-  node.dead = node.has_left = node.wiped = false;
+  node.dead = node.has_left = node.wiped = node.has_snapshot = false;
   return true;
+}
+
+void FaultState::replace_process(Node& node) {
+  node = {.clock_rate = node.clock_rate, .disk = node.disk, .has_snapshot = node.has_snapshot};
 }
 
 std::optional<StallLinks> FaultState::end_stall(Time now) {
@@ -139,6 +168,12 @@ bool FaultState::is_in_force(const Fault& fault) const {
             },
             [&](const Kill& kill) { return nodes_[kill.node].dead; },
             [&](const Pause& pause) { return nodes_[pause.node].frozen; },
+            [&](const Suspend& suspend) { return nodes_[suspend.node].frozen; },
+            [&](const SetLinkRate& rate) {
+              return rate.bytes_per_second > 0 && any_link(rate.links, [&](auto from, auto to) {
+                       return conditions_.rate_of(from, to) == rate.bytes_per_second;
+                     });
+            },
             [&](const SetClockRate& rate) {
               return rate.parts_per_million != 0 &&
                      rate.parts_per_million == nodes_[rate.node].clock_rate;
@@ -165,6 +200,7 @@ bool FaultState::is_faulty() const {
   return is_broken() || conditions_.cuts.any() || conditions_.latency != usual_latency_ ||
          !conditions_.link_latencies.empty() || conditions_.loss > 0 ||
          conditions_.duplication > 0 || conditions_.reordering.probability > 0 || !held_.empty() ||
+         !conditions_.link_rates.empty() ||
          std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
            return node.clock_rate != 0 || !node.disk.is_usual();
          });
@@ -204,7 +240,7 @@ std::vector<std::vector<std::uint32_t>> FaultState::components() const {
 bool FaultState::concerns_components(const Fault& fault) const {
   if (std::holds_alternative<StopPartition>(fault)) return partition_.has_value();
   return is_one_of<StartPartition, CutLinks, MendLinks, StallLinks, Kill, Restart, Pause, Resume,
-                   Join, Left>(fault);
+                   Join, Left, Suspend, RestoreBackup, RevertMemory, CloneDisk>(fault);
 }
 
 }  // namespace bruit::workbench

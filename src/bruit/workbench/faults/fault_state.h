@@ -19,13 +19,14 @@ class FaultState {
  public:
   struct Node {
     bool dead = false;
-    bool frozen = false;          // and alive
+    bool frozen = false;          // paused or suspended, and alive
     bool wiped = false;           // its journal, since it began
     std::int64_t clock_rate = 0;  // as in SetClockRate
     DiskState disk{};
     bool leaving = false;     // and alive
     bool join_waits = false;  // for the leaving member to stop
     bool has_left = false;    // and is dead
+    bool has_snapshot = false;
   };
 
   explicit FaultState(const TestOptions& options);
@@ -60,6 +61,8 @@ class FaultState {
 
  private:
   static bool join(Node& node);
+  // The node's process, if it has one, is replaced by a running one with another disk.
+  static void replace_process(Node& node);
   bool connected(std::uint32_t a, std::uint32_t b) const;
 
   LatencyModel usual_latency_;

@@ -17,6 +17,11 @@ std::optional<Duration> length_of(const Fault& fault) {
                         [](const Join&) { return Length(Duration::zero()); },
                         [](const RemoveMember&) { return Length(Duration::zero()); },
                         [](const MoveNode&) { return Length(Duration::zero()); },
+                        [](const StepClock&) { return Length(Duration::zero()); },
+                        [](const TakeSnapshot&) { return Length(Duration::zero()); },
+                        [](const RestoreBackup&) { return Length(Duration::zero()); },
+                        [](const RevertMemory&) { return Length(Duration::zero()); },
+                        [](const CloneDisk&) { return Length(Duration::zero()); },
                         [](const auto&) { return Length(); },
                     },
                     fault);

@@ -137,6 +137,8 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
     queue_.push(now + stall->duration, EventKind::nemesis);
   } else if (const auto* release = std::get_if<ReleaseMessage>(&fault)) {
     network_.release(release->message, now);
+  } else if (std::holds_alternative<SetLinkRate>(fault)) {
+    network_.drain_unlimited_links(now);
   }
 }
 

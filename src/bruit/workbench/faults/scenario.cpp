@@ -25,6 +25,10 @@ struct Fits {
     return !latency.links || (*this)(*latency.links);
   }
   bool operator()(const StallLinks& stall) const { return !stall.links || (*this)(*stall.links); }
+  bool operator()(const SetLinkRate& rate) const { return (*this)(rate.links); }
+  bool operator()(const CloneDisk& clone) const {
+    return clone.node < count && clone.original < count;
+  }
   bool operator()(const RemoveMember& removal) const {
     return removal.node < count && removal.removed < count;
   }
@@ -65,13 +69,20 @@ bool changes_membership(const Fault& fault) {
   return is_one_of<Join, Leave, Left, RemoveMember, MoveNode>(fault);
 }
 
-bool changes_membership(const Scenario& scenario) {
+bool needs_open_cluster(const Fault& fault) {
+  return changes_membership(fault) ||
+         is_one_of<StepClock, Suspend, TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk>(fault);
+}
+
+bool needs_open_cluster(const Scenario& scenario) {
   return std::ranges::any_of(
-      scenario.faults, [](const TimedFault& timed) { return changes_membership(timed.fault); });
+      scenario.faults, [](const TimedFault& timed) { return needs_open_cluster(timed.fault); });
 }
 
 bool is_open_cluster(const TestOptions& options) {
-  return options.scenario != nullptr ? changes_membership(*options.scenario) : options.faults.churn;
+  if (options.random_options) return true;
+  return options.scenario != nullptr ? needs_open_cluster(*options.scenario)
+                                     : options.faults.needs_open_cluster();
 }
 
 const NthMessage* message_of(const Fault& fault) {

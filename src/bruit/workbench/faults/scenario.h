@@ -76,7 +76,7 @@ struct Pause {
   std::uint32_t node = 0;
   friend bool operator==(const Pause&, const Pause&) = default;
 };
-// It handles its backlog at once. Nothing happens if it is not paused.
+// It handles its backlog at once. Nothing happens if it is neither paused nor suspended.
 struct Resume {
   std::uint32_t node = 0;
   friend bool operator==(const Resume&, const Resume&) = default;
@@ -102,7 +102,7 @@ struct WipeDisk {
 };
 
 // The next five faults change the membership. A scenario that has one runs an open cluster, in
-// which each node is a machine that hosts one member at a time (hosts/open_cluster.h).
+// which each node is a machine that hosts one member at a time (hosts/members/member_host.h).
 
 // A new member with an empty disk starts on a node that was killed or has left. On a node that is
 // still leaving it starts afterwards. Nothing happens on any other node.
@@ -119,7 +119,6 @@ struct Leave {
 // contains it.
 struct Left {
   std::uint32_t node = 0;
-  bool has_heir = true;  // it knew a member that stays
   friend bool operator==(const Left&, const Left&) = default;
 };
 // An operator removes the latest member of `removed` from the roster of `node`. Nothing happens if
@@ -135,6 +134,46 @@ struct MoveNode {
   friend bool operator==(const MoveNode&, const MoveNode&) = default;
 };
 
+// The next six faults befall the machine of a member, and need an open cluster too.
+
+// The wall clock jumps. It dates what the journal stores, and gives a new member its rank.
+struct StepClock {
+  static constexpr Duration step_max = std::chrono::hours(24 * 365 * 60);
+  std::uint32_t node = 0;
+  Duration by{};  // backwards if negative
+  friend bool operator==(const StepClock&, const StepClock&) = default;
+};
+// The machine stands still until Resume, while its clock advances. Its connections break, and what
+// arrives is lost. Nothing happens if it is dead or paused.
+struct Suspend {
+  std::uint32_t node = 0;
+  friend bool operator==(const Suspend&, const Suspend&) = default;
+};
+// Saves the node's process and disk for the next two faults, until another member takes the node.
+// Nothing happens if the node is dead, paused or leaving, or if its disk is wiped.
+struct TakeSnapshot {
+  std::uint32_t node = 0;
+  friend bool operator==(const TakeSnapshot&, const TakeSnapshot&) = default;
+};
+// The node restarts from the disk of its snapshot. Nothing happens without a snapshot.
+struct RestoreBackup {
+  std::uint32_t node = 0;
+  friend bool operator==(const RestoreBackup&, const RestoreBackup&) = default;
+};
+// The process and the disk continue from the snapshot, without a restart. Nothing happens without a
+// snapshot, or if the node is dead or paused.
+struct RevertMemory {
+  std::uint32_t node = 0;
+  friend bool operator==(const RevertMemory&, const RevertMemory&) = default;
+};
+// The node loses its member and its disk, and starts from a copy of the disk of `original`. Nothing
+// happens if that disk was wiped or discarded.
+struct CloneDisk {
+  std::uint32_t node = 0;
+  std::uint32_t original = 0;  // another node
+  friend bool operator==(const CloneDisk&, const CloneDisk&) = default;
+};
+
 // It arrives now, or when it would have, whichever is later. One that is not yet sent is held no
 // longer.
 struct ReleaseMessage {
@@ -146,7 +185,8 @@ using Fault =
     std::variant<StartPartition, StopPartition, CutLinks, MendLinks, SetLatency, SetLoss,
                  SetDuplication, SetReordering, Kill, Restart, Pause, Resume, SetClockRate, SetDisk,
                  WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage,
-                 Join, Leave, Left, RemoveMember, MoveNode>;
+                 Join, Leave, Left, RemoveMember, MoveNode, SetLinkRate, StepClock, Suspend,
+                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk>;
 
 struct TimedFault {
   Duration at{};
@@ -173,7 +213,9 @@ struct Scenario {
 bool concerns_node(const Fault& fault);
 
 bool changes_membership(const Fault& fault);
-bool changes_membership(const Scenario& scenario);
+// Whether the fault changes the membership, or befalls the machine of a member.
+bool needs_open_cluster(const Fault& fault);
+bool needs_open_cluster(const Scenario& scenario);
 // Whether the members of the test come and go, instead of being a fixed list.
 bool is_open_cluster(const TestOptions& options);
 

@@ -85,7 +85,9 @@ class ScenarioParser {
 
   void check_header(Words words, std::string_view line) const {
     const std::string header = words.size() == 2 ? fmt::format("{} {}", words[0], words[1]) : "";
-    if (header == scenario_header || header == scenario_header_2) return;
+    for (const std::string_view known : {scenario_header, scenario_header_2, scenario_header_3}) {
+      if (header == known) return;
+    }
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
                      scenario_header, excerpt(line),
@@ -182,6 +184,8 @@ class ScenarioParser {
       if (what == "leave") return Leave{on};
       return MoveNode{on};
     }
+    if (what == "slow-link") return link_rate(words);
+    if (const auto of_machine = machine_fault(what, words)) return *of_machine;
     constexpr std::string_view of_one_node = "restart, pause, resume or wipe NODE";
     if (what == "restart" || name == "pause" || name == "resume" || what == "wipe") {
       expect(words.size() == 1, of_one_node);
@@ -194,7 +198,8 @@ class ScenarioParser {
     fail(fmt::format(
         "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
         "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
-        "lose, double, hold, release, join, leave, remove, move or client",
+        "lose, double, hold, release, join, leave, remove, move, slow-link, suspend, snapshot, "
+        "restore, revert, clone or client",
         what));
   }
 
@@ -255,7 +260,59 @@ class ScenarioParser {
     return latency;
   }
 
+  std::optional<Fault> machine_fault(std::string_view what, Words words) const {
+    const auto only_node = [&] {
+      expect(words.size() == 1, fmt::format("{} NODE", what));
+      return node(words[0]);
+    };
+    if (what == "suspend") return Suspend{only_node()};
+    if (what == "snapshot") return TakeSnapshot{only_node()};
+    if (what == "restore") return RestoreBackup{only_node()};
+    if (what == "revert") return RevertMemory{only_node()};
+    if (what != "clone") return std::nullopt;
+    expect(words.size() == 3 && words[1] == "to", "clone NODE to NODE");
+    const CloneDisk clone{.node = node(words[2]), .original = node(words[0])};
+    if (clone.node == clone.original) {
+      fail(fmt::format("{} cannot be its own copy; expected two different nodes", words[0]));
+    }
+    return clone;
+  }
+
+  Fault link_rate(Words words) const {
+    expect(words.size() == 4,
+           "slow-link NODES -> NODES 2000B/s` or `slow-link NODES -> NODES unlimited");
+    SetLinkRate rate{.links = links(words.first(3))};
+    const std::string_view text = words[3];
+    if (text == "unlimited") return rate;
+    using Unit = std::pair<std::string_view, std::uint64_t>;
+    for (const auto& [unit, bytes] : {Unit{"b/s", 1}, {"kb/s", 1000}, {"mb/s", 1'000'000}}) {
+      std::uint64_t count = 0;
+      if (text.ends_with(unit) && number(text.substr(0, text.size() - unit.size()), count) &&
+          count > 0 && count <= SetLinkRate::bytes_per_second_max / bytes) {
+        rate.bytes_per_second = count * bytes;
+        return rate;
+      }
+    }
+    fail(fmt::format(
+        "\"{}\" is not a valid rate; expected a whole number of B/s, kB/s or MB/s from 1B/s to "
+        "1000MB/s, or `unlimited`",
+        text));
+  }
+
+  Fault clock_step(Words words) const {
+    const bool is_backwards = words.size() == 3 && words[2].starts_with('-');
+    expect(words.size() == 3 && (is_backwards || words[2].starts_with('+')),
+           "clock NODE step +DURATION` or `clock NODE step -DURATION");
+    const Duration length = duration(words[2].substr(1));
+    if (length > StepClock::step_max) {
+      fail(fmt::format("{} is too long; expected at most {} (60 years)", words[2],
+                       core::format_duration(StepClock::step_max)));
+    }
+    return StepClock{node(words[0]), is_backwards ? -length : length};
+  }
+
   Fault clock(Words words) {
+    if (words.size() > 1 && words[1] == "step") return clock_step(words);
     constexpr std::string_view form = "clock NODE +200ppm";
     expect(words.size() == 2 && words[1].ends_with("ppm"), form);
     std::string_view digits = words[1].substr(0, words[1].size() - 3);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/packet.h"
 
@@ -94,6 +95,25 @@ class Printer {
     return fmt::format("remove {} by {}", names_[removal.removed], names_[removal.node]);
   }
   std::string operator()(const MoveNode& move) const { return "move " + names_[move.node]; }
+  std::string operator()(const SetLinkRate& rate) const {
+    if (rate.bytes_per_second == 0) return fmt::format("slow-link {} unlimited", text(rate.links));
+    return fmt::format("slow-link {} {}B/s", text(rate.links), rate.bytes_per_second);
+  }
+  std::string operator()(const StepClock& step) const {
+    return fmt::format("clock {} step {}{}", names_[step.node], step.by < Duration() ? '-' : '+',
+                       core::format_duration(std::chrono::abs(step.by)));
+  }
+  std::string operator()(const Suspend& fault) const { return "suspend " + names_[fault.node]; }
+  std::string operator()(const TakeSnapshot& fault) const {
+    return "snapshot " + names_[fault.node];
+  }
+  std::string operator()(const RestoreBackup& fault) const {
+    return "restore " + names_[fault.node];
+  }
+  std::string operator()(const RevertMemory& fault) const { return "revert " + names_[fault.node]; }
+  std::string operator()(const CloneDisk& clone) const {
+    return fmt::format("clone {} to {}", names_[clone.original], names_[clone.node]);
+  }
 
  private:
   std::string text(const NthMessage& message) const {
@@ -117,6 +137,15 @@ class Printer {
   std::span<const std::string> names_;
 };
 
+// The oldest version of the format that can express the scenario.
+std::string_view header_of(const Scenario& scenario) {
+  if (has_fault<SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup, RevertMemory,
+                CloneDisk>(scenario)) {
+    return scenario_header_3;
+  }
+  return needs_open_cluster(scenario) ? scenario_header_2 : scenario_header;
+}
+
 }  // namespace
 
 std::string to_text(const Fault& fault, std::span<const std::string> names) {
@@ -124,7 +153,7 @@ std::string to_text(const Fault& fault, std::span<const std::string> names) {
 }
 
 std::string to_text(const Scenario& scenario, std::span<const std::string> names) {
-  std::string text(changes_membership(scenario) ? scenario_header_2 : scenario_header);
+  std::string text(header_of(scenario));
   text += '\n';
   for (const auto& [at, fault] : scenario.faults) {
     text += fmt::format("{:<15} {}\n", core::format_duration(at), to_text(fault, names));

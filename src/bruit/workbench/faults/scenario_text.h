@@ -34,6 +34,13 @@
 //     16s     join n2
 //     17s     remove n2 by n0
 //     18s     move n2
+//     19s     slow-link n0 <-> n1 2kB/s  # version 3 adds these; `unlimited` lifts the limit
+//     19s     clock n2 step -24h
+//     19s     suspend n2               # until `resume n2`
+//     20s     snapshot n1
+//     21s     revert n1
+//     22s     restore n1
+//     23s     clone n1 to n2
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     0s      client none              # alone: neither operations nor a random load
@@ -58,6 +65,8 @@ namespace bruit::workbench {
 inline constexpr std::string_view scenario_header = "scenario 1";
 // The header of a schedule that changes the membership. Others are still written as version 1.
 inline constexpr std::string_view scenario_header_2 = "scenario 2";
+// For scenarios with a slow link, or with a fault of a member's machine.
+inline constexpr std::string_view scenario_header_3 = "scenario 3";
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
 inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;

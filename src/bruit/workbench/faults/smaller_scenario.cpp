@@ -26,6 +26,14 @@ struct WithoutNode {
   std::optional<Fault> operator()(const MendLinks& mend) const { return of_links(mend); }
   std::optional<Fault> operator()(const SetLatency& latency) const { return of_some(latency); }
   std::optional<Fault> operator()(const StallLinks& stall) const { return of_some(stall); }
+  std::optional<Fault> operator()(const SetLinkRate& rate) const { return of_links(rate); }
+  std::optional<Fault> operator()(CloneDisk clone) const {
+    for (auto* node : {&clone.node, &clone.original}) {
+      if (*node == gone) return std::nullopt;
+      if (*node > gone) --*node;
+    }
+    return clone;
+  }
   std::optional<Fault> operator()(RemoveMember removal) const {
     for (auto* node : {&removal.node, &removal.removed}) {
       if (*node == gone) return std::nullopt;

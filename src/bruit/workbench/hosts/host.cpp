@@ -22,5 +22,11 @@ void Host::join(std::uint32_t, Time) { cannot("added to a cluster"); }
 void Host::leave(std::uint32_t, Time) { cannot("made to leave"); }
 void Host::remove_member(std::uint32_t, std::uint32_t, Time) { cannot("removed"); }
 void Host::move(std::uint32_t, Time) { cannot("given another address"); }
+void Host::step_clock(std::uint32_t, Duration, Time) { cannot("given another wall clock"); }
+void Host::suspend(std::uint32_t, Time) { cannot("suspended"); }
+void Host::take_snapshot(std::uint32_t, Time) { cannot("saved in a snapshot"); }
+void Host::restore_backup(std::uint32_t, Time) { cannot("restored from a backup"); }
+void Host::revert_memory(std::uint32_t, Time) { cannot("reverted"); }
+void Host::clone_disk(std::uint32_t, std::uint32_t, Time) { cannot("cloned"); }
 
 }  // namespace bruit::workbench

@@ -1,9 +1,10 @@
 // Host: where the nodes live. The engine hands it packets for nodes; it hands the engine what nodes
 // send.
 //
-// Three hosts exist. Two are for virtual time: in_process_host.h (strategies as objects) and
-// library_host.h (programs of the node library). process_host.h has child processes on pipes, for
-// real time. Network, nemesis, clients and history do not know which one it is.
+// Four hosts exist. Three are for virtual time: in_process_host.h (strategies as objects),
+// members/member_host.h (the members of an open cluster) and library_host.h (programs of the node
+// library). process_host.h has child processes on pipes, for real time. Network, nemesis, clients
+// and history do not know which one it is.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +15,7 @@
 #include "bruit/core/entry.h"
 #include "bruit/workbench/basics/disk_state.h"
 #include "bruit/workbench/basics/prefetch.h"
+#include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/lapse.h"
 #include "bruit/workbench/network/packet.h"
 
@@ -38,8 +40,14 @@ class HostContext {
   // from then on a kill may have left it there, or not.
   virtual void durable(std::uint32_t /*node*/, std::string_view /*text*/, Time /*since*/,
                        Time /*now*/) {}
-  // The member has finished leaving. It `has_heir` if it knew a member that stays.
-  virtual void left(std::uint32_t /*node*/, bool /*has_heir*/, Time /*now*/) {}
+  // These four serve open clusters. After member_event::Left the engine stops the node.
+  virtual void on_member(std::uint32_t /*node*/, const MemberEvent&, Time /*now*/) {}
+  // Whether no partition and no cut separates the two nodes, in either direction.
+  virtual bool are_linked(std::uint32_t /*node*/, std::uint32_t /*peer*/) const { return true; }
+  // The id that the next packet gets. Ids ascend.
+  virtual std::uint64_t next_packet_id() const { return 0; }
+  // The number of the value with this text.
+  virtual ElementId element_of(std::string_view /*text*/) { return 0; }
   // The text of a value, as clients send it.
   virtual std::string_view text_of(ElementId element) const = 0;
   // The node did something that is not as it should be. `what` is for people.
@@ -85,6 +93,12 @@ class Host {
   virtual void leave(std::uint32_t node, Time now);
   virtual void remove_member(std::uint32_t node, std::uint32_t removed, Time now);
   virtual void move(std::uint32_t node, Time now);
+  virtual void step_clock(std::uint32_t node, Duration by, Time now);
+  virtual void suspend(std::uint32_t node, Time now);
+  virtual void take_snapshot(std::uint32_t node, Time now);
+  virtual void restore_backup(std::uint32_t node, Time now);
+  virtual void revert_memory(std::uint32_t node, Time now);
+  virtual void clone_disk(std::uint32_t node, std::uint32_t original, Time now);
 };
 
 }  // namespace bruit::workbench

@@ -1,7 +1,6 @@
 #include "bruit/workbench/hosts/in_process_host.h"
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 
 #include "bruit/core/value_set.h"
@@ -25,13 +24,6 @@ void InProcessHost::add_journals(Duration sync) {
   for (Node& node : nodes_) node.journal = std::make_unique<Journal>(sync);
 }
 
-void InProcessHost::open(Duration remove_after) {
-  if (options_.kind != core::StrategyKind::rounds) {
-    throw std::logic_error("only the strategy rounds supports members that join and leave");
-  }
-  open_ = std::make_unique<OpenCluster>(static_cast<std::uint32_t>(nodes_.size()), remove_after);
-}
-
 void InProcessHost::begin(std::uint32_t node, Time now) {
   Node& state = nodes_[node];
   core::StrategyOptions options = options_;
@@ -51,9 +43,7 @@ void InProcessHost::begin(std::uint32_t node, Time now) {
     }
   }
   const core::Members members(core::NodeId{node}, static_cast<std::uint32_t>(nodes_.size()));
-  const Time shown = state.clock.shown(now);
-  state.strategy =
-      open_ ? open_->start(node, options, now, shown) : factory_(options, members, shown);
+  state.strategy = factory_(options, members, state.clock.shown(now));
 }
 
 void InProcessHost::deliver(std::uint32_t node, Packet&& packet, Time now) {
@@ -70,11 +60,8 @@ void InProcessHost::handle(std::uint32_t node, Packet&& packet, Time now) {
   // Only strategies send to strategies here, what comes before a node's start waits for it, and
   // the network holds back what is for a dead one.
   BRUIT_CHECK(message != nullptr && state.strategy != nullptr);
-  const std::uint32_t source = packet.source.index();
-  const std::optional<core::NodeId> from =
-      open_ ? open_->accept(node, source, packet.sent_at) : core::NodeId{source};
-  if (!from) return;
-  state.strategy->receive(*from, *message, state.clock.shown(now), outbox_);
+  state.strategy->receive(core::NodeId{packet.source.index()}, *message, state.clock.shown(now),
+                          outbox_);
   flush(node, now);
 }
 
@@ -172,7 +159,6 @@ void InProcessHost::end_write(std::uint32_t node, Time now) {
   tell_durable(node, written.entries, written.since, now);
   const std::size_t own = journal.queue.written();
   state.strategy->confirm_checkpoint();
-  if (open_) open_->store_roster(node, now, state.clock.shown(now));
   if (own == 0) return;
   state.strategy->confirm(own, state.clock.shown(now), outbox_);
   tell_waiting(node, own, true, now);
@@ -201,19 +187,8 @@ void InProcessHost::tell_waiting(std::uint32_t node, std::size_t count, bool dur
   }
 }
 
-void InProcessHost::drive_member(std::uint32_t node, Time now) {
-  Node& state = nodes_[node];
-  const Time shown = state.clock.shown(now);
-  open_->drive(node, shown, outbox_);
-  if (state.journal != nullptr && open_->has_unstored_roster(node)) {
-    state.journal->queue.request_write(shown + core::JournalQueue::learned_wait);
-  }
-  if (const auto has_heir = open_->take_departure(node)) context_.left(node, *has_heir, now);
-}
-
 void InProcessHost::flush(std::uint32_t node, Time now) {
   Node& state = nodes_[node];
-  if (open_) drive_member(node, now);
   if (state.journal != nullptr) state.journal->queue.take(outbox_, state.clock.shown(now));
   report_deliveries(node, outbox_, context_, now,
                     [&](ElementId element) { state.visible.push_back(element); });
@@ -228,8 +203,7 @@ void InProcessHost::flush(std::uint32_t node, Time now) {
   }
   const auto next_tick = state.strategy->next_tick();
   // A strategy whose tick is due, as after a restart or a pause, has not trimmed its log yet.
-  if (!logs_.empty() && next_tick.value_or(Time::max()) > state.clock.shown(now) &&
-      !(open_ && open_->has_handed_over(node))) {
+  if (!logs_.empty() && next_tick.value_or(Time::max()) > state.clock.shown(now)) {
     logs_[node].observe(*state.strategy, state.clock.shown(now));
   }
   state.arm(node, next_tick, context_, now);
@@ -238,7 +212,6 @@ void InProcessHost::flush(std::uint32_t node, Time now) {
 void InProcessHost::kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) {
   Node& state = nodes_[node];
   if (state.strategy != nullptr) add(former_, state.strategy->counters());
-  if (open_) open_->stop(node);
   state.strategy.reset();
   state.visible = {};
   state.die();
@@ -277,31 +250,6 @@ void InProcessHost::set_disk(std::uint32_t node, DiskState disk, Time) {
 void InProcessHost::wipe_disk(std::uint32_t node, Time) {
   Node& state = nodes_[node];
   if (state.journal != nullptr) state.journal->disk.wipe(state.strategy != nullptr);
-  if (open_) open_->forget_identity(node);
-}
-
-void InProcessHost::join(std::uint32_t node, Time now) {
-  BRUIT_CHECK(open_ != nullptr);
-  wipe_disk(node, now);
-  restart(node, now);
-}
-
-void InProcessHost::leave(std::uint32_t node, Time now) {
-  BRUIT_CHECK(open_ != nullptr);
-  open_->leave(node, nodes_[node].clock.shown(now), outbox_);
-  flush(node, now);
-}
-
-void InProcessHost::remove_member(std::uint32_t node, std::uint32_t removed, Time now) {
-  BRUIT_CHECK(open_ != nullptr);
-  open_->remove(node, removed, nodes_[node].clock.shown(now), outbox_);
-  flush(node, now);
-}
-
-void InProcessHost::move(std::uint32_t node, Time now) {
-  BRUIT_CHECK(open_ != nullptr);
-  open_->move(node);
-  if (nodes_[node].strategy != nullptr && !nodes_[node].paused()) flush(node, now);
 }
 
 NodeStatistics InProcessHost::statistics() const {
@@ -313,7 +261,6 @@ NodeStatistics InProcessHost::statistics() const {
     statistics.pending_now += node.strategy->pending();
   }
   for (const LogStatistics& log : logs_) statistics.log.merge(log);
-  if (open_) statistics.rosters = open_->rosters();
   return statistics;
 }
 

@@ -15,7 +15,6 @@
 
 #include "bruit/core/journal_queue.h"
 #include "bruit/core/make_strategy.h"
-#include "bruit/workbench/hosts/open_cluster.h"
 #include "bruit/workbench/hosts/simulated_disk.h"
 #include "bruit/workbench/hosts/simulated_host.h"
 
@@ -41,9 +40,6 @@ class InProcessHost final : public SimulatedHost {
 
   // For strategies that have_journal().
   void add_journals(Duration sync) override;
-  // Makes the nodes an open cluster, which does not use the factory. To be called before `init`.
-  // Throws std::logic_error unless the strategy is `rounds`.
-  void open(Duration remove_after);
 
   void deliver(std::uint32_t node, Packet&& packet, Time now) override;
   void tick(std::uint32_t node, Time now) override;
@@ -56,10 +52,6 @@ class InProcessHost final : public SimulatedHost {
   void set_clock_rate(std::uint32_t node, std::int64_t parts_per_million, Time now) override;
   void set_disk(std::uint32_t node, DiskState state, Time now) override;
   void wipe_disk(std::uint32_t node, Time now) override;
-  void join(std::uint32_t node, Time now) override;
-  void leave(std::uint32_t node, Time now) override;
-  void remove_member(std::uint32_t node, std::uint32_t removed, Time now) override;
-  void move(std::uint32_t node, Time now) override;
 
   bool tells_what_is_visible() const override { return true; }
   NodeStatistics statistics() const override;
@@ -97,7 +89,6 @@ class InProcessHost final : public SimulatedHost {
   void tell_waiting(std::uint32_t node, std::size_t count, bool durable, Time now);
   // Carries out what the last call of the strategy asked for.
   void flush(std::uint32_t node, Time now);
-  void drive_member(std::uint32_t node, Time now);
 
   core::StrategyOptions options_;
   bool watches_pending_;
@@ -105,7 +96,6 @@ class InProcessHost final : public SimulatedHost {
   StrategyFactory factory_;
   std::vector<Node> nodes_;
   std::vector<LogStatistics> logs_;  // by node; empty if the retention keeps everything
-  std::unique_ptr<OpenCluster> open_;  // null for a fixed list of members
   Incarnations incarnations_;
   core::Outbox outbox_;
   core::Counters former_;  // of nodes that were killed

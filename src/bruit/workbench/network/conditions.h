@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "bruit/workbench/network/cuts.h"
@@ -35,6 +37,17 @@ struct Conditions {
       link_latencies.at(source, destination) = model;
     });
   }
+  void set_rate(const SetLinkRate& rate) {
+    for_each_link(rate.links, [&](std::uint32_t source, std::uint32_t destination) {
+      link_rates.erase({source, destination});
+      if (rate.bytes_per_second > 0) link_rates[{source, destination}] = rate.bytes_per_second;
+    });
+  }
+  // In bytes per second; zero if the link has no limit.
+  std::uint64_t rate_of(std::uint32_t source, std::uint32_t destination) const {
+    const auto found = link_rates.find({source, destination});
+    return found == link_rates.end() ? 0 : found->second;
+  }
   // What would arrive there waits. Stalls may overlap.
   bool is_stalled(std::uint32_t source, std::uint32_t destination) const {
     return std::any_of(stalls.begin(), stalls.end(), [&](const Stall& stall) {
@@ -53,6 +66,7 @@ struct Conditions {
   double loss = 0;         // probability for each message
   double duplication = 0;  // the same
   SetReordering reordering;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> link_rates;  // all above zero
 };
 
 }  // namespace bruit::workbench

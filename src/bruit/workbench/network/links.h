@@ -66,6 +66,15 @@ struct SetReordering {
   friend bool operator==(const SetReordering&, const SetReordering&) = default;
 };
 
+// From now on each of these links carries this many bytes per second, and keeps the order of its
+// messages. Zero lifts the limit.
+struct SetLinkRate {
+  static constexpr std::uint64_t bytes_per_second_max = 1'000'000'000;
+  Links links;
+  std::uint64_t bytes_per_second = 0;
+  friend bool operator==(const SetLinkRate&, const SetLinkRate&) = default;
+};
+
 // One message: the `number`-th, from 1, that `source` sends to `destination` in the whole run, over
 // all restarts, lost ones included.
 struct NthMessage {

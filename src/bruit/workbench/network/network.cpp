@@ -5,6 +5,7 @@
 
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
+#include "bruit/workbench/network/payload_size.h"
 
 namespace bruit::workbench {
 namespace {
@@ -241,7 +242,55 @@ void Network::bring_back(Slot slot, Time now) {
   enqueue(slot, now);
 }
 
-void Network::enqueue(Packet&& packet, Time now) { enqueue(store(std::move(packet)), now); }
+void Network::enqueue(Packet&& packet, Time now) {
+  const bool is_slow = !conditions_.link_rates.empty() && packet.source.is_node() &&
+                       packet.destination.is_node() &&
+                       conditions_.rate_of(packet.source.index(), packet.destination.index()) > 0;
+  if (is_slow) {
+    wait_for_link(std::move(packet), now);
+  } else {
+    enqueue(store(std::move(packet)), now);
+  }
+}
+
+void Network::wait_for_link(Packet&& packet, Time now) {
+  SlowLink& link = slow_links_[{packet.source.index(), packet.destination.index()}];
+  const std::size_t bytes = size_on_wire(packet.payload);
+  link.waiting.push_back({store(std::move(packet)), bytes});
+  if (link.waiting.size() == 1) begin_transmission(link, now);
+}
+
+void Network::begin_transmission(SlowLink& link, Time now) {
+  const auto [slot, bytes] = link.waiting.front();
+  const std::uint32_t source = slots_[slot].source.index();
+  const std::uint32_t destination = slots_[slot].destination.index();
+  const auto rate = static_cast<Duration::rep>(conditions_.rate_of(source, destination));
+  link.free_at = now + Duration(std::chrono::seconds(bytes)) / rate;
+  queue_.push(link.free_at, EventKind::link_free, source, destination);
+}
+
+void Network::end_transmission(SlowLink& link, Time now) {
+  const Slot slot = link.waiting.front().slot;
+  link.waiting.pop_front();
+  Stored& stored = slots_[slot];
+  link.last_arrival = std::max(link.last_arrival, now + (stored.queued.deadline - stored.sent_at));
+  stored.queued.deadline = link.last_arrival;
+  enqueue(slot, now);
+}
+
+void Network::transmit(std::uint32_t source, std::uint32_t destination, Time now) {
+  SlowLink& link = slow_links_[{source, destination}];
+  if (link.waiting.empty() || now < link.free_at) return;  // the link was drained meanwhile
+  end_transmission(link, now);
+  if (!link.waiting.empty()) begin_transmission(link, now);
+}
+
+void Network::drain_unlimited_links(Time now) {
+  for (auto& [ends, link] : slow_links_) {
+    if (conditions_.rate_of(ends.first, ends.second) > 0) continue;
+    while (!link.waiting.empty()) end_transmission(link, now);
+  }
+}
 
 void Network::enqueue(Slot slot, Time now) {
   const Endpoint destination = slots_[slot].destination;
@@ -361,6 +410,7 @@ bool Network::lost_by_partition(Slot slot) const {
 
 void Network::end_faults(Time now) {
   message_faults_.clear_marks();
+  drain_unlimited_links(now);
   for (const Held& held : std::exchange(held_, {})) bring_back(held.slot, now);
   for (const Slot slot : std::exchange(stalled_, {})) bring_back(slot, now);
 }

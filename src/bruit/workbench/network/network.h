@@ -20,7 +20,8 @@
 // delayed when they are sent, links cut in one direction or stalled, latencies changed: Conditions
 // say so at each moment. All draws for that come from a stream of their own. Nodes can be down:
 // what arrives there is lost. Single messages, named by their number on their link, can be lost,
-// doubled and held.
+// doubled and held. A slow link transmits one packet after the other, and the latency of a packet
+// starts when its last byte is sent.
 //
 // Services receive as nodes do, and their messages take time, count and can be lost as those of
 // nodes; but no partition cuts them off, unless their links are cut by themselves, no stall
@@ -28,8 +29,11 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
+#include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -86,6 +90,14 @@ class Network {
 
   void set_down(std::uint32_t node, bool down) { down_[node] = down; }
 
+  // The id that the next packet gets.
+  std::uint64_t next_id() const { return next_id_; }
+
+  // To be called for EventKind::link_free.
+  void transmit(std::uint32_t source, std::uint32_t destination, Time now);
+  // Sends what waits on links whose limit has been lifted.
+  void drain_unlimited_links(Time now);
+
   // Links that were stalled flow again: what has waited there arrives.
   void end_stall(Time now);
 
@@ -118,6 +130,15 @@ class Network {
     Slot held = no_slot;      // the packet it sleeps on (maelstrom model)
     Time wake = Time::max();  // earliest wake-up in the event queue
   };
+  struct SlowLink {
+    struct Waiting {
+      Slot slot;
+      std::size_t bytes;
+    };
+    std::deque<Waiting> waiting;  // the first one is being transmitted
+    Time free_at{};               // when that transmission ends
+    Time last_arrival{};
+  };
   // Its place in receivers_.
   std::uint32_t number_of(Endpoint receiver) const {
     return receiver.is_service() ? node_count() + receiver.index() : receiver.index();
@@ -132,6 +153,9 @@ class Network {
   bool in_one_region(std::uint32_t a, std::uint32_t b) const;
   void enqueue(Packet&& packet, Time now);
   void enqueue(Slot slot, Time now);
+  void wait_for_link(Packet&& packet, Time now);
+  void begin_transmission(SlowLink& link, Time now);
+  void end_transmission(SlowLink& link, Time now);
   // What has waited comes to its receiver now, or when it would have.
   void bring_back(Slot slot, Time now);
   void send_struck(Packet&& packet, const MessageFault& fault, Time now);
@@ -171,6 +195,7 @@ class Network {
   std::optional<Time> load_began_;
   std::vector<bool> down_;
   std::vector<Slot> stalled_;  // packets, in the order in which they would have arrived
+  std::map<std::pair<std::uint32_t, std::uint32_t>, SlowLink> slow_links_;
   MessageFaults message_faults_;
   struct Held {
     NthMessage message;

@@ -111,6 +111,17 @@ struct FaultOptions {
   Duration stall{};          // once, nothing arrives anywhere for this long
   Duration stall_node{};     // once, a node freezes for this long
   bool churn = false;        // members join, leave, are removed and change their addresses
+  bool slow_link = false;    // the links of a node carry few bytes per second
+  // These need an open cluster too.
+  bool clock_step = false;  // wall clocks jump forwards or backwards
+  bool suspend = false;     // machines stand still, and lose their connections
+  bool restore = false;     // members restart from an earlier copy of their disk
+  bool clone = false;       // a copy of a member's disk runs on another node
+  bool revert = false;      // processes and their disks return to an earlier state
+
+  bool needs_open_cluster() const {
+    return churn || clock_step || suspend || restore || clone || revert;
+  }
   friend bool operator==(const FaultOptions&, const FaultOptions&) = default;
 };
 
@@ -180,6 +191,9 @@ struct TestOptions {
   std::shared_ptr<const LatencyReplay> latency_replay{};
   // In an open cluster: roster::Options::remove_after.
   Duration remove_after = std::chrono::hours(1);
+  // The cluster is open, and the seed determines the options and the lifetimes of its members. They
+  // replace `remove_after`, `journal_sync` and the retention (hosts/members/cluster_options.h).
+  bool random_options = false;
 };
 
 std::string_view to_string(Workload workload);

@@ -57,7 +57,6 @@ bool PatternRunner::needed_sweep(const Pattern& pattern, const SimulationResult&
   if (!all_.counts_sweeps() || result.invariants.settled_after <= fast) return false;
   SimulationOptions unswept = prepare(pattern);
   unswept.strategy.rounds.sweep_interval = core::longest_option;
-  unswept.strategy.rounds.retention.horizon = core::Retention::forever;
   return simulate(unswept).recovery_extension > Duration::zero();
 }
 

@@ -241,8 +241,6 @@ void PatternWalker::add_releases(const Arrival& arrival, Pattern& next) {
   runner_.run(pattern_, &without_message_);
   pattern_.pop_back();
   for (const auto& [at, until] : releases(without_message_, arrival)) {
-    // The system model (docs/protocol.md) excludes a delay as long as the horizon.
-    if (at - arrival.at >= options_.simulation.strategy.rounds.retention.horizon) break;
     next.push_back({arrival.at, MessageLate{arrival.message, at, until}});
   }
 }

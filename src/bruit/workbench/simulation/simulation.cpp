@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <stdexcept>
 #include <vector>
 
 #include "bruit/workbench/basics/quantile.h"
@@ -11,7 +12,9 @@
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/virtual_time.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/history/cluster.h"
+#include "bruit/workbench/hosts/members/member_host.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/trace_hash.h"
 #include "bruit/workbench/verdict/set_reasons.h"
@@ -105,7 +108,7 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   if (result.validity == Validity::unknown && !impossible.empty()) {
     result.why = fmt::format(
         "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
-        impossible.front(), test.journal_sync ? ", or could not write to their disks" : "");
+        impossible.front(), test.journal_sync || test.random_options ? ", or could not write to their disks" : "");
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :
@@ -132,18 +135,30 @@ void judge_strictly(const Engine& engine, const ConductLog& conduct, SimulationR
   }
 }
 
+std::unique_ptr<SimulatedHost> host_members(const SimulationOptions& options,
+                                            HostContext& context) {
+  if (options.strategy.kind != core::StrategyKind::rounds) {
+    throw std::logic_error("only the strategy rounds supports members that join and leave");
+  }
+  const TestOptions& test = options.test;
+  const bool has_snapshots = test.scenario != nullptr ? has_fault<TakeSnapshot>(*test.scenario)
+                                                      : test.faults.restore || test.faults.revert;
+  return std::make_unique<MemberHost>(
+      cluster_options(test, options.strategy.rounds), test, context,
+      has_snapshots ? MemberHost::Snapshots::possible : MemberHost::Snapshots::none);
+}
+
 }  // namespace
 
 std::unique_ptr<SimulatedHost> make_host(const SimulationOptions& options, HostContext& context) {
   if (options.host) return options.host(options, context);
+  if (is_open_cluster(options.test)) return host_members(options, context);
   const auto pending = options.only_invariants && !options.expectations.pending
                            ? InProcessHost::Pending::not_watched
                            : InProcessHost::Pending::watched;
-  auto host = std::make_unique<InProcessHost>(
+  return std::make_unique<InProcessHost>(
       options.strategy, static_cast<std::uint32_t>(options.test.nodes.size()), context,
       options.test.seed, options.factory, options.test.start_spread, pending);
-  if (is_open_cluster(options.test)) host->open(options.test.remove_after);
-  return host;
 }
 
 std::string_view to_string(SimulationOutcome outcome) {

@@ -45,6 +45,14 @@ void add(std::vector<Silence>& silences, const SimulationResult& result) {
   }
 }
 
+void add(std::optional<SimulationSummary::Exceptions>& sum, const ExceptionCounts& values) {
+  if (!sum) sum = SimulationSummary::Exceptions{};
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    sum->values[i] += values[i];
+    if (values[i] > 0) ++sum->runs[i];
+  }
+}
+
 }  // namespace
 
 std::vector<SimulationResult> simulate_seeds(const SimulationOptions& options, SeedRange seeds,
@@ -81,6 +89,7 @@ SimulationSummary summarise(const std::vector<SimulationResult>& results) {
     summary.violations += result.invariants.total();
     summary.died += result.invariants.died;
     summary.gaps += result.invariants.gaps;
+    if (result.invariants.exceptions) add(summary.exceptions, *result.invariants.exceptions);
     if (result.recovery_extension > Duration::zero()) ++summary.extended_runs;
     for (std::size_t i = 0; i < invariant_count; ++i) {
       summary.violations_of[i] += result.invariants.counts[i];

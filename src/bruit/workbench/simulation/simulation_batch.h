@@ -59,6 +59,12 @@ struct SimulationSummary {
   std::uint64_t died = 0;
   std::uint64_t gaps = 0;
   std::optional<Aggregate> gaps_per_run;
+  // Of open clusters: how many values needed each exception, and in how many runs.
+  struct Exceptions {
+    ExceptionCounts values{};
+    ExceptionCounts runs{};
+  };
+  std::optional<Exceptions> exceptions;
   std::uint64_t extended_runs = 0;  // whose final reads waited for convergence
   std::uint64_t trace_hash = 0;  // of all runs in the order given
 };

@@ -7,6 +7,7 @@
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
 #include "bruit/workbench/checkers/membership.h"
+#include "bruit/workbench/hosts/members/cluster_options.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
 
@@ -49,13 +50,24 @@ Duration late_hop(const TestOptions& test) {
 // What the roster adds to the messages per second of an idle node (core/roster/node.h): renewals,
 // more frequent sweeps, and the dials of two seeds and of one removed member. While a renewal is in
 // flight, each of these messages may cause a request for the roster and its reply.
-double roster_rate(const TestOptions& test) {
+double roster_rate(const ClusterOptions& cluster) {
   const auto rate_of = [](Duration interval) { return std::chrono::duration<double>(1) / interval; };
-  const double renewals = rate_of(test.remove_after / core::roster::renewals_per_removal);
-  const double sweeps = rate_of(test.remove_after / core::roster::sweeps_per_removal);
+  const double renewals = rate_of(cluster.remove_after / core::roster::renewals_per_removal);
+  const double sweeps = rate_of(cluster.remove_after / core::roster::sweeps_per_removal);
   const double dials = std::max(renewals, rate_of(core::roster::dial_interval_max));
-  const auto peers = static_cast<double>(test.nodes.size() - 1);
+  const auto peers = static_cast<double>(cluster.machines.size() - 1);
   return 3 * (peers * renewals + 2 * sweeps + 3 * dials);
+}
+
+// Members that start together renew together. If the run is long enough for a renewal, all its
+// messages can fall into an idle time that is too short for the rate to cover them.
+void allow_roster(const SimulationOptions& options, Expectations& expectations) {
+  const ClusterOptions cluster = cluster_options(options.test, options.strategy.rounds);
+  expectations.idle_rate = expectations.idle_rate.value_or(0) + roster_rate(cluster);
+  const Duration interval = cluster.remove_after / core::roster::renewals_per_removal;
+  if (interval <= options.test.time_limit + with_recovery(options).recovery) {
+    expectations.check_ups += 3 * (cluster.machines.size() - 1);
+  }
 }
 
 }  // namespace
@@ -112,7 +124,7 @@ Expectations with_silence(const SimulationOptions& options) {
                         test.latency_matrix != nullptr || test.latency_replay != nullptr;
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
     expectations.idle_rate = (varies ? 4 : 2) / interval.count();
-    if (is_open_cluster(test)) *expectations.idle_rate += roster_rate(test);
+    if (is_open_cluster(test)) allow_roster(options, expectations);
   }
   return expectations;
 }
@@ -133,7 +145,8 @@ Duration sweep_bound(const SimulationOptions& options) {
 void wait_for_sweep(const SimulationOptions& options, const Invariants& invariants,
                     const SimulatedHost& host, Engine& engine) {
   const bool is_open = is_open_cluster(options.test);
-  const Duration bound = sweep_bound(options) + (is_open ? options.test.remove_after : Duration());
+  Duration bound = sweep_bound(options);
+  if (is_open) bound += cluster_options(options.test, options.strategy.rounds).remove_after;
   engine.extend_recovery(bound, [&invariants, &host, &engine, is_open] {
     return invariants.has_converged() &&
            !(is_open && check_membership(host.statistics().rosters, engine.options().nodes));

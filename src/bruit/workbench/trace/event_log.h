@@ -10,6 +10,7 @@
 #include "bruit/core/entry.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/lapse.h"
 #include "bruit/workbench/network/packet.h"
 
@@ -36,6 +37,9 @@ class EventLog {
   // The value is on the disk of the node, where a kill leaves it. It was written at `since`:
   // between the two a kill could have left it or not. Only in-process nodes with journals tell.
   virtual void on_durable(std::uint32_t /*node*/, ElementId, Time /*since*/, Time /*now*/) {}
+  // In an open cluster it replaces on_node_start() and on_entry(), and precedes the on_visible() or
+  // on_gap() of the same event.
+  virtual void on_member(std::uint32_t /*node*/, const MemberEvent&, Time /*now*/) {}
   // Clients may begin: time zero of histories, schedules and verdicts.
   virtual void on_load(Time /*now*/) {}
   // A client's entry in the history.
@@ -92,6 +96,9 @@ class EventLogs final : public EventLog {
   }
   void on_durable(std::uint32_t node, ElementId element, Time since, Time now) override {
     for (auto* log : logs_) log->on_durable(node, element, since, now);
+  }
+  void on_member(std::uint32_t node, const MemberEvent& event, Time now) override {
+    for (auto* log : logs_) log->on_member(node, event, now);
   }
   void on_load(Time now) override {
     for (auto* log : logs_) log->on_load(now);

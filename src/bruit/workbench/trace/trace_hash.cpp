@@ -73,9 +73,10 @@ class MessageHash {
   void add(Duration duration) const { add(duration.count()); }
   void add(Time time) const { add(time.time_since_epoch().count()); }
   void add(const core::AgedEntry& aged) const {
-    const auto& [entry, age] = aged;
+    const auto& [entry, age, link] = aged;
     const auto& [origin, sequence, value] = entry;
     add(age);
+    add(link);
     add(origin);
     add(sequence);
     add(value);

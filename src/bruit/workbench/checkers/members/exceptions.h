@@ -1,0 +1,37 @@
+// The documented exceptions to the guarantee of an open cluster, and how often runs needed each.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace bruit::workbench {
+
+enum class Exception : std::uint8_t {
+  fork_without_witness,  // the last members that had delivered the value vanished or left
+  fork_hidden_by_skip,   // a member skipped from one branch into the other
+  redelivered,           // a member that had lost state delivered the value again
+  unordered,             // the value came after a newer one of its member, across a restoration
+  sole_seed,             // a seed that knew no other member dropped the only copy, or left with it
+  sole_survivor,         // so did a member whose peers had all left or been removed by an operator
+};
+
+struct ExceptionName {
+  std::string_view key;   // in JSON
+  std::string_view text;  // in a summary
+};
+// In the order of the enumeration.
+inline constexpr std::array<ExceptionName, 6> exception_names{{
+    {"fork_without_witness", "in a fork whose last witness vanished"},
+    {"fork_hidden_by_skip", "in a fork that a skip hid"},
+    {"redelivered", "delivered again after a loss of state"},
+    {"unordered", "out of order across a restoration"},
+    {"sole_seed", "given up by a seed that knew no other member"},
+    {"sole_survivor", "given up by a member whose peers had all gone"},
+}};
+
+// The number of values to which each exception applied, by its place in the enumeration.
+using ExceptionCounts = std::array<std::uint64_t, exception_names.size()>;
+
+}  // namespace bruit::workbench

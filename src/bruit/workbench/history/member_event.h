@@ -1,0 +1,107 @@
+// MemberEvent: what the host of an open cluster observes of one machine, for the checkers.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <variant>
+#include <vector>
+
+#include "bruit/core/entry.h"
+#include "bruit/core/retention.h"
+#include "bruit/workbench/history/element_list.h"
+
+namespace bruit::workbench {
+namespace member_event {
+
+// --- The process ---
+
+// A process starts from what the disk holds.
+struct Started {
+  core::NodeId id;
+  bool has_journal = false;
+  bool has_other_seed = true;
+  core::Retention retention{};
+};
+struct Stopped {};
+// The process has received its first message from another member.
+struct Connected {};
+struct TookNewId {
+  core::NodeId id;
+};
+// The number of other members in the roster, by their state.
+struct RosterChanged {
+  std::size_t present = 0;
+  std::size_t timed_out = 0;  // removed automatically
+  std::size_t departed = 0;   // left, or removed by an operator
+};
+struct BeganLeaving {};
+// The member has left. Stopped and DiskErased follow.
+struct Left {};
+
+// --- Values ---
+
+struct Submitted {
+  ElementId value = 0;
+  std::size_t bytes = 0;
+};
+// A value may also have neither of these two outcomes.
+struct Acknowledged {
+  ElementId value = 0;
+};
+struct Refused {
+  ElementId value = 0;
+};
+struct Delivered {
+  ElementId value = 0;
+  core::Origin origin;
+  std::uint64_t sequence = 0;
+  // The process has found it among its own values in the journal, beyond the stored feed.
+  bool is_recovered = false;
+};
+struct GapReported {
+  core::Gap gap;
+};
+// The log has dropped some entries.
+struct Dropped {};
+
+// --- The disk ---
+
+// The write holds everything that the process has delivered or reported so far.
+struct WriteBegan {};
+// The write has failed, but a restart may find it, unless a later one is stored.
+struct WriteInDoubt {};
+struct WriteStored {
+  bool was_in_doubt = false;  // it is that write, and not the latest one
+};
+// The write that is being stored deletes the entry.
+struct Deleted {
+  core::Origin origin;
+  std::uint64_t sequence = 0;
+};
+// The next three occur only while no process runs.
+struct DiskErased {};
+struct BackupRestored {};
+struct DiskCloned {
+  std::uint32_t original = 0;
+};
+
+// --- Both ---
+
+struct SnapshotTaken {};
+// The process and the disk are those of the snapshot again.
+struct Reverted {
+  std::vector<ElementId> pending{};  // submitted and incomplete at the snapshot
+};
+
+}  // namespace member_event
+
+using MemberEvent =
+    std::variant<member_event::Started, member_event::Stopped, member_event::Connected,
+                 member_event::TookNewId, member_event::RosterChanged, member_event::BeganLeaving,
+                 member_event::Left, member_event::Submitted, member_event::Acknowledged,
+                 member_event::Refused, member_event::Delivered, member_event::GapReported,
+                 member_event::Dropped, member_event::WriteBegan, member_event::WriteInDoubt,
+                 member_event::WriteStored, member_event::Deleted, member_event::DiskErased, member_event::BackupRestored,
+                 member_event::DiskCloned, member_event::SnapshotTaken, member_event::Reverted>;
+
+}  // namespace bruit::workbench

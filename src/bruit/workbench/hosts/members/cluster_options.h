@@ -1,0 +1,31 @@
+// ClusterOptions: the options of the members of a simulated open cluster.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "bruit/core/strategy_options.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+struct ClusterOptions {
+  // They apply to every member that runs on one machine.
+  struct Machine {
+    core::RoundsOptions rounds;
+    std::optional<Duration> journal_sync{};  // how long a write takes; no journal without it
+  };
+
+  std::vector<Machine> machines;
+  Duration remove_after{};
+  // The host appends this many bytes to each value of a client, and removes them on delivery.
+  std::size_t value_padding = 0;
+};
+
+// Returns the options that `test` and `rounds` give. With TestOptions::random_options the seed
+// determines the retention, the journals, `remove_after`, the sizes of values and messages, and the
+// number of origins that an exchange lists. A machine's options do not depend on later machines.
+ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds);
+
+}  // namespace bruit::workbench
