@@ -134,6 +134,11 @@ TEST(MachineFaults, TheOriginalKeepsItsIdIfItsCloneNoticesItMuchLater) {
   EXPECT_THAT(run.nodes_with<member_event::TookNewId>(), ElementsAre(2));
 }
 
+TEST(MachineFaults, ARevertedMemberDoesNotTakeItsUndoneFutureForARival) {
+  const Replay run("0s snapshot n1\n3s restore n1\n10s revert n1");
+  EXPECT_THAT(run.nodes_with<member_event::TookNewId>(), IsEmpty());
+}
+
 TEST(MachineFaults, OneOfTwoClonesThatConnectTogetherKeepsTheId) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     SimulationOptions options = three_members();

@@ -200,6 +200,7 @@ void Node::merge(NodeId from, const Update& update, Time now, Outbox& outbox) {
 }
 
 void Node::renew(Time now, Outbox& outbox) {
+  update_seniority(now);
   ++own_.version;
   roster_.merge(own_, now);
   renewed_ = now;
@@ -291,6 +292,7 @@ void Node::reached(std::string_view address, NodeId peer, Incarnation run, Time 
     apply_roster(now, outbox);
     update_standing(now, outbox);
   } else if (peer == own_.member) {
+    update_seniority(now);
     send(peer, {.is_request = true, .records = {own_}}, outbox);
   } else if (roster_.is_present(peer)) {
     send(peer, {}, outbox);  // the digest alone

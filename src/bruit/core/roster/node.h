@@ -15,8 +15,9 @@
 // V8 Sole      A node is sole if it lists no other member, misses none (V7), and either has no seed
 //              but itself or has known another member.
 // V9 Rivals    A node that sees another run with its id names that run in its record, with the time
-//              for which it has been connected, and dials the other's address. A record that names
-//              this run proves that both are running. The one that connected later takes a new id.
+//              for which it has been connected, and dials the other's address. When both have seen
+//              each other's record, the one that connected later takes a new id. Of two that
+//              connected within two seconds, either may.
 //
 // Besides the duties of strategy.h, a driver does this after every call: it dials the addresses of
 // take_dials() and reports each success with reached(). It sends a message over a connection that
@@ -152,6 +153,9 @@ class Node final : public Strategy {
   void check_own_record(const Record& seen, bool is_direct, Time now);
   bool withstand_rival(const Record& seen, bool wins, bool is_direct, Time now);
   void outbid(const Record& seen, Time now);
+  std::uint64_t seniority(Time now) const;
+  void update_seniority(Time now);
+  bool gives_way_to(const Record& rival, Time now) const;
   void meet_rival(const Record& seen, Time now);
   void receive_from_rival(const Update& update, Time now, Outbox& outbox);
   void take_new_id(Record winner, Time now);
@@ -184,6 +188,7 @@ class Node final : public Strategy {
   std::string rival_address_;         // at which a process with this id may be running
   int rival_dials_left_ = 0;
   Incarnation proven_rival_ = unknown_incarnation;
+  Incarnation withstood_rival_ = unknown_incarnation;  // it names this run, which keeps the id
   std::optional<NodeId> former_id_;  // its record is announced with the next renewal
 
   std::uint64_t duplicate_ids_ = 0, updates_sent_ = 0, updates_invalid_ = 0;

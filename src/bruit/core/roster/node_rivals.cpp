@@ -1,9 +1,8 @@
 // The part of node.h that deals with other records of the node's own id: rules V1 and V9.
 //
 // Such a record is usually one of an earlier run. No age can prove that its process is running,
-// because a wrong clock falsifies ages. A record that names this run can.
+// because a wrong clock falsifies ages. A record that answers one of this run can.
 #include <algorithm>
-#include <tuple>
 
 #include "bruit/core/fnv.h"
 #include "bruit/core/roster/node.h"
@@ -13,6 +12,15 @@ namespace {
 
 // Any process that has been connected is senior to one that has only been running.
 constexpr std::uint64_t seniority_of_connection = std::uint64_t{1} << 48;
+// Set in the seniority of a run that has seen its rival's claim, and has kept the id.
+constexpr std::uint64_t has_stayed = std::uint64_t{1} << 49;
+// Two runs that are closer than the time in transit both look senior to themselves. This bounds
+// how much earlier a run may have connected when it gives way to one that has stayed.
+constexpr std::uint64_t seniority_tolerance_ms = 2000;
+
+std::uint64_t whole_milliseconds(Duration duration) {
+  return static_cast<std::uint64_t>(duration / std::chrono::milliseconds(1));
+}
 
 }  // namespace
 
@@ -42,7 +50,11 @@ bool Node::withstand_rival(const Record& seen, bool wins, bool is_direct, Time n
   const bool is_running = is_direct || names_this_run;
   if (wins || is_running) meet_rival(seen, now);
   if (is_running && std::exchange(proven_rival_, seen.run) != seen.run) ++duplicate_ids_;
-  return !names_this_run || std::tie(own_.seniority, own_.run) > std::tie(seen.seniority, seen.run);
+  if (!names_this_run) return true;
+  // After a revert, the undone future of this process may name this run, but has not stayed.
+  if (gives_way_to(seen, now)) return !is_direct && (seen.seniority & has_stayed) == 0;
+  if (std::exchange(withstood_rival_, seen.run) != seen.run) outbid(seen, now);
+  return true;
 }
 
 // V1. Two processes with one id would outbid each other without a pause.
@@ -51,12 +63,28 @@ void Node::outbid(const Record& seen, Time now) {
   renew_at_ = std::min(renew_at_, std::max(now, renewed_ + repeat_interval));
 }
 
-// The seniority is fixed for this rival, so that both sides compare the same two numbers.
+std::uint64_t Node::seniority(Time now) const {
+  return (connected_at_ ? seniority_of_connection : 0) +
+         whole_milliseconds(now - connected_at_.value_or(started_));
+}
+
+// Precedes every copy of `own_` whose age is zero.
+void Node::update_seniority(Time now) {
+  if (own_.rival == unknown_incarnation) return;
+  own_.seniority = seniority(now) | (own_.rival == withstood_rival_ ? has_stayed : 0);
+}
+
+// A record's age omits the time in transit, so the rival is at least as senior as it looks.
+bool Node::gives_way_to(const Record& rival, Time now) const {
+  const std::uint64_t theirs = (rival.seniority & ~has_stayed) + whole_milliseconds(rival.age);
+  if (theirs > seniority(now)) return true;
+  const bool wins_tie = withstood_rival_ == rival.run && own_.run > rival.run;  // both have stayed
+  return (rival.seniority & has_stayed) != 0 && !wins_tie &&
+         theirs + seniority_tolerance_ms > seniority(now);
+}
+
 void Node::meet_rival(const Record& seen, Time now) {
   if (std::exchange(own_.rival, seen.run) == seen.run) return;
-  const Duration since = now - connected_at_.value_or(started_);
-  own_.seniority = (connected_at_ ? seniority_of_connection : 0) +
-                   static_cast<std::uint64_t>(since / std::chrono::milliseconds(1));
   outbid(seen, now);
   if (seen.address == own_.address) return;
   rival_address_ = seen.address;
@@ -70,6 +98,7 @@ void Node::receive_from_rival(const Update& update, Time now, Outbox& outbox) {
   if (has_left_ || update.records.size() != 1 || update.records[0].member != shared) return;
   check_own_record(update.records[0], true, now);
   if (own_.member == shared && (update.is_request || update.is_reply)) {
+    update_seniority(now);
     send(shared, {.is_reply = update.is_request, .records = {own_}}, outbox);
   }
   if (now >= renew_at_) renew(now, outbox);

@@ -34,7 +34,7 @@ struct Record {
   std::string address{};  // empty while the member does not know it
   Duration age{};         // of this version, without the time in transit
   // Another run with the same member id that `run` has seen, and how long `run` had been connected
-  // by then, in milliseconds. Journals do not store these two.
+  // when `age` was zero, in milliseconds and with flags. Journals do not store these two.
   Incarnation rival = unknown_incarnation;
   std::uint64_t seniority = 0;
 
