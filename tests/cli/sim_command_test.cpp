@@ -66,6 +66,52 @@ TEST(SimCommand, RefusesAFaultThatStandsTwice) {
   EXPECT_THAT(finished.err, HasSubstr("--faults: loss is given twice"));
 }
 
+TEST(SimCommand, CountsTheExceptionsOfRunsWithRandomOptions) {
+  const std::vector<std::string> flags{"--random-options", "--faults",           "all", "--time-limit",
+                                       "20",               "--nemesis-interval", "6"};
+  const auto with = [&](std::vector<std::string> more) {
+    more.insert(more.end(), flags.begin(), flags.end());
+    return sim(more);
+  };
+  const Finished one = with({"--seed", "1"});
+  EXPECT_EQ(one.code, 0) << one.out << one.err;
+  EXPECT_THAT(one.out, HasSubstr("documented exceptions"));
+  EXPECT_THAT(one.out, HasSubstr("random options: remove after "));
+  const auto json = boost::json::parse(with({"--seeds", "0..19", "--json", "-"}).out);
+  EXPECT_GT(json.at_pointer("/exceptions/redelivered/runs").as_int64(), 0);
+  EXPECT_TRUE(json.at_pointer("/options/faults/revert").as_bool());
+  EXPECT_TRUE(boost::json::parse(sim({"--seed", "0", "--json", "-"}).out).at("exceptions").is_null());
+  EXPECT_THAT(with({"--seed", "1", "--expect-messages", "1"}).out,
+              testing::ContainsRegex("  bruit sim .*--faults all .*--random-options --seed 1 "));
+}
+
+TEST(SimCommand, RefusesFaultsOfMachinesWhereTheyCannotApply) {
+  const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
+      {{"sim", "--faults", "clone"}, "restore and clone need nodes with journals"},
+      {{"sim", "--faults", "suspend", "--strategy", "tree"}, "needs a fixed list of members"},
+      {{"sim", "--random-options", "--through-codec"}, "needs a fixed list of members"},
+      {{"sim", "--random-options", "--retain-for", "1s"}, "--retain-for"},
+      {{"test", "-w", "broadcast", "--bin", "/bin/cat", "--faults", "revert"},
+       "the members of a program's cluster are fixed"}};
+  for (const auto& [words, why] : cases) {
+    const Finished finished = run_bruit(words);
+    EXPECT_EQ(finished.code, 254) << why;
+    EXPECT_THAT(finished.err, HasSubstr(why));
+  }
+}
+
+TEST(SimCommand, SlowsTheLinksOfAFixedListToo) {
+  for (const auto* strategy : {"rounds", "batched-tree"}) {
+    const auto hash_of = [&](const char* faults) {
+      const Finished finished =
+          sim({"--strategy", strategy, "--faults", faults, "--seeds", "0..4", "--json", "-"});
+      EXPECT_EQ(finished.code, 0) << finished.out;
+      return boost::json::parse(finished.out).at("trace_hash");
+    };
+    EXPECT_NE(hash_of("slow-link"), hash_of("none"));
+  }
+}
+
 TEST(SimCommand, TakesNoFlagThatDoesNothing) {
   EXPECT_EQ(sim({"--seed", "0", "--skip-waiting"}).code, 254);
   EXPECT_THAT(sim({"--seed", "0", "--nemesis-shape", "one"}).out, HasSubstr(", partitions\n"));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -199,7 +200,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
   const bool is_own = !known || event.is_recovered ||
                       (is_replayed && event.origin.node == machine.process.id);
   if (machine.memory.account_of(id, ledger_[id]) == Account::delivered) {
-    violated(Invariant::no_duplication, node, "delivered a value twice");
+    // An earlier run may have recovered it too, and crashed before its first write.
+    if (!event.is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
     return;
   }
   if (machine.memory.has_delivered(event.value) ||
@@ -216,6 +218,7 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
                   .delivered = id,
                   .value = event.value,
                   .is_own = is_own});
+  if (event.is_recovered) mark_stored(machine, machine.memory.items().size());
 }
 
 void MemberChecker::check_order(std::uint32_t node, PublicationId id) {
@@ -303,11 +306,12 @@ void MemberChecker::on(std::uint32_t node, const member_event::Dropped& /*event*
   const core::Duration age_max = std::min(retention.age_max, retention.horizon);
   const bool drops_any =
       bytes_ > retention.bytes_max || (has_stepped_clocks_ && age_max != core::Retention::forever);
+  constexpr core::Duration rounding = std::chrono::microseconds(1);  // of a drifting clock
   const std::vector<MemberMemory::Item>& items = machine.memory.items();
   for (std::size_t i = machine.droppable; i < items.size(); ++i) {
     const MemberMemory::Item& item = items[i];
     if (item.delivered) {
-      const core::Duration age = now_ - value_of(item.value).submitted_at;
+      const core::Duration age = now_ - value_of(item.value).submitted_at + rounding;
       if (!drops_any && (1 + drift_) * age < age_max) continue;
       ledger_[*item.delivered].may_be_dropped = true;
     }
