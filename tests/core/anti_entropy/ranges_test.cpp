@@ -136,7 +136,7 @@ void add_random_member(std::uint32_t member, Dice& dice, const std::vector<Site*
 }
 
 TEST(R3Ranges, OneExchangeMakesAnyTwoSitesEqual) {
-  for (std::uint64_t seed = 0; seed < 1000; ++seed) {
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
     Dice dice(seed);
     const auto setup = [&] {
       return Config{.retention = {.bytes_max = dice.percent(50) ? dice.below(5000) : 1U << 30},

@@ -11,6 +11,8 @@ CatchUp::CatchUp(const Store& store, std::size_t message_size_max)
       window_max_(message_size_max) {}
 
 void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced, Time now) {
+  // If every step of a catch-up fed one in the other direction, the two might never end.
+  if (message.continues && !message.reply_to) return;
   if (message.reply_to) adapt_window(message, now);
   Lack lack = find_lack(store_, message);
   const auto known = std::ranges::find(leads_, from, &Lead::peer);

@@ -40,8 +40,6 @@ Lack find_lack(const Store& store, const Exchange& message) {
   for (const Version& theirs : *message.versions) {
     if (theirs.count > store.count_of(theirs.origin)) lack.counts[theirs.origin] = theirs.count;
   }
-  // If every step of a catch-up started one in the other direction, two would never end.
-  if (message.continues) return lack;
   for (const Range& range : message.ranges) {
     if (range.digest != 0 && range.digest != digest_of_unlisted(store, range, *message.versions)) {
       lack.ranges.push_back(range);
