@@ -67,8 +67,8 @@ TEST(SimCommand, RefusesAFaultThatStandsTwice) {
 }
 
 TEST(SimCommand, CountsTheExceptionsOfRunsWithRandomOptions) {
-  const std::vector<std::string> flags{"--random-options", "--faults",           "all", "--time-limit",
-                                       "20",               "--nemesis-interval", "6"};
+  const std::vector<std::string> flags{
+      "--random-options", "--faults", "all", "--time-limit", "20", "--nemesis-interval", "6"};
   const auto with = [&](std::vector<std::string> more) {
     more.insert(more.end(), flags.begin(), flags.end());
     return sim(more);
@@ -80,7 +80,8 @@ TEST(SimCommand, CountsTheExceptionsOfRunsWithRandomOptions) {
   const auto json = boost::json::parse(with({"--seeds", "0..19", "--json", "-"}).out);
   EXPECT_GT(json.at_pointer("/exceptions/redelivered/runs").as_int64(), 0);
   EXPECT_TRUE(json.at_pointer("/options/faults/revert").as_bool());
-  EXPECT_TRUE(boost::json::parse(sim({"--seed", "0", "--json", "-"}).out).at("exceptions").is_null());
+  const auto of_fixed_list = boost::json::parse(sim({"--seed", "0", "--json", "-"}).out);
+  EXPECT_TRUE(of_fixed_list.at("exceptions").is_null());
   EXPECT_THAT(with({"--seed", "1", "--expect-messages", "1"}).out,
               testing::ContainsRegex("  bruit sim .*--faults all .*--random-options --seed 1 "));
 }

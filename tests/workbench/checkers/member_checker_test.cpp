@@ -119,7 +119,8 @@ TEST_F(Members, AMemberMustRecoverWhatItHasAcknowledged) {
   on(0, {event::Submitted{0, 1}, event::WriteBegan{}, event::WriteStored{},
          event::Delivered{0, first_run, 0}, event::Acknowledged{0}, event::Stopped{}});
   start(0, first_id);
-  EXPECT_THAT(findings(), ElementsAre("lost value: n0 acknowledged value 0 but does not remember it"));
+  EXPECT_THAT(findings(),
+              ElementsAre("lost value: n0 acknowledged value 0 but does not remember it"));
   deliver({0}, event::Delivered{0, first_run, 0, true});
   deliver({1, 2}, event::Delivered{0, first_run, 0});
   EXPECT_THAT(findings(), IsEmpty());
@@ -142,14 +143,16 @@ TEST_F(Members, AGapNeedsADropThatTheRetentionAllows) {
   on(1, {event::Dropped{}});  // the value is too young
   wait(1s);
   report({2}, {first_run, 0, 1});
-  EXPECT_THAT(findings(), ElementsAre("unjustified gap: n2 reported a gap for entry 0 of an origin, "
-                                      "which no retention has dropped"));
+  EXPECT_THAT(findings(),
+              ElementsAre("unjustified gap: n2 reported a gap for entry 0 of an origin, "
+                          "which no retention has dropped"));
 }
 
 TEST_F(Members, AGapNeedsAPublishedValueOrAFork) {
   report({1}, {first_run, 0, 1});
   report({2}, fork_notice);
-  EXPECT_THAT(findings(), ElementsAre(HasSubstr("was never published"), HasSubstr("has not forked")));
+  EXPECT_THAT(findings(),
+              ElementsAre(HasSubstr("was never published"), HasSubstr("has not forked")));
 }
 
 TEST_F(Members, AForkMustBeReportedOnBothBranches) {
@@ -269,7 +272,8 @@ TEST_F(Members, OnlyASoleMemberMayDropTheOnlyCopy) {
   report({1, 2}, {first_run, 0, 1});
   EXPECT_EQ(excused(Exception::sole_survivor), 1U);
   report({1, 2}, {first_run, 1, 2});
-  EXPECT_THAT(findings(), ElementsAre(HasSubstr("entry 1 of an origin, which its publisher dropped")));
+  EXPECT_THAT(findings(),
+              ElementsAre(HasSubstr("entry 1 of an origin, which its publisher dropped")));
 }
 
 TEST_F(Members, AMemberThatHasNotReachedItsSeedIsNotSole) {

@@ -91,7 +91,7 @@ SimulationOptions retaining(const core::Retention& retention) {
 TEST(MachineFaults, AClockStepAgesWhatTheJournalHolds) {
   const auto with_step = [](const std::string& step) {
     return Replay("1s client 0 broadcast\n4s kill n1\n4s clock n1 step " + step + "\n5s restart n1",
-               retaining({.horizon = 1h}));
+                  retaining({.horizon = 1h}));
   };
   EXPECT_THAT(with_step("+262800h").nodes_with<member_event::Deleted>(), ElementsAre(1));
   EXPECT_THAT(with_step("-262800h").nodes_with<member_event::Deleted>(), IsEmpty());
@@ -129,6 +129,14 @@ TEST(MachineFaults, ACloneTakesANewIdAndKeepsItAcrossARestart) {
   EXPECT_THAT(run.nodes_with<member_event::TookNewId>(), ElementsAre(2));
 }
 
+TEST(MachineFaults, BothCopiesOfADiskRecoverAValueThatWasBeingWritten) {
+  const Replay run(
+      "1s disk n1 slow 1s\n5s kill n1 keeping 1\n10s clone n1 to n0\n4.5s client 1 broadcast",
+      retaining({.age_max = 1s}));
+  EXPECT_THAT(run.nodes_with<member_event::Acknowledged>(), IsEmpty());
+  EXPECT_THAT(run.nodes_with<member_event::Deleted>(), testing::IsSupersetOf({0U, 1U}));
+}
+
 TEST(MachineFaults, TheOriginalKeepsItsIdIfItsCloneNoticesItMuchLater) {
   const Replay run("4s pause n1\n4s clone n1 to n2\n6s pause n2\n6.1s resume n1\n19s resume n2");
   EXPECT_THAT(run.nodes_with<member_event::TookNewId>(), ElementsAre(2));
@@ -162,17 +170,17 @@ TEST(MachineFaults, ASlowLinkDelaysACatchUp) {
 TEST(MachineFaults, AValueThatWaitsForRoomDuringAWriteDoesNotKeepItsMemberBusy) {
   SimulationOptions options = retaining({.bytes_max = 100});
   options.test.journal_sync = 100ms;
-  const Replay run("1s pause n0\n8s resume n0\n9s move n1\n2s client 0 broadcast\n7.5s client 0 broadcast",
-                options);
+  const Replay run(
+      "1s pause n0\n8s resume n0\n9s move n1\n2s client 0 broadcast\n7.5s client 0 broadcast",
+      options);
   EXPECT_THAT(run.nodes_with<member_event::Acknowledged>(), ElementsAre(0, 0));
 }
 
 TEST(MachineFaultSchedule, IsWrittenAsVersion3AndReadBack) {
   const std::vector<std::string> nodes = numbered_nodes(3);
-  for (const char* line :
-       {"slow-link n0 <-> n1,n2 2000B/s", "slow-link n0 -> n1 unlimited", "clock n1 step -24h",
-        "clock n1 step +1.5s", "suspend n2", "snapshot n0", "restore n0", "revert n0",
-        "clone n0 to n2"}) {
+  for (const char* line : {"slow-link n0 <-> n1,n2 2000B/s", "slow-link n0 -> n1 unlimited",
+                           "clock n1 step -24h", "clock n1 step +1.5s", "suspend n2", "snapshot n0",
+                           "restore n0", "revert n0", "clone n0 to n2"}) {
     const Scenario scenario = parse(std::string("1s ") + line);
     EXPECT_EQ(to_text(scenario.faults.at(0).fault, nodes), line);
     const std::string text = to_text(scenario, nodes);
@@ -218,7 +226,8 @@ TEST(RandomOptions, VaryWithTheSeedAndBetweenMembers) {
   options.test.faults = {};
   for (options.test.seed = 0; options.test.seed < 100; ++options.test.seed) {
     const auto machines = cluster_options(options.test, {}).machines;
-    journals.insert(std::ranges::count_if(machines, [](auto& of) { return of.journal_sync.has_value(); }));
+    journals.insert(
+        std::ranges::count_if(machines, [](auto& of) { return of.journal_sync.has_value(); }));
     listed.insert(machines[0].rounds.listed_origins_max);
     differ.insert(machines[0].rounds.retention != machines[1].rounds.retention);
     have_lifetimes.insert(has_fault<Join>(generate_faults(options.test)));

@@ -123,8 +123,8 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
     throw CLI::ValidationError(
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
-                    "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, suspend, "
-                    "restore, clone, revert, jitter, slow-host, start-noise, stall=TIME, "
+                    "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, "
+                    "suspend, restore, clone, revert, jitter, slow-host, start-noise, stall=TIME, "
                     "stall-node=TIME, chaos or all",
                     text));
   }
@@ -303,8 +303,8 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
   if (nodes == Nodes::programs && workbench::is_open_cluster(options)) {
     throw CLI::ValidationError(flag,
                                "the members of a program's cluster are fixed. Remove churn, join, "
-                               "leave, remove, move, clock steps, suspend, snapshot, restore, clone "
-                               "and revert, or test --strategy rounds without --bin");
+                               "leave, remove, move, clock steps, suspend, snapshot, restore, "
+                               "clone and revert, or test --strategy rounds without --bin");
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
   if (nodes == Nodes::programs || options.journal_sync || options.random_options) return;

@@ -22,7 +22,7 @@ std::string faults_text(const workbench::TestOptions& test);
 // A table of all figures.
 std::string simulation_table(const workbench::SimulationSummary& summary);
 
-// A table of how often the runs needed each documented exception; empty for a fixed list of members.
+// A table of how often the runs needed each documented exception. Empty for a fixed list.
 std::string exceptions_text(const workbench::SimulationSummary& summary);
 
 // What TestOptions::random_options draws from this seed.

@@ -101,7 +101,8 @@ using MemberEvent =
                  member_event::Left, member_event::Submitted, member_event::Acknowledged,
                  member_event::Refused, member_event::Delivered, member_event::GapReported,
                  member_event::Dropped, member_event::WriteBegan, member_event::WriteInDoubt,
-                 member_event::WriteStored, member_event::Deleted, member_event::DiskErased, member_event::BackupRestored,
-                 member_event::DiskCloned, member_event::SnapshotTaken, member_event::Reverted>;
+                 member_event::WriteStored, member_event::Deleted, member_event::DiskErased,
+                 member_event::BackupRestored, member_event::DiskCloned,
+                 member_event::SnapshotTaken, member_event::Reverted>;
 
 }  // namespace bruit::workbench

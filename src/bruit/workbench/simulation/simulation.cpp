@@ -108,7 +108,8 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   if (result.validity == Validity::unknown && !impossible.empty()) {
     result.why = fmt::format(
         "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
-        impossible.front(), test.journal_sync || test.random_options ? ", or could not write to their disks" : "");
+        impossible.front(),
+        test.journal_sync || test.random_options ? ", or could not write to their disks" : "");
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :

@@ -23,6 +23,7 @@ struct Publication {
   core::Origin origin;
   std::uint64_t sequence = 0;
   ElementId value = 0;
+  std::uint32_t node = 0;  // on which it was first delivered
   // The latest publication under the same member id that the publisher remembered.
   std::optional<PublicationId> previous{};
   bool is_shared = false;  // another member has delivered it

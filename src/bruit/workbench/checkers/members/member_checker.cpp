@@ -109,8 +109,9 @@ void MemberChecker::on(std::uint32_t node, const member_event::Left& /*event*/) 
     }
   }
   if (abandoned > 0 && !handover.sole) {
-    violated(Invariant::no_loss, node,
-             fmt::format("left without an heir for {} of the values that it had counted", abandoned));
+    violated(
+        Invariant::no_loss, node,
+        fmt::format("left without an heir for {} of the values that it had counted", abandoned));
   }
   // Its disk is discarded, which excuses no other member.
   machine.stored = 0;
@@ -176,7 +177,8 @@ PublicationId MemberChecker::publish(std::uint32_t node, const member_event::Del
   if (!value.is_replayed && !value.publications.empty()) {
     violated(Invariant::no_duplication, node, "delivered a value under a second number");
   }
-  Publication publication{.origin = event.origin, .sequence = event.sequence, .value = event.value};
+  Publication publication{
+      .origin = event.origin, .sequence = event.sequence, .value = event.value, .node = node};
   const std::optional<PublicationId> latest = machines_[node].memory.latest_own();
   if (latest && ledger_[*latest].origin.node == event.origin.node) publication.previous = latest;
   const PublicationId id = ledger_.add(publication);
@@ -197,8 +199,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
   const PublicationId id = known ? *known : publish(node, event);
   // A reverted publisher may give a pending value the same number again.
   const bool is_replayed = value_of(event.value).is_replayed;
-  const bool is_own = !known || event.is_recovered ||
-                      (is_replayed && event.origin.node == machine.process.id);
+  const bool is_own =
+      !known || event.is_recovered || (is_replayed && event.origin.node == machine.process.id);
   if (machine.memory.account_of(id, ledger_[id]) == Account::delivered) {
     // An earlier run may have recovered it too, and crashed before its first write.
     if (!event.is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
@@ -218,7 +220,7 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
                   .delivered = id,
                   .value = event.value,
                   .is_own = is_own});
-  if (event.is_recovered) mark_stored(machine, machine.memory.items().size());
+  if (event.is_recovered) mark_stored(node, machine.memory.items().size());
 }
 
 void MemberChecker::check_order(std::uint32_t node, PublicationId id) {
@@ -247,18 +249,23 @@ void MemberChecker::remember(std::uint32_t node, const MemberMemory::Item& item)
   Machine& machine = machines_[node];
   const std::uint64_t count = machine.memory.count(item.origin);
   if (item.first < item.end && item.first != count) {
-    violated(Invariant::order, node,
-             fmt::format("counted entry {} of an origin, but expected entry {}", item.first, count));
+    violated(
+        Invariant::order, node,
+        fmt::format("counted entry {} of an origin, but expected entry {}", item.first, count));
     if (item.first < count) return;
   }
   machine.memory.append(item);
-  if (!machine.process.has_journal) mark_stored(machine, machine.memory.items().size());
+  if (!machine.process.has_journal) mark_stored(node, machine.memory.items().size());
 }
 
-void MemberChecker::mark_stored(Machine& machine, std::size_t size) {
+void MemberChecker::mark_stored(std::uint32_t node, std::size_t size) {
+  Machine& machine = machines_[node];
   for (; machine.stored < size; ++machine.stored) {
     const MemberMemory::Item& item = machine.memory.items()[machine.stored];
-    if (item.delivered && !item.is_own) ledger_[*item.delivered].is_replicated = true;
+    // Both copies of a cloned disk take its values for their own.
+    if (item.delivered && (!item.is_own || ledger_[*item.delivered].node != node)) {
+      ledger_[*item.delivered].is_replicated = true;
+    }
     // A gap may stand for any branch of a fork.
     for (std::uint64_t sequence = item.first; !item.delivered && sequence < item.end; ++sequence) {
       const std::span<const PublicationId> rivals = ledger_.at(item.origin, sequence);
@@ -276,7 +283,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::GapReported& even
   } else {
     notices_.push_back({node, gap.origin.node, now_, ledger_.size()});
   }
-  remember(node, {.origin = gap.origin, .first = gap.first, .end = gap.end, .ledger = ledger_.size()});
+  remember(node,
+           {.origin = gap.origin, .first = gap.first, .end = gap.end, .ledger = ledger_.size()});
 }
 
 void MemberChecker::check_skipped(std::uint32_t node, const core::Gap& gap) {
@@ -331,7 +339,7 @@ void MemberChecker::on(std::uint32_t node, const member_event::WriteInDoubt& /*e
 
 void MemberChecker::on(std::uint32_t node, const member_event::WriteStored& event) {
   Machine& machine = machines_[node];
-  mark_stored(machine, event.was_in_doubt ? machine.in_doubt : machine.writing);
+  mark_stored(node, event.was_in_doubt ? machine.in_doubt : machine.writing);
 }
 
 void MemberChecker::on(std::uint32_t node, const member_event::Deleted& event) {
@@ -343,7 +351,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::Deleted& event) {
   const auto covers = [&](const Notice& notice) {
     return notice.member == event.origin.node && notice.ledger > *item->delivered;
   };
-  if (ledger_.at(event.origin, event.sequence).size() > 1 && std::ranges::any_of(notices_, covers)) {
+  if (ledger_.at(event.origin, event.sequence).size() > 1 &&
+      std::ranges::any_of(notices_, covers)) {
     return;
   }
   violated(Invariant::no_loss, node,
@@ -389,8 +398,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::DiskCloned& event
   machines_[node].forgotten.clear();
   replace(node, disk_of(machines_[event.original]));
   // The copy becomes another member, which holds the original's values.
-  for (const ElementId value : machines_[node].acknowledged) {
-    for (const PublicationId id : value_of(value).publications) ledger_[id].is_replicated = true;
+  for (const MemberMemory::Item& item : machines_[node].memory.items()) {
+    if (item.delivered) ledger_[*item.delivered].is_replicated = true;
   }
 }
 
@@ -470,11 +479,13 @@ void MemberChecker::check_at_end(PublicationId id, const ElementTable& elements)
     }
   }
   if (lacking.empty() || !report_.lost.insert(value).second) return;
-  const std::string others = lacking.size() > 1 ? fmt::format(" and {} more", lacking.size() - 1) : "";
+  const std::string others =
+      lacking.size() > 1 ? fmt::format(" and {} more", lacking.size() - 1) : "";
   report_.findings.push_back(
       {values_[value].is_acknowledged ? Invariant::no_loss : Invariant::convergence, now_,
-       fmt::format("value {} was counted by a surviving member but is missing on {}{}, without a gap",
-                   elements.text(value), names_[lacking.front()], others)});
+       fmt::format(
+           "value {} was counted by a surviving member but is missing on {}{}, without a gap",
+           elements.text(value), names_[lacking.front()], others)});
 }
 
 void MemberChecker::check_acknowledged(const ElementTable& elements) {

@@ -138,7 +138,7 @@ class MemberChecker {
 
   PublicationId publish(std::uint32_t node, const member_event::Delivered& event);
   void remember(std::uint32_t node, const MemberMemory::Item& item);
-  void mark_stored(Machine& machine, std::size_t size);
+  void mark_stored(std::uint32_t node, std::size_t size);
   void check_order(std::uint32_t node, PublicationId id);
   void check_predecessor(std::uint32_t node, const Publication& publication);
   void check_skipped(std::uint32_t node, const core::Gap& gap);
@@ -146,7 +146,7 @@ class MemberChecker {
   // Replaces the state of the machine, which loses what it had.
   void replace(std::uint32_t node, State state);
   static State disk_of(State state);
-  void forget(Machine& machine, std::size_t kept);
+  static void forget(Machine& machine, std::size_t kept);
   void forfeit(std::uint32_t node);
   // Returns how many values of the origin are safe with other members, at most `count`.
   std::uint64_t hand_over(std::uint32_t node, const core::Origin& origin, std::uint64_t count);
@@ -170,9 +170,9 @@ class MemberChecker {
   Ledger ledger_;
   Identities identities_;
   std::size_t bytes_ = 0;  // of all publications, counted as in Retention::bytes_max
-  double drift_ = 0;  // the largest fraction by which a clock has run fast or slow
+  double drift_ = 0;       // the largest fraction by which a clock has run fast or slow
   bool has_stepped_clocks_ = false;
-  std::set<core::NodeId> restored_;  // ids that a backup, a clone or a revert has continued
+  std::set<core::NodeId> restored_;    // ids that a backup, a clone or a revert has continued
   std::set<core::NodeId> may_notify_;  // ids that have forked, or skipped their own values
   std::vector<Notice> notices_;
   std::array<std::set<ElementId>, exception_names.size()> excused_;

@@ -81,8 +81,9 @@ void MemberHost::start(std::uint32_t node, Time now) {
 
   MemberDisk::Contents stored = machine.disk.read(wall(node, now), time);
   options.roster.stored = std::move(stored.roster);
-  const std::uint64_t run = core::new_run(unix_milliseconds(wall(node, now)), random_.next(),
-                                          stored.feed.runs.empty() ? 0 : stored.feed.runs.back().number);
+  const std::uint64_t run =
+      core::new_run(unix_milliseconds(wall(node, now)), random_.next(),
+                    stored.feed.runs.empty() ? 0 : stored.feed.runs.back().number);
   core::Feed feed(retention, run, time, std::move(stored.feed));
   if (has_journal) machine.disk.begin_run(id, feed);
   for (const core::Feed::Item& item : stored.uncounted) feed.append(item);
