@@ -127,6 +127,8 @@ std::uint64_t MemberChecker::hand_over(std::uint32_t node, const core::Origin& o
     if (!heir.handover && held_by(heir) == count) return count;
     safe = std::max(safe, held_by(heir));
   }
+  const std::optional<Handover>& own = machines_[node].handover;
+  if (own && own->sole) return safe;
   // An heir that is leaving too must hand the values over in turn.
   for (Machine& heir : machines_) {
     if (!heir.handover || &heir == &machines_[node]) continue;
@@ -198,9 +200,9 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
   const auto known = ledger_.find(event.origin, event.sequence, event.value);
   const PublicationId id = known ? *known : publish(node, event);
   // A reverted publisher may give a pending value the same number again.
-  const bool is_replayed = value_of(event.value).is_replayed;
-  const bool is_own =
-      !known || event.is_recovered || (is_replayed && event.origin.node == machine.process.id);
+  const bool is_repeated = value_of(event.value).is_replayed && ledger_[id].node == node &&
+                           event.origin.node == machine.process.id;
+  const bool is_own = !known || event.is_recovered || is_repeated;
   if (machine.memory.account_of(id, ledger_[id]) == Account::delivered) {
     // An earlier run may have recovered it too, and crashed before its first write.
     if (!event.is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
@@ -410,6 +412,7 @@ void MemberChecker::on(std::uint32_t node, const member_event::SnapshotTaken& /*
 
 void MemberChecker::on(std::uint32_t node, const member_event::Reverted& event) {
   forget(machines_[node], 0);
+  restored_.insert(machines_[node].process.id);  // the process may take the same new id again
   replace(node, machines_[node].snapshot);
   identities_.on_revert(node, now_);
   for (const ElementId value : event.pending) value_of(value).is_replayed = true;

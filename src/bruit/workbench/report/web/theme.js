@@ -35,6 +35,7 @@ bruit.theme = (() => {
 bruit.faultGroup = (kind) => {
   if (kind === 'partition' || kind === 'start-partition' || kind === 'cut' || kind === 'stall') return 'partition';
   if (['kill', 'pause', 'clock', 'disk', 'wipe'].includes(kind)) return 'node';
+  if (['suspend', 'snapshot', 'restore', 'revert', 'clone'].includes(kind)) return 'node';
   return 'network';
 };
 // When something of a kind was broken: {group, from, to}. Faults of a kind that overlap are one stretch;
