@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "bruit/core/roster/roster.h"
 #include "bruit/core/wire/binary_codec.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/checkers/membership.h"

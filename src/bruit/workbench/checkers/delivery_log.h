@@ -54,8 +54,8 @@ class DeliveryLog {
   core::Retention retention_;
   std::map<core::Origin, Stream> streams_;
   std::vector<std::vector<bool>> excused_;  // by node and element
-  std::vector<core::Time> broadcast_at_;  // by element
-  std::size_t bytes_ = 0;                 // of all entries, counted as in Retention::bytes_max
+  std::vector<core::Time> broadcast_at_;    // by element
+  std::size_t bytes_ = 0;                   // of all entries, counted as in Retention::bytes_max
   bool clocks_drift_ = false;
 };
 
