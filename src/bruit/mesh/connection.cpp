@@ -93,6 +93,7 @@ void Connection::on_read(std::size_t size) {
     return;
   }
   active_at_ = now;
+  has_read_ = true;
   unanswered_since_.reset();
   if (!is_secured()) {
     handshake_bytes_ += size;

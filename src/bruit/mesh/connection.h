@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/time.h"
@@ -53,6 +54,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   core::Time advanced_at() const;
 
   bool had_choice_of_address() const { return dialer_ && dialer_->had_choice(); }
+  // Whether a frame is unfinished, and bytes of it have arrived since the previous call.
+  bool take_progress() { return std::exchange(has_read_, false) && frames_.has_partial_frame(); }
   bool is_secured() const { return tls_.is_established(); }
   const std::optional<KeyIdentity>& key() const { return tls_.key(); }
   Duration round_trip() const { return round_trip_; }  // of the handshake
@@ -76,6 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   std::vector<char> incoming_;
   FrameReader frames_;
+  bool has_read_ = false;
   std::size_t handshake_bytes_ = 0;
   std::deque<std::string> queue_;  // chunks of frames, not encrypted yet
   std::size_t queued_bytes_ = 0;

@@ -244,6 +244,11 @@ std::size_t Mesh::length(std::string_view topic) const {
   return driver_->call([&](Engine& engine) { return engine.feed().length(topic); });
 }
 
+Cursor Mesh::start() const {
+  return driver_->call(
+      [](Engine& engine) { return engine.feed().cursor_at(engine.feed().feed().first() - 1); });
+}
+
 Cursor Mesh::end() const {
   return driver_->call(
       [](Engine& engine) { return engine.feed().cursor_at(engine.feed().feed().end() - 1); });

@@ -163,6 +163,9 @@ class Mesh {
               const OnGap& on_gap) const;
   // The number of retained values of `topic`.
   std::size_t length(std::string_view topic) const;
+  // The cursor before everything that the member holds. Unlike Cursor::oldest(), it yields a gap
+  // once the member has dropped any of that.
+  Cursor start() const;
   // The cursor after everything that the member holds.
   Cursor end() const;
 

@@ -469,10 +469,12 @@ bool Transport::watch(Link& link, core::Time now) {
     lose(link, "it did not reply in time");
     return false;
   }
+  const bool is_receiving = link.connection->take_progress();
+  if (is_receiving && link.peer) observer_->on_receiving(*link.peer);
   const Connection::Health health = link.connection->watch(now);
   if (health == Connection::Health::idle) drop(link);
   if (health == Connection::Health::stalled) lose(link, "it stopped replying");
-  return health == Connection::Health::busy;
+  return is_receiving || health == Connection::Health::busy;
 }
 
 }  // namespace bruit::mesh::detail

@@ -236,6 +236,30 @@ TEST(R3Exchange, TurnsToTheNextPeerWhenAReplyIsOverdue) {
   EXPECT_THAT(a.effects.sends, IsEmpty()) << "the silent peer is left to the sweep";
 }
 
+TEST(R3Exchange, OnlyOnePeerSendsAValueThatIsLargerThanAFirstReply) {
+  Site a(0, {.count = 3});
+  Site b(1, {.count = 3});
+  Site c(2, {.count = 3});
+  const std::vector<AgedEntry> large{{{remote, 0, Value(std::string(1 << 20, 'x'))}}};
+  for (Site* holder : {&b, &c}) {
+    holder->replica.merge(large, false, start);
+    holder->receive(a, a.request_to(*holder));
+    EXPECT_THAT(holder->effects.sends.at(0).second.entries, IsEmpty());
+  }
+  a.receive(b, b.sent());
+  b.receive(a, a.sent());
+  a.receive(c, c.sent());
+  for (Time now = start; now < start + 1min; now += 500ms) {
+    a.replica.on_progress(b.id, now);
+    a.replica.tick(now);
+    ASSERT_THAT(a.effects.sends, IsEmpty()) << "the reply is arriving";
+  }
+  a.replica.on_progress(c.id, start + 1min);
+  EXPECT_EQ(a.replica.tick(start + 1min), start + 1min + 500ms);
+  a.receive(b, b.sent(), start + 1min);
+  EXPECT_EQ(a.store().size(), 1U);
+}
+
 TEST(R3Exchange, SizesItsRepliesByTheirDuration) {
   Site a(0);
   Site b(1);
@@ -325,7 +349,7 @@ TEST(R7Keep, ABlockedLogTakesOnlyWhatItRequested) {
 class R9Bulk : public testing::Test {
  protected:
   void SetUp() override {
-    for (int i = 0; i < 3; ++i) source_.publish(std::string(timing::first_reply_bytes, 'x'));
+    for (int i = 0; i < 3; ++i) source_.publish(std::string(timing::first_reply_bytes - 8, 'x'));
     source_.receive(site_, site_.request_to(source_));
     bulk_ = source_.sent();
     ASSERT_THAT(bulk_.entries, SizeIs(1));

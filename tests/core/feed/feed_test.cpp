@@ -57,6 +57,21 @@ TEST(Feed, PutsGapsAtTheirPlaceAmongTheValues) {
   EXPECT_EQ(rest(feed, feed.open(feed.cursor_at(3))), "b_");
 }
 
+TEST(Feed, MergesTheAdjacentGapsOfOneOutbox) {
+  Feed feed({}, 10, start);
+  Outbox outbox;
+  outbox.delivered = {{origin, 2, Value("a")}, {origin, 3, Value("b")}};
+  outbox.gaps = {{origin, 0, 2, 0}, {origin, 7, 10, 0}, {origin, 0, 1, 1},
+                 {origin, 0, 0, 1}, {origin, 0, 1, 2},  {origin, 0, 1, 2}};
+  const Duration old = std::chrono::seconds(1);
+  outbox.gap_ages = {old, old, old, {}, {}, old};
+  feed.append(outbox, start);
+  EXPECT_EQ(rest(feed, feed.open({})), "_a_b_");
+  EXPECT_EQ(*feed.at(1).gap(), (Gap{{}, 0, 5}));
+  EXPECT_FALSE(feed.at(3).gap()->has_known_size());
+  EXPECT_EQ(rest(feed, {.skips_history = true}), "a_b_") << "only the first is all history";
+}
+
 TEST(Feed, ReportsDroppedItemsOnce) {
   Feed feed(two_items, 10, start);
   add(feed, "abcd");

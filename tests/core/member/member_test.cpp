@@ -277,6 +277,34 @@ TEST(MemberFeed, TheGapsOfOneCatchUpBecomeReadableTogether) {
   EXPECT_THAT(readable_ends(100'000, 1h), SizeIs(2));
 }
 
+TEST(MemberFeed, NoValueWaitsBehindAGapAndNoGapWaitsLongerThanFiveSeconds) {
+  MemberCluster cluster;
+  Disk disk{cluster.new_id()};
+  for (Incarnation run = 1; run <= 10'000; ++run) {
+    disk.state.checkpoint.logs.push_back({{NodeId{99}, run}, 1, 1});
+  }
+  cluster.start("a", {}, disk);
+  cluster.start("b", {"a"});
+  const Member& b = cluster.member("b");
+  const auto await_hidden_gap = [&] {
+    for (int i = 0; i < 1000 && b.readable_end() == b.feed().end(); ++i) cluster.run(1ms);
+    ASSERT_LT(b.readable_end(), b.feed().end());
+  };
+  await_hidden_gap();
+  cluster.publish("b", "v");
+  EXPECT_EQ(b.readable_end(), b.feed().end());
+
+  await_hidden_gap();
+  cluster.isolate("a");
+  for (int i = 0; i < 50; ++i) {
+    ASSERT_LT(b.readable_end(), b.feed().end());
+    cluster.member("b").receiving(disk.member, cluster.now);
+    cluster.run(100ms);
+  }
+  EXPECT_TRUE(b.node().is_catching_up());
+  EXPECT_EQ(b.readable_end(), b.feed().end());
+}
+
 TEST(MemberFeed, GapsBecomeReadableWhenTheCatchUpBreaksOff) {
   EXPECT_THAT(readable_ends(100'000, 100ms), SizeIs(2));
 }

@@ -107,13 +107,7 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
 mesh::Cursor named_cursor(const mesh::Mesh& mesh, Arguments rest) {
   if (rest.size() == 1 && is_word(rest[0], "end")) return mesh.end();
   if (rest.size() != 1 || !is_word(rest[0], "start")) throw CommandError(syntax_error);
-  // Unlike Cursor::oldest(), the place before the oldest entry yields a gap once that is dropped.
-  mesh::Cursor start = mesh.end();
-  const auto on_oldest = [&](const auto& entry) {
-    start = {entry.cursor.run, entry.cursor.position - 1};
-  };
-  mesh.read(mesh::all_topics, {.limit = 1}, on_oldest, on_oldest);
-  return start;
+  return mesh.start();
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ CatchUp::CatchUp(const Store& store, std::size_t message_size_max)
 
 void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced, Time now) {
   // If every step of a catch-up fed one in the other direction, the two might never end.
-  if (message.continues && !message.reply_to) return;
+  if (message.continues && message.is_partial) return;
   if (message.reply_to) adapt_window(message, now);
   Lack lack = find_lack(store_, message);
   const auto known = std::ranges::find(leads_, from, &Lead::peer);
@@ -120,7 +120,8 @@ std::optional<CatchUp::Step> CatchUp::next_step(const Summary& summary, Time now
 CatchUp::Step CatchUp::start_step(Lead& lead, const Summary& summary, Time now) {
   BRUIT_MARK("rounds.R3.catches-up");
   lead.is_due = false;
-  lead.requested_at = requested_at_ = now;
+  lead.requested_at = now;
+  deadline_ = now + patience_;
   lead.requested.clear();
   waiting_for_ = lead.peer;
   Step step{lead.peer};

@@ -31,13 +31,17 @@ class CatchUp {
   void expire(Time now) {
     if (now >= deadline()) waiting_for_.reset();
   }
+  // A slow message of the peer is arriving, so its reply is not overdue.
+  void on_progress(NodeId peer, Time now) {
+    if (waiting_for_ == peer) deadline_ = std::max(deadline_, now + timing::catch_up_step);
+  }
   // Returns the request to send now, if one is due.
   std::optional<Step> next_step(const Summary& summary, Time now);
   // Forgets the peers that have not replied in time.
   void forget_silent_peers();
 
   bool is_waiting() const { return waiting_for_.has_value(); }
-  Time deadline() const { return is_waiting() ? requested_at_ + patience_ : timing::never; }
+  Time deadline() const { return is_waiting() ? deadline_ : timing::never; }
   // The sizes of the first reply of an exchange, and of the replies of a catch-up.
   std::size_t first_window() const { return first_window_; }
   std::size_t window() const { return window_; }
@@ -72,7 +76,7 @@ class CatchUp {
   const Store& store_;
   std::vector<Lead> leads_;  // at most one per peer; the last is served first
   std::optional<NodeId> waiting_for_;
-  Time requested_at_{};
+  Time deadline_{};
   std::size_t first_window_, window_, window_max_;  // in bytes
   Duration patience_ = timing::catch_up_step;
 };

@@ -56,7 +56,9 @@ struct Exchange {
   // ranges of its reply divide that one, in ascending order.
   bool is_partial = false;
   std::vector<Range> ranges{};
-  bool continues = false;  // a partial request is a step of a catch-up, and not its start
+  // The request is a step of a catch-up. Only then may one entry exceed `bytes_max`, because other
+  // requests go to several peers at once.
+  bool continues = false;
 
   // R9
   std::uint64_t serial = 0;       // numbers a bulk reply, and the replies while it is in flight

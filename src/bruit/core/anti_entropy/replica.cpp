@@ -114,7 +114,7 @@ void Replica::send_request(const CatchUp::Step& step, std::size_t bytes_max, boo
   }
   request.requested_at = now;
   request.bytes_max = std::max<std::uint64_t>(request.bytes_max, bytes_max);
-  request.continues = continues && request.is_partial;
+  request.continues = request.continues || continues;
   request.serial_echo = bulk_gate_.echo_for(step.peer);
 }
 

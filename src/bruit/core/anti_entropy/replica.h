@@ -86,6 +86,8 @@ class Replica {
   // Starts an exchange. During a catch-up it asks for the rows alone, to avoid duplicates.
   void request(NodeId peer, Time now);
   void receive(NodeId from, const Exchange& message, Time now);  // includes merge()
+  // Bytes of an unfinished message of the peer have arrived. A driver need not report this.
+  void on_progress(NodeId peer, Time now) { catch_up_.on_progress(peer, now); }
   // Runs the timers, and returns when it must be called next.
   Time tick(Time now);
 

@@ -102,7 +102,8 @@ class Composer {
     for (; bytes_ < until && index < row.held.size(); ++index) {
       const Held& held = row.held[index];
       const std::size_t size = message_bytes(held.value);
-      if (held.sequence != backlog.next || (bytes_ > 0 && bytes_ + size > bytes_max_)) break;
+      const bool fits = bytes_ + size <= bytes_max_ || (bytes_ == 0 && request_.continues);
+      if (held.sequence != backlog.next || !fits) break;
       bytes_ += size;
       reply_.entries.push_back({{backlog.origin(), held.sequence, held.value},
                                 clamp_age(now_ - held.born),

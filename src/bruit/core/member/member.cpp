@@ -186,7 +186,7 @@ void Member::note_returned_values(Output& output) {
 
 void Member::append_to_feed(Time now) {
   feed_.append(outbox_, now);
-  if (!outbox_.delivered.empty()) held_back_.reset();
+  if (!outbox_.delivered.empty()) held_back_.reset();  // no value waits behind a gap
   const bool ends_with_gap =
       !outbox_.gaps.empty() && outbox_.gaps.back().position == outbox_.delivered.size();
   if (ends_with_gap && !held_back_) held_back_ = {feed_.end() - 1, now + gap_hold_max};

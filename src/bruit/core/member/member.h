@@ -119,6 +119,9 @@ class Member {
   void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Output& output);
   // There is a connection with `peer` again, after messages to it may have been lost.
   void reconnected(NodeId peer, Time now, Output& output);
+  // Bytes of an unfinished message of `peer` have arrived. A driver that reports this a few times
+  // per second keeps a catch-up on a slow link from asking another peer for the same values.
+  void receiving(NodeId peer, Time now) { node_.on_progress(peer, now); }
   void set_address(std::string address, Time now, Output& output);
   void end_write(WriteResult result, Time now, Output& output);
 

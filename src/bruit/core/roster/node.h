@@ -82,6 +82,7 @@ class Node final : public Strategy {
   void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Outbox& outbox);
   // Returns the member's last known address, or an empty one. The view lasts until the next call.
   std::string_view address_of(NodeId member) const;
+  void on_progress(NodeId peer, Time now) { rounds_.on_progress(peer, now); }
   void set_address(std::string address, Time now, Outbox& outbox);
 
   // Dismisses a member that is present or missing. Returns false for any other, and for this node.

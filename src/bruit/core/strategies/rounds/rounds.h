@@ -71,7 +71,8 @@ class Rounds final : public Strategy {
   bool budget_met() const override;
   const Counters& counters() const override { return counters_; }
 
-  // For the roster of an open cluster. These two take effect with the next call.
+  // For the roster of an open cluster. These three take effect with the next call.
+  void on_progress(NodeId peer, Time now) { replica_.on_progress(peer, now); }
   void set_standing(anti_entropy::Standing standing) { replica_.set_standing(standing); }
   // Continues under another member id, alone until set_members().
   void rename(const Origin& origin);
