@@ -75,6 +75,20 @@ TEST(R4Link, ASkipWaitsForTheLinkTooAndPassesItOn) {
   EXPECT_EQ(site.sent().skips.at(0).link, (OriginLink{remote.incarnation, 1}));
 }
 
+TEST(R4Link, SkipsThatWaitAreBoundedAndFreeTheirRoom) {
+  constexpr std::uint64_t room = timing::early_bytes_max / Retention::entry_overhead;
+  Site site(0);
+  for (const std::uint32_t member : {2, 3}) {
+    Exchange message{.versions = Shared(Versions{})};
+    for (Incarnation run = room + 2; run > 0; --run) {
+      message.skips.push_back({{NodeId{member}, run}, 0, 1, {}, 6, {run - 1, run > 1 ? 1U : 0U}});
+    }
+    std::reverse(message.skips.begin(), message.skips.end() - 1);  // 2, 3, ..., and then 1
+    site.replica.receive(NodeId{1}, message, start);
+    EXPECT_EQ(std::exchange(site.effects.gaps, {}).size(), room + 1);
+  }
+}
+
 TEST(R4Link, AReplyLeavesOutWhatTheRequesterCouldNotAccept) {
   Site first(0, {.incarnation = 9}, {});
   for (int i = 0; i < 3; ++i) first.publish("old");

@@ -86,6 +86,8 @@ TEST(R3Ranges, OneOldDifferenceIsFoundInAFewStepsFromEitherSide) {
     EXPECT_THAT(b.effects.gaps, IsEmpty());
     EXPECT_LE(messages.size(), 18U);
     EXPECT_LT(bytes_of(messages), 15'000U);
+    std::cout << "one old difference: " << messages.size() << " messages, " << bytes_of(messages)
+              << " bytes\n";
   }
 }
 
@@ -99,7 +101,27 @@ TEST(R3Ranges, ANewMemberLearnsEveryOriginOnce) {
   EXPECT_THAT(fresh.accepted(), SizeIs(25));
   EXPECT_LT(messages.size(), 200U);
   EXPECT_LT(bytes_of(messages), 6'000'000U);
+  const auto asks_for_all = [](const Exchange& message) {
+    return message.requested_at && (!message.is_partial || (!message.ranges.empty() &&
+                                                            message.ranges[0].is_whole()));
+  };
+  EXPECT_EQ(std::ranges::count_if(messages, asks_for_all), 1) << "one pass suffices";
   EXPECT_LT(bytes_of(exchange(fresh, old)), 4000U);
+  std::cout << "a new member: " << messages.size() << " messages, " << bytes_of(messages)
+            << " bytes; a row in memory: " << sizeof(Store::Slot) << " bytes\n";
+}
+
+TEST(R3Ranges, ARowIsListedAfterAGapInItOrAFork) {
+  const Disk disk = finished_origins(1000);
+  const Checkpoint::Log& skipped = disk.state.checkpoint.logs[7];
+  const Checkpoint::Log& forked = disk.state.checkpoint.logs[9];
+  Site a(0, {}, disk);
+  const Site b(1);
+  a.receive(b, {.versions = Shared(Versions{{forked.origin, forked.count, 0, ~std::uint64_t{0}}}),
+                .skips = {{skipped.origin, skipped.count, skipped.count + 1}}});
+  const Exchange request = a.request_to(b);
+  EXPECT_THAT(*request.versions, SizeIs(3)) << "these two and the notice";
+  EXPECT_EQ(count_in(*request.versions, skipped.origin), skipped.count + 1);
 }
 
 TEST(R3Ranges, OwnEntriesAreConfirmedAlthoughTheirRowIsNoLongerRecent) {

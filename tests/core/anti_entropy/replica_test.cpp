@@ -391,6 +391,20 @@ TEST_F(R9Bulk, ACatchUpGoesOnAfterItsOwnRequestWasRefused) {
   EXPECT_EQ(restarted.store().size(), 3U);
 }
 
+TEST_F(R9Bulk, ASweepForgetsOnlyThoseThatAreNoMembers) {
+  Site stranger(5);
+  const auto is_withheld = [&](Site& site, Time now) {
+    source_.receive(site, site.request_to(source_, now), now);
+    return source_.sent().is_withheld;
+  };
+  EXPECT_FALSE(is_withheld(stranger, start));
+  EXPECT_TRUE(is_withheld(stranger, start));
+  source_.replica.tick(start + 48h);
+  source_.effects.sends.clear();
+  EXPECT_FALSE(is_withheld(stranger, start + 48h));
+  EXPECT_TRUE(is_withheld(site_, start + 48h));
+}
+
 TEST_F(R9Bulk, AnEchoOfAnotherRunOpensNothing) {
   Exchange request = site_.request_to(source_);
   request.serial_echo = bulk_.serial + 1;

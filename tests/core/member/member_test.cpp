@@ -230,6 +230,51 @@ TEST(MemberJournal, ReportsOnceThatAPeerHasOwnValuesWhichTheJournalLacks) {
   }
 }
 
+TEST(MemberOutput, SeveralInputsAppendToOne) {
+  MemberCluster cluster;
+  cluster.start("a", {});
+  Member& a = cluster.member("a");
+  Member::Output output;
+  const Origin origin{NodeId{9}, 1};
+  for (std::uint64_t next = 0; next < 6; next += 2) {
+    const anti_entropy::Exchange body{.versions = Shared(anti_entropy::Versions{}),
+                                      .skips = {{origin, next, next + 1, 1s}},
+                                      .entries = {{{origin, next + 1, Value("v")}, 2s}}};
+    a.receive(origin.node, rounds::Exchange{{origin.node}, body}, cluster.now, output);
+  }
+  EXPECT_THAT(output.outbox.gaps,
+              ElementsAre(Gap{origin, 0, 1, 0}, Gap{origin, 2, 3, 1}, Gap{origin, 4, 5, 2}));
+  EXPECT_THAT(output.outbox.gap_ages, ElementsAre(1s, 1s, 1s));
+  EXPECT_THAT(output.outbox.delivered, SizeIs(3));
+  EXPECT_THAT(output.outbox.delivered_ages, ElementsAre(2s, 2s, 2s));
+  EXPECT_EQ(a.feed().end(), 7U);
+  output.dials = {"b"};
+  output.completions.emplace_back();
+  output.events.emplace_back();
+  output.write.emplace();
+  output.clear();
+  EXPECT_TRUE(output.outbox.empty() && output.dials.empty() && output.completions.empty() &&
+              output.events.empty() && !output.write);
+}
+
+TEST(MemberTraffic, AnIdleClusterOf25SendsAFewMessagesPerMemberAndMinute) {
+  for (const Duration between_starts : {1s, 0s}) {
+    MemberCluster cluster;
+    cluster.options.roster = {.self = {}};
+    for (int member = 0; member < 25; ++member) {
+      cluster.start(std::to_string(member), {"0"});
+      cluster.run(between_starts);
+    }
+    cluster.run(10min);
+    cluster.messages = 0;
+    cluster.run(2h);
+    const double rate = static_cast<double>(cluster.messages) / 25 / 120;
+    std::cout << "messages per member and minute: " << rate << '\n';
+    EXPECT_GT(rate, 3.5) << "two of the sweep, and 1.6 renewals";
+    EXPECT_LT(rate, 7);
+  }
+}
+
 TEST(MemberFeed, HoldsWhatTheLogHolds) {
   MemberCluster cluster;
   cluster.options.rounds.retention = {.age_max = 1h, .horizon = 4s};

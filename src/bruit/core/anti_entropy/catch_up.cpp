@@ -21,7 +21,7 @@ void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced
   if (known != leads_.end()) leads_.erase(known);
 
   learn(lead, message, std::move(lack));
-  if (message.reply_to && message.is_partial) {
+  if (message.reply_to) {
     lead.has_advanced = lead.has_advanced || has_advanced;
     lead.was_blocked = drop_blocked(lead, message) || lead.was_blocked;
   }
