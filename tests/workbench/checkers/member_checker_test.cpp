@@ -121,7 +121,7 @@ TEST_F(Members, AMemberMustRecoverWhatItHasAcknowledged) {
   start(0, first_id);
   EXPECT_THAT(findings(),
               ElementsAre("lost value: n0 acknowledged value 0 but does not remember it"));
-  deliver({0}, event::Delivered{0, first_run, 0, true});
+  deliver({0}, event::Delivered{0, first_run, 0, event::Delivered::Source::journal});
   deliver({1, 2}, event::Delivered{0, first_run, 0});
   EXPECT_THAT(findings(), IsEmpty());
 }

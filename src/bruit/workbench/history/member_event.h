@@ -52,11 +52,15 @@ struct Refused {
   ElementId value = 0;
 };
 struct Delivered {
+  enum class Source : std::uint8_t {
+    unknown,  // a peer, or a client whose call has timed out
+    client,   // the process acknowledges it under this number
+    journal,  // the process has found it among its own values, beyond the stored feed
+  };
   ElementId value = 0;
   core::Origin origin;
   std::uint64_t sequence = 0;
-  // The process has found it among its own values in the journal, beyond the stored feed.
-  bool is_recovered = false;
+  Source source = Source::unknown;
 };
 struct GapReported {
   core::Gap gap;

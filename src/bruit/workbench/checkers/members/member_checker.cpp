@@ -199,17 +199,16 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
   Machine& machine = machines_[node];
   const auto known = ledger_.find(event.origin, event.sequence, event.value);
   const PublicationId id = known ? *known : publish(node, event);
-  // A reverted publisher may give a pending value the same number again.
-  const bool is_repeated = value_of(event.value).is_replayed && ledger_[id].node == node &&
-                           event.origin.node == machine.process.id;
-  const bool is_own = !known || event.is_recovered || is_repeated;
+  using Source = member_event::Delivered::Source;
+  const bool is_own = !known || event.source != Source::unknown;
+  const bool is_recovered = event.source == Source::journal;
   if (machine.memory.account_of(id, ledger_[id]) == Account::delivered) {
     // An earlier run may have recovered it too, and crashed before its first write.
-    if (!event.is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
+    if (!is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
     return;
   }
   if (machine.memory.has_delivered(event.value) ||
-      (machine.forgotten.erase(event.value) > 0 && !event.is_recovered)) {
+      (machine.forgotten.erase(event.value) > 0 && !is_recovered)) {
     excuse(Exception::redelivered, event.value);
   }
   check_order(node, id);
@@ -222,7 +221,7 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
                   .delivered = id,
                   .value = event.value,
                   .is_own = is_own});
-  if (event.is_recovered) mark_stored(node, machine.memory.items().size());
+  if (is_recovered) mark_stored(node, machine.memory.items().size());
 }
 
 void MemberChecker::check_order(std::uint32_t node, PublicationId id) {

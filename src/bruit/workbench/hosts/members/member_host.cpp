@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "bruit/core/check.h"
@@ -11,6 +12,7 @@ namespace {
 
 using core::Member;
 using Outcome = core::Completion::Outcome;
+using Source = member_event::Delivered::Source;
 
 constexpr std::uint64_t member_stream = 49;
 // Wall clocks start here, and stay between 1970 and twice this time.
@@ -98,7 +100,7 @@ void MemberHost::start(std::uint32_t node, Time now) {
   open_session(node);
   context_.on_member(node, member_event::Started{id, has_journal, node > 0, retention}, now);
   for (const core::Feed::Item& item : stored.uncounted) {
-    report_entry(node, *item.entry(), true, now);
+    report_entry(node, *item.entry(), Source::journal, now);
   }
   for (const core::Entry& entry : stored.entries) show(node, entry.value, now);
   report_roster(node, now);
@@ -243,7 +245,7 @@ void MemberHost::settle(std::uint32_t node, Time now) {
 
 void MemberHost::carry_out(std::uint32_t node, Member::Output output, Time now) {
   Process& process = process_of(node);
-  report_deliveries(node, output.outbox, now);
+  report_deliveries(node, output, now);
   if (std::ranges::count(output.events, Member::Event::took_new_id) > 0) {
     open_session(node);
     context_.on_member(node, member_event::TookNewId{process.member->self()}, now);
@@ -292,23 +294,33 @@ void MemberHost::report_roster(std::uint32_t node, Time now) {
   context_.on_member(node, others, now);
 }
 
-void MemberHost::report_deliveries(std::uint32_t node, const core::Outbox& outbox, Time now) {
+void MemberHost::report_deliveries(std::uint32_t node, const Member::Output& output, Time now) {
+  const core::Outbox& outbox = output.outbox;
+  std::set<MemberDisk::EntryId> acknowledged;
+  for (const auto& [outcome, cursor] : output.completions) {
+    if (outcome != Outcome::published) continue;
+    const core::Entry& entry = *process_of(node).member->feed().at(cursor.position).entry();
+    acknowledged.emplace(entry.origin, entry.sequence);
+  }
   auto gap = outbox.gaps.begin();
   for (std::size_t i = 0; i <= outbox.delivered.size(); ++i) {
     for (; gap != outbox.gaps.end() && gap->position <= i; ++gap) {
       context_.on_member(node, member_event::GapReported{*gap}, now);
       context_.gap(node, *gap, now);
     }
-    if (i < outbox.delivered.size()) report_entry(node, outbox.delivered[i], false, now);
+    if (i == outbox.delivered.size()) break;
+    const core::Entry& entry = outbox.delivered[i];
+    const bool is_of_client = acknowledged.contains({entry.origin, entry.sequence});
+    report_entry(node, entry, is_of_client ? Source::client : Source::unknown, now);
   }
   process_of(node).entries += outbox.delivered.size();
 }
 
-void MemberHost::report_entry(std::uint32_t node, const core::Entry& entry, bool is_recovered,
+void MemberHost::report_entry(std::uint32_t node, const core::Entry& entry, Source source,
                               Time now) {
   const ElementId value = context_.element_of(unpadded(entry.value));
-  context_.on_member(
-      node, member_event::Delivered{value, entry.origin, entry.sequence, is_recovered}, now);
+  context_.on_member(node, member_event::Delivered{value, entry.origin, entry.sequence, source},
+                     now);
   show(node, entry.value, now);
 }
 

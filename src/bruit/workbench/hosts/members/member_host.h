@@ -129,8 +129,9 @@ class MemberHost final : public SimulatedHost {
   void carry_out(std::uint32_t node, core::Member::Output output, Time now);
   void observe(std::uint32_t node, Time now);
   void report_roster(std::uint32_t node, Time now);
-  void report_deliveries(std::uint32_t node, const core::Outbox& outbox, Time now);
-  void report_entry(std::uint32_t node, const core::Entry& entry, bool is_recovered, Time now);
+  void report_deliveries(std::uint32_t node, const core::Member::Output& output, Time now);
+  void report_entry(std::uint32_t node, const core::Entry& entry,
+                    member_event::Delivered::Source source, Time now);
   void show(std::uint32_t node, const core::Value& value, Time now);
   std::string_view unpadded(const core::Value& value) const;
 
