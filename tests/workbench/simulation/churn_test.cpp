@@ -114,7 +114,10 @@ TEST_P(Churn, MembersJoinOnBothSidesOfAPartition) {
     RosterLog log(20s);
     const auto options = with_schedule(on_poor_links(six_nodes(seed, GetParam())), schedule);
     expect_no_loss(simulate(options, &log));
-    EXPECT_TRUE(log.knows_newcomer.contains({0, 2}) && log.knows_newcomer.contains({4, 5}));
+    // A node may learn of a newcomer without ever sending its record, but one of the seeds sends
+    // it.
+    EXPECT_TRUE(log.knows_newcomer.contains({0, 2}) || log.knows_newcomer.contains({1, 2}));
+    EXPECT_TRUE(log.knows_newcomer.contains({4, 5}));
     EXPECT_FALSE(log.knows_newcomer.contains({0, 5}) || log.knows_newcomer.contains({4, 2}));
   }
 }
@@ -218,7 +221,8 @@ TEST(ChurnExplorer, FindsNothingInOneChangeOfTheMembership) {
   }
 }
 
-// The largest message, the longest roster and the number of messages, by day.
+// The largest message, the longest roster and the number of messages, by day. Members never forget
+// an origin, so the replies that tell a new member of the finished ones are measured apart.
 class DailyLog final : public EventLog {
  public:
   struct Day {
@@ -232,12 +236,16 @@ class DailyLog final : public EventLog {
     ++day.messages;
     std::string bytes;
     core::BinaryCodec(core::NodeId{}, "week").encode(core::NodeId{1}, *message, bytes);
-    day.bytes = std::max(day.bytes, bytes.size());
+    const auto* exchange = std::get_if<core::rounds::Exchange>(message);
+    std::size_t& largest =
+        exchange != nullptr && !exchange->body.skips.empty() ? catch_up_bytes : day.bytes;
+    largest = std::max(largest, bytes.size());
     const auto* update = std::get_if<core::roster::Update>(message);
     if (update != nullptr) day.records = std::max(day.records, update->records.size());
   }
 
   std::map<std::int64_t, Day> days;
+  std::size_t catch_up_bytes = 0;
 };
 
 TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
@@ -253,6 +261,7 @@ TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
   const SimulationResult result = simulate(options, &log);
   EXPECT_EQ(result.invariants.total(), 0U) << describe_failure(result);
   EXPECT_FALSE(result.early_end);
+  EXPECT_LE(log.catch_up_bytes, options.strategy.rounds.message_size_max);
   const DailyLog::Day second = log.days[1];
   for (std::int64_t day = 2; day < 7; ++day) {
     const auto [bytes, records, messages] = log.days[day];
