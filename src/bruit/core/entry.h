@@ -18,8 +18,8 @@ namespace bruit::core {
 using Incarnation = std::uint64_t;
 inline constexpr Incarnation unknown_incarnation = 0;
 
-// The sequence of values that one run of one node publishes. A run whose numbers a peer contradicts,
-// as after the revert of a virtual machine, continues under a new incarnation.
+// The sequence of values that one run of one node publishes. A run whose numbers a peer
+// contradicts, as after the revert of a virtual machine, continues under a new incarnation.
 struct Origin {
   NodeId node;
   Incarnation incarnation = unknown_incarnation;

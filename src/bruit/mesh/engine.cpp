@@ -76,8 +76,8 @@ core::Member::Options Engine::member_options(
                      .joined = unix_milliseconds(),
                      .seeds = options_.seeds,
                      .remove_after = options_.remove_after,
-                     .forget_after = std::max({options_.remove_after * 2, options_.horizon,
-                                               limits::forget_after}),
+                     .forget_after = std::max(
+                         {options_.remove_after * 2, options_.horizon, limits::forget_after}),
                      .stored = std::move(*stored)},
           .rounds = rounds_options_of(options_),
           .random = random_number(),

@@ -62,10 +62,11 @@ std::optional<Hello> decode_hello(std::string_view bytes) {
 
 std::optional<Refusal> check_hello(const Hello& ours, const Hello& theirs) {
   if (theirs.version_min > ours.version_max || theirs.version_max < ours.version_min) {
-    return Refusal{&Counters::unknown_version,
-                   "it speaks wire version " + std::to_string(theirs.version_max) +
-                       ", and this member version " + std::to_string(ours.version_max) +
-                       ". Upgrade the older member. Until then each keeps its values for the other."};
+    return Refusal{
+        &Counters::unknown_version,
+        "it speaks wire version " + std::to_string(theirs.version_max) +
+            ", and this member version " + std::to_string(ours.version_max) +
+            ". Upgrade the older member. Until then each keeps its values for the other."};
   }
   if (theirs.cluster != ours.cluster) {
     return Refusal{&Counters::foreign_cluster,

@@ -49,8 +49,8 @@ inline constexpr std::array<std::chrono::milliseconds, 12> latency_bounds = [] {
 struct Counters {
   std::uint64_t published = 0;
   std::uint64_t publishes_failed = 0;
-  std::uint64_t delivered = 0;  // values of all members, including this one
-  std::uint64_t gaps = 0;       // adjacent ones that one message causes count as one
+  std::uint64_t delivered = 0;      // values of all members, including this one
+  std::uint64_t gaps = 0;           // adjacent ones that one message causes count as one
   std::uint64_t values_missed = 0;  // in gaps of known size
 
   // The latency of values from peers, without fetched history. It is an estimate that needs no

@@ -197,10 +197,11 @@ void Transport::dial(const std::string& address) {
   if (link == nullptr) return;
   link->reports_reached = true;
   if (!link->is_greeted || !link->peer) return;
-  boost::asio::post(context_, [self = shared_from_this(), address, peer = *link->peer,
-                               run = link->run] {
-    if (self->observer_ != nullptr) self->observer_->on_reached(address, peer, run);
-  });
+  boost::asio::post(context_,
+                    [self = shared_from_this(), address, peer = *link->peer, run = link->run] {
+                      if (self->observer_ != nullptr)
+                        self->observer_->on_reached(address, peer, run);
+                    });
 }
 
 void Transport::expect_silence(const std::string& address) {

@@ -105,9 +105,10 @@ TEST(R4Link, AReplyLeavesOutWhatTheRequesterCouldNotAccept) {
 TEST(R4Link, AnOlderJournalLinksToItsYoungestOwnOrigin) {
   const Origin older{NodeId{0}, 8};
   const Origin younger{NodeId{0}, 9};
-  const Disk disk{{}, {{.logs = {{older, 1, 1, 1, 9s}, {younger, 2, 2, 2, 3s}, {remote, 1, 1, 0, 1s}},
-                        .contacts = {}},
-                       {}}};
+  const Disk disk{{},
+                  {{.logs = {{older, 1, 1, 1, 9s}, {younger, 2, 2, 2, 3s}, {remote, 1, 1, 0, 1s}},
+                    .contacts = {}},
+                   {}}};
   Site site(0, {}, disk);
   site.publish("a");
   EXPECT_EQ(site.effects.accepted.at(0).link, (OriginLink{9, 2}));
@@ -265,7 +266,8 @@ TEST(R6Renew, PendingValuesKeepTheirNumbers) {
   EXPECT_EQ(later.sequence, 0U);
   publisher.commit(Item::Source::client, start);
   publisher.commit(Item::Source::client, start);
-  EXPECT_EQ(fork.reverted.effects.accepted.back().link, (OriginLink{pending.origin.incarnation, 2}));
+  EXPECT_EQ(fork.reverted.effects.accepted.back().link,
+            (OriginLink{pending.origin.incarnation, 2}));
   for (int i = 0; i < 2; ++i) exchange(fork.reverted, fork.witness);
   EXPECT_EQ(fork.witness.accepted().back(), "later");
   EXPECT_EQ(fork.witness.unknown_gaps(), 1U);
@@ -323,8 +325,8 @@ TEST_P(R8Leave, TheHeirMustHaveSyncedEverything) {
 }
 
 TEST_P(R8Leave, AnHeirThatLacksARowIsNone) {
-  heir_.replica.merge(as_sent({leaver_.effects.accepted.begin() + 1, leaver_.effects.accepted.end()}),
-                      false, now_);
+  heir_.replica.merge(
+      as_sent({leaver_.effects.accepted.begin() + 1, leaver_.effects.accepted.end()}), false, now_);
   heir_.sync();
   leave(leaver_);
   heir_.receive(leaver_, leaver_.request_to(heir_, now_ += 1ms), now_);
@@ -414,7 +416,8 @@ TEST(KernelJournal, RestoresRowsKeptEntriesAndTheChecksumsAroundAHole) {
   EXPECT_THAT(restarted.accepted(), IsEmpty());
   EXPECT_EQ(restarted.store().unreplicated_bytes(), log_bytes(Value("kept")));
   EXPECT_EQ(restarted.store().bytes(), site.store().bytes());
-  EXPECT_EQ(restarted.replica.begin_checkpoint(false, start), site.replica.begin_checkpoint(false, start));
+  EXPECT_EQ(restarted.replica.begin_checkpoint(false, start),
+            site.replica.begin_checkpoint(false, start));
   for (const std::uint64_t count : {0, 1, 3, 4, 5}) {
     const auto checksum = restarted.store().find(remote)->second.checksum_at(count);
     EXPECT_EQ(checksum, site.store().find(remote)->second.checksum_at(count));
@@ -428,7 +431,8 @@ TEST(KernelJournal, KeepsOwnEntriesThatNoCheckpointCountsOrThatAnOlderOneDoes) {
   const std::vector<Entry> entries{{own, 0, Value("a")}, {own, 1, Value("b")}, entry(0).entry};
   const Site uncounted(0, {}, {entries, {}});
   EXPECT_EQ(uncounted.store().unreplicated_bytes(), 2 * log_bytes(Value("a")));
-  const Site older(0, {}, {entries, {{.logs = {{own, 0, 2, 1}, {remote, 0, 1}}, .contacts = {}}, {}}});
+  const Site older(0, {},
+                   {entries, {{.logs = {{own, 0, 2, 1}, {remote, 0, 1}}, .contacts = {}}, {}}});
   EXPECT_EQ(older.store().unreplicated_bytes(), log_bytes(Value("b")));
 }
 
@@ -451,7 +455,9 @@ TEST(KernelJournal, APartialCheckpointListsWhatNoConfirmedOneHas) {
 
 TEST(KernelJournal, AnUpgradeReportsAGapOnlyAfterMoreThanAHorizon) {
   for (const Duration since_last_write : {100s, 101s}) {
-    const Disk disk{{}, {{.logs = {}, .contacts = {{NodeId{1}, 1h, 1h}, {NodeId{0}, 1h, since_last_write}}}, {}}};
+    const Disk disk{
+        {},
+        {{.logs = {}, .contacts = {{NodeId{1}, 1h, 1h}, {NodeId{0}, 1h, since_last_write}}}, {}}};
     Site site(0, {.retention = {.horizon = 100s}}, disk);
     EXPECT_EQ(site.unknown_gaps(), since_last_write > 100s ? 1U : 0U);
     EXPECT_EQ(site.effects.gap_ages.size(), site.effects.gaps.size());

@@ -102,8 +102,8 @@ TEST(R3Ranges, ANewMemberLearnsEveryOriginOnce) {
   EXPECT_LT(messages.size(), 200U);
   EXPECT_LT(bytes_of(messages), 6'000'000U);
   const auto asks_for_all = [](const Exchange& message) {
-    return message.requested_at && (!message.is_partial || (!message.ranges.empty() &&
-                                                            message.ranges[0].is_whole()));
+    return message.requested_at &&
+           (!message.is_partial || (!message.ranges.empty() && message.ranges[0].is_whole()));
   };
   EXPECT_EQ(std::ranges::count_if(messages, asks_for_all), 1) << "one pass suffices";
   EXPECT_LT(bytes_of(exchange(fresh, old)), 4000U);
@@ -162,8 +162,8 @@ TEST(R3Ranges, OneExchangeMakesAnyTwoSitesEqual) {
     Dice dice(seed);
     const auto setup = [&] {
       return Config{.retention = {.bytes_max = dice.percent(50) ? dice.below(5000) : 1U << 30},
-                   .message_size_max = 1 + dice.below(2000),
-                   .listed_max = 1 + dice.below(dice.percent(50) ? 4 : 60)};
+                    .message_size_max = 1 + dice.below(2000),
+                    .listed_max = 1 + dice.below(dice.percent(50) ? 4 : 60)};
     };
     Site a(0, setup());
     Site b(1, setup());

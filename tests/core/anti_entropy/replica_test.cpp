@@ -44,8 +44,9 @@ TEST(R1Accept, ASweepDiscardsTheEntriesThatWait) {
 
 TEST(R1Accept, NoAgeCausesARefusal) {
   Site site(0, {.retention = {.horizon = 100s}});
-  site.replica.merge(std::vector{entry(0, Duration::max()), entry(1, Duration::min()), entry(2, 99s)},
-                     false, start);
+  site.replica.merge(
+      std::vector{entry(0, Duration::max()), entry(1, Duration::min()), entry(2, 99s)}, false,
+      start);
   ASSERT_THAT(site.accepted(), ElementsAre("0", "1", "2"));
   EXPECT_EQ(site.effects.accepted[0].born, start - 50s) << "it stays readable for half the limit";
   EXPECT_EQ(site.effects.accepted[1].born, start);
@@ -81,8 +82,9 @@ TEST(R2Skip, ReportsDroppedEntriesAsAGapAtItsPlace) {
 TEST(R2Skip, IgnoresASkipThatStartsBeyondTheCountOrEndsBelowIt) {
   Site site(0);
   site.replica.merge(std::vector{entry(0), entry(1)}, false, start);
-  site.replica.receive(
-      NodeId{1}, {.versions = Shared(Versions{}), .skips = {{remote, 3, 5}, {remote, 0, 2}}}, start);
+  site.replica.receive(NodeId{1},
+                       {.versions = Shared(Versions{}), .skips = {{remote, 3, 5}, {remote, 0, 2}}},
+                       start);
   EXPECT_THAT(site.effects.gaps, IsEmpty());
   EXPECT_EQ(site.store().count_of(remote), 2U);
 }
@@ -120,7 +122,8 @@ class R2Survey : public testing::Test {
     ASSERT_TRUE(late_.replica.is_catching_up());
   }
   void fill_third() {
-    third_.replica.merge(std::vector{entry(0), entry(1), entry(2), entry(3), entry(4)}, false, start);
+    third_.replica.merge(std::vector{entry(0), entry(1), entry(2), entry(3), entry(4)}, false,
+                         start);
   }
 
   std::unique_ptr<Site> small_ = trimmed_site(3);

@@ -35,8 +35,8 @@ struct Site {
       : id{index},
         members(Members(NodeId{index % setup.count}, setup.count)),
         replica({setup.retention, 24h, setup.message_size_max, setup.has_journal, setup.listed_max},
-                ranking(index, setup.count), setup.incarnation != 0 ? setup.incarnation : 10 + index,
-                start, effects) {}
+                ranking(index, setup.count),
+                setup.incarnation != 0 ? setup.incarnation : 10 + index, start, effects) {}
   // Starts from a journal.
   Site(std::uint32_t index, Config setup, const Disk& disk)
       : Site(index, (setup.has_journal = true, setup)) {

@@ -87,7 +87,8 @@ class MemberCluster {
     start(address, std::move(seeds), Disk{new_id()});
   }
 
-  void call(const std::string& address, const std::function<void(Member&, Member::Output&)>& input) {
+  void call(const std::string& address,
+            const std::function<void(Member&, Member::Output&)>& input) {
     Process& process = processes_.at(address);
     Member::Output output;
     input(*process.member, output);
@@ -146,11 +147,13 @@ class MemberCluster {
   static void store(const Member::Write& write, Disk& disk) {
     disk.member = write.member.value_or(disk.member);
     disk.roster = write.roster.value_or(disk.roster);
-    disk.entries.insert(disk.entries.end(), write.batch->entries.begin(), write.batch->entries.end());
+    disk.entries.insert(disk.entries.end(), write.batch->entries.begin(),
+                        write.batch->entries.end());
     std::map<Origin, Checkpoint::Log> logs;
     for (const Checkpoint::Log& log : disk.state.checkpoint.logs) logs[log.origin] = log;
     for (const Checkpoint::Log& log : write.batch->checkpoint->logs) logs[log.origin] = log;
-    disk.state.checkpoint = {.logs = {}, .contacts = {}, .latest_own = write.batch->checkpoint->latest_own};
+    disk.state.checkpoint = {
+        .logs = {}, .contacts = {}, .latest_own = write.batch->checkpoint->latest_own};
     for (const auto& [origin, log] : logs) disk.state.checkpoint.logs.push_back(log);
   }
 

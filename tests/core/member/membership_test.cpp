@@ -73,7 +73,8 @@ TEST(MemberAlone, IsSoleOnceItsOnlySeedTurnsOutToBeItself) {
   cluster.publish("a", "v");
   cluster.run(1s);
   EXPECT_GT(cluster.member("a").node().unreplicated_bytes(), 0U);
-  cluster.call("a", [&](Member& a, auto& out) { a.reached("name", a.self(), a.run(), cluster.now, out); });
+  cluster.call(
+      "a", [&](Member& a, auto& out) { a.reached("name", a.self(), a.run(), cluster.now, out); });
   EXPECT_EQ(cluster.member("a").node().unreplicated_bytes(), 0U);
 }
 
@@ -176,7 +177,8 @@ TEST(MemberCopy, TakesANewIdAndKeepsWhatItHasPublished) {
       expect_two_members(cluster, copy.member, original, "copy");
       EXPECT_THAT(cluster["a"].delivered, Contains("of the copy").Times(50));
       EXPECT_EQ(cluster.member("copy").node().unreplicated_bytes(), 0U);
-      EXPECT_EQ(cluster.member("copy").node().roster().by_rank().back(), cluster["copy"].disk->member);
+      EXPECT_EQ(cluster.member("copy").node().roster().by_rank().back(),
+                cluster["copy"].disk->member);
     }
   }
 }

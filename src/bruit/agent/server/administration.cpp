@@ -96,9 +96,9 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
       server.mesh().force_leave();
     }
     const std::string_view json_loss = has_left ? "" : R"(,"handed_over":false)";
-    client->reply().verbatim(
-        format == Format::json ? fmt::format("{{\"left\":true{}}}\n", json_loss)
-                               : fmt::format("left the cluster{}; the agent is exiting\n", loss));
+    client->reply().verbatim(format == Format::json
+                                 ? fmt::format("{{\"left\":true{}}}\n", json_loss)
+                                 : fmt::format("left the cluster{}; the agent is exiting\n", loss));
     server.context().stop();
   };
   server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);

@@ -93,10 +93,10 @@ std::string members_table(const std::vector<mesh::Member>& members) {
   };
   std::string table = row("NAME", "ID", "ADDRESS", "STATE");
   for (const mesh::Member& member : members) {
-    table += row(member.name, mesh::format_member_id(member.id), member.address,
-                 fmt::format("{}{}{}{}", state_name(member.state), member.is_hub ? ", hub" : "",
-                             member.is_missing ? ", missing" : "",
-                             member.is_self ? ", this agent" : ""));
+    table += row(
+        member.name, mesh::format_member_id(member.id), member.address,
+        fmt::format("{}{}{}{}", state_name(member.state), member.is_hub ? ", hub" : "",
+                    member.is_missing ? ", missing" : "", member.is_self ? ", this agent" : ""));
   }
   return table;
 }

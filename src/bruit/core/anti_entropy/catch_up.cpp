@@ -38,7 +38,8 @@ void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced
 // A catch-up sizes its replies to take about timing::catch_up_step.
 void CatchUp::adapt_window(const Exchange& reply, Time now) {
   if (!reply.more || (reply.entries.empty() && reply.skips.empty())) return;
-  const Duration took = std::clamp(now - *reply.reply_to, Duration(), timing::catch_up_patience_max);
+  const Duration took =
+      std::clamp(now - *reply.reply_to, Duration(), timing::catch_up_patience_max);
   patience_ = std::clamp(2 * took, timing::catch_up_step, timing::catch_up_patience_max);
   window_ = took < timing::catch_up_step ? 2 * window_ : window_ / 2;
   window_ = std::clamp(window_, first_window_, window_max_);

@@ -26,8 +26,8 @@ std::vector<Item> Replica::restore(std::span<const Entry> entries, const Journal
   return items;
 }
 
-// Members of release 0.3 forgot origins after a horizon, so those of a longer absence may be unknown
-// to every member by now.
+// Members of release 0.3 forgot origins after a horizon, so those of a longer absence may be
+// unknown to every member by now.
 void Replica::report_old_journal(const Checkpoint& checkpoint) {
   const auto own = std::ranges::find(checkpoint.contacts, members_.self(), &Contact::member);
   if (own == checkpoint.contacts.end()) return;
@@ -40,7 +40,8 @@ void Replica::report_old_journal(const Checkpoint& checkpoint) {
 // The origins in which a cluster is publishing all fit into the list.
 Summary Replica::summary() const {
   const std::size_t listed_max = options_.listed_origins_max;
-  return {store_, listed_max * (1 + 2 * std::size_t{members_.count()} / Options{}.listed_origins_max),
+  return {store_,
+          listed_max * (1 + 2 * std::size_t{members_.count()} / Options{}.listed_origins_max),
           standing_ != Standing::leaving};
 }
 

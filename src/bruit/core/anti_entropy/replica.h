@@ -4,10 +4,12 @@
 // A node has a *row* for each origin: a count, a rolling checksum and a link. It never forgets one.
 //
 // R1 Accept    A node delivers an entry only if it is the next of its origin. (store.h)
-// R2 Skip      A reply names requested entries that are gone. The requester adopts the count and the
+// R2 Skip      A reply names requested entries that are gone. The requester adopts the count and
+// the
 //              checksum at their end, and reports a gap. It first looks for another member that
 //              still holds them. (reply.h, store.h, survey.h)
-// R3 Exchange  A request describes the sender's rows: all of them, or some and a digest of the rest.
+// R3 Exchange  A request describes the sender's rows: all of them, or some and a digest of the
+// rest.
 //              The reply has the replier's rows and what the requester lacks, and divides a range
 //              whose digest differs. A side that still lacks something requests again. Once per
 //              interval a node sends a request to the next member of a rotation: the *sweep*.
@@ -15,28 +17,31 @@
 // R4 Link      A member's new origin names its previous one and that one's count. First entries and
 //              skips carry the link, and wait until the node has reached it. (publisher.h, store.h)
 // R5 Fork      A node that sees its own count with a larger checksum adopts that checksum and
-//              creates a *notice*: an origin with a count of one and no entry, which R2 spreads as a
-//              gap of unknown size. So does a node that skips in an origin of which it keeps
+//              creates a *notice*: an origin with a count of one and no entry, which R2 spreads as
+//              a gap of unknown size. So does a node that skips in an origin of which it keeps
 //              entries. (store.h)
-// R6 Renew     A node whose current origin a peer exceeds or contradicts starts another. It takes no
+// R6 Renew     A node whose current origin a peer exceeds or contradicts starts another. It takes
+// no
 //              entry of an origin from a peer while it has pending values of it. (publisher.h)
 // R7 Keep      A node keeps its own entries until a staying member shows them as durable, with a
 //              matching checksum, or until it is the sole member. It drops other entries by age or
 //              size, in the order in which it accepted them. (store.h)
-// R8 Leave     A leaving node vouches for no count. When all its own entries are confirmed, it waits
+// R8 Leave     A leaving node vouches for no count. When all its own entries are confirmed, it
+// waits
 //              for an *heir*: a staying member that durably counts all that it counts. (handover.h)
 // R9 Bulk      After a large reply, a node sends that peer no entries until a request echoes that
 //              reply or a later one. (bulk_gate.h)
 //
-// Safety. A count rises only past an entry that is delivered or a gap that is reported, and it never
-// falls. Nodes with equal rows have therefore delivered or reported the same values. The branches of
-// a fork end with equal counts and different checksums, so the side that loses reports it.
+// Safety. A count rises only past an entry that is delivered or a gap that is reported, and it
+// never falls. Nodes with equal rows have therefore delivered or reported the same values. The
+// branches of a fork end with equal counts and different checksums, so the side that loses reports
+// it.
 //
 // Convergence. Different rows have different digests, and each split narrows the range. A node that
-// counts an origin has reached its link, so it can supply that too. A node's first sweep comes within
-// 1.5 intervals, so within n + 1 intervals it has sent a request to each of the n members. Over a
-// link that works in both directions, the exchange goes on until each side counts what the other
-// did. Each link of a path takes at most that long, which gives convergence_bound().
+// counts an origin has reached its link, so it can supply that too. A node's first sweep comes
+// within 1.5 intervals, so within n + 1 intervals it has sent a request to each of the n members.
+// Over a link that works in both directions, the exchange goes on until each side counts what the
+// other did. Each link of a path takes at most that long, which gives convergence_bound().
 //
 // docs/protocol.md states the guarantee with its exceptions.
 #pragma once

@@ -7,7 +7,8 @@
 
 namespace bruit::core::anti_entropy {
 
-// The entries take up to `bytes_max`, but a step of a catch-up gets at least one unless that is zero.
+// The entries take up to `bytes_max`, but a step of a catch-up gets at least one unless that is
+// zero.
 Exchange reply_to(const Exchange& request, const Store& store, const Summary& summary,
                   std::size_t bytes_max, Time now);
 

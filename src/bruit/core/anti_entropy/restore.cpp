@@ -4,7 +4,8 @@ namespace bruit::core::anti_entropy {
 namespace {
 
 const Checkpoint::Log* find_log(const Checkpoint& checkpoint, const Origin& origin) {
-  const auto found = std::ranges::lower_bound(checkpoint.logs, origin, {}, &Checkpoint::Log::origin);
+  const auto found =
+      std::ranges::lower_bound(checkpoint.logs, origin, {}, &Checkpoint::Log::origin);
   return found != checkpoint.logs.end() && found->origin == origin ? &*found : nullptr;
 }
 

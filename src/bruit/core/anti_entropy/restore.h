@@ -9,7 +9,8 @@
 namespace bruit::core::anti_entropy {
 
 // `store` and `publisher` are new. Returns the entries that the checkpoint retains; those beyond a
-// hole, which only a journal of format 1 has, are among them although the store does not count them.
+// hole, which only a journal of format 1 has, are among them although the store does not count
+// them.
 std::vector<Item> restore(std::span<const Entry> entries, const JournalState& state, Time now,
                           Store& store, Publisher& publisher);
 

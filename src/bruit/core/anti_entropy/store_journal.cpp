@@ -35,13 +35,11 @@ void Store::restore_counted(const Item& item, std::span<const Checkpoint::Anchor
   const HeldEntries& held = slot.second.held;
   const std::uint64_t sequence = item.entry.sequence;
   if (held.index_of(sequence) < held.size()) return;  // the journal has it twice
-  const auto anchor = std::ranges::lower_bound(anchors, sequence, {}, &Checkpoint::Anchor::sequence);
+  const auto anchor =
+      std::ranges::lower_bound(anchors, sequence, {}, &Checkpoint::Anchor::sequence);
   const bool has_anchor = anchor != anchors.end() && anchor->sequence == sequence;
   const bool continues = held.run_before(sequence) > 0;
-  hold(slot, item,
-       has_anchor  ? anchor->checksum
-       : continues ? held.checksum()
-                   : unknown_checksum);
+  hold(slot, item, has_anchor ? anchor->checksum : continues ? held.checksum() : unknown_checksum);
 }
 
 void Store::end_restore() {

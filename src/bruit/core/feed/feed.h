@@ -83,8 +83,8 @@ class Feed {
   void append(Item item);
   // Applies F2, and returns when an item expires next, or Time::max().
   Time trim(Time now);
-  // Instead of trim(), for a feed that follows a log: drops the oldest items until at most `entries`
-  // values are left, and then the gaps at the front that are `gap_age_max` old.
+  // Instead of trim(), for a feed that follows a log: drops the oldest items until at most
+  // `entries` values are left, and then the gaps at the front that are `gap_age_max` old.
   Time trim_to(std::size_t entries, Duration gap_age_max, Time now);
 
   // Returns a reader of the items after `cursor`. Every cursor is valid input.
@@ -123,7 +123,7 @@ class Feed {
   std::uint64_t first_;
   std::deque<Item> items_;
   std::size_t bytes_ = 0;
-  std::size_t entries_ = 0;  // the items that are not gaps
+  std::size_t entries_ = 0;          // the items that are not gaps
   std::uint64_t only_history_from_;  // all dropped items from this position on were history
 };
 

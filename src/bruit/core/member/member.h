@@ -59,7 +59,8 @@ class Member {
   // One atomic transaction. Besides these fields it stores feed() as it is when settle() returns.
   // The driver reports its end with end_write(), and gets no other before that.
   struct Write {
-    const JournalQueue::Batch* batch = nullptr;  // valid until end_write(); its checkpoint is partial
+    const JournalQueue::Batch* batch =
+        nullptr;  // valid until end_write(); its checkpoint is partial
     std::optional<std::vector<roster::Record>> roster{};  // for roster::Options::stored
     std::optional<NodeId> member{};                       // the id from now on
   };
