@@ -143,7 +143,8 @@ TEST(MachineFaults, TheOriginalKeepsItsIdIfItsCloneNoticesItMuchLater) {
 }
 
 TEST(MachineFaults, ARevertedMemberDoesNotTakeItsUndoneFutureForARival) {
-  const Replay run("0s snapshot n1\n3s restore n1\n10s revert n1");
+  // The moves raise the version of its record, so the first revert makes it name its own run.
+  const Replay run("1s snapshot n1\n2s move n1\n2.5s move n1\n3s revert n1\n10s revert n1");
   EXPECT_THAT(run.nodes_with<member_event::TookNewId>(), IsEmpty());
 }
 
