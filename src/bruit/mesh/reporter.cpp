@@ -18,6 +18,13 @@ std::string describe_member(const Record& record) {
   return "Member " + in_quotes(record.name) + " (" + format_member_id(record.member.bits()) + ")";
 }
 
+const char* describe_change(const Record& record) {
+  if (record.state == State::left) return " has left.";
+  if (record.state == State::dismissed) return " was removed by an operator.";
+  if (record.state == State::removed) return " was removed. It is missing until it returns.";
+  return " has joined.";
+}
+
 // A time that no clock should show must not overflow the conversion.
 std::chrono::system_clock::time_point join_time(const Record& record) {
   using std::chrono::milliseconds;
@@ -64,9 +71,9 @@ void Reporter::count_latencies(const std::vector<Duration>& ages, Duration trans
 void Reporter::report_event(core::Member::Event event) {
   if (event == core::Member::Event::own_values_returned) {
     options_.log(LogLevel::warning,
-                 "A peer has values of this member that its journal lacks, so the data directory "
-                 "was damaged, restored or copied. The member fetches what its peers still hold. "
-                 "Values that only the lost part held are gone.");
+                 "A peer has values of this member's id that its journal lacks. Either a copy of "
+                 "the data directory has run, or the directory was restored or damaged. The member "
+                 "fetches what its peers still hold.");
     return;
   }
   const core::NodeId former = std::exchange(reported_self_, member_.self());
@@ -108,10 +115,7 @@ void Reporter::report_roster(core::Time now) {
     reported_members_[record.member] = record.is_gone();
     const auto known = before.find(record.member);
     if (record.is_gone() == (known == before.end() || known->second)) continue;
-    const char* event = record.state == State::left ? " has left."
-                        : record.is_gone()          ? " was removed."
-                                                    : " has joined.";
-    options_.log(LogLevel::info, describe_member(record) + event);
+    options_.log(LogLevel::info, describe_member(record) + describe_change(record));
   }
 }
 

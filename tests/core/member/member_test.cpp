@@ -251,7 +251,7 @@ TEST(MemberOutput, SeveralInputsAppendToOne) {
   output.dials = {"b"};
   output.completions.emplace_back();
   output.events.emplace_back();
-  output.write.emplace();
+  output.write = Member::Write{};
   output.clear();
   EXPECT_TRUE(output.outbox.empty() && output.dials.empty() && output.completions.empty() &&
               output.events.empty() && !output.write);

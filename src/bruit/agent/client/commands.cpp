@@ -1,6 +1,8 @@
 #include "bruit/agent/client/commands.h"
 
+#include <chrono>
 #include <cstdio>
+#include <future>
 #include <stdexcept>
 
 #include "bruit/agent/client/connection.h"
@@ -22,9 +24,17 @@ int administer(const std::string& socket, std::string_view action, std::string_v
                bool json) {
   Connection connection(socket);
   const std::string_view format = json ? "JSON" : "TEXT";
-  const Reply reply = action == "remove" || !argument.empty()
-                          ? connection.call({"BRUIT", action, argument, format})
-                          : connection.call({"BRUIT", action, format});
+  std::future<Reply> call = std::async(std::launch::async, [&] {
+    return action == "remove" || !argument.empty()
+               ? connection.call({"BRUIT", action, argument, format})
+               : connection.call({"BRUIT", action, format});
+  });
+  if (action == "leave" && call.wait_for(std::chrono::seconds(4)) != std::future_status::ready) {
+    report(
+        "waiting up to 30 s for a staying member to take over the values. `members` shows which "
+        "are suspected or missing, and `leave --force` gives the values up");
+  }
+  const Reply reply = call.get();
   if (reply.is_error) throw std::runtime_error(reply.reason());
   print(reply.text);
   return 0;

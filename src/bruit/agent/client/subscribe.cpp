@@ -58,7 +58,9 @@ struct ReceivedEntry {
 
 std::string describe_gap(const ReceivedEntry& gap) {
   const std::string_view reason = gap.fields[1];
-  std::string_view cause = "the cursor is from another agent, or from a run without --data-dir";
+  std::string_view cause =
+      "the cursor is from another agent, a run without --data-dir, or one that a restore has "
+      "undone";
   if (reason == "missed") cause = "the other agents dropped values before this one received them";
   if (reason == "expired") cause = "the agent dropped values before this subscriber read them";
   const std::string count =

@@ -55,8 +55,9 @@ void remove_member(Server& server, Session& session, std::string_view name, Form
     if (!server.mesh().remove(member.id)) {
       throw CommandError("ERR an agent cannot remove itself. Use `bruit-agent leave`");
     }
-    text += fmt::format("removed {} ({}); it returns by itself if it is running\n",
-                        one_line(member.name), mesh::format_member_id(member.id));
+    text += fmt::format(
+        "removed {} ({}); it returns by itself if it is running, but no value is kept for it\n",
+        one_line(member.name), mesh::format_member_id(member.id));
   }
   const mesh::Member& first = members.front();
   session.reply().verbatim(format == Format::json
@@ -66,40 +67,53 @@ void remove_member(Server& server, Session& session, std::string_view name, Form
                                : text);
 }
 
-std::string why_not_left(const mesh::Mesh& mesh) {
+// Returns a sentence that continues another, or nothing if no member is missing.
+std::string mention_missing(const mesh::Mesh& mesh) {
   std::set<std::string> missing;
   for (const mesh::Member& member : mesh.members()) {
     if (member.is_missing) missing.insert(one_line(member.name));
   }
-  std::string text =
-      "ERR no staying member has taken over this agent's values. The agent refuses publishes and "
-      "keeps trying. Run `bruit-agent leave` again when a member is reachable, or give the values "
-      "up with `bruit-agent leave --force`";
-  if (missing.empty()) return text;
-  return fmt::format("{}. It also waits for missing members, until `bruit-agent remove NAME`: {}",
-                     text, fmt::join(missing, ", "));
+  if (missing.empty()) return "";
+  return fmt::format(". It also waits for missing members, until `bruit-agent remove NAME`: {}",
+                     fmt::join(missing, ", "));
+}
+
+// What the operator gives up with this agent, as words that follow "left the cluster".
+std::string describe_loss(const mesh::Mesh& mesh, bool has_handed_over) {
+  if (!has_handed_over) return " without a handover, giving up the values that only it holds";
+  const mesh::Status status = mesh.status();
+  if (status.members > 0 || status.retained_values == 0) return "";
+  return fmt::format(" as its last member, so no member took over its {} values",
+                     status.retained_values);
+}
+
+void end_leave(Server& server, Session& session, bool has_handed_over, Format format) {
+  const std::string loss = describe_loss(server.mesh(), has_handed_over);
+  if (!loss.empty()) log_event(mesh::LogLevel::warning, "left the cluster" + loss);
+  if (!has_handed_over) server.mesh().force_leave();
+  const std::string_view json_loss = loss.empty() ? "" : R"(,"handed_over":false)";
+  session.reply().verbatim(format == Format::json
+                               ? fmt::format("{{\"left\":true{}}}\n", json_loss)
+                               : fmt::format("left the cluster{}; the agent is exiting\n", loss));
+  server.context().stop();
 }
 
 void leave_cluster(Server& server, Session& session, Arguments rest) {
   const bool is_forced = !rest.empty() && is_word(rest[0], "force");
   const Format format = format_argument(rest.subspan(is_forced ? 1 : 0));
+  log_event(mesh::LogLevel::info, "leaving; the agent refuses publishes and hands its values over" +
+                                      mention_missing(server.mesh()));
   session.state().awaits_leave = true;
   const auto reply = [&server, client = session.shared_from_this(), format,
                       is_forced](bool has_left) {
     client->state().awaits_leave = false;
     client->schedule_turn();
-    if (!has_left && !is_forced) return client->reply().error(why_not_left(server.mesh()));
-    const std::string_view loss =
-        has_left ? "" : " without a handover, giving up the values that only this agent holds";
-    if (!has_left) {
-      log_event(mesh::LogLevel::warning, fmt::format("leaving{}", loss));
-      server.mesh().force_leave();
-    }
-    const std::string_view json_loss = has_left ? "" : R"(,"handed_over":false)";
-    client->reply().verbatim(format == Format::json
-                                 ? fmt::format("{{\"left\":true{}}}\n", json_loss)
-                                 : fmt::format("left the cluster{}; the agent is exiting\n", loss));
-    server.context().stop();
+    if (has_left || is_forced) return end_leave(server, *client, has_left, format);
+    client->reply().error(
+        "ERR no staying member has taken over this agent's values. The agent refuses publishes and "
+        "keeps trying. Run `bruit-agent leave` again when a member is reachable, or give the "
+        "values up with `bruit-agent leave --force`" +
+        mention_missing(server.mesh()));
   };
   server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);
 }

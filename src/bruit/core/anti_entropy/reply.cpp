@@ -62,6 +62,7 @@ class Composer {
   // it links to, and is left out if the requester could not accept it yet.
   void serve_all() {
     std::vector<std::pair<Time, Backlog*>> by_age;
+    by_age.reserve(backlogs_.size());
     for (auto& [origin, backlog] : backlogs_) by_age.emplace_back(backlog.born(), &backlog);
     std::ranges::stable_sort(by_age, {}, &std::pair<Time, Backlog*>::first);
     unserved_ = by_age.size();
