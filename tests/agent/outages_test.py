@@ -108,5 +108,5 @@ class Leaving(AgentTest):
     def test_removing_a_member_that_was_removed_automatically_lets_the_last_one_leave(self):
         _, b = self.cut_off("ab")
         b.cli("remove", "a")
-        self.assertIn(b"as its last member, so no member took over", b.cli("leave").stdout)
+        self.assertIn("as its last member, so no member took over", b.cli("leave").stdout)
         self.assertEqual(b.process.wait(PATIENCE), 0)

@@ -124,6 +124,30 @@ TEST(R3Ranges, ARowIsListedAfterAGapInItOrAFork) {
   EXPECT_EQ(count_in(*request.versions, skipped.origin), skipped.count + 1);
 }
 
+TEST(R3Ranges, APassEndsWhenItsPeerShowsThatItHasNothing) {
+  Site old(0, {}, finished_origins(10'000));
+  Site fresh(1);
+  old.receive(fresh, fresh.request_to(old));
+  fresh.receive(old, old.sent());
+  Site wiped(0, {.incarnation = 11});
+  EXPECT_LE(settle(fresh, wiped).size(), 6U);
+  EXPECT_THAT(exchange(wiped, fresh), SizeIs(2));
+}
+
+TEST(R3Ranges, APassSurvivesASweep) {
+  Site old(0, {}, finished_origins(10'000));
+  Site fresh(1);
+  old.receive(fresh, fresh.request_to(old));
+  fresh.receive(old, old.sent());
+  old.receive(fresh, fresh.sent());
+  const Time later = start + 48h;
+  fresh.replica.on_progress(old.id, later);
+  fresh.replica.tick(later);
+  fresh.effects.sends.clear();  // the sweep's request is lost
+  settle(fresh, old, later);
+  EXPECT_EQ(fresh.store().range_digest(), old.store().range_digest());
+}
+
 TEST(R3Ranges, OwnEntriesAreConfirmedAlthoughTheirRowIsNoLongerRecent) {
   const Disk disk = finished_origins(1000);
   Site a(0, {}, disk);
