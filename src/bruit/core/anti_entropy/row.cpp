@@ -37,7 +37,7 @@ std::uint64_t HeldEntries::push(Held entry) {
 Value HeldEntries::pop() {
   Value value = entries_.pop().value;
   if (!breaks_.empty() && breaks_[0] == entries_[0].sequence) breaks_.pop();
-  // A row stays for good, so it gives its memory back.
+  // A row is permanent, so it releases its memory.
   if (empty()) *this = {};
   return value;
 }

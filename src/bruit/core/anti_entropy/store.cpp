@@ -159,7 +159,7 @@ void Store::compare(const Version& theirs, Time now) {
   if (ours && agree(*ours, theirs.checksum)) confirm(*found, theirs.count - theirs.unsynced, now);
 }
 
-// Equal counts must end with equal checksums, or the digests of ranges would differ for good. The
+// Equal counts must end with equal checksums, or the digests of ranges would never agree. The
 // larger checksum wins, and an unknown one wins without a report.
 void Store::resolve_fork(Slot& slot, std::uint64_t theirs, Time now) {
   Row& row = slot.second;
