@@ -19,5 +19,7 @@ if(Python3_FOUND AND NOT BRUIT_SANITIZE)
   add_test(NAME mesh.the_documented_program_runs_against_the_installed_package
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/package/package_test.py" "${PROJECT_SOURCE_DIR}"
             "${PROJECT_BINARY_DIR}" "${CMAKE_COMMAND}" "${CMAKE_CXX_COMPILER}")
-  set_tests_properties(mesh.the_documented_program_runs_against_the_installed_package PROPERTIES LABELS slow TIMEOUT 600)
+  # CMake's default generator needs make, which the set-up does not install.
+  set_tests_properties(mesh.the_documented_program_runs_against_the_installed_package PROPERTIES LABELS slow TIMEOUT 600
+    ENVIRONMENT "CMAKE_GENERATOR=${CMAKE_GENERATOR}")
 endif()
