@@ -20,6 +20,7 @@ class Bruit(ConanFile):
         self.requires("boost/[>=1.81 <2]", transitive_headers=True)
         if self.options.journal:
             self.requires("sqlite3/[>=3.37 <4]")
+            self.requires("xxhash/[>=0.8 <1]")
         if self.options.simulation:
             self.requires("fmt/[>=9]")
             self.requires("zlib/[>=1.2.13 <2]")
@@ -38,6 +39,8 @@ class Bruit(ConanFile):
             "BRUIT_JOURNAL": bool(self.options.journal),
             "BRUIT_SIMULATION": bool(self.options.simulation),
         })
+        if self.options.journal:
+            toolchain.cache_variables["BRUIT_XXHASH_INCLUDE_DIR"] = self.dependencies["xxhash"].cpp_info.includedir
         toolchain.generate()
 
     def build(self):

@@ -15,6 +15,7 @@ dependencies:
   - libsqlite>=3.37
   - openssl>=3
   - tomlplusplus
+  - xxhash>=0.8
   - zlib
   - nodejs
   # To test

@@ -25,7 +25,7 @@ END
 }
 
 mkdir -p "$prefix"/{bin,include,lib}
-ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,sqlite3.h,zlib.h,zconf.h} "$prefix/include"
+ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,sqlite3.h,xxhash.h,zlib.h,zconf.h} "$prefix/include"
 write_stub z /usr/lib/libz.1.dylib
 write_stub sqlite3 /usr/lib/libsqlite3.dylib
 write_stub ssl @rpath/libssl.3.dylib

@@ -25,6 +25,7 @@ struct TestDisk::Methods {
   static int read(sqlite3_file* base, void* to, int size, sqlite3_int64 offset) {
     const File& self = file(base);
     if (!self.disk->has_power()) return SQLITE_IOERR_READ;
+    ++self.disk->traffic_.reads;
     const std::string& bytes = (*self.content)->now;
     const auto length = static_cast<std::size_t>(size);
     const auto begin = std::min(static_cast<std::size_t>(offset), bytes.size());
@@ -43,8 +44,22 @@ struct TestDisk::Methods {
     (*self.content)->unsynced.push_back(std::move(change));
     return SQLITE_OK;
   }
+  // A disk stores the blocks of one call in any order, so each is a step of its own.
   static int write(sqlite3_file* base, const void* from, int size, sqlite3_int64 offset) {
-    const File& self = file(base);
+    constexpr int block_size = 2048;
+    for (int done = 0; done < size;) {
+      const int part =
+          std::min(size - done, block_size - static_cast<int>((offset + done) % block_size));
+      const char* bytes = static_cast<const char*>(from) + done;
+      const int code = write_block(file(base), bytes, part, offset + done);
+      if (code != SQLITE_OK) return code;
+      done += part;
+    }
+    ++file(base).disk->traffic_.writes;
+    file(base).disk->traffic_.bytes_written += static_cast<std::uint64_t>(size);
+    return SQLITE_OK;
+  }
+  static int write_block(const File& self, const void* from, int size, sqlite3_int64 offset) {
     if (!self.disk->has_power()) return SQLITE_IOERR_WRITE;
     const auto end = static_cast<std::uint64_t>(offset + size);
     std::uint64_t used =

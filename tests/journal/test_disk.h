@@ -12,6 +12,7 @@
 #include <memory>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace bruit::journal {
@@ -33,7 +34,15 @@ class TestDisk {
 
   const std::string& file(const std::string& name) const { return files_.at(name)->now; }
 
-  // Writes, syncs, truncations and deletions so far.
+  struct Traffic {
+    std::uint64_t reads = 0;   // calls
+    std::uint64_t writes = 0;  // calls
+    std::uint64_t bytes_written = 0;
+  };
+  // Returns the traffic since the previous call.
+  Traffic take_traffic() { return std::exchange(traffic_, {}); }
+
+  // Writes of blocks, syncs, truncations and deletions so far.
   std::uint64_t steps() const { return steps_; }
   // The syncs that did not ask for F_FULLFSYNC, where a system has that.
   std::uint64_t weak_syncs() const { return weak_syncs_; }
@@ -70,6 +79,7 @@ class TestDisk {
   std::string name_;
   sqlite3_vfs vfs_{};
   std::map<std::string, std::shared_ptr<Content>> files_;
+  Traffic traffic_;
   std::uint64_t steps_ = 0;
   std::uint64_t weak_syncs_ = 0;
   std::uint64_t cut_at_ = never;

@@ -13,3 +13,11 @@ if(TARGET SQLite3::SQLite3)
   set(sqlite $<BUILD_INTERFACE:SQLite3::SQLite3> $<INSTALL_INTERFACE:SQLite::SQLite3>)
 endif()
 target_link_libraries(bruit_journal PUBLIC bruit_core Threads::Threads ${sqlite})
+
+# xxHash is used as a header only, so users of the installed library do not need it.
+find_path(BRUIT_XXHASH_INCLUDE_DIR xxhash.h)
+if(NOT BRUIT_XXHASH_INCLUDE_DIR)
+  message(FATAL_ERROR "xxhash.h was not found. Install xxHash 0.8 or newer (Debian: libxxhash-dev), "
+                      "or set BRUIT_XXHASH_INCLUDE_DIR.")
+endif()
+target_include_directories(bruit_journal SYSTEM PRIVATE "${BRUIT_XXHASH_INCLUDE_DIR}")

@@ -29,6 +29,7 @@ class Encoder {
   }
 
   const std::string& bytes() const { return bytes_; }
+  void clear() { bytes_.clear(); }  // keeps the capacity
 
  private:
   std::string bytes_;

@@ -78,6 +78,7 @@ class Contents {
   std::vector<GapRow> gaps_;
   ChunkIndex index_;
   std::uint64_t next_chunk_ = 1;
+  Encoder chunk_;  // a member only so that each write reuses its memory
 };
 
 // In the ChunkIndex, the stream of an origin is the id of its row.

@@ -149,16 +149,25 @@ class Contents::Stager {
     rows_.put(Table::parts, part::identity, encode(identity));
   }
 
+  static BorrowedRecord record_at(const Transaction& transaction, std::size_t index) {
+    const std::size_t owned = transaction.records.size();
+    if (index >= owned) return transaction.borrowed[index - owned];
+    const Record& record = transaction.records[index];
+    return {record.origin, record.sequence, record.value};
+  }
+
   void put_entries(const Transaction& transaction) {
     ChunkIndex::Pieces pieces;
-    Encoder chunk;
+    Encoder& chunk = contents_.chunk_;
+    chunk.clear();
     WallTime previous = 0;
     const auto end_chunk = [&] {
-      rows_.put(Table::chunks, change_.next_chunk++, std::exchange(chunk, {}).bytes());
+      rows_.put(Table::chunks, change_.next_chunk++, chunk.bytes());
+      chunk.clear();
       previous = 0;
     };
-    for (std::size_t i = 0; i < transaction.records.size(); ++i) {
-      const Record& record = transaction.records[i];
+    for (std::size_t i = 0; i < transaction.records.size() + transaction.borrowed.size(); ++i) {
+      const BorrowedRecord record = record_at(transaction, i);
       const std::uint64_t id = id_of(record.origin);
       // The log may have dropped an entry while it waited for this transaction.
       if (record.sequence < row_of(id).first || std::ranges::binary_search(change_.expired, id)) {

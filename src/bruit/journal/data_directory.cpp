@@ -175,7 +175,9 @@ void DataDirectory::set_member(core::MemberId member) {
 void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Feed& feed,
                           core::Time now) {
   BRUIT_CHECK(batch.checkpoint.has_value());
-  Transaction transaction = transaction_of(batch);
+  BRUIT_CHECK(lent_.empty());
+  lent_ = batch.entries;
+  Transaction transaction = borrowing_transaction_of(batch);
   transaction.feed = order_of(feed, durable_.feed_end, now);
   if (roster_version_ != durable_.roster_version) transaction.roster = roster_;
   if (member_version_ != durable_.member_version) transaction.member = member_;
@@ -186,6 +188,7 @@ void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Fe
 std::optional<JournalWriter::Written> DataDirectory::take_written(core::Duration timeout) {
   auto written = writer_->take_written(timeout);
   if (!written) return std::nullopt;
+  lent_.clear();
   if (written->error.empty()) {
     durable_ = submitted_;
   } else {

@@ -107,6 +107,8 @@ class DataDirectory {
   std::uint64_t member_version_ = 0;
   Progress durable_;
   Progress submitted_;
+  // Keeps the values that the running write reads. It outlives `writer_`, which ends that write.
+  std::vector<core::Entry> lent_;
   std::unique_ptr<JournalWriter> writer_;
 };
 

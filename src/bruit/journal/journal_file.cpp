@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/journal/buffered_vfs.h"
 #include "bruit/journal/commit_count.h"
 #include "bruit/journal/contents.h"
 #include "bruit/journal/damage.h"
@@ -74,8 +75,10 @@ std::string describe_damage(LogState state, const Database& database) {
 }  // namespace
 
 struct JournalFile::Sql {
-  Sql(JournalPlace found, int flags, const char* vfs)
-      : place(std::move(found)), database(place.file().string(), flags, vfs) {}
+  Sql(JournalPlace found, int flags, const char* base_vfs)
+      : place(std::move(found)),
+        vfs(base_vfs),
+        database(place.file().string(), flags, vfs.name()) {}
 
   // Translates an origin of format 1, which names a position in the stored list.
   core::Origin translate(const core::Origin& origin) const {
@@ -86,6 +89,7 @@ struct JournalFile::Sql {
   }
 
   JournalPlace place;
+  BufferedVfs vfs;
   Database database;
   std::optional<UseMark> use;
   std::optional<CommitCount> commit_count;  // absent with a VFS of a test

@@ -1,9 +1,16 @@
 #include "bruit/journal/rows.h"
 
+#include <memory>
 #include <utility>
+
+// The library is compiled into this unit, so programs that link bruit::journal do not need it.
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 #include "bruit/core/fnv.h"
 #include "bruit/journal/bytes.h"
+
+static_assert(XXH_VERSION_NUMBER >= 800, "XXH3 has had stable results since xxHash 0.8");
 
 namespace bruit::journal {
 namespace {
@@ -19,14 +26,24 @@ std::string row_name(Table table, std::uint64_t id) {
   return "row " + std::to_string(id) + " of the table " + table_name(table);
 }
 
+std::uint64_t row_seed(Table table, std::uint64_t id) {
+  return core::fnv1a(Encoder().text(table_name(table)).number(id).bytes());
+}
+
 std::uint64_t row_checksum(Table table, std::uint64_t id, std::string_view bytes) {
-  return core::fnv1a(bytes, core::fnv1a(Encoder().text(table_name(table)).number(id).bytes()));
+  return XXH3_64bits_withSeed(bytes.data(), bytes.size(), row_seed(table, id));
+}
+
+// A migrated journal keeps the rows that format 2 wrote, with their FNV-1a checksums.
+bool is_checksum_of(std::uint64_t checksum, Table table, std::uint64_t id, std::string_view bytes) {
+  return checksum == row_checksum(table, id, bytes) ||
+         checksum == core::fnv1a(bytes, row_seed(table, id));
 }
 
 // `row` has the columns id, checksum and bytes.
 std::string_view checked_bytes(Table table, const Statement& row) {
   const auto id = static_cast<std::uint64_t>(row.integer(0));
-  if (static_cast<std::uint64_t>(row.integer(1)) != row_checksum(table, id, row.bytes(2))) {
+  if (!is_checksum_of(static_cast<std::uint64_t>(row.integer(1)), table, id, row.bytes(2))) {
     throw Damage(row_name(table, id) + " fails its checksum");
   }
   return row.bytes(2);
@@ -52,6 +69,7 @@ Rows::Statements& Rows::statements(Table table) {
   if (!prepared) {
     const std::string name = table_name(table);
     prepared = Statements{
+        .get = {database_.get(), "SELECT id, checksum, bytes FROM " + name + " WHERE id = ?1"},
         .find = {database_.get(), "SELECT checksum FROM " + name + " WHERE id = ?1"},
         .put = {database_.get(), "INSERT OR REPLACE INTO " + name + " VALUES(?1, ?2, ?3)"},
         .erase = {database_.get(), "DELETE FROM " + name + " WHERE id = ?1"}};
@@ -66,8 +84,10 @@ std::string Rows::get(Table table, std::uint64_t id) {
 }
 
 std::optional<std::string> Rows::find(Table table, std::uint64_t id) {
-  Statement row(database_.get(),
-                "SELECT id, checksum, bytes FROM " + table_name(table) + " WHERE id = ?1");
+  Statement& row = statements(table).get;
+  // A statement that is not reset would hold up checkpoints, even after an exception.
+  const auto reset = [](Statement* statement) { statement->reset(); };
+  const std::unique_ptr<Statement, decltype(reset)> guard(&row, reset);
   row.bind(1, static_cast<std::int64_t>(id));
   if (!row.step()) return std::nullopt;
   return std::string(checked_bytes(table, row));

@@ -1,7 +1,7 @@
 // Rows: the tables of a journal. Each maps an id to bytes.
 //
-// Every row has a checksum of its table, id and bytes, and row 0 of `parts` holds the sum of all
-// other checksums. A changed, missing, stale or foreign row is therefore detected.
+// Every row has an XXH3 checksum of its table, id and bytes, and row 0 of `parts` holds the sum of
+// all other checksums. A changed, missing, stale or foreign row is therefore detected.
 //
 // `salt` has one random row that is never written again. It is in the sum, so the write-ahead log
 // of another journal is detected even if it replaces all other rows.
@@ -42,7 +42,7 @@ class Rows {
 
  private:
   struct Statements {
-    Statement find, put, erase;
+    Statement get, find, put, erase;
   };
 
   Statements& statements(Table table);

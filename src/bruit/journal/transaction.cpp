@@ -19,4 +19,13 @@ Transaction transaction_of(const core::JournalQueue::Batch& batch) {
   return transaction;
 }
 
+Transaction borrowing_transaction_of(const core::JournalQueue::Batch& batch) {
+  Transaction transaction{.ages = batch.ages, .gaps = batch.gaps, .checkpoint = batch.checkpoint};
+  transaction.borrowed.reserve(batch.entries.size());
+  for (const core::Entry& entry : batch.entries) {
+    transaction.borrowed.push_back({entry.origin, entry.sequence, entry.value.bytes()});
+  }
+  return transaction;
+}
+
 }  // namespace bruit::journal

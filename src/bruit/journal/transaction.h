@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/core/checkpoint.h"
@@ -20,6 +21,13 @@ struct Record {
   core::Origin origin;
   std::uint64_t sequence = 0;
   std::string value;
+};
+
+// A Record whose value belongs to the caller.
+struct BorrowedRecord {
+  core::Origin origin;
+  std::uint64_t sequence = 0;
+  std::string_view value;
 };
 
 // The order of a core::Feed, without its values.
@@ -52,10 +60,15 @@ struct Transaction {
   // The id of the journal's member from this transaction on, in an open cluster only. The entries
   // of the former id stay.
   std::optional<core::MemberId> member{};
+  // Further records, which follow `records` in the journal and in `ages`. Their values must stay
+  // valid until the write has ended.
+  std::vector<BorrowedRecord> borrowed{};
 };
 
 // These copy the bytes of the values.
 Transaction transaction_of(std::span<const core::Entry> entries);
 Transaction transaction_of(const core::JournalQueue::Batch& batch);
+// Copies no value. The caller must keep every value of the batch until the write has ended.
+Transaction borrowing_transaction_of(const core::JournalQueue::Batch& batch);
 
 }  // namespace bruit::journal
