@@ -211,8 +211,9 @@ TEST(R5Fork, ARowWithoutAChecksumCausesNone) {
 TEST(R5Fork, TheChecksumDependsOnEveryByteTheLengthAndTheOrder) {
   EXPECT_EQ(roll(empty_checksum, ""), 2128800053251828086U);
   EXPECT_EQ(roll(empty_checksum, "a value of 19 bytes"), 5249274531356521454U);
+  EXPECT_EQ(roll(empty_checksum, std::string(201, 'v')), 17451529605483076886U);
   std::set<std::uint64_t> checksums;
-  for (std::size_t size = 0; size < 20; ++size) {
+  for (std::size_t size = 0; size < 210; ++size) {
     for (std::size_t place = 0; place <= size; ++place) {
       std::string value(size, '\0');
       if (place < size) value[place] = 1;

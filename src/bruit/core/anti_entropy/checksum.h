@@ -2,6 +2,7 @@
 // change needs a new journal format. It is not cryptographic: members trust each other.
 #pragma once
 
+#include <array>
 #include <bit>
 #include <cstdint>
 #include <cstring>
@@ -29,6 +30,18 @@ inline std::uint64_t roll(std::uint64_t checksum, std::string_view value) {
   };
   std::uint64_t state = absorb(checksum, value.size());
   std::uint64_t word = 0;
+  // A long value is absorbed in independent lanes, which a processor computes at the same time.
+  if (std::array<std::uint64_t, 8> lanes{}; value.size() >= 2 * sizeof(lanes)) {
+    lanes.fill(state);
+    while (value.size() >= sizeof(lanes)) {
+      for (std::uint64_t& lane : lanes) {
+        std::memcpy(&word, value.data(), sizeof(word));
+        value.remove_prefix(sizeof(word));
+        lane = absorb(lane, word);
+      }
+    }
+    for (const std::uint64_t lane : lanes) state = absorb(state, lane);
+  }
   for (; value.size() >= sizeof(word); value.remove_prefix(sizeof(word))) {
     std::memcpy(&word, value.data(), sizeof(word));
     state = absorb(state, word);
