@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures throughput, latency and memory, for each system in turn. Needs root. See docs/benchmarks.md.
+"""Measures throughput and memory, for each system in turn. Needs root. See docs/benchmarks.md.
 
 Node 0 publishes and all three nodes subscribe. A value counts when every subscriber has it. The publisher stays at most
 a window ahead of the slowest subscriber, so that no system gains speed by dropping values.
@@ -7,7 +7,6 @@ a window ahead of the slowest subscriber, so that no system gains speed by dropp
 import argparse
 import contextlib
 import os
-import random
 import signal
 import socket
 import statistics
@@ -39,8 +38,9 @@ class Load:
     def read(self, node: int) -> None:
         with contextlib.suppress(OSError):
             for data in values_from(self.system, node):
+                count = len(data) - len(data.replace(MARK, b""))  # Much faster than data.count(MARK).
                 with self.progress:
-                    self.received[node] += data.count(MARK)
+                    self.received[node] += count
                     self.progress.notify()
                 if not self.is_running:
                     return
@@ -61,40 +61,38 @@ class Load:
         self.system.processes[NODES[-1]].send_signal(signal.SIGSTOP)
         self.received[-1] = sys.maxsize
 
-    def latency(self, count: int, pause: float) -> str:
-        """Returns the median time until all subscribers have a value. The pauses vary, so that no timer aligns."""
-        times = []
-        for _ in range(count):
-            time.sleep(pause * random.uniform(0.7, 1.3))
-            start = time.perf_counter()
-            if not self.send(128, 1, 0):
-                return "lost values"
-            times.append(time.perf_counter() - start)
-        return f"{1000 * statistics.median(times):.1f}"
-
-    def throughput(self, size: int, seconds: float) -> str:
-        if size > self.system.size_max:
-            return "too large"
+    def throughput(self, size: int, seconds: float) -> float | None:
+        """Returns values per second, or None if values were lost."""
         start, before = time.perf_counter(), self.sent
         window = min(WINDOW_BYTES // size, self.system.window)
         while time.perf_counter() - start < seconds and self.send(size, min(BATCH_BYTES // size, window), window):
             pass
-        if not self.send(size, 0, 0):
-            return "lost values"
-        return f"{round((self.sent - before) / (time.perf_counter() - start), -2):,.0f}"
+        return (self.sent - before) / (time.perf_counter() - start) if self.send(size, 0, 0) else None
+
+    def median_throughput(self, size: int, seconds: float, runs: int) -> str:
+        if size > self.system.size_max:
+            return "too large"
+        rates = []
+        for _ in range(runs):
+            if (rate := self.throughput(size, seconds)) is None:
+                return "lost values"
+            rates.append(rate)
+        return f"{round(statistics.median(rates), -3):,.0f}"
 
 
-if __name__ == "__main__":
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("systems", nargs="*", default=list(SYSTEMS))
-    parser.add_argument("--seconds", type=float, default=5, help="Publish each size for this long")
+    parser.add_argument("systems", nargs="*", default=[name for name in SYSTEMS if name != "serf"])
+    parser.add_argument("--sizes", type=int, nargs="+", default=[128, 1000], help="Publish values of these sizes")
+    parser.add_argument("--seconds", type=float, default=2, help="Publish for this long in each run")
+    parser.add_argument("--runs", type=int, default=3, help="Report the median of this many runs")
     parser.add_argument("--max-latency", default="100ms", help="Give bruit-agent this budget")
     parser.add_argument("--stop", choices=["subscriber", "member"],
                         help="Add a subscriber that never reads, or pause the last server")
     options = parser.parse_args()
     Bruit.flags = ["--max-latency", options.max_latency]
-    print("| system | values/s, 128 B | values/s, 1 kB | lone value, ms | next value, ms | idle, MB | loaded, MB |")
-    print("|---|---|---|---|---|---|---|")
+    print("| system |", *(f"values/s, {size} B |" for size in options.sizes), "idle, MB | loaded, MB |")
+    print("|---" * (len(options.sizes) + 3) + "|")
     for name in options.systems:
         with running(name) as system, contextlib.ExitStack() as stack:
             load = Load(system)
@@ -102,10 +100,13 @@ if __name__ == "__main__":
                 stack.enter_context(system.subscribe(0))
             if options.stop == "member":
                 load.stop_member()
-            idle, lone, steady = system.resident_megabytes(), load.latency(9, 0.6), load.latency(40, 0.02)
-            load.throughput(128, 2)  # Warms up.
-            small, large = (load.throughput(size, options.seconds) for size in (128, 1000))
+            idle = system.resident_megabytes()
+            load.throughput(options.sizes[0], options.seconds)  # Warms up.
+            cells = [load.median_throughput(size, options.seconds, options.runs) for size in options.sizes]
             load.is_running = False
-            print(f"| {name} | {small} | {large} | {lone} | {steady} | {idle:.0f} "
-                  f"| {system.resident_megabytes():.0f} |", flush=True)
+            print(f"| {name} | {' | '.join(cells)} | {idle:.0f} | {system.resident_megabytes():.0f} |", flush=True)
     print(f"Load average: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,4 +1,4 @@
-"""The systems that agent_faults.py and agent_speed.py compare: three servers each, and raw clients of their protocols.
+"""The systems that agent_faults.py, agent_latency.py and agent_speed.py compare: their servers, and raw clients.
 
 A client sends prepared bytes and searches the bytes that it receives, so that it costs little and the same for each
 system. Each server has a network namespace of its own, on a bridge without a route to anywhere else. This needs root.
@@ -28,8 +28,9 @@ def address(node: int) -> str:
 
 
 class Network:
-    def __init__(self) -> None:
-        self.names = [f"bruit-bench-{os.getpid()}-{name}" for name in (*NODES, "switch")]
+    def __init__(self, count: int) -> None:
+        self.nodes = range(count)
+        self.names = [f"bruit-bench-{os.getpid()}-{name}" for name in (*self.nodes, "switch")]
 
     def ip(self, node: int, command: str) -> None:
         subprocess.run(["ip", "-n", self.names[node], *command.split()], check=True)
@@ -38,7 +39,7 @@ class Network:
         for name in self.names:
             subprocess.run(["ip", "netns", "add", name], check=True)
         self.ip(-1, "link add switch up type bridge")
-        for node in NODES:
+        for node in self.nodes:
             self.ip(-1, f"link add port{node} up master switch type veth peer name eth0 netns {self.names[node]}")
             for command in (f"address add {address(node)}/24 dev eth0", "link set eth0 up", "link set lo up"):
                 self.ip(node, command)
@@ -111,6 +112,15 @@ class System:
         self.processes[node].kill()
         self.processes[node].wait()
 
+    def destroy_disk(self, node: int) -> None:
+        """The server must not be running."""
+        shutil.rmtree(self.directory / str(node), ignore_errors=True)
+
+    def packets_sent(self) -> int:
+        """Counts the packets that have left the servers' namespaces, TCP's acknowledgements included."""
+        devices = (Path(f"/proc/{process.pid}/net/dev").read_text() for process in self.processes.values())
+        return sum(int(text.split("eth0:")[1].split()[9]) for text in devices)
+
     def resident_megabytes(self) -> float:
         pages = (Path(f"/proc/{process.pid}/statm").read_text().split()[1] for process in self.processes.values())
         return max(map(int, pages)) * os.sysconf("SC_PAGESIZE") / 1e6
@@ -129,6 +139,7 @@ class Bruit(System):
     def arguments(self, node: int) -> list[str]:
         key = self.directory / "key"
         if not key.exists():
+            key.touch(0o600)
             key.write_bytes(subprocess.check_output([self.program, "keygen"]))
         return ["run", "--key-file=key", f"--listen={address(node)}:{PORT + 1}", f"--socket={node}.sock",
                 f"--client-listen=127.0.0.1:{PORT}", *(f"--join={address(peer)}:{PORT + 1}" for peer in NODES),
@@ -144,8 +155,9 @@ class Bruit(System):
 
 
 class Redis(Bruit):
-    """A primary on node 0 and two replicas. Publishers use the primary. Durable: a stream, with an append-only file."""
+    """A primary on node 0, and replicas. Publishers use the primary. Durable: a stream, with an append-only file."""
     program = "redis-server"
+    sync = "everysec"
 
     def __init__(self, network: Network, directory: Path, durable: bool) -> None:
         super().__init__(network, directory, durable)
@@ -154,7 +166,8 @@ class Redis(Bruit):
     def arguments(self, node: int) -> list[str]:
         (self.directory / str(node)).mkdir(exist_ok=True)
         return (f"--port {PORT} --protected-mode no --dir {node} --appendonly {'yes' if self.durable else 'no'}"
-                " --repl-diskless-sync-delay 0" + (f" --replicaof {address(0)} {PORT}" if node else "")).split()
+                f" --appendfsync {self.sync} --repl-diskless-sync-delay 0"
+                + (f" --replicaof {address(0)} {PORT}" if node else "")).split()
 
     def publisher(self, node: int) -> socket.socket:
         return self.network.connect(node, 0)
@@ -163,6 +176,18 @@ class Redis(Bruit):
         if self.durable:
             return resp(b"XADD", b"t", b"MAXLEN", b"~", b"%d" % ((64 << 20) // (len(value) + 66)), b"*", b"v", value)
         return super().publish(value)
+
+
+class RedisAlways(Redis):
+    sync = "always"
+
+
+class Valkey(Redis):
+    program = "valkey-server"
+
+
+class ValkeyAlways(Valkey):
+    sync = "always"
 
 
 class Nats(System):
@@ -178,7 +203,7 @@ class Nats(System):
             self.window = 4000  # JetStream does not push back, so its clients limit their pending publishes.
 
     def arguments(self, node: int) -> list[str]:
-        routes = ",".join(f"nats://{address(peer)}:{PORT + 1}" for peer in NODES if peer != node)
+        routes = ",".join(f"nats://{address(peer)}:{PORT + 1}" for peer in self.network.nodes if peer != node)
         return (f"-n n{node} -p {PORT} --cluster_name c --cluster nats://{address(node)}:{PORT + 1} --routes {routes}"
                 + (f" -js -sd {node}" if self.durable else "")).split()
 
@@ -253,42 +278,64 @@ class Serf(System):
 
 
 SYSTEMS: dict[str, tuple[type[System], bool]] = {
-    "bruit": (Bruit, True), "bruit-memory": (Bruit, False), "jetstream": (Nats, True), "nats": (Nats, False),
-    "redis-stream": (Redis, True), "redis-pubsub": (Redis, False), "serf": (Serf, False),
+    "bruit": (Bruit, True), "redis-always": (RedisAlways, True), "valkey-always": (ValkeyAlways, True),
+    "redis-stream": (Redis, True), "valkey-stream": (Valkey, True), "jetstream": (Nats, True),
+    "bruit-memory": (Bruit, False), "redis-pubsub": (Redis, False), "valkey-pubsub": (Valkey, False),
+    "nats": (Nats, False), "serf": (Serf, False),
 }
 
 
+class Subscriber:
+    """A durable system is read from its start."""
+
+    def __init__(self, system: System, node: int) -> None:
+        self.is_stream = isinstance(system, Bruit) and system.durable
+        self.connection = system.network.connect(node, node) if self.is_stream else system.subscribe(node)
+        self.cursor, self.tail = b"0", b""
+        if self.is_stream:
+            self.request()
+
+    def fileno(self) -> int:
+        return self.connection.fileno()
+
+    def request(self) -> None:
+        """The reply to PING marks the end of the reply to XREAD."""
+        self.connection.sendall(resp(*b"XREAD COUNT 2000 BLOCK 200 STREAMS t".split(), self.cursor) + b"PING\r\n")
+
+    def read(self) -> bytes:
+        data = receive(self.connection)
+        if self.is_stream:
+            self.tail = (self.tail + data[-2000:])[-2000:]
+            if self.tail.endswith((b"+PONG\r\n", b"memory\r\n")):
+                self.cursor, self.tail = (re.findall(rb"\n(\d+-\d+)\r", self.tail) or [self.cursor])[-1], b""
+                self.request()
+        elif b"P" in data and b"PING\r\n" in data:  # The first search is much faster.
+            self.connection.sendall(b"PONG\r\n")
+        return data
+
+
 def values_from(system: System, node: int) -> Iterator[bytes]:
-    """Yields what a subscriber receives, and b"" when it is idle. A durable system is read from its start."""
-    is_stream = isinstance(system, Bruit) and system.durable
-    with system.network.connect(node, node) if is_stream else system.subscribe(node) as connection:
-        connection.settimeout(0.5)
-        cursor, tail = b"0", b""
+    """Yields what a subscriber receives, and b"" when it is idle."""
+    subscriber = Subscriber(system, node)
+    with subscriber.connection:
+        subscriber.connection.settimeout(0.5)
         while True:
             try:
-                if is_stream:  # The reply to PING marks the end of the reply to XREAD.
-                    if not tail:
-                        connection.sendall(resp(*b"XREAD COUNT 2000 BLOCK 200 STREAMS t".split(), cursor) + b"PING\r\n")
-                    tail = (tail + (data := receive(connection))[-2000:])[-2000:]
-                    if tail.endswith((b"+PONG\r\n", b"memory\r\n")):
-                        cursor, tail = (re.findall(rb"\n(\d+-\d+)\r", tail) or [cursor])[-1], b""
-                elif b"PING\r\n" in (data := receive(connection)):
-                    connection.sendall(b"PONG\r\n")
-                yield data
+                yield subscriber.read()
             except TimeoutError:
                 yield b""
 
 
 @contextlib.contextmanager
-def running(name: str) -> Iterator[System]:
+def running(name: str, count: int = len(NODES)) -> Iterator[System]:
     kind, durable = SYSTEMS[name]
     if not shutil.which(kind.program):
-        sys.exit(f"{kind.program} is missing. Run ./run mesh, and: apt-get install nats-server redis-server serf")
+        sys.exit(f"{kind.program} is missing. docs/benchmarks.md says how to install each system.")
     with tempfile.TemporaryDirectory(prefix="bruit-bench-", dir="/var/tmp") as directory:
-        system = kind(Network(), Path(directory), durable)
+        system = kind(Network(count), Path(directory), durable)
         try:
             system.network.create()
-            for node in NODES:
+            for node in system.network.nodes:
                 system.start(node)
             system.prepare()
             yield system
