@@ -40,6 +40,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if ((limits & 0x20) != 0) options.retention.bytes_max = 200;
   if ((limits & 0x40) != 0) options.retention.horizon = std::chrono::seconds(2);
   if ((limits & 0x80) != 0) options.listed_origins_max = 1 + budget % 4;
+  if ((limits & 0x08) != 0) options.message_allowance = 1U + 16U * budget;
   const auto strategy = make_strategy({.rounds = options, .incarnation = own_life}, members, now);
   Strategy& rounds = *strategy;
   Outbox outbox;

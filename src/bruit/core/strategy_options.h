@@ -79,6 +79,9 @@ struct RoundsOptions {
   // A node that knows more origins lists only the recent ones in an exchange, and sends a digest of
   // the rest. At least 1. The limit grows by this number for every 64 members.
   std::size_t listed_origins_max = 128;
+  // The messages per second that a hub may send to be faster than the budget demands; its followers
+  // together may send as many. With 0 the nodes use up the budget, which needs the fewest messages.
+  std::uint32_t message_allowance = 0;
 };
 
 // Whether every option is within its range.

@@ -58,7 +58,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool take_progress() { return std::exchange(has_read_, false) && frames_.has_partial_frame(); }
   bool is_secured() const { return tls_.is_established(); }
   const std::optional<KeyIdentity>& key() const { return tls_.key(); }
-  Duration round_trip() const { return round_trip_; }  // of the handshake
   const Tcp::endpoint& local() const { return local_; }
   const Tcp::endpoint& remote() const { return remote_; }
 
@@ -87,7 +86,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   core::Time active_at_, advanced_at_;
   std::optional<core::Time> first_written_at_, unanswered_since_, unacknowledged_since_;
-  Duration round_trip_{};
+  Duration round_trip_{};  // of the handshake
 };
 
 }  // namespace bruit::mesh::detail

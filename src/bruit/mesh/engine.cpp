@@ -32,7 +32,8 @@ core::RoundsOptions rounds_options_of(const Options& options) {
       .equal_values_are_one = false,
       .retention = {options.retain_for, options.retain_bytes, options.horizon},
       .unreplicated_bytes_max = std::min(options.unreplicated_bytes_max, options.retain_bytes / 2),
-      .latency_hint = latency_hint};
+      .latency_hint = latency_hint,
+      .message_allowance = options.message_allowance};
 }
 
 }  // namespace
@@ -137,10 +138,10 @@ void Engine::pass(Input&& input) {
   request_settle();
 }
 
-void Engine::on_message(core::NodeId from, const core::Message& message, Duration round_trip) {
+void Engine::on_message(core::NodeId from, const core::Message& message) {
   pass([&](core::Time now) {
     member_->receive(from, message, now, output_);
-    reporter_->count_latencies(output_.outbox.delivered_ages, round_trip / 2, now);
+    reporter_->count_latencies(from, output_.outbox.delivered_ages, now);
   });
 }
 

@@ -52,7 +52,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
     std::function<void(bool)> done;
   };
 
-  void on_message(core::NodeId from, const core::Message& message, Duration round_trip) override;
+  void on_message(core::NodeId from, const core::Message& message) override;
   void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) override;
   void on_reconnected(core::NodeId peer) override;
   void on_receiving(core::NodeId peer) override;

@@ -50,8 +50,8 @@ struct Options {
   // Members with different cluster names refuse each other, even if they share a key.
   std::string cluster = "bruit";
 
-  // The latency budget, from 1 ms to 1 hour. A higher budget needs fewer messages. If the network
-  // cannot keep it, the members use the fastest plan.
+  // The latency budget, from 1 ms to 1 hour. If the network cannot keep it, the members use the
+  // fastest plan. Values usually arrive much earlier; see `message_allowance`.
   Duration max_latency = std::chrono::milliseconds(100);
   // The log drops its oldest values beyond either limit. Each value counts with its topic and 65
   // more bytes. `retain_for` is above zero and is capped by `horizon`; `retain_bytes` is at least
@@ -84,6 +84,12 @@ struct Options {
   // Receives one line per event, on the member's thread. It must not block or call the Mesh.
   // Empty: warnings and errors go to stderr.
   std::function<void(LogLevel, std::string_view)> log{};
+
+  // The messages per second that the cluster's hub may send to be faster than `max_latency`; the
+  // other members together may send as many. A member sends as soon as two RTTs, and (members - 1)
+  // / message_allowance seconds, have passed since its last send. With 0, members batch values for
+  // as long as `max_latency` allows, which needs the fewest messages.
+  std::uint32_t message_allowance = 4000;
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

@@ -55,8 +55,9 @@ void Reporter::report(const core::Member::Output& output, core::Time now) {
   report_journal();
 }
 
-void Reporter::count_latencies(const std::vector<Duration>& ages, Duration transit,
+void Reporter::count_latencies(core::NodeId from, const std::vector<Duration>& ages,
                                core::Time now) {
+  const Duration transit = member_.node().round_trip(from).value_or(Duration::zero()) / 2;
   for (const Duration age : ages) {
     if (now - age < started_) continue;
     const Duration latency = age + transit;

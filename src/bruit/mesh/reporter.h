@@ -17,8 +17,8 @@ class Reporter {
   Reporter(const Options& options, const core::Member& member, Counters& counters, core::Time now);
 
   void report(const core::Member::Output& output, core::Time now);
-  // Counts the latencies of values that one message has brought.
-  void count_latencies(const std::vector<Duration>& ages, Duration transit, core::Time now);
+  // Counts the latencies of values that one message of `from` has brought.
+  void count_latencies(core::NodeId from, const std::vector<Duration>& ages, core::Time now);
   // `error` is empty if the write has succeeded.
   void note_write(std::string error) { write_error_ = std::move(error); }
   PublishResult result_of(const core::Completion& completion) const;

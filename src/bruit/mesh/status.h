@@ -54,7 +54,7 @@ struct Counters {
   std::uint64_t values_missed = 0;  // in gaps of known size
 
   // The latency of values from peers, without fetched history. It is an estimate that needs no
-  // common clock: the time that members held the value, plus half the RTT of the last connection.
+  // common clock: the time that members held the value, plus half the measured RTT of its last hop.
   // Bucket i counts latencies above bound i - 1 and up to bound i; the last one counts the rest.
   std::array<std::uint64_t, latency_bounds.size() + 1> latency_buckets{};
   Duration latency_sum{};

@@ -356,7 +356,7 @@ void Transport::receive(Link& link, std::string_view frame) {
   counters_.bytes_received += frame.size();
   watch_within(limits::watch_interval);
   follow(link, received->from);
-  observer_->on_message(received->from, received->message, link.connection->round_trip());
+  observer_->on_message(received->from, received->message);
 }
 
 // Two processes can share an id for a moment. Each must get the replies to its own messages, or it

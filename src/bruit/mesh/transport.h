@@ -26,8 +26,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
   class Observer {
    public:
     virtual ~Observer() = default;
-    virtual void on_message(core::NodeId from, const core::Message& message,
-                            Duration round_trip) = 0;
+    virtual void on_message(core::NodeId from, const core::Message& message) = 0;
     // dial() has reached the process `run` of `peer`, which may be this one.
     virtual void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) = 0;
     // There is a connection with `peer` again, after messages to it may have been lost.

@@ -91,8 +91,8 @@ inline void scramble(rounds::Rounds& node, std::uint32_t count, Time now, Dice& 
          {},
          {time()}};
   follower = {{},      {},          {duration(), duration(), dice.below(5), duration()},
-              time(),  dice.next(), timer(),
-              timer(), timer()};
+              time(),  dice.next(), time(),
+              timer(), timer(),     timer()};
 }
 
 // Load, loss, duplicates, reordering, cuts and restarts. `disturb` runs between the steps.
@@ -122,6 +122,7 @@ inline Config random_setup(std::uint64_t seed) {
   if (dice.percent(30)) setup.options.fan_out = 1 + dice.below(3);
   if (dice.percent(30)) setup.options.budget = {105ms, 105ms};
   if (dice.percent(30)) setup.options.message_size_max = 200;
+  if (dice.percent(40)) setup.options.message_allowance = 1U << dice.below(14);
   return setup;
 }
 

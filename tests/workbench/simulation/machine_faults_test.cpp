@@ -222,6 +222,7 @@ TEST(RandomOptions, VaryWithTheSeedAndBetweenMembers) {
   SimulationOptions options = with_everything(4, 6s);
   std::set<std::ptrdiff_t> journals;
   std::set<std::size_t> listed;
+  std::set<std::ptrdiff_t> paced;
   std::set<bool> differ;
   std::set<bool> have_lifetimes;
   options.test.faults = {};
@@ -229,12 +230,15 @@ TEST(RandomOptions, VaryWithTheSeedAndBetweenMembers) {
     const auto machines = cluster_options(options.test, {}).machines;
     journals.insert(
         std::ranges::count_if(machines, [](auto& of) { return of.journal_sync.has_value(); }));
+    paced.insert(
+        std::ranges::count_if(machines, [](auto& of) { return of.rounds.message_allowance > 0; }));
     listed.insert(machines[0].rounds.listed_origins_max);
     differ.insert(machines[0].rounds.retention != machines[1].rounds.retention);
     have_lifetimes.insert(has_fault<Join>(generate_faults(options.test)));
     EXPECT_TRUE(core::is_valid(machines[0].rounds));
   }
   EXPECT_THAT(journals, testing::IsSupersetOf({0, 2, 4}));
+  EXPECT_THAT(paced, testing::IsSupersetOf({0, 2, 4}));
   EXPECT_THAT(listed, testing::IsSupersetOf({1U, 2U, 128U}));
   EXPECT_EQ(differ.size() + have_lifetimes.size(), 4U);
 }

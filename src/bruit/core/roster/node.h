@@ -99,6 +99,7 @@ class Node final : public Strategy {
   bool is_sole() const;
   bool is_catching_up() const { return !own_.is_gone() && rounds_.replica().is_catching_up(); }
   std::size_t retained_entries() const { return rounds_.replica().store().size(); }
+  std::optional<Duration> round_trip(NodeId peer) const { return rounds_.round_trip(peer); }
 
   const Roster& roster() const { return roster_; }
   std::vector<Record> records(Time now) const { return roster_.records(now); }

@@ -2,6 +2,7 @@
 
 #include "bruit/core/coverage_mark.h"
 #include "bruit/core/strategies/rounds/hub.h"
+#include "bruit/core/strategies/rounds/pace.h"
 
 namespace bruit::core::rounds {
 
@@ -46,25 +47,33 @@ void Follower::add(const Item& item, Time now) {
 }
 
 void Follower::plan_gather(Time now) {
-  // An idle hub flushes the first gather at once, so the following entries can wait for each other.
-  const Time at_once = state.sent.empty() ? now : now + state.schedule.period / 8;
-  state.gather_at = state.unsent.empty() ? timing::never : at_once;
+  if (state.unsent.empty()) {
+    state.gather_at = timing::never;
+    return;
+  }
+  const Duration round_trip = peers_.at(peers_.hub()).round_trip.smoothed();
+  const Time paced =
+      paced_departure(options_, peers_.layout().count(), round_trip, state.gathered_at, now);
+  state.gather_at = std::min(scheduled_gather(now), paced);
+}
+
+// Returns when the unsent entries must leave to keep the budget.
+Time Follower::scheduled_gather(Time now) const {
   const auto departure = departure_after(now);
-  if (state.unsent.empty() || !departure) return;
+  // An idle hub flushes the first gather at once, so the following entries can wait for each other.
+  if (!departure) return state.sent.empty() ? now : now + state.schedule.period / 8;
   const Duration worst = options_.budget.worst;
   const Duration hop = peers_.at(peers_.hub()).round_trip.one_way_late();
   const Time deadline =
       state.unsent.oldest() + worst - 2 * std::int64_t{peers_.layout().depth()} * hop;
   if (departure->first > deadline && deadline + worst / 20 >= now) {
     BRUIT_MARK("rounds.F6.gathers-early");
-    state.gather_at = now;
-  } else if (departure->first >= now) {
-    state.gather_at = departure->first;
-  } else {
-    // Each further gather halves what is left of the margin, so there are few even under load.
-    BRUIT_MARK("rounds.F4.gathers-within-the-margin");
-    state.gather_at = now + (departure->last - now) / 2;
+    return now;
   }
+  if (departure->first >= now) return departure->first;
+  // Each further gather halves what is left of the margin, so there are few even under load.
+  BRUIT_MARK("rounds.F4.gathers-within-the-margin");
+  return now + (departure->last - now) / 2;
 }
 
 void Follower::expect_agreement(Duration within, Time now) {
@@ -129,6 +138,7 @@ void Follower::on_exchange(const anti_entropy::Exchange& exchange, Time now) {
 std::vector<Item> Follower::take_unsent(std::size_t bytes_max, Time now) {
   std::vector<Item> items = state.unsent.take(bytes_max);
   if (items.empty()) return items;
+  state.gathered_at = now;
   const Time due = answer_due_for(now);
   const bool is_guess = !departure_after(now);
   for (const Item& item : items) state.sent.push_back({item, now, due, is_guess});

@@ -1,4 +1,4 @@
-// Follower: how a node gets its entries to its hub, rules F4, F5 and F7 of rounds.h.
+// Follower: how a node gets its entries to its hub, rules F4, F5, F7 and F9 of rounds.h.
 #pragma once
 
 #include "bruit/core/strategies/rounds/entry_queue.h"
@@ -23,6 +23,7 @@ class Follower {
     Schedule schedule;  // of the latest scatter
     Time scattered_at{};
     std::uint64_t agreed_digest = 0;
+    Time gathered_at{};  // when entries last left
     Time gather_at = timing::never;
     Time ack_at = timing::never;
     Time answer_due = timing::never;
@@ -65,6 +66,7 @@ class Follower {
   std::optional<Departure> departure_after(Time time) const;
   Time answer_due_for(Time sent_at) const;
   void plan_gather(Time now);
+  Time scheduled_gather(Time now) const;
   std::vector<Item> take_unsent(std::size_t bytes_max, Time now);
   template <typename Predicate>
   void remove_if(Predicate&& is_held);

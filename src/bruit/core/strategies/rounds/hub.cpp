@@ -1,6 +1,7 @@
 #include "bruit/core/strategies/rounds/hub.h"
 
 #include "bruit/core/coverage_mark.h"
+#include "bruit/core/strategies/rounds/pace.h"
 
 namespace bruit::core::rounds {
 
@@ -32,6 +33,9 @@ Plan Hub::plan() const {
 void Hub::add(const Item& item, bool is_repair, Time now) {
   state.fresh.push(item);
   if (!peers_.is_root()) return;
+  const Time paced =
+      paced_departure(options_, peers_.layout().count(), 2 * state.hop.mean, state.flushed_at, now);
+  state.flush_at = std::min(state.flush_at, paced);
   // An entry's age leaves out the time in transit, so the way up still counts.
   const Budget& budget = options_.budget;
   const std::int64_t hops = peers_.layout().depth() * (item.source == Item::Source::peer ? 2 : 1);

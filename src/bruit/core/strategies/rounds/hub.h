@@ -1,4 +1,4 @@
-// Hub: what a node does for its followers, rules F1 to F3, F6 and F7 of rounds.h.
+// Hub: what a node does for its followers, rules F1 to F3, F6, F7 and F9 of rounds.h.
 //
 // A root sets the schedule of the rounds. Any other hub is a relay: it scatters when its own hub
 // answers, and has its followers gather just before it does.
@@ -22,7 +22,7 @@ class Hub {
     bool must_scatter = true;         // even without entries
     bool is_direct = false;           // nodes push their values, as the root has decided
     Time collect_at = timing::never;  // the next round, as announced
-    Time flush_at = timing::never;    // the same, or earlier for a value that would be late
+    Time flush_at = timing::never;    // the same, or earlier by F6 or F9
     Duration period{};
     std::uint32_t rounds_left = 0;
     Hop hop;  // at the last flush

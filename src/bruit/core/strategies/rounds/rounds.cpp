@@ -270,6 +270,12 @@ void Rounds::note_age(Duration age, Time now) {
   if (age > options_.budget.worst) late_until_ = now + options_.budget.worst;
 }
 
+std::optional<Duration> Rounds::round_trip(NodeId peer) const {
+  const auto found = peers_.state.peers.find(peer);
+  if (found == peers_.state.peers.end() || !found->second.round_trip.known()) return std::nullopt;
+  return found->second.round_trip.smoothed();
+}
+
 std::size_t Rounds::unreplicated_max() const {
   return std::min(options_.unreplicated_bytes_max, options_.retention.bytes_max);
 }

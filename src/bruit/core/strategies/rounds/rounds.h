@@ -21,6 +21,8 @@
 //              sends a request.
 // F8 Release   A node whose unconfirmed entries block its log or its publishers polls a neighbour.
 //              With a `confirmation_interval` it also does so, slowly, for any unconfirmed entry.
+// F9 Pace      With a `message_allowance`, an entry leaves as soon as the pace has passed since the
+//              node's last gather or scatter: two RTTs, or longer if the allowance demands it.
 //
 // Peers (peers.h)
 // P1 Suspect   A peer that leaves two requests unanswered is suspected until it replies.
@@ -77,6 +79,8 @@ class Rounds final : public Strategy {
   // Continues under another member id, alone until set_members().
   void rename(const Origin& origin);
   const anti_entropy::Replica& replica() const { return replica_; }
+  // Returns the smoothed RTT to `peer`, or nothing if no message has measured it.
+  std::optional<Duration> round_trip(NodeId peer) const;
 
   // For tests, which overwrite the soft state and then call tick().
   std::tuple<Peers::State&, Hub::State&, Follower::State&> soft_state() {

@@ -28,6 +28,7 @@ core::Retention draw_retention(Random& random, std::size_t entry_bytes) {
 
 ClusterOptions draw_cluster_options(const TestOptions& test, core::RoundsOptions rounds) {
   constexpr std::uint64_t options_stream = 48;
+  constexpr std::uint64_t pacing_stream = 58;
   constexpr std::size_t value_bytes_max = 32;  // of a client's number, with its framing
   Random random(test.seed, options_stream);
   ClusterOptions cluster{.machines = {}, .remove_after = draw_milliseconds(random, 2000, 6)};
@@ -46,6 +47,13 @@ ClusterOptions draw_cluster_options(const TestOptions& test, core::RoundsOptions
     if (retentions_differ) machine.rounds.retention = draw_retention(random, entry_bytes);
     if (random.chance(journal_share)) machine.journal_sync = draw_milliseconds(random, 1, 7);
     cluster.machines.push_back(machine);
+  }
+  // A stream of its own keeps the other options of a seed as they are. Allowances may differ.
+  Random pacing(test.seed, pacing_stream);
+  const double paced_share = 0.5 * static_cast<double>(pacing.below(3));
+  for (ClusterOptions::Machine& machine : cluster.machines) {
+    if (!pacing.chance(paced_share)) continue;
+    machine.rounds.message_allowance = static_cast<std::uint32_t>(draw_magnitude(pacing, 4, 11));
   }
   return cluster;
 }
