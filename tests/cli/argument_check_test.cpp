@@ -99,7 +99,7 @@ TEST(ArgumentCheck, AcceptsUnitsAndBareNumbersForEveryDuration) {
                  "--region-latency",   "1.5",   "--max-latency", "700ms", "--faults",  "stall=30ms",
                  "--start-spread",     "2500us"}));
   EXPECT_EQ(run_bruit({"explore", "--latency", "0.05s", "-k", "0", "--count"}).code, 0);
-  EXPECT_THAT(run_bruit({"sim", "--time-limit", "1m"}).err, HasSubstr("the units are"));
+  EXPECT_THAT(run_bruit({"sim", "--time-limit", "1w"}).err, HasSubstr("the units are"));
   EXPECT_EQ(run_bruit({"sim", "--latency", "2h"}).code, 254);
 }
 

@@ -113,6 +113,7 @@ TEST(InputFiles, MatrixMayBeCsv) {
            "\tus east\teu\nus east\t0\t75.5\neu\t80\t1\n",
            "Measured:,today\n,,,\n,Regions,us east,eu\n,us east,0,75.5\n,eu,80,1\n",
            "latency (s),us east,eu\nus east,0,0.0755\neu,0.08,.001\n",
+           "s/d,us east,eu\nus east,0,75.5\neu,80,1\n",
        }) {
     EXPECT_EQ(parse_latency_matrix(text), expected) << text;
   }

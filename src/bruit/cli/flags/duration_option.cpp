@@ -5,7 +5,6 @@
 #include <stdexcept>
 
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -14,7 +13,7 @@ std::chrono::nanoseconds parse(const std::string& name, const std::string& text,
                                std::chrono::nanoseconds least) {
   std::chrono::nanoseconds duration{};
   try {
-    duration = workbench::parse_typed_duration(text, "ms");
+    duration = core::parse_duration(text, "ms");
   } catch (const std::invalid_argument& error) {
     throw CLI::ValidationError(name, error.what());
   }
@@ -32,8 +31,7 @@ CLI::Validator optional_unit(std::chrono::nanoseconds bare_unit) {
     // The option's own check reports what is wrong with a number.
     if (text.find_first_not_of("0123456789.eE+-") == std::string::npos) return {};
     try {
-      const std::chrono::duration<double, std::nano> duration =
-          workbench::parse_typed_duration(text);
+      const std::chrono::duration<double, std::nano> duration = core::parse_duration(text);
       text = fmt::format("{}", duration / bare_unit);
     } catch (const std::invalid_argument& error) {
       return error.what();

@@ -38,7 +38,7 @@ double parse_probability(const std::string& fault, std::string_view text) {
 
 workbench::Duration parse_length(const std::string& fault, std::string_view text) {
   try {
-    const workbench::Duration length = workbench::parse_typed_duration(text, "ms");
+    const workbench::Duration length = core::parse_duration(text, "ms");
     if (length > workbench::Duration::zero()) return length;
   } catch (const std::invalid_argument&) {
   }

@@ -47,7 +47,7 @@ std::optional<std::int64_t> parse_billionths(std::string_view text) {
 std::optional<Quantity> parse_quantity(std::string_view text) {
   if (const auto units = parse_billionths(text)) return Quantity{*units, false};
   try {
-    const auto duration = workbench::parse_typed_duration(text);
+    const auto duration = core::parse_duration(text);
     if (duration.count() > most_units) return std::nullopt;
     return Quantity{duration.count(), true};
   } catch (const std::invalid_argument&) {

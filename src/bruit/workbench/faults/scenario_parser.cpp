@@ -436,7 +436,7 @@ class ScenarioParser {
 
   Duration duration(std::string_view text) const {
     try {
-      return parse_typed_duration(text);
+      return core::parse_duration(text);
     } catch (const std::invalid_argument& error) {
       fail(error.what());
     }

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "bruit/core/duration.h"
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::workbench {
@@ -31,7 +32,7 @@ std::vector<std::string> schedule_words(std::string_view line,
     const bool continues =
         !words.empty() &&
         (word == "," || (words.back().ends_with(',') && !word.ends_with("->")) ||
-         (!is_name && is_bare_number(words.back()) && !standard_time_unit(word).empty()));
+         (!is_name && is_bare_number(words.back()) && !core::standard_time_unit(word).empty()));
     if (continues) {
       words.back() += word;
     } else {

@@ -24,8 +24,10 @@ std::string_view unit_of_corner(std::string_view corner) {
   corner = corner.substr(0, corner.find_last_not_of(")]") + 1);
   const std::size_t before = corner.find_last_of("([ _/");
   const std::string_view unit =
-      before == std::string_view::npos ? "" : standard_time_unit(corner.substr(before + 1));
-  return unit.empty() ? "ms" : unit;
+      before == std::string_view::npos ? "" : core::standard_time_unit(corner.substr(before + 1));
+  // "s/d" stands for source and destination, and "n/m" for two nodes.
+  const bool is_letter_of_label = before + 2 == corner.size() && (unit == "d" || unit == "min");
+  return unit.empty() || is_letter_of_label ? "ms" : unit;
 }
 
 // Returns true if `separator` in "1,250 ms" could be a decimal mark or a thousands separator.
@@ -145,7 +147,7 @@ class MatrixParser {
       duration = word.substr(colon + 1);
     }
     try {
-      model.mean = parse_typed_duration(with_decimal_point(trim(duration)), bare_unit_);
+      model.mean = core::parse_duration(with_decimal_point(trim(duration)), bare_unit_);
     } catch (const std::invalid_argument& error) {
       fail(error.what());
     }
