@@ -117,8 +117,8 @@ class Operations(AgentTest):
         self.assertEqual(states, {"a": "alive", "b": "gone", "c": "gone"})
 
     def test_an_agent_in_memory_hands_over_its_values_on_sigterm(self):
-        a = self.agent("a", "--max-latency", "60s")
-        b = self.agent("b", "--max-latency", "60s", "--join", a.listen, durable=False)
+        a = self.agent("a", "--max-latency", "60s", "--message-allowance", "0")
+        b = self.agent("b", "--max-latency", "60s", "--message-allowance", "0", "--join", a.listen, durable=False)
         wait_for(lambda: b.status()["members"] == 2)
         for count in range(1, 4):
             b.cli("publish", "t", count)
@@ -174,7 +174,7 @@ class Operations(AgentTest):
 
     def test_settings_beyond_the_limits_of_the_mesh_are_usage_errors(self):
         for flag, value in [("--max-value-bytes", "2MiB"), ("--max-latency", "0ms"), ("--retain-for", "0s"),
-                            ("--remove-after", "1ms"), ("--join", "127.0.0.1")]:
+                            ("--remove-after", "1ms"), ("--join", "7400"), ("--message-allowance", "-1")]:
             ended = self.cli("run", "--key-file", "key", "--listen", "127.0.0.1:0", flag, value, check=False)
             self.assertEqual(ended.returncode, 254)
             self.assertIn(f'"{value}" for {flag}', ended.stderr)

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <string_view>
 #include <system_error>
@@ -72,11 +71,7 @@ SettingValues read_config_file(const std::string& path) {
   for (const auto& [key, node] : parse_config(path)) {
     try {
       const Setting& setting = setting_named(key.str());
-      std::vector<std::string> values = values_of(setting, node);
-      if (setting.is_path() && !values[0].empty()) {
-        values[0] = (std::filesystem::path(path).parent_path() / values[0]).string();
-      }
-      if (!all.emplace(setting.name, std::move(values)).second) {
+      if (!all.emplace(setting.name, values_of(setting, node)).second) {
         throw std::invalid_argument("is given twice");
       }
     } catch (const std::invalid_argument& error) {

@@ -7,8 +7,8 @@
 
 namespace bruit::agent {
 
-// Keys may have underscores in place of dashes. A relative path in the file is relative to the
-// file's directory. Throws UsageError, also for an unknown key.
+// Keys may have underscores in place of dashes. Paths are returned as they are written.
+// Throws UsageError, also for an unknown key.
 SettingValues read_config_file(const std::string& path);
 
 }  // namespace bruit::agent

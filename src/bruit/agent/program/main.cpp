@@ -1,17 +1,24 @@
 // The command line of bruit-agent.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <csignal>
 #include <exception>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "bruit/agent/client/commands.h"
+#include "bruit/agent/program/keygen.h"
 #include "bruit/agent/program/reference.h"
 #include "bruit/agent/program/settings.h"
+#include "bruit/agent/program/typed_path.h"
 #include "bruit/agent/server/daemon.h"
 #include "bruit/mesh/mesh.h"
 
@@ -37,6 +44,24 @@ constexpr const char* subscribe_footer =
 BRUIT_TOPIC, BRUIT_ID and BRUIT_ORIGIN in its environment. It is retried until
 it succeeds, and may see a value again after a crash.)";
 
+std::string path_of(std::string_view option, const std::string& typed) {
+  try {
+    return expand_path(typed);
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("invalid value \"{}\" for {}: {}", typed, option, error.what()));
+  }
+}
+
+// It prints no value, since one may be a secret.
+void warn_of_unknown_variables(const char* const* environment) {
+  const std::vector<std::string> names = unknown_variables(environment);
+  if (names.empty()) return;
+  report(fmt::format(
+      "warning: ignoring {}: no such setting. The variables are named after the flags of "
+      "`bruit-agent run --help`",
+      fmt::join(names, ", ")));
+}
+
 class CommandLine {
  public:
   CommandLine() {
@@ -44,9 +69,7 @@ class CommandLine {
     app_.footer(program_footer);
     app_.set_version_flag("--version", "bruit-agent " BRUIT_VERSION);
     app_.require_subcommand(0, 1);
-    app_.add_subcommand("keygen", "Print a new cluster key")->callback([] {
-      print(mesh::generate_key() + "\n");
-    });
+    add_keygen();
     add_run();
     add_publish();
     add_subscribe();
@@ -64,6 +87,7 @@ class CommandLine {
   }
 
   int run(int count, char** words) {
+    literal_words_ = {std::find(words, words + count, std::string_view("--")), words + count};
     try {
       app_.parse(count, words);
     } catch (const CLI::ParseError& error) {
@@ -77,11 +101,24 @@ class CommandLine {
   }
 
  private:
+  void add_keygen() {
+    CLI::App* command = app_.add_subcommand("keygen", "Create a new cluster key");
+    command->add_option("file", key_file_,
+                        "Create this file, which only you can read, instead of printing the key");
+    command->callback([this] {
+      if (key_file_ == "-") {
+        print(mesh::generate_key() + "\n");
+      } else {
+        create_key_file(path_of("the key file", key_file_));
+      }
+    });
+  }
+
   void add_run() {
     CLI::App* command = app_.add_subcommand("run", "Run an agent")->footer(run_footer);
     command->add_option("--config", config_file_, "Read settings from this TOML file")
         ->type_name("FILE")
-        ->envname("BRUIT_AGENT_CONFIG");
+        ->envname(config_variable);
     for (const Setting& setting : all_settings()) {
       command
           ->add_option(fmt::format("--{}", setting.name), flags_[setting.name],
@@ -94,7 +131,8 @@ class CommandLine {
           ->multi_option_policy(setting.is_repeatable() ? CLI::MultiOptionPolicy::TakeAll
                                                         : CLI::MultiOptionPolicy::TakeLast);
     }
-    command->callback([this] { run_daemon(load_config(flags_, config_file_)); });
+    command->callback(
+        [this] { run_daemon(load_config(flags_, path_of("--config", config_file_))); });
   }
 
   CLI::App* add_client(const std::string& name, const std::string& description) {
@@ -109,11 +147,16 @@ class CommandLine {
   void add_publish() {
     CLI::App* command = add_client("publish", "Publish a value, or each line of standard input");
     command->add_option("topic", subscription_.topic, "Publish to this topic")->required();
-    const CLI::Option* value = command->add_option(
-        "value", value_, "Publish this value; put -- before it if it starts with a dash");
+    const CLI::Option* value = command->add_option("value", value_,
+                                                   "Publish this value, or standard input for -; "
+                                                   "put -- before a value that starts with a dash");
     command->callback([this, value] {
-      status_ = publish(socket_, subscription_.topic,
-                        value->count() > 0 ? std::optional(value_) : std::nullopt);
+      if (names_input(subscription_.topic)) {
+        throw UsageError("the topic is missing. Write: bruit-agent publish TOPIC -");
+      }
+      const bool has_value = value->count() > 0 && !names_input(value_);
+      status_ =
+          publish(socket(), subscription_.topic, has_value ? std::optional(value_) : std::nullopt);
     });
   }
 
@@ -148,14 +191,17 @@ class CommandLine {
         ->type_name("WHERE")
         ->check(CLI::IsMember({"start", "now"}));
     command->add_flag("--json", options.json, "Give each value as JSON, with its id and fields");
-    command->callback([this] { status_ = subscribe(socket_, subscription_); });
+    command->callback([this] {
+      subscription_.cursor_file = path_of("--cursor", subscription_.cursor_file);
+      status_ = subscribe(socket(), subscription_);
+    });
   }
 
   CLI::App* add_administration(const std::string& name, const std::string& description) {
     CLI::App* command = add_client(name, description);
     command->add_flag("--json", json_, "Print JSON");
     return command->callback(
-        [this, name] { status_ = administer(socket_, name, argument_, json_); });
+        [this, name] { status_ = administer(socket(), name, argument_, json_); });
   }
 
   void add_reference() {
@@ -169,8 +215,17 @@ class CommandLine {
         ->check(CLI::IsMember({"bash", "zsh"}));
   }
 
+  std::string socket() const { return path_of("--socket", socket_); }
+
+  // After --, a script can pass any value.
+  bool names_input(const std::string& word) const {
+    return (word == "-" || word == "/dev/stdin") && std::ranges::count(literal_words_, word) == 0;
+  }
+
   CLI::App app_{program_description, "bruit-agent"};
+  std::span<char*> literal_words_;  // -- and all that follow it
   SettingValues flags_;
+  std::string key_file_ = "-";
   std::string config_file_;
   std::string socket_{default_socket};
   SubscribeOptions subscription_;
@@ -193,11 +248,12 @@ void occupy_closed_streams() {
 }  // namespace
 }  // namespace bruit::agent
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv, char** environment) {
   using namespace bruit::agent;
   occupy_closed_streams();
   std::signal(SIGPIPE, SIG_IGN);
   try {
+    warn_of_unknown_variables(environment);
     return CommandLine().run(argc, argv);
   } catch (const UsageError& error) {
     report(error.what());

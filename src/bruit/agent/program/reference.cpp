@@ -18,7 +18,7 @@ std::string examples_of(const CLI::App& app) {
   const std::string run_b =
       "run --name b --listen 127.0.0.1:7402 --key-file cluster.key --data-dir b --socket b.sock "
       "--join 127.0.0.1:7401";
-  const std::string keygen = "keygen > cluster.key";
+  const std::string keygen = "keygen cluster.key";
   const std::map<std::string, std::vector<std::string>> examples{
       {"bruit-agent",
        {keygen, run_a, run_b, "subscribe --socket b.sock bans",

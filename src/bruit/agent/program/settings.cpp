@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
 #include "bruit/agent/program/config_file.h"
+#include "bruit/agent/program/typed_path.h"
 #include "bruit/agent/protocol/limits.h"
 #include "bruit/agent/protocol/text.h"
 #include "bruit/core/duration.h"
@@ -19,48 +22,29 @@ namespace {
 
 using Text = const std::string&;
 
-std::string without_spaces(std::string text) {
-  std::erase(text, ' ');
-  return text;
+std::chrono::nanoseconds duration_value(Text text) { return core::parse_duration(text); }
+
+std::size_t size_value(Text text) {
+  const std::size_t bytes = core::parse_size(text);
+  if (bytes > mebibyte * mebibyte) throw std::invalid_argument("expected at most 1TiB");
+  return bytes;
 }
 
-std::chrono::nanoseconds duration_value(Text spaced) {
-  const std::string text = without_spaces(spaced);
-  const std::string_view number = std::string_view(text).substr(0, text.size() - 1);
-  if (const auto days = to_integer<unsigned short>(number); days && text.ends_with('d')) {
-    return std::chrono::hours(24) * *days;
-  }
-  try {
-    return core::parse_duration(text);
-  } catch (const std::invalid_argument&) {
-    throw std::invalid_argument(
-        "expected a number with a unit, such as 50ms, 30s, 5min, 24h or 7d");
-  }
+// Appends `port` to a host that has none. A number, or an IPv6 address without brackets, could be
+// or include a port, so it stays as it is and the mesh refuses it.
+std::string with_port(Text address, std::string_view port) {
+  const std::string_view host = trimmed(address);
+  const bool has_colon = host.find(':') != std::string_view::npos && !host.ends_with(']');
+  if (has_colon || host.find_first_not_of("0123456789") == std::string_view::npos) return address;
+  return fmt::format("{}:{}", host, port);
 }
 
-std::size_t size_value(Text spaced) {
-  constexpr std::array<std::pair<std::string_view, std::size_t>, 8> units{{
-      {"", 1},
-      {"b", 1},
-      {"kb", 1000},
-      {"mb", 1'000'000},
-      {"gb", 1'000'000'000},
-      {"kib", kibibyte},
-      {"mib", mebibyte},
-      {"gib", 1024 * mebibyte},
-  }};
-  constexpr std::size_t size_max = mebibyte * mebibyte;
-  const std::string text = without_spaces(spaced);
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const auto number = to_integer<std::size_t>(text.substr(0, digits));
-  for (const auto& [unit, factor] : units) {
-    if (number && is_word(text.substr(digits), unit) && *number <= size_max / factor) {
-      return *number * factor;
-    }
-  }
-  throw std::invalid_argument(
-      "expected a whole number of bytes, kB, MB, GB, KiB, MiB or GiB, such as 64MiB, up to "
-      "1024GiB");
+constexpr std::string_view default_port = "7400";
+
+void set_message_allowance(Config& config, Text text) {
+  const auto allowance = to_integer<std::uint32_t>(text);
+  if (!allowance) throw std::invalid_argument("expected a number of messages per second, or 0");
+  config.mesh.message_allowance = *allowance;
 }
 
 void set_clients_max(Config& config, Text text) {
@@ -82,20 +66,23 @@ constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
     {"listen", "Cluster", "HOST:PORT", "0.0.0.0:7400", "Accept other agents at this address",
-     [](Config& config, Text text) { config.mesh.listen = text; }},
+     [](Config& config, Text text) { config.mesh.listen = with_port(text, default_port); }},
     {"advertise", "Cluster", "HOST:PORT", "",
      "Advertise this address to other agents instead of --listen",
-     [](Config& config, Text text) { config.mesh.advertise = text; }},
+     [](Config& config, Text text) { config.mesh.advertise = with_port(text, "0"); }},
     {"join", "Cluster", "HOST:PORT", "",
-     "Join through this agent; may be repeated, and may name the agent itself",
-     [](Config& config, Text text) { config.mesh.seeds.push_back(text); }},
+     "Join through this agent (default port: 7400); may be repeated, and may name the agent itself",
+     [](Config& config, Text text) { config.mesh.seeds.push_back(with_port(text, default_port)); }},
     {"key-file", "Cluster", "FILE", "", "Read the cluster's keys from this file (required)",
      [](Config& config, Text text) { config.mesh.key_file = text; }},
     {"cluster", "Cluster", "NAME", "bruit", "Refuse agents that have another cluster name",
      [](Config& config, Text text) { config.mesh.cluster = text; }},
     {"max-latency", "Cluster", "DURATION", "100ms",
-     "Batch values for as long as they still reach every agent within this time",
+     "Deliver values to every agent within this time",
      [](Config& config, Text text) { config.mesh.max_latency = duration_value(text); }},
+    {"message-allowance", "Cluster", "N", "4000",
+     "Spend up to N messages per second on beating --max-latency; 0 sends the fewest",
+     set_message_allowance},
     {"remove-after", "Cluster", "DURATION", "1h",
      "Remove a member that has been unreachable for this long",
      [](Config& config, Text text) { config.mesh.remove_after = duration_value(text); }},
@@ -123,8 +110,10 @@ constexpr auto settings = std::to_array<Setting>({
      [](Config& config, Text text) { config.metrics_listen = text; }},
 });
 
+constexpr std::string_view variable_prefix = "BRUIT_AGENT_";
+
 std::string variable_of(const Setting& setting) {
-  std::string name = "BRUIT_AGENT_";
+  std::string name(variable_prefix);
   for (const char letter : setting.name) {
     name += letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
   }
@@ -135,6 +124,7 @@ std::string variable_of(const Setting& setting) {
 struct Choice {
   std::vector<std::string> values;
   std::string source;
+  std::filesystem::path base{};  // of relative paths
 };
 
 Choice choose(const Setting& setting, const SettingValues& flags, const SettingValues& file_values,
@@ -147,7 +137,8 @@ Choice choose(const Setting& setting, const SettingValues& flags, const SettingV
     return {{std::string(trimmed(text))}, variable};
   }
   if (const auto key = file_values.find(setting.name); key != file_values.end()) {
-    return {key->second, fmt::format("{} in {}", setting.name, file)};
+    return {key->second, fmt::format("{} in {}", setting.name, file),
+            std::filesystem::path(file).parent_path()};
   }
   if (setting.default_value.empty()) return {};
   return {{std::string(setting.default_value)}, "the default"};
@@ -183,16 +174,30 @@ std::vector<std::string> split_lists(const std::vector<std::string>& lists) {
 
 std::span<const Setting> all_settings() { return settings; }
 
+std::vector<std::string> unknown_variables(const char* const* environment) {
+  std::vector<std::string> unknown;
+  for (; *environment != nullptr; ++environment) {
+    const std::string_view entry = *environment;
+    const std::string_view name = entry.substr(0, entry.find('='));
+    const bool has_prefix = is_word(name.substr(0, variable_prefix.size()), "bruit_agent_");
+    const auto is_named = [&](const Setting& setting) { return variable_of(setting) == name; };
+    if (has_prefix && name != config_variable && std::ranges::none_of(settings, is_named)) {
+      unknown.push_back(one_line(name));
+    }
+  }
+  return unknown;
+}
+
 Config load_config(const SettingValues& flags, const std::string& file) {
   const SettingValues file_values = file.empty() ? SettingValues{} : read_config_file(file);
   Config config;
   for (const Setting& setting : settings) {
-    const auto [values, source] = choose(setting, flags, file_values, file);
+    const auto [values, source, base] = choose(setting, flags, file_values, file);
     for (const std::string& value : setting.is_repeatable() ? split_lists(values) : values) {
       try {
         if (value.empty()) throw std::invalid_argument("expected a value");
         check_alone(setting, value);
-        setting.apply(config, value);
+        setting.apply(config, setting.is_path() ? expand_path(value, base) : value);
       } catch (const std::invalid_argument& error) {
         throw UsageError(
             fmt::format("invalid value \"{}\" for {}: {}", value, source, error.what()));
@@ -201,7 +206,7 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   }
   if (config.mesh.key_file.empty()) {
     throw UsageError(
-        "--key-file is required. Create one with `bruit-agent keygen > cluster.key`, and copy it "
+        "--key-file is required. Create one with `bruit-agent keygen cluster.key`, and copy it "
         "to every member");
   }
   if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {

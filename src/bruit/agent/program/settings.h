@@ -19,6 +19,7 @@ class UsageError : public std::runtime_error {
 };
 
 inline constexpr std::string_view default_socket = "/run/bruit-agent/agent.sock";
+inline constexpr const char* config_variable = "BRUIT_AGENT_CONFIG";
 
 // `name` is the flag without its dashes and the key in the file. In upper case, with underscores
 // and after BRUIT_AGENT_, it is the environment variable.
@@ -35,6 +36,9 @@ struct Setting {
 };
 
 std::span<const Setting> all_settings();
+
+// Returns the names in `environment` that begin with BRUIT_AGENT_, in any case, and have no effect.
+std::vector<std::string> unknown_variables(const char* const* environment);
 
 // The values of each setting that a source gives.
 using SettingValues = std::map<std::string_view, std::vector<std::string>>;

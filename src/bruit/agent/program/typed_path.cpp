@@ -1,0 +1,71 @@
+#include "bruit/agent/program/typed_path.h"
+
+#include <fmt/format.h>
+
+#include <cctype>
+#include <cstdlib>
+#include <stdexcept>
+#include <string_view>
+#include <system_error>
+
+#include "bruit/agent/client/commands.h"
+
+namespace bruit::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool path_exists(const fs::path& path) {
+  std::error_code ignored;
+  return fs::exists(path, ignored);
+}
+
+// Finds the syntax of shells, and at the start of a name that of systemd and Windows.
+bool has_variable(std::string_view name) {
+  for (std::size_t i = 0; i + 1 < name.size(); ++i) {
+    const char next = name[i + 1];
+    const bool begins_variable =
+        std::isalpha(static_cast<unsigned char>(next)) != 0 || next == '{' || next == '(';
+    if (begins_variable && (name[i] == '$' || (name[i] == '%' && i == 0))) return true;
+  }
+  return false;
+}
+
+// Returns `start` followed by `names`.
+fs::path join_literal_names(fs::path start, const fs::path& names) {
+  for (const fs::path& name : names) {
+    start /= name;
+    if (has_variable(name.native()) && !path_exists(start)) {
+      throw std::invalid_argument(fmt::format(
+          "variables such as in {} are not expanded. Write the full path, or begin it with ~/",
+          name.native()));
+    }
+  }
+  return start;
+}
+
+}  // namespace
+
+std::string expand_path(const std::string& typed, const fs::path& base) {
+  const fs::path literal = base / typed;
+  if (typed == "-" && !path_exists(literal)) {
+    throw std::invalid_argument("expected a path, not a standard stream. Write ./- for that name");
+  }
+  if (!typed.starts_with('~')) return join_literal_names(base, typed);
+  if (path_exists(literal)) {
+    report(fmt::format("warning: ~ is not expanded in {}, because {} exists. Move that away", typed,
+                       fs::absolute(literal).native()));
+    return literal;
+  }
+  if (typed != "~" && !typed.starts_with("~/")) {
+    throw std::invalid_argument("only ~ and ~/ are expanded. Write the full path");
+  }
+  const char* const home = std::getenv("HOME");
+  if (home == nullptr || *home != '/') {
+    throw std::invalid_argument(
+        "HOME is not set to a directory, so ~ is unknown. Write the full path");
+  }
+  return join_literal_names(home, fs::path(typed.substr(1)).relative_path());
+}
+
+}  // namespace bruit::agent
