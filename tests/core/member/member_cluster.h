@@ -37,6 +37,7 @@ struct Process {
   std::vector<Gap> gaps{};
   std::vector<Completion> completions{};
   std::vector<Member::Event> events{};
+  std::vector<Census::Result> censuses{};
 
   std::vector<Completion::Outcome> outcomes() const {
     std::vector<Completion::Outcome> all;
@@ -167,6 +168,7 @@ class MemberCluster {
     append(process.gaps, output.outbox.gaps);
     append(process.completions, output.completions);
     append(process.events, output.events);
+    append(process.censuses, output.censuses);
     if (output.write) {
       ASSERT_FALSE(process.write) << "one write at a time";
       process.write = output.write;

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <iterator>
 #include <utility>
+#include <variant>
 
 #include "bruit/core/anti_entropy/restore.h"
+#include "bruit/core/mix.h"
 
 namespace bruit::core {
 namespace {
@@ -56,6 +58,7 @@ void Member::Output::clear() {
   outbox.clear();
   dials.clear();
   completions.clear();
+  censuses.clear();
   events.clear();
   write.reset();
 }
@@ -63,6 +66,7 @@ void Member::Output::clear() {
 Member::Member(const Options& options, const std::optional<Stored>& stored, Feed feed, Time now)
     : publish_timeout_(options.publish_timeout),
       write_timeout_(options.write_timeout),
+      census_timeout_(options.census_timeout),
       age_max_(std::min(options.rounds.retention.age_max, options.rounds.retention.horizon)),
       pending_bytes_max_(options.pending_bytes_max),
       unsynced_bytes_max_(options.unsynced_bytes_max),
@@ -70,6 +74,7 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       node_(options.roster, strategy_of(options, stored), now),
       reported_self_(self()),
       feed_(std::move(feed)),
+      census_(mix(options.random)),
       stored_{.member = self()} {
   // The first write shows whether the journal works.
   if (is_durable_) queue_.request_write(now);
@@ -77,11 +82,27 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
 
 // --- Inputs ---
 
-bool Member::publish(Value value, Time now) {
+bool Member::publish_all(std::span<const Value> batch, Time now) {
   if (publishes_.bytes() >= pending_bytes_max_) return false;
-  publishes_.add(std::move(value), now + publish_timeout_);
+  publishes_.add(batch, now + publish_timeout_);
   submit_at_ = now;
   return true;
+}
+
+void Member::set_tally(std::string name, std::uint32_t count) {
+  census_.set_tally(std::move(name), count);
+}
+
+std::uint64_t Member::begin_census(std::span<const std::string> names, Time now, Output& output) {
+  const std::vector<NodeId> suspected = node_.status(now).suspected;
+  std::vector<NodeId> peers = node_.roster().by_rank();
+  std::erase_if(peers, [&](NodeId peer) {
+    return peer == self() || std::ranges::count(suspected, peer) > 0;
+  });
+  const std::uint64_t number =
+      census_.begin(names, peers, now + census_timeout_, output.outbox, output.censuses);
+  if (is_stopping_) census_.end_due(Time::max(), output.censuses);
+  return number;
 }
 
 void Member::leave(Time now, Output& output) {
@@ -106,10 +127,16 @@ bool Member::remove(NodeId member, Time now, Output& output) {
 
 void Member::stop(Time now, Output& output) {
   is_stopping_ = true;
+  census_.end_due(Time::max(), output.censuses);
   submit_values(now, output);
 }
 
 void Member::receive(NodeId from, const Message& message, Time now, Output& output) {
+  const auto* update = std::get_if<roster::Update>(&message);
+  if (update != nullptr && update->is_of_census()) {
+    census_.receive(from, *update, output.outbox, output.censuses);
+    return;
+  }
   node_.receive(from, message, now, outbox_);
   absorb(now, output);
 }
@@ -123,6 +150,7 @@ void Member::reached(std::string_view address, NodeId peer, Incarnation run, Tim
 void Member::reconnected(NodeId peer, Time now, Output& output) {
   node_.synchronize(peer, now, outbox_);
   absorb(now, output);
+  census_.repeat(peer, output.outbox);
 }
 
 void Member::set_address(std::string address, Time now, Output& output) {
@@ -135,6 +163,7 @@ void Member::settle(Time now, Output& output) {
     node_.tick(now, outbox_);
     absorb(now, output);
   }
+  census_.end_due(now, output.censuses);
   watch_write(now, output);
   submit_values(now, output);
   if (held_back_ && (!node_.is_catching_up() || now >= held_back_->until)) held_back_.reset();
@@ -144,7 +173,7 @@ void Member::settle(Time now, Output& output) {
 Time Member::next_settle() const {
   const bool may_hang = writing_ && health_ != JournalHealth::hanging;
   return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_,
-                   held_back_ ? held_back_->until : Time::max(),
+                   held_back_ ? held_back_->until : Time::max(), census_.next_deadline(),
                    queue_.next().value_or(Time::max()),
                    may_hang ? writing_->since + write_timeout_ : Time::max()});
 }
@@ -210,31 +239,33 @@ std::optional<Outcome> Member::reason_to_refuse(Time now) const {
   return std::nullopt;
 }
 
-// Returns what the value has to wait for, or nothing if the strategy has taken it.
-std::optional<Outcome> Member::try_to_submit(const Value& value, Time now) {
+// Returns what the oldest waiting batch has to wait for, or nothing if the strategy has taken it.
+// The journal's queue puts all values that it gets between two writes into one.
+std::optional<Outcome> Member::try_to_submit(Time now) {
   // After a restart, the journal's id tells which of its uncounted entries are own ones.
   const bool awaits_new_id = is_durable_ && stored_.member != self();
   if (awaits_new_id || publishes_.submitted_bytes() >= unsynced_bytes_max_) {
     return Outcome::slow_journal;
   }
-  const PublishResult result = node_.publish(value, now, outbox_);
-  BRUIT_CHECK(result != PublishResult::too_large);
+  publishes_.copy_waiting(submitting_);
+  const PublishResult result = node_.publish_all(submitting_, now, outbox_);
+  submitting_.clear();
   if (result != PublishResult::accepted) return Outcome::unconfirmed;
-  publishes_.submit(outbox_.own.back());
+  publishes_.submit(outbox_.own);
   return std::nullopt;
 }
 
 void Member::submit_values(Time now, Output& output) {
   submit_at_ = Time::max();
-  if (publishes_.waiting() == nullptr) return;
+  if (!publishes_.has_waiting()) return;
   const std::optional<Outcome> reason = reason_to_refuse(now);
-  while (const Publishes::Waiting* call = publishes_.waiting()) {
-    const std::optional<Outcome> obstacle = reason ? reason : try_to_submit(call->value, now);
+  while (publishes_.has_waiting()) {
+    const std::optional<Outcome> obstacle = reason ? reason : try_to_submit(now);
     if (!obstacle) continue;
     // In memory there is room again when this batch is confirmed, below.
     const bool is_next_batch = !is_durable_ && obstacle == Outcome::slow_journal;
-    if (is_next_batch || (!reason && now < call->deadline)) {
-      submit_at_ = is_next_batch ? now : call->deadline;
+    if (is_next_batch || (!reason && now < publishes_.deadline())) {
+      submit_at_ = is_next_batch ? now : publishes_.deadline();
       break;
     }
     publishes_.refuse(*obstacle);
@@ -242,7 +273,7 @@ void Member::submit_values(Time now, Output& output) {
   absorb(now, output);
   if (!is_durable_ && publishes_.submitted() > 0) {
     confirm_values(publishes_.submitted(), now, output);
-    if (publishes_.waiting() != nullptr) submit_at_ = now;  // a sole member has room again
+    if (publishes_.has_waiting()) submit_at_ = now;  // a sole member has room again
   }
   publishes_.complete(output.completions);
 }

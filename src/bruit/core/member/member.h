@@ -29,6 +29,7 @@
 
 #include "bruit/core/feed/feed.h"
 #include "bruit/core/journal_queue.h"
+#include "bruit/core/member/census.h"
 #include "bruit/core/member/publishes.h"
 #include "bruit/core/roster/node.h"
 
@@ -48,6 +49,8 @@ class Member {
     std::size_t unsynced_bytes_max = std::size_t{1} << 20;
     // A journal whose write has taken this long counts as hanging.
     Duration write_timeout = std::chrono::seconds(10);
+    // A census waits this long for answers.
+    Duration census_timeout = std::chrono::milliseconds(500);
   };
 
   // What a journal holds. It is read during the construction only.
@@ -86,8 +89,9 @@ class Member {
     // `sends`, and what the feed has gained: `delivered` and `gaps` with their ages. The gaps are
     // not merged. The other fields stay empty.
     Outbox outbox;
-    std::vector<std::string> dials;       // each success is to be reported with reached()
-    std::vector<Completion> completions;  // one for each successful publish(), in their order
+    std::vector<std::string> dials;        // each success is to be reported with reached()
+    std::vector<Completion> completions;   // one for each queued value, in their order
+    std::vector<Census::Result> censuses;  // one for each begin_census(), in any order
     std::vector<Event> events;
     std::optional<Write> write;  // set by settle() only
 
@@ -100,9 +104,17 @@ class Member {
 
   // --- Clients ---
 
-  // Queues a value of at most RoundsOptions::message_size_max bytes. Returns false, and no
-  // completion follows, if too many values are pending.
-  bool publish(Value value, Time now);
+  // Queues a value. Returns false, and no completion follows, if too many values are pending. The
+  // driver limits the size: one above RoundsOptions::message_size_max gets a message of its own.
+  bool publish(const Value& value, Time now) { return publish_all({&value, 1}, now); }
+  // Queues a batch of at least one value. Its values get the same outcome, consecutive sequence
+  // numbers and one write, so a restart finds all or none. Peers may receive a part of it first.
+  bool publish_all(std::span<const Value> batch, Time now);
+  // Sets the number that this member contributes to a census of `name`. It is not stored.
+  void set_tally(std::string name, std::uint32_t count);
+  // Sums the tallies of this member and of all that are present and not suspected. Returns the
+  // number of the result, which follows within Options::census_timeout, perhaps in this call.
+  std::uint64_t begin_census(std::span<const std::string> names, Time now, Output& output);
   // Refuses further values and hands the log over (rule R8), until has_left().
   void leave(Time now, Output& output);
   // Leaves at once, and gives up the values that only this member holds.
@@ -110,7 +122,8 @@ class Member {
   // An operator says that `member` will not return. Returns false if that is this member, is
   // unknown, has left or was dismissed before.
   bool remove(NodeId member, Time now, Output& output);
-  // Refuses further values. The driver then settles and ends writes until is_flushed().
+  // Refuses further values and ends every census. The driver then settles and ends writes until
+  // is_flushed().
   void stop(Time now, Output& output);
 
   // --- The network and the disk ---
@@ -167,14 +180,14 @@ class Member {
   void note_returned_values(Output& output);
   void append_to_feed(Time now);
   std::optional<Completion::Outcome> reason_to_refuse(Time now) const;
-  std::optional<Completion::Outcome> try_to_submit(const Value& value, Time now);
+  std::optional<Completion::Outcome> try_to_submit(Time now);
   void submit_values(Time now, Output& output);
   void confirm_values(std::size_t count, Time now, Output& output);
   Progress progress() const;
   void begin_write(Time now, Output& output);
   void watch_write(Time now, Output& output);
 
-  Duration publish_timeout_, write_timeout_, age_max_;
+  Duration publish_timeout_, write_timeout_, census_timeout_, age_max_;
   std::size_t pending_bytes_max_, unsynced_bytes_max_;
   bool is_durable_;
   bool is_stopping_ = false;
@@ -195,6 +208,9 @@ class Member {
 
   Publishes publishes_;
   Time submit_at_ = Time::max();
+  std::vector<Value> submitting_;  // empty between calls
+
+  Census census_;
 
   JournalQueue queue_;
   JournalHealth health_ = JournalHealth::working;

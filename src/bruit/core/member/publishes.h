@@ -1,13 +1,14 @@
-// Publishes: the calls of Member::publish() that are not complete, in their order.
+// Publishes: the values of Member::publish() that are not complete, in their order.
 //
-// A call first waits, is then submitted to the strategy, and is then decided. It completes when all
-// calls before it are decided too.
+// A value first waits, is then submitted to the strategy, and is then decided. It completes when
+// all values before it are decided too. The values of a batch stop waiting together.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "bruit/core/entry.h"
@@ -33,16 +34,16 @@ struct Completion {
 
 class Publishes {
  public:
-  struct Waiting {
-    Value value;
-    Time deadline;
-  };
+  // `batch` is not empty.
+  void add(std::span<const Value> batch, Time deadline);
 
-  void add(Value value, Time deadline);
-
-  // Returns the oldest waiting call, or null. The next two act on that call.
-  const Waiting* waiting() const { return waiting_.empty() ? nullptr : &waiting_.front(); }
-  void submit(const Entry& entry);
+  // The next four are about the oldest waiting batch.
+  bool has_waiting() const { return !batches_.empty(); }
+  Time deadline() const { return batches_.front().deadline; }
+  // Replaces `values`.
+  void copy_waiting(std::vector<Value>& values) const;
+  // The batch has become the last entries of `own`.
+  void submit(std::span<const Entry> own);
   void refuse(Completion::Outcome outcome);
 
   bool is_oldest_submitted(const Entry& entry) const;
@@ -58,6 +59,10 @@ class Publishes {
   std::size_t bytes() const { return waiting_bytes_ + submitted_bytes_; }
 
  private:
+  struct Waiting {
+    std::size_t size;
+    Time deadline;
+  };
   struct Submitted {
     std::uint64_t call;  // its number; a call below `completed_` was abandoned
     std::size_t bytes;
@@ -67,7 +72,8 @@ class Publishes {
 
   std::size_t end_waiting(std::optional<Completion> result);
 
-  std::deque<Waiting> waiting_;
+  std::deque<Waiting> batches_;
+  std::deque<Value> waiting_;  // the values of `batches_`
   std::deque<Submitted> submitted_;
   // Of the calls that no longer wait, from the number `completed_` on. Empty while it is submitted.
   std::deque<std::optional<Completion>> results_;

@@ -93,6 +93,14 @@ PublishResult Node::publish(Value value, Time now, Outbox& outbox) {
   return result;
 }
 
+PublishResult Node::publish_all(std::span<const Value> values, Time now, Outbox& outbox) {
+  if (is_leaving()) return PublishResult::refused;
+  apply_roster(now, outbox);
+  PublishResult result = PublishResult::refused;
+  call_rounds(outbox, [&] { result = rounds_.publish_all(values, now, outbox); });
+  return result;
+}
+
 void Node::confirm(std::size_t count, Time now, Outbox& outbox) {
   call_rounds(outbox, [&] { rounds_.confirm(count, now, outbox); });
 }

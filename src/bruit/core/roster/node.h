@@ -107,6 +107,8 @@ class Node final : public Strategy {
   std::uint64_t duplicate_ids() const { return duplicate_ids_; }
 
   PublishResult publish(Value value, Time now, Outbox& outbox) override;
+  // See Rounds::publish_all().
+  PublishResult publish_all(std::span<const Value> values, Time now, Outbox& outbox);
   void receive(NodeId from, const Message& message, Time now, Outbox& outbox) override;
   void tick(Time now, Outbox& outbox) override;
   std::optional<Time> next_tick() const override;

@@ -20,6 +20,7 @@ std::optional<std::string> validate(const Update& update, NodeId /*sender*/,
                                     const Members& members) {
   if (!members.is_open()) return "a fixed list of members has no roster";
   if (update.is_request && update.is_reply) return "it is both a request and a reply";
+  if (update.question != 0 && update.answer != 0) return "it is both a question and an answer";
   for (const Record& record : update.records) {
     if (auto wrong = validate(record)) return wrong;
   }

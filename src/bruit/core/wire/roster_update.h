@@ -58,14 +58,34 @@ struct Record {
   }
 };
 
+// A number that a member keeps under a name, such as that of its subscribers of a topic.
+struct Tally {
+  std::string name{};  // empty in an answer, whose tallies have the order of the question's
+  std::uint32_t count = 0;
+
+  template <typename Self, typename Field>
+  static void describe(Self& self, Field&& field) {
+    field("name", self.name);
+    field("count", self.count);
+  }
+};
+
 // A request and a reply carry the sender's whole roster. An announcement, which is neither, carries
 // the records that the sender has changed.
+//
+// With `question` or `answer` it belongs to a census (member/census.h) and carries no roster. A
+// kind of its own would break the programs that visit every alternative of Message.
 struct Update {
   static constexpr std::string_view name = "roster";
   std::uint64_t digest = 0;  // of the sender's roster
   bool is_request = false;
   bool is_reply = false;
   std::vector<Record> records{};
+  std::uint64_t question = 0;  // the number of a census of the sender
+  std::uint64_t answer = 0;    // the number of a census of the receiver
+  std::vector<Tally> tallies{};
+
+  bool is_of_census() const { return question != 0 || answer != 0; }
 
   template <typename Self, typename Field>
   static void describe(Self& self, Field&& field) {
@@ -73,6 +93,9 @@ struct Update {
     field("is_request", self.is_request);
     field("is_reply", self.is_reply);
     field("records", self.records);
+    field("question", self.question);
+    field("answer", self.answer);
+    field("tallies", self.tallies);
   }
 };
 

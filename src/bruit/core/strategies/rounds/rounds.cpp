@@ -26,20 +26,34 @@ Rounds::Rounds(const StrategyOptions& options, const Members& members, Time star
   deliveries_.restore(options, replica_, start);
 }
 
-PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
-  if (value.bytes().size() > options_.message_size_max) return PublishResult::too_large;
-  if (deliveries_.is_known(value)) return PublishResult::duplicate;
-  anti_entropy::Publisher& publisher = replica_.publisher();
+// Returns whether the log has room for `count` more own values of `bytes` in total.
+bool Rounds::admit(std::size_t count, std::size_t bytes, Time now) {
   const std::size_t waiting = unreplicated_bytes();
-  if (replica_.store().size() + publisher.pending() >= options_.log_limit ||
-      (waiting > 0 && waiting + log_bytes(value) > unreplicated_max())) {
+  if (replica_.store().size() + replica_.publisher().pending() + count > options_.log_limit ||
+      (waiting > 0 && waiting + bytes > unreplicated_max())) {
     BRUIT_MARK("rounds.R7.refuses-a-value");
     ++counters_.refused;
     // Only a confirmation can help, so only the first refusal before it asks for a tick.
     if (waiting > 0 && !std::exchange(has_refused_, true)) next_tick_ = std::min(next_tick_, now);
-    return PublishResult::refused;
+    return false;
   }
-  Entry entry = publisher.prepare(std::move(value));
+  return true;
+}
+
+PublishResult Rounds::publish_all(std::span<const Value> values, Time now, Outbox& outbox) {
+  BRUIT_CHECK(has_journal_ && !options_.equal_values_are_one);
+  std::size_t bytes = 0;
+  for (const Value& value : values) bytes += log_bytes(value);
+  if (!admit(values.size(), bytes, now)) return PublishResult::refused;
+  for (const Value& value : values) outbox.own.push_back(replica_.publisher().prepare(value));
+  return PublishResult::accepted;
+}
+
+PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {
+  if (value.bytes().size() > options_.message_size_max) return PublishResult::too_large;
+  if (deliveries_.is_known(value)) return PublishResult::duplicate;
+  if (!admit(1, log_bytes(value), now)) return PublishResult::refused;
+  Entry entry = replica_.publisher().prepare(std::move(value));
   if (has_journal_) {
     outbox.own.push_back(std::move(entry));
   } else {

@@ -52,6 +52,9 @@ class Rounds final : public Strategy {
   Rounds& operator=(const Rounds&) = delete;
 
   PublishResult publish(Value value, Time now, Outbox& outbox) override;
+  // Accepts all of `values` or none, as if they were one value. It needs a journal, and equal
+  // values must be separate ones. A value above message_size_max travels in a message of its own.
+  PublishResult publish_all(std::span<const Value> values, Time now, Outbox& outbox);
   void receive(NodeId from, const Message& message, Time now, Outbox& outbox) override;
   void tick(Time now, Outbox& outbox) override { settle(Route::gather, now, outbox); }
   std::optional<Time> next_tick() const override { return next_tick_; }
@@ -97,6 +100,7 @@ class Rounds final : public Strategy {
   Route on(NodeId from, const Scatter& scatter, Time now);
   Route on(NodeId from, const Push& push, Time now);
   Route on(NodeId from, const Exchange& exchange, Time now);
+  bool admit(std::size_t count, std::size_t bytes, Time now);
   void merge(const Entries& entries, Time now);
 
   // Ends every call: runs the timers, and carries out what the kernel and the fast path want.
