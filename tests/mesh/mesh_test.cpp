@@ -34,8 +34,8 @@ TEST_F(MeshTest, CompletesPublishesInOrderWithTypedErrors) {
   const auto note = [&](const PublishResult& result) { errors.push_back(result.error); };
   a.async_publish("t", "first", note);
   a.async_publish("", "v", note);
-  a.async_publish("t", std::string((64 << 10) + 1, 'x'), note);
-  ASSERT_TRUE(a.publish("t", std::string(64 << 10, 'x')));
+  a.async_publish("t", std::string(value_size_limit + 1, 'x'), note);
+  ASSERT_TRUE(a.publish("t", std::string(value_size_limit, 'x')));
   EXPECT_THAT(errors, ElementsAre(PublishError::none, PublishError::invalid_topic,
                                   PublishError::too_large));
 }

@@ -1,6 +1,7 @@
 # The broadcast between machines. It is the only library that needs OpenSSL.
 bruit_library(bruit_mesh INSTALLED
   mesh.h
+  mesh/batch.h
   mesh/executor.h
   mesh/mesh.h
   mesh/options.h

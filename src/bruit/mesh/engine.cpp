@@ -8,6 +8,7 @@
 #include "bruit/mesh/limits.h"
 #include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_roster.h"
+#include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh::detail {
 namespace {
@@ -27,8 +28,7 @@ core::RoundsOptions rounds_options_of(const Options& options) {
       options.max_latency / 6, std::chrono::milliseconds(1), std::chrono::milliseconds(100));
   return {
       .budget = {options.max_latency, options.max_latency},
-      .message_size_max =
-          std::max(limits::message_bytes, options.value_size_max + topic_size_max + 1),
+      .message_size_max = limits::message_bytes,
       .equal_values_are_one = false,
       .retention = {options.retain_for, options.retain_bytes, options.horizon},
       .unreplicated_bytes_max = std::min(options.unreplicated_bytes_max, options.retain_bytes / 2),
@@ -123,6 +123,7 @@ void Engine::stop() {
   transport_->stop();
   directory_.reset();
   publishes_.complete(counters_);
+  complete_counts();
   complete_leavers(core::Time::max());
   for (const auto& reader : std::exchange(readers_, {})) reader->cancel();
 }
@@ -170,6 +171,7 @@ void Engine::carry_out(core::Time now) {
   for (const core::Completion& completion : output_.completions) {
     publishes_.decide(reporter_->result_of(completion));
   }
+  for (core::Census::Result& result : output_.censuses) counted_.push_back(std::move(result));
   if (output_.write) start_write(*output_.write, now);
   output_.clear();
 }
@@ -209,6 +211,7 @@ void Engine::settle() {
   settle_member({});
   transport_->flush();
   publishes_.complete(counters_);
+  complete_counts();
   pump_readers();
   const core::Time now = member_now();
   complete_leavers(now);
@@ -240,33 +243,101 @@ void Engine::arm_timer(Duration delay) {
 // --- Publishing ---
 
 void Engine::publish(std::string_view topic, std::string_view bytes, OnPublished done) {
+  single_.clear();
+  single_.publish(topic, bytes);
+  submit(single_, false, std::move(done));
+}
+
+// Returns an error if no retry of `batch` can succeed.
+PublishResult Engine::check(const Batch& batch) const {
+  const auto too_large = [](std::string_view what, std::size_t size, std::size_t limit,
+                            std::string_view remedy) {
+    std::string reason = "The " + std::string(what) + " has " + std::to_string(size) +
+                         " bytes, and the limit is " + std::to_string(limit) + ". ";
+    return PublishResult{PublishError::too_large, {}, reason.append(remedy)};
+  };
+  for (const Batch::Publish& value : batch.values_) {
+    if (!is_valid_topic_size(value.topic_size)) {
+      return {PublishError::invalid_topic,
+              {},
+              "The topic has " + std::to_string(value.topic_size) + " bytes. Use 1 to 255."};
+    }
+    if (value.space == all_spaces) {
+      return {PublishError::invalid_topic, {}, "The space is 255. Use 0 to 254."};
+    }
+    if (value.payload_size > options_.value_size_max) {
+      return too_large("value", value.payload_size, options_.value_size_max,
+                       "Publish a reference to it instead.");
+    }
+  }
+  if (batch.bytes() > batch_size_max) {
+    return too_large("batch", batch.bytes(), batch_size_max, "Split it.");
+  }
+  // Otherwise the log could drop the first values of the batch before any subscriber reads them.
+  const std::size_t retained =
+      batch.stored_.size() + batch.values() * core::Retention::entry_overhead;
+  if (batch.values() > 1 && retained > options_.retain_bytes / 2) {
+    return too_large("batch", retained, options_.retain_bytes / 2,
+                     "Split it, or raise the retention.");
+  }
+  return {};
+}
+
+void Engine::submit(const Batch& batch, bool lists_cursors, OnPublished done) {
   if (is_stopped_) {
     boost::asio::post(context_, [done = std::move(done)] {
-      if (done) done({PublishError::refused, {}, "The member has stopped."});
+      if (done) done({PublishError::refused, {}, "The member has stopped.", RefusalCause::stopped});
     });
     return;
   }
   request_settle();
-  const auto fail = [&](PublishError error, std::string reason) {
-    publishes_.add_failed({error, {}, std::move(reason)}, std::move(done));
-  };
-  if (topic.empty() || topic.size() > topic_size_max) {
-    return fail(PublishError::invalid_topic,
-                "The topic has " + std::to_string(topic.size()) + " bytes. Use 1 to 255.");
+  if (PublishResult result = check(batch); !result || batch.empty()) {
+    return publishes_.add_decided(batch.values(), std::move(result), std::move(done));
   }
-  if (bytes.size() > options_.value_size_max) {
-    return fail(PublishError::too_large, "The value has " + std::to_string(bytes.size()) +
-                                             " bytes, and the limit is " +
-                                             std::to_string(options_.value_size_max) +
-                                             ". Publish a reference to it instead.");
+  std::string_view rest = batch.stored_;
+  for (const Batch::Publish& value : batch.values_) {
+    values_.emplace_back(rest.substr(0, value.stored_size));
+    rest.remove_prefix(value.stored_size);
   }
-  join_topic(topic, bytes, joined_value_);
-  if (!member_->publish(core::Value(joined_value_), member_now())) {
-    return fail(
-        PublishError::refused,
-        "Too many values are waiting to be published. Retry when earlier ones have completed.");
+  const bool is_queued = member_->publish_all(values_, member_now());
+  values_.clear();
+  if (is_queued) return publishes_.add(batch.values(), lists_cursors, std::move(done));
+  publishes_.add_decided(
+      batch.values(),
+      {PublishError::refused,
+       {},
+       "Too many values are waiting to be published. Retry when earlier ones have completed.",
+       RefusalCause::back_pressure},
+      std::move(done));
+}
+
+// --- Subscriber counts ---
+
+void Engine::set_subscriber_count(Space space, std::string_view topic, std::uint32_t count) {
+  if (is_valid_topic_size(topic.size())) member_->set_tally(label_of(space, topic), count);
+}
+
+void Engine::count_subscribers(Space space, const std::vector<std::string>& topics,
+                               OnCounted done) {
+  if (is_stopped_) {
+    boost::asio::post(context_, [done = std::move(done), size = topics.size()] {
+      if (done) done({.counts = std::vector<std::uint64_t>(size), .is_complete = false});
+    });
+    return;
   }
-  publishes_.add(std::move(done));
+  std::vector<std::string> labels;
+  labels.reserve(topics.size());
+  for (const std::string& topic : topics) labels.push_back(label_of(space, topic));
+  pass([&](core::Time now) {
+    counting_.emplace(member_->begin_census(labels, now, output_), std::move(done));
+  });
+}
+
+void Engine::complete_counts() {
+  for (core::Census::Result& result : std::exchange(counted_, {})) {
+    const OnCounted done = std::move(counting_.extract(result.number).mapped());
+    if (done) done({std::move(result.sums), result.is_complete});
+  }
 }
 
 // --- Readers, members and status ---
@@ -346,7 +417,7 @@ Status Engine::status() const {
   Status status = reporter_->status(member_now());
   status.address = address();
   status.connections = transport_->connections();
-  status.retained_values = feed_->length(all_topics);
+  status.retained_values = feed_->length(all_spaces, all_topics);
   return status;
 }
 

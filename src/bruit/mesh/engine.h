@@ -9,10 +9,12 @@
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/member/member.h"
@@ -24,6 +26,8 @@
 
 namespace bruit::mesh::detail {
 
+using OnCounted = std::function<void(const SubscriberCounts&)>;
+
 class Engine final : public std::enable_shared_from_this<Engine>, private Transport::Observer {
  public:
   // Throws Error.
@@ -34,6 +38,9 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void stop();
 
   void publish(std::string_view topic, std::string_view bytes, OnPublished done);
+  void commit(const Batch& batch, OnPublished done) { submit(batch, true, std::move(done)); }
+  void set_subscriber_count(Space space, std::string_view topic, std::uint32_t count);
+  void count_subscribers(Space space, const std::vector<std::string>& topics, OnCounted done);
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
   const TopicFeed& feed() const { return *feed_; }
@@ -66,9 +73,13 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void carry_out(core::Time now);
   void start_write(const core::Member::Write& write, core::Time now);
 
+  PublishResult check(const Batch& batch) const;
+  void submit(const Batch& batch, bool lists_cursors, OnPublished done);
+
   void settle();
   void settle_member(Duration write_wait);
   void pump_readers();
+  void complete_counts();
   void complete_leavers(core::Time now);
   void arm_timer(Duration delay);
 
@@ -84,7 +95,10 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::unique_ptr<Reporter> reporter_;
 
   PublishCalls publishes_;
-  std::string joined_value_;
+  Batch single_;                                 // holds the value of publish()
+  std::vector<core::Value> values_;              // empty between calls
+  std::map<std::uint64_t, OnCounted> counting_;  // by the number of the census
+  std::vector<core::Census::Result> counted_;    // their callbacks have not run yet
   std::vector<std::shared_ptr<Reader>> readers_;
   std::uint64_t pumped_end_ = 0;
   std::vector<Leaver> leavers_;

@@ -76,6 +76,9 @@ Options checked(Options options) {
   if (!options.log) options.log = log_to_stderr;
   check_name(options.name, "name");
   check_name(options.cluster, "cluster");
+  if (options.value_size_max == value_size_limit) {
+    options.value_size_max = std::min(value_size_limit, options.retain_bytes / 2);
+  }
   check_ranges(options);
   options.retain_for = std::min(options.retain_for, options.horizon);
   options.listen = checked_address(options.listen, "listening", false);

@@ -22,7 +22,7 @@ namespace limits {
 using std::chrono::milliseconds;
 
 // The values in one message. Larger messages speed up a catch-up over a long link, and delay the
-// messages behind them on a slow one.
+// messages behind them on a slow one. A larger value gets a message of its own.
 inline constexpr std::size_t message_bytes = std::size_t{256} << 10;
 // Own values that are accepted but not durable yet. It bounds a transaction and the burst after it.
 inline constexpr std::size_t unconfirmed_bytes = std::size_t{1} << 20;

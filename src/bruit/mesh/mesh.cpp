@@ -80,18 +80,26 @@ class Driver {
       engine_->publish(topic, bytes, std::move(done));
       return;
     }
-    std::unique_lock lock(mutex_);
-    inbox_drained_.wait(lock, [this] {
-      return inbox_.bytes.size() + inbox_.calls.size() * sizeof(Inbox::Call) < inbox_bytes_max;
-    });
-    if (inbox_.calls.empty()) boost::asio::post(context_, [this] { drain_inbox(); });
+    const auto lock = await_inbox();
     inbox_.bytes.append(topic).append(bytes);
     inbox_.calls.push_back({topic.size(), bytes.size(), std::move(done)});
   }
 
-  std::shared_ptr<Reader> subscribe(ReaderSetup setup, Cursor cursor) {
+  void commit(const Batch& batch, OnPublished done) {
+    if (is_on_engine_thread()) {
+      engine_->commit(batch, std::move(done));
+      return;
+    }
+    auto copy = std::make_unique<Batch>(batch);
+    const auto lock = await_inbox();
+    inbox_.batch_bytes += batch.bytes();
+    inbox_.calls.push_back({0, 0, std::move(done), std::move(copy)});
+  }
+
+  std::shared_ptr<Reader> subscribe(std::string_view topic, const ReadOptions& options,
+                                    ReaderSetup setup) {
     return call([&](Engine& engine) {
-      setup.place = engine.feed().open(setup.topic, cursor, false);
+      setup.place = engine.feed().open(topic, options);
       std::shared_ptr<Reader> reader = own_context_
                                            ? start_thread_reader(std::move(setup))
                                            : std::make_shared<InlineReader>(std::move(setup));
@@ -109,10 +117,23 @@ class Driver {
     struct Call {
       std::size_t topic_size, payload_size;
       OnPublished done;
+      std::unique_ptr<Batch> batch{};  // in place of a topic and a payload
     };
     std::vector<Call> calls;
     std::string bytes;
+    std::size_t batch_bytes = 0;
   };
+
+  // Returns the lock of an inbox that has room and will be drained.
+  std::unique_lock<std::mutex> await_inbox() {
+    std::unique_lock lock(mutex_);
+    inbox_drained_.wait(lock, [this] {
+      const std::size_t bytes = inbox_.bytes.size() + inbox_.batch_bytes;
+      return bytes + inbox_.calls.size() * sizeof(Inbox::Call) < inbox_bytes_max;
+    });
+    if (inbox_.calls.empty()) boost::asio::post(context_, [this] { drain_inbox(); });
+    return lock;
+  }
 
   void drain_inbox() {
     std::unique_lock lock(mutex_);
@@ -120,7 +141,11 @@ class Driver {
     lock.unlock();
     inbox_drained_.notify_all();
     std::string_view rest = inbox.bytes;
-    for (auto& [topic_size, payload_size, done] : inbox.calls) {
+    for (auto& [topic_size, payload_size, done, batch] : inbox.calls) {
+      if (batch) {
+        engine_->commit(*batch, std::move(done));
+        continue;
+      }
       engine_->publish(rest.substr(0, topic_size), rest.substr(topic_size, payload_size),
                        std::move(done));
       rest.remove_prefix(topic_size + payload_size);
@@ -221,27 +246,41 @@ void Mesh::async_publish(std::string_view topic, std::string_view bytes,
   driver_->publish(topic, bytes, std::move(done));
 }
 
+PublishResult Mesh::commit(const Batch& batch) {
+  driver_->require_other_thread("commit");
+  const auto promise = std::make_shared<std::promise<PublishResult>>();
+  auto future = promise->get_future();
+  async_commit(batch, [promise](const PublishResult& result) { promise->set_value(result); });
+  return future.get();
+}
+
+void Mesh::async_commit(const Batch& batch, std::function<void(const PublishResult&)> done) {
+  driver_->commit(batch, std::move(done));
+}
+
 Subscription Mesh::subscribe(std::string_view topic, Cursor cursor, OnValue on_value,
                              OnGap on_gap) {
-  return Subscription(
-      driver_->subscribe({std::string(topic), {}, std::move(on_value), std::move(on_gap)}, cursor));
+  return subscribe_in(0, topic, cursor, std::move(on_value), std::move(on_gap));
+}
+
+Subscription Mesh::subscribe_in(Space space, std::string_view topic, Cursor cursor,
+                                OnValue on_value, OnGap on_gap) {
+  return Subscription(driver_->subscribe(topic, {.after = cursor, .space = space},
+                                         {{}, std::move(on_value), std::move(on_gap)}));
 }
 
 Cursor Mesh::read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
                   const OnGap& on_gap) const {
-  return driver_->call([&](Engine& engine) {
-    const detail::TopicFeed& feed = engine.feed();
-    if (options.limit == 0 && options.after != Cursor::now()) return options.after;
-    auto place = feed.open(topic, options.after, options.skip_history);
-    for (std::size_t left = options.limit; left > 0 && feed.next(topic, place, on_value, on_gap);) {
-      --left;
-    }
-    return feed.cursor_before(place);
-  });
+  return driver_->call(
+      [&](Engine& engine) { return engine.feed().read(topic, options, on_value, on_gap); });
+}
+
+Extent Mesh::measure(std::string_view topic, const ReadOptions& options) const {
+  return driver_->call([&](Engine& engine) { return engine.feed().measure(topic, options); });
 }
 
 std::size_t Mesh::length(std::string_view topic) const {
-  return driver_->call([&](Engine& engine) { return engine.feed().length(topic); });
+  return driver_->call([&](Engine& engine) { return engine.feed().length(0, topic); });
 }
 
 Cursor Mesh::start() const {
@@ -252,6 +291,28 @@ Cursor Mesh::start() const {
 Cursor Mesh::end() const {
   return driver_->call(
       [](Engine& engine) { return engine.feed().cursor_at(engine.feed().feed().end() - 1); });
+}
+
+void Mesh::set_subscriber_count(std::string_view topic, std::uint32_t count, Space space) {
+  driver_->call([&](Engine& engine) { engine.set_subscriber_count(space, topic, count); });
+}
+
+SubscriberCounts Mesh::count_subscribers(const std::vector<std::string>& topics, Space space) {
+  driver_->require_other_thread("count_subscribers");
+  const auto promise = std::make_shared<std::promise<SubscriberCounts>>();
+  auto future = promise->get_future();
+  async_count_subscribers(
+      topics, space, [promise](const SubscriberCounts& counts) { promise->set_value(counts); });
+  return future.get();
+}
+
+void Mesh::async_count_subscribers(const std::vector<std::string>& topics, Space space,
+                                   std::function<void(const SubscriberCounts&)> done) {
+  if (topics.size() > counted_topics_max) {
+    throw std::length_error("Mesh::count_subscribers() got " + std::to_string(topics.size()) +
+                            " topics. Pass at most " + std::to_string(counted_topics_max) + ".");
+  }
+  driver_->call([&](Engine& engine) { engine.count_subscribers(space, topics, std::move(done)); });
 }
 
 std::vector<Member> Mesh::members() const {

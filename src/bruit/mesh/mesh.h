@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/mesh/batch.h"    // IWYU pragma: export
 #include "bruit/mesh/options.h"  // IWYU pragma: export
 #include "bruit/mesh/status.h"   // IWYU pragma: export
 
@@ -54,6 +55,7 @@ struct Value {
   std::uint64_t incarnation = 0;
   std::uint64_t sequence = 0;
   bool is_history = false;  // published before this member started
+  Space space = 0;
 };
 
 enum class GapReason {
@@ -74,7 +76,7 @@ std::string_view to_string(GapReason reason);
 using OnValue = std::function<void(const Value&)>;
 using OnGap = std::function<void(const Gap&)>;
 
-// Selects every topic in read(), length() and subscribe(). A real topic is never empty.
+// Selects every topic of a space in read(), length() and subscribe(). No real topic is empty.
 inline constexpr std::string_view all_topics{};
 
 struct ReadOptions {
@@ -84,21 +86,55 @@ struct ReadOptions {
   // reader that began at Mesh::end() sets this. It must not set it with a cursor that it kept
   // across a restart, or it misses what was published while the member was down.
   bool skip_history = false;
+  Space space = 0;
+  // Leaves out the values and gaps whose cursor is above this one, which may be any two numbers.
+  Cursor until = Cursor::now();
+  // Passes the latest first. A gap that `after` yields comes last, and read() returns the `until`
+  // to continue with.
+  bool is_reversed = false;
+};
+
+// What a read() would pass to its callbacks.
+struct Extent {
+  std::size_t values = 0;
+  std::size_t gaps = 0;
+  Cursor last{};  // of the last value or gap, if there is one
+  Cursor next{};  // what read() would return
+  std::size_t size() const { return values + gaps; }
 };
 
 enum class PublishError {
   none,
-  invalid_topic,  // empty, or longer than topic_size_max
-  too_large,      // above Options::value_size_max
+  invalid_topic,  // empty, longer than topic_size_max, or in `all_spaces`
+  too_large,      // above Options::value_size_max, or a batch above batch_size_max
   refused,        // not published: back-pressure, a broken disk, or a member that is leaving
   unknown,        // a write hangs or has failed midway, and the value may still be delivered
+};
+
+// Why a publish was refused.
+enum class RefusalCause {
+  none,           // the error is not PublishError::refused
+  back_pressure,  // the peers or the disk do not keep up; retry later
+  journal,        // the disk is full, fails or hangs
+  leaving,        // the member is leaving or has left; publish on another member
+  stopped,        // the Mesh is being destroyed
 };
 
 struct PublishResult {
   PublishError error = PublishError::none;
   Cursor cursor{};       // of the value on this member, if it was published
   std::string reason{};  // the cause and the remedy, if it was not
+  RefusalCause cause = RefusalCause::none;
+  std::vector<Cursor> cursors{};  // of each value of a committed batch; `cursor` is the last
   explicit operator bool() const { return error == PublishError::none; }
+};
+
+// One call counts the subscribers of at most this many topics.
+inline constexpr std::size_t counted_topics_max = 16384;
+
+struct SubscriberCounts {
+  std::vector<std::uint64_t> counts{};  // in the order of the topics
+  bool is_complete = true;              // every member that was asked has answered in time
 };
 
 namespace detail {
@@ -146,6 +182,12 @@ class Mesh {
   void async_publish(std::string_view topic, std::string_view bytes,
                      std::function<void(const PublishResult&)> done);
 
+  // Like publish() and async_publish(), for all values of `batch` or none. They are one journal
+  // transaction, and no other value of this member comes between them. Other members may deliver a
+  // part of them first. An empty batch succeeds.
+  [[nodiscard]] PublishResult commit(const Batch& batch);
+  void async_commit(const Batch& batch, std::function<void(const PublishResult&)> done);
+
   // Calls `on_value` for each value of `topic` after `cursor`, in order per publisher, and `on_gap`
   // where values may be missing. The callbacks may call the Mesh.
   //
@@ -153,6 +195,8 @@ class Mesh {
   // behind and at worst gets a gap. On an executor the callbacks run there, never within this call,
   // and must not block; a slow consumer uses read() instead.
   Subscription subscribe(std::string_view topic, Cursor cursor, OnValue on_value, OnGap on_gap);
+  Subscription subscribe_in(Space space, std::string_view topic, Cursor cursor, OnValue on_value,
+                            OnGap on_gap);
 
   // Passes what the member holds of `topic` to the callbacks, without copying, and returns the
   // cursor to continue from. That cursor also moves past other topics, so unlike that of the last
@@ -161,6 +205,9 @@ class Mesh {
   // not depend on other topics.
   Cursor read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
               const OnGap& on_gap) const;
+  // Counts what read() would pass, without regard to `is_reversed`. For one topic and without
+  // `skip_history`, the cost is logarithmic in the number of values and linear in that of gaps.
+  Extent measure(std::string_view topic, const ReadOptions& options) const;
   // The number of retained values of `topic`.
   std::size_t length(std::string_view topic) const;
   // The cursor before everything that the member holds. Unlike Cursor::oldest(), it yields a gap
@@ -168,6 +215,17 @@ class Mesh {
   Cursor start() const;
   // The cursor after everything that the member holds.
   Cursor end() const;
+
+  // Sets the number of subscribers of `topic` that this member reports, such as the clients that it
+  // serves. It is zero at the start, and subscribe() does not change it.
+  void set_subscriber_count(std::string_view topic, std::uint32_t count, Space space = 0);
+  // Adds up those numbers of this member and of all that are neither suspected nor gone. It asks
+  // each of them, and waits for up to 500 ms. Throws std::length_error beyond counted_topics_max,
+  // and std::logic_error on the member's thread.
+  SubscriberCounts count_subscribers(const std::vector<std::string>& topics, Space space = 0);
+  // Like count_subscribers(), but calls `done` on the member's thread, never within this call.
+  void async_count_subscribers(const std::vector<std::string>& topics, Space space,
+                               std::function<void(const SubscriberCounts&)> done);
 
   // The roster: members by rank, oldest first, and then those that are gone.
   std::vector<Member> members() const;

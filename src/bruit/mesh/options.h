@@ -55,14 +55,15 @@ struct Options {
   Duration max_latency = std::chrono::milliseconds(100);
   // The log drops its oldest values beyond either limit. Each value counts with its topic and 65
   // more bytes. `retain_for` is above zero and is capped by `horizon`; `retain_bytes` is at least
-  // 64 KiB and at least twice `value_size_max`. A member keeps its own values beyond both limits
-  // until another member holds them.
+  // 64 KiB and at least twice a lowered `value_size_max`. A member keeps its own values beyond both
+  // limits until another member holds them.
   Duration retain_for = std::chrono::hours(24);
   std::size_t retain_bytes = 64 << 20;
   // Caps `retain_for`, and has no other effect on values. From 1 second to 10 years.
   Duration horizon = std::chrono::hours(24 * 7);
-  // The largest value that this member publishes, up to value_size_limit.
-  std::size_t value_size_max = 64 << 10;
+  // The largest value that this member publishes, up to value_size_limit. That default stands for
+  // half of `retain_bytes` if that is less.
+  std::size_t value_size_max = value_size_limit;
 
   // Publishing waits while this many bytes of the member's own values are held by no other member.
   // At least 64 KiB. Half of `retain_bytes` caps it.

@@ -1,13 +1,12 @@
-// PublishCalls: the callbacks of async_publish() that have not run yet, in their order.
+// PublishCalls: the callbacks of async_publish() and async_commit() that have not run yet.
 //
-// A call that fails before it reaches core::Member keeps its place if it has a callback, so that
-// all calls complete in order.
+// A call that ends before it reaches core::Member keeps its place if it has a callback, so that all
+// calls complete in order.
 #pragma once
 
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <optional>
 
 #include "bruit/mesh/mesh.h"
 
@@ -17,9 +16,10 @@ using OnPublished = std::function<void(const PublishResult&)>;
 
 class PublishCalls {
  public:
-  void add(OnPublished done) { calls_.push_back({std::move(done), std::nullopt}); }
-  void add_failed(PublishResult result, OnPublished done);
-  // Sets the result of the oldest call that has none.
+  // A call of async_commit() lists the cursors of its `values`.
+  void add(std::size_t values, bool lists_cursors, OnPublished done);
+  void add_decided(std::size_t values, PublishResult result, OnPublished done);
+  // Sets the result of the oldest value that has none.
   void decide(PublishResult result);
   // Runs the callbacks of the decided calls that no undecided one precedes. They may add calls.
   void complete(Counters& counters);
@@ -27,12 +27,14 @@ class PublishCalls {
  private:
   struct Call {
     OnPublished done;
-    std::optional<PublishResult> result;
+    std::size_t values, undecided;
+    bool lists_cursors = false;
+    PublishResult result{};
   };
 
   std::deque<Call> calls_;
   std::size_t undecided_from_ = 0;     // the calls before this index are decided
-  std::size_t failed_unobserved_ = 0;  // calls without a callback that complete() has yet to count
+  std::size_t failed_unobserved_ = 0;  // values without a callback that complete() has yet to count
 };
 
 }  // namespace bruit::mesh::detail

@@ -16,7 +16,7 @@ thread_local ThreadReader* reader_of_this_thread = nullptr;
 bool InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
   ReaderSetup& reader = setup();
   for (; limit > 0; --limit) {
-    if (is_cancelled() || !feed.next(reader.topic, reader.place, reader.on_value, reader.on_gap)) {
+    if (is_cancelled() || !feed.next(reader.place, reader.on_value, reader.on_gap)) {
       return false;
     }
   }
@@ -48,7 +48,7 @@ bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
   };
   const OnGap copy_gap = [this](const Gap& gap) { items_.emplace_back(gap); };
   while (bytes_.size() + items_.size() * sizeof(Copy) < batch_bytes &&
-         feed.next(setup().topic, setup().place, copy_value, copy_gap)) {
+         feed.next(setup().place, copy_value, copy_gap)) {
   }
   is_full_ = !items_.empty();
   if (is_full_) changed_.notify_one();

@@ -18,7 +18,6 @@
 namespace bruit::mesh::detail {
 
 struct ReaderSetup {
-  std::string topic;
   TopicFeed::Place place;
   OnValue on_value;
   OnGap on_gap;

@@ -146,22 +146,24 @@ std::string Reporter::why_unconfirmed() const {
 
 PublishResult Reporter::result_of(const core::Completion& completion) const {
   using Outcome = core::Completion::Outcome;
-  const auto refused = [](std::string reason) {
-    return PublishResult{PublishError::refused, {}, std::move(reason)};
+  const auto refused = [](RefusalCause cause, std::string reason) {
+    return PublishResult{PublishError::refused, {}, std::move(reason), cause};
   };
   switch (completion.outcome) {
     case Outcome::published:
       return {.cursor = {completion.cursor.run, completion.cursor.position}};
     case Outcome::stopped:
-      return refused("The member has stopped.");
+      return refused(RefusalCause::stopped, "The member has stopped.");
     case Outcome::leaving:
-      return refused("The member is leaving the cluster. Publish on another member.");
+      return refused(RefusalCause::leaving,
+                     "The member is leaving the cluster. Publish on another member.");
     case Outcome::unconfirmed:
-      return refused(why_unconfirmed());
+      return refused(RefusalCause::back_pressure, why_unconfirmed());
     case Outcome::slow_journal:
-      return refused("The disk does not keep up with the values. Retry later.");
+      return refused(RefusalCause::back_pressure,
+                     "The disk does not keep up with the values. Retry later.");
     case Outcome::broken_journal:
-      return refused("The journal cannot be written: " + journal_error());
+      return refused(RefusalCause::journal, "The journal cannot be written: " + journal_error());
     case Outcome::unknown:
       break;
   }

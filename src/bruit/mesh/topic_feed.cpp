@@ -2,21 +2,36 @@
 
 #include <algorithm>
 #include <iterator>
-#include <optional>
+
+#include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh::detail {
+namespace {
 
-void join_topic(std::string_view topic, std::string_view payload, std::string& bytes) {
-  bytes.assign(1, static_cast<char>(topic.size()));
-  bytes += topic;
-  bytes += payload;
+// Returns how many of the ascending `positions` are below `position`.
+std::size_t count_below(const core::Fifo<std::uint64_t>& positions, std::uint64_t position) {
+  std::size_t low = 0;
+  for (std::size_t high = positions.size(); low < high;) {
+    const std::size_t middle = low + (high - low) / 2;
+    if (positions[middle] < position) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
 }
 
-std::pair<std::string_view, std::string_view> split_topic(std::string_view bytes) {
-  if (bytes.empty()) return {};
-  const std::string_view topic = bytes.substr(1, static_cast<unsigned char>(bytes[0]));
-  return {topic, bytes.substr(1 + topic.size())};
+// Returns the first of `positions` that is at least `position`, but at most `end`.
+std::uint64_t first_from(const core::Fifo<std::uint64_t>& positions, std::uint64_t position,
+                         std::uint64_t end) {
+  const std::size_t index = count_below(positions, position);
+  return index < positions.size() ? std::min(positions[index], end) : end;
 }
+
+}  // namespace
+
+// --- The index ---
 
 TopicFeed::TopicFeed(const core::Feed& feed)
     : feed_(feed),
@@ -43,12 +58,14 @@ void TopicFeed::index_new_items() {
       topic_of_.push(nullptr);
       continue;
     }
-    const std::string_view name = split_topic(entry->value.bytes()).first;
-    if (topic == nullptr || topic->first != name) {
-      const auto known = topics_.find(name);
-      topic = &*(known != topics_.end() ? known : topics_.try_emplace(std::string(name)).first);
+    const StoredValue value = split_value(entry->value.bytes());
+    if (topic == nullptr || topic->first != value.label) {
+      auto known = topics_.find(value.label);
+      if (known == topics_.end()) known = topics_.emplace(value.label, Topic{value.space}).first;
+      topic = &*known;
     }
-    topic->second.push(at);
+    topic->second.positions.push(at);
+    ++space_lengths_[value.space];
     topic_of_.push(topic);
   }
 }
@@ -60,22 +77,10 @@ void TopicFeed::forget_dropped_items() {
       drops_.add_for_any_topic(gaps_.pop());
       continue;
     }
-    drops_.add(topic->first, topic->second.pop());
-    if (topic->second.empty()) topics_.erase(topics_.find(topic->first));
+    --space_lengths_[topic->second.space];
+    drops_.add(topic->first, topic->second.positions.pop());
+    if (topic->second.positions.empty()) topics_.erase(topics_.find(topic->first));
   }
-}
-
-TopicFeed::Place TopicFeed::open(std::string_view topic, Cursor cursor, bool skips_history) const {
-  if (topic != all_topics) drops_.latest(topic);  // from now on the record of the topic is exact
-  if (cursor == Cursor::now()) return feed_.open_from_now();
-  Place place = feed_.open({cursor.run, cursor.position});
-  const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &core::Feed::Run::number);
-  if (place.has_missed && run != runs_.end() && run->number == cursor.run) {
-    // The feed never forgets its current run, so this one has a successor.
-    place = {.position = std::min(cursor.position, std::next(run)->first - 1) + 1};
-  }
-  place.skips_history = skips_history;
-  return place;
 }
 
 Cursor TopicFeed::cursor_at(std::uint64_t position) const {
@@ -83,82 +88,239 @@ Cursor TopicFeed::cursor_at(std::uint64_t position) const {
   return {cursor.run, cursor.position};
 }
 
-std::size_t TopicFeed::length(std::string_view topic) const {
-  if (topic == all_topics) return topic_of_.size() - gaps_.size();
-  const auto found = topics_.find(topic);
-  return found == topics_.end() ? 0 : found->second.size();
-}
-
-// Returns the first of `positions` that is at least `position`, or the end of the feed.
-std::uint64_t TopicFeed::first_from(const Positions& positions, std::uint64_t position) const {
-  std::size_t low = 0;
-  for (std::size_t high = positions.size(); low < high;) {
-    const std::size_t middle = low + (high - low) / 2;
-    if (positions[middle] < position) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
+std::size_t TopicFeed::length(Space space, std::string_view topic) const {
+  if (topic == all_topics) {
+    return space == all_spaces ? topic_of_.size() - gaps_.size() : space_lengths_[space];
   }
-  return low < positions.size() ? positions[low] : feed_.end();
+  const auto found = topics_.find(label_of(space, topic));
+  return found == topics_.end() ? 0 : found->second.positions.size();
 }
 
-std::uint64_t TopicFeed::next_position(std::string_view topic, std::uint64_t position) const {
-  if (topic == all_topics || position >= feed_.end()) return position;
-  const Topics::value_type* here = topic_of_[static_cast<std::size_t>(position - feed_.first())];
-  if (here == nullptr || here->first == topic) return position;
-  const auto found = topics_.find(topic);
-  const std::uint64_t gap = first_from(gaps_, position);
-  return found == topics_.end() ? gap : std::min(gap, first_from(found->second, position));
+// --- Finding a reader's items ---
+
+TopicFeed::Place TopicFeed::open(std::string_view topic, const ReadOptions& options) const {
+  Place place{feed_.open_from_now(), options.space};
+  if (topic != all_topics) {
+    place.label = label_of(options.space, topic);
+    drops_.latest(place.label);  // from now on the record of the topic is exact
+  }
+  if (options.until != Cursor::now()) {
+    place.end = feed_.upper_bound({options.until.run, options.until.position});
+    // Nothing that is retained or was dropped last is within the range, so neither is a gap.
+    if (options.until < cursor_at(first_ - 1)) place.end = 0;
+  }
+  const Cursor cursor = options.after;
+  if (cursor == Cursor::now()) return place;
+  core::Feed::Reader& reader = place;
+  reader = feed_.open({cursor.run, cursor.position});
+  const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &core::Feed::Run::number);
+  if (reader.has_missed && run != runs_.end() && run->number == cursor.run) {
+    // The feed never forgets its current run, so this one has a successor.
+    reader = {.position = std::min(cursor.position, std::next(run)->first - 1) + 1};
+  }
+  reader.skips_history = options.skip_history;
+  return place;
 }
 
-// Moves `place` to a retained position, and reports a gap if that skips anything of `topic`.
-bool TopicFeed::report_missed(std::string_view topic, Place& place, const OnGap& on_gap) const {
-  const Place before = place;
+std::uint64_t TopicFeed::end_of(const Place& place) const {
+  return std::min(place.end, readable_end_);
+}
+
+// Every reader selects the gaps.
+bool TopicFeed::selects(const Place& place, std::uint64_t position) const {
+  const Topics::value_type* topic = topic_of_[static_cast<std::size_t>(position - first_)];
+  if (topic == nullptr) return true;
+  if (!place.label.empty()) return topic->first == place.label;
+  return place.space == all_spaces || topic->second.space == place.space;
+}
+
+bool TopicFeed::hides(const Place& place, std::uint64_t position) const {
+  return place.skips_history && feed_.at(position).is_history;
+}
+
+const TopicFeed::Positions& TopicFeed::positions_of(const Place& place) const {
+  static const Positions none{};
+  const auto found = topics_.find(place.label);
+  return found == topics_.end() ? none : found->second.positions;
+}
+
+// Returns the position of the next item that the reader selects. If there is none, it returns the
+// reader's end, or its position if that is later.
+std::uint64_t TopicFeed::next_position(const Place& place) const {
+  const std::uint64_t end = end_of(place);
+  std::uint64_t position = place.position;
+  for (; position < end && !selects(place, position); ++position) {
+    if (place.label.empty()) continue;
+    return first_from(positions_of(place), position, first_from(gaps_, position, end));
+  }
+  return position;
+}
+
+// Returns the position after the last item that the reader selects, or else at most its position.
+std::uint64_t TopicFeed::previous_end(const Place& place) const {
+  std::uint64_t end = end_of(place);
+  for (; end > place.position && !selects(place, end - 1); --end) {
+    if (place.label.empty()) continue;
+    const auto after_last = [end](const Positions& positions) {
+      const std::size_t count = count_below(positions, end);
+      return count == 0 ? 0 : positions[count - 1] + 1;
+    };
+    return std::max({after_last(gaps_), after_last(positions_of(place)), place.position});
+  }
+  return end;
+}
+
+// --- Reading ---
+
+// Moves `place` to a retained position, and returns a gap if that skips anything of its topic.
+std::optional<Gap> TopicFeed::take_missed(Place& place) const {
+  const bool is_unknown = place.has_missed;
+  const std::uint64_t before = place.position;
   const auto missed = feed_.take_missed(place);
-  if (!missed) return false;
-  if (!before.has_missed && topic != all_topics && drops_.latest(topic) < before.position) {
-    return false;
+  if (!missed || place.end < first_) return std::nullopt;
+  if (!is_unknown && !place.label.empty() && drops_.latest(place.label) < before) {
+    return std::nullopt;
   }
-  const auto reason = before.has_missed ? GapReason::cursor_unknown : GapReason::cursor_expired;
-  if (on_gap) on_gap({{missed->run, missed->position}, reason});
-  return true;
+  const auto reason = is_unknown ? GapReason::cursor_unknown : GapReason::cursor_expired;
+  return Gap{{missed->run, missed->position}, reason};
 }
 
-// Moves `place` past the gaps that follow `first`.
-Gap TopicFeed::merge_gaps(const core::Gap& first, Place& place) const {
-  bool has_known_size = first.has_known_size();
-  std::uint64_t count = first.end - first.first;
-  for (; place.position < readable_end_; ++place.position) {
-    const core::Gap* gap = feed_.at(place.position).gap();
-    if (gap == nullptr) break;
-    has_known_size = has_known_size && gap->has_known_size();
-    count += gap->end - gap->first;
+// Returns the position after the gaps that start at `position`.
+std::uint64_t TopicFeed::end_of_gaps(const Place& place, std::uint64_t position) const {
+  while (position < end_of(place) && feed_.at(position).gap() != nullptr) ++position;
+  return position;
+}
+
+Gap TopicFeed::merge_gaps(std::uint64_t first, std::uint64_t end) const {
+  bool has_known_size = true;
+  std::uint64_t count = 0;
+  for (std::uint64_t position = first; position < end; ++position) {
+    const core::Gap& gap = *feed_.at(position).gap();
+    has_known_size = has_known_size && gap.has_known_size();
+    count += gap.end - gap.first;
   }
-  return {cursor_before(place), GapReason::missed,
+  return {cursor_at(end - 1), GapReason::missed,
           has_known_size ? std::optional(count) : std::nullopt};
 }
 
-bool TopicFeed::next(std::string_view topic, Place& place, const OnValue& on_value,
-                     const OnGap& on_gap) const {
-  if (report_missed(topic, place, on_gap)) return true;
-  const core::Feed::Item* item = nullptr;
-  do {
-    place.position = next_position(topic, place.position);
-    if (place.position >= readable_end_) return false;
-    item = &feed_.at(place.position++);
-  } while (item->is_history && place.skips_history);
+void TopicFeed::pass_value(std::uint64_t position, const OnValue& on_value) const {
+  if (!on_value) return;
+  const core::Feed::Item& item = feed_.at(position);
+  const core::Entry& entry = *item.entry();
+  const StoredValue value = split_value(entry.value.bytes());
+  on_value({cursor_at(position), value.topic, value.payload, entry.origin.node.bits(),
+            entry.origin.incarnation, entry.sequence, item.is_history, value.space});
+}
 
-  if (const core::Gap* gap = item->gap()) {
-    const Gap merged = merge_gaps(*gap, place);
-    if (on_gap) on_gap(merged);
-  } else if (on_value) {
-    const core::Entry& entry = *item->entry();
-    const auto [name, payload] = split_topic(entry.value.bytes());
-    on_value({cursor_before(place), name, payload, entry.origin.node.bits(),
-              entry.origin.incarnation, entry.sequence, item->is_history});
+bool TopicFeed::next(Place& place, const OnValue& on_value, const OnGap& on_gap) const {
+  if (const auto missed = take_missed(place)) {
+    if (on_gap) on_gap(*missed);
+    return true;
   }
+  std::uint64_t position = 0;
+  do {
+    position = place.position = next_position(place);
+    if (position >= end_of(place)) return false;
+    ++place.position;
+  } while (hides(place, position));
+
+  if (feed_.at(position).gap() == nullptr) {
+    pass_value(position, on_value);
+    return true;
+  }
+  place.position = end_of_gaps(place, position);
+  if (on_gap) on_gap(merge_gaps(position, place.position));
   return true;
+}
+
+// The mirror of next(), which lowers the end of a reader whose position is retained.
+bool TopicFeed::previous(Place& place, const OnValue& on_value, const OnGap& on_gap) const {
+  do {
+    place.end = previous_end(place);
+    if (place.end <= place.position) return false;
+    --place.end;
+  } while (hides(place, place.end));
+
+  const std::uint64_t position = place.end;
+  if (feed_.at(position).gap() == nullptr) {
+    pass_value(position, on_value);
+    return true;
+  }
+  while (place.end > place.position && feed_.at(place.end - 1).gap() != nullptr) --place.end;
+  if (on_gap) on_gap(merge_gaps(place.end, position + 1));
+  return true;
+}
+
+Cursor TopicFeed::read_reversed(Place place, std::size_t limit, const OnValue& on_value,
+                                const OnGap& on_gap) const {
+  const std::optional<Gap> missed = take_missed(place);
+  while (limit > 0 && previous(place, on_value, on_gap)) --limit;
+  if (limit > 0 && missed && on_gap) on_gap(*missed);
+  // A range that ends at Cursor::oldest() is empty, and yields no gap.
+  return limit > 0 || place.end < first_ ? Cursor::oldest() : cursor_at(end_of(place) - 1);
+}
+
+Cursor TopicFeed::read(std::string_view topic, const ReadOptions& options, const OnValue& on_value,
+                       const OnGap& on_gap) const {
+  if (options.is_reversed) {
+    return read_reversed(open(topic, options), options.limit, on_value, on_gap);
+  }
+  if (options.limit == 0 && options.after != Cursor::now()) return options.after;
+  Place place = open(topic, options);
+  if (place.end < first_) return options.after;
+  for (std::size_t left = options.limit; left > 0 && next(place, on_value, on_gap);) --left;
+  return cursor_at(place.position - 1);
+}
+
+// --- Measuring ---
+
+// Counts the reader's values before `end`, where it has no gap, until `extent` has `limit` items.
+void TopicFeed::measure_values(Place& place, std::uint64_t end, std::size_t limit,
+                               Extent& extent) const {
+  std::uint64_t last = 0;
+  if (place.label.empty()) {
+    for (std::uint64_t at = place.position; at < end && extent.size() < limit; ++at) {
+      if (!selects(place, at) || hides(place, at)) continue;
+      ++extent.values;
+      last = at;
+    }
+  } else {
+    const Positions& positions = positions_of(place);
+    const std::size_t end_index = count_below(positions, end);
+    std::size_t index = count_below(positions, place.position);
+    while (index < end_index && extent.size() < limit) {
+      const std::size_t count =
+          place.skips_history ? 1 : std::min(end_index - index, limit - extent.size());
+      index += count;
+      if (hides(place, positions[index - 1])) continue;
+      extent.values += count;
+      last = positions[index - 1];
+    }
+  }
+  if (last != 0) extent.last = cursor_at(last);
+  place.position = extent.size() < limit ? end : last + 1;
+}
+
+Extent TopicFeed::measure(std::string_view topic, const ReadOptions& options) const {
+  Extent extent{.next = options.after};
+  if (options.limit == 0 && options.after != Cursor::now()) return extent;
+  Place place = open(topic, options);
+  if (place.end < first_) return extent;
+  if (const auto missed = take_missed(place)) extent = {.gaps = 1, .last = missed->cursor};
+  const std::uint64_t end = end_of(place);
+  while (place.position < end && extent.size() < options.limit) {
+    if (feed_.at(place.position).gap() == nullptr) {
+      measure_values(place, first_from(gaps_, place.position, end), options.limit, extent);
+    } else if (hides(place, place.position)) {
+      ++place.position;
+    } else {
+      place.position = end_of_gaps(place, place.position);
+      ++extent.gaps;
+      extent.last = cursor_at(place.position - 1);
+    }
+  }
+  extent.next = cursor_at(place.position - 1);
+  return extent;
 }
 
 }  // namespace bruit::mesh::detail

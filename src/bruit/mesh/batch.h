@@ -1,0 +1,53 @@
+// Batch: changes that a member accepts together or not at all, and the spaces of topics.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bruit::mesh {
+
+// Topics of one name in different spaces are unrelated. Calls that name no space use space 0, and
+// never see the values of another. A space is at most 254.
+using Space = std::uint8_t;
+// Selects every space for reading, together with `all_topics`.
+inline constexpr Space all_spaces = 255;
+
+// The topics and payloads of one batch have at most this many bytes. Several values must also fit
+// into half of Options::retain_bytes, counted as there.
+inline constexpr std::size_t batch_size_max = std::size_t{4} << 20;
+
+namespace detail {
+class Engine;
+}  // namespace detail
+
+// A value type for Mesh::commit(), which checks the limits.
+class Batch {
+ public:
+  // Copies a value, and returns its index in PublishResult::cursors.
+  std::size_t publish(std::string_view topic, std::string_view bytes, Space space = 0);
+
+  std::size_t values() const { return values_.size(); }
+  // Counted as in batch_size_max.
+  std::size_t bytes() const { return bytes_; }
+  bool empty() const { return values_.empty(); }
+  // Keeps the memory for the next use.
+  void clear();
+
+ private:
+  friend class detail::Engine;
+
+  struct Publish {
+    Space space;
+    std::size_t topic_size, payload_size;
+    std::size_t stored_size;
+  };
+
+  std::vector<Publish> values_;
+  std::string stored_;  // the values as the log stores them, one after the other
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace bruit::mesh
