@@ -193,6 +193,9 @@ void set_option(StartCluster& cluster, std::string_view name, std::string_view v
   } else if (name == "message-size") {
     cluster.options.rounds.message_size_max =
         parse_number<std::size_t>(value, 1, 1'000'000, "a size");
+  } else if (name == "message-allowance") {
+    cluster.options.rounds.message_allowance =
+        parse_number<std::uint32_t>(value, 0, 1'000'000, "a number of messages");
   } else if (name == "uptime") {
     parse_uptimes(cluster, value);
   } else {
@@ -200,7 +203,7 @@ void set_option(StartCluster& cluster, std::string_view name, std::string_view v
         fmt::format("\"{}\" is not an option of a cluster; expected strategy, latency, "
                     "flush-interval, retry-first, retry-longest, queue-limit, budget-worst, "
                     "budget-median, fan-out, sweep-interval, retain-for, retain-bytes, horizon, "
-                    "message-size or uptime",
+                    "message-size, message-allowance or uptime",
                     name));
   }
 }
