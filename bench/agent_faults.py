@@ -24,7 +24,7 @@ class Trial:
         self.refused = 0
         self.accepted_in_partition = {0: 0, 2: 0}
         self.received: list[set[bytes]] = [set() for _ in NODES]
-        self.subscriptions: list[list[bytes]] = []  # What each connection of a subscriber received, in order.
+        self.subscriptions: list[list[list[bytes]]] = [[] for _ in NODES]  # What each connection received, in order.
         self.notified = [False for _ in NODES]
 
     def attempt(self, node: int, value: bytes) -> None:
@@ -56,7 +56,7 @@ class Trial:
         while self.is_reading:
             with contextlib.suppress(OSError):
                 window, heard = b"", time.monotonic()
-                self.subscriptions.append(values := list[bytes]())
+                self.subscriptions[node].append(values := list[bytes]())
                 for data in values_from(self.system, node):
                     window = window[-32:].rpartition(b">")[2] + data
                     values += (found := re.findall(rb"<\d\.\d+>", window))
@@ -94,7 +94,7 @@ class Trial:
         self.isolate_for(0, seconds)
         self.system.kill(0)
         self.system.destroy_disk(0)
-        self.system.network.isolate(0, False)
+        self.system.network.replace_host(0)
         self.system.start(0)
         time.sleep(seconds / 2)
 
@@ -137,8 +137,9 @@ def measure(name: str, seconds: float, destroys_disk: bool) -> str:
             set().union(*(trial.missing_at(node) for node in survivors if trial.notified[node] == notified))
             for notified in (True, False))
         sides = "{} and {}".format(*trial.accepted_in_partition.values())
-        reordered = set().union(*(trial.reordered_in(values) for values in trial.subscriptions))
-        duplicates = sum(len(values) - len(set(values)) for values in trial.subscriptions)
+        subscriptions = [values for node in survivors for values in trial.subscriptions[node]]
+        reordered = set().union(*map(trial.reordered_in, subscriptions))
+        duplicates = sum(len(values) - len(set(values)) for values in subscriptions)
         return (f"| {name} | {len(trial.accepted)} | {trial.refused} | {sides} | {len(noticed)} | {len(silent)} "
                 f"| {len(reordered)} | {duplicates} |")
 

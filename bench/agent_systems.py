@@ -36,13 +36,23 @@ class Network:
         subprocess.run(["ip", "-n", self.names[node], *command.split()], check=True)
 
     def create(self) -> None:
-        for name in self.names:
-            subprocess.run(["ip", "netns", "add", name], check=True)
+        subprocess.run(["ip", "netns", "add", self.names[-1]], check=True)
         self.ip(-1, "link add switch up type bridge")
         for node in self.nodes:
-            self.ip(-1, f"link add port{node} up master switch type veth peer name eth0 netns {self.names[node]}")
-            for command in (f"address add {address(node)}/24 dev eth0", "link set eth0 up", "link set lo up"):
-                self.ip(node, command)
+            self.add_host(node)
+
+    def add_host(self, node: int) -> None:
+        subprocess.run(["ip", "netns", "add", self.names[node]], check=True)
+        self.ip(-1, f"link add port{node} up master switch type veth "
+                    f"peer name eth0 address 02:00:00:00:00:{node:02x} netns {self.names[node]}")
+        for command in (f"address add {address(node)}/24 dev eth0", "link set eth0 up", "link set lo up"):
+            self.ip(node, command)
+
+    def replace_host(self, node: int) -> None:
+        """Discards the node's sockets, which would otherwise deliver what a killed server had written to them."""
+        self.ip(-1, f"link delete port{node}")
+        subprocess.run(["ip", "netns", "delete", self.names[node]], check=True)
+        self.add_host(node)
 
     def remove(self) -> None:
         for name in self.names:
