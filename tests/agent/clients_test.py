@@ -56,6 +56,20 @@ class Clients(AgentTest):
             a.get("key")
         live.close()
 
+    def test_the_default_pipeline_of_redis_py_is_a_transaction(self):
+        a, b = (redis.Redis(unix_socket_path=str(agent.socket), db=1, socket_timeout=PATIENCE)
+                for agent in (self.a, self.b))
+        with self.assertRaises(redis.ResponseError):
+            a.pipeline().xadd("orders", {"n": 0}).publish("orders", b"x" * (2**20 + 1)).execute()
+        with self.assertRaisesRegex(redis.ResponseError, "this is bruit-agent"):
+            a.pipeline().xadd("orders", {"n": 0}).sadd("set", "member").execute()
+        pipeline = a.pipeline().xadd("orders", {"n": 1}).xlen("orders").publish("news", "x").xadd("orders", {"n": 2})
+        first, length, receivers, second = pipeline.execute()
+        self.assertEqual((length, receivers), (1, 0))
+        self.assertEqual(a.xrevrange("orders"), [(second, {b"n": b"2"}), (first, {b"n": b"1"})])
+        wait_for(lambda: b.xlen("orders") == 2)
+        self.assertEqual([fields for _, fields in b.xrange("orders")], [{b"n": b"1"}, {b"n": b"2"}])
+
     @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/redis"), "./check installs node-redis")
     def test_node_redis(self):
         subprocess.run(["node", Path(__file__).parent / "node/client.js", self.a.socket, self.b.socket],

@@ -1,10 +1,9 @@
-"""Runs one script against the agent and against redis-server, in RESP2 and RESP3, and compares the replies."""
+"""Runs scripts against the agent and against redis-server, in RESP2 and RESP3, and compares the replies."""
 import re
 import shlex
-import shutil
 import time
 
-from harness import AgentTest, wait_for
+from harness import AgentTest
 
 # "a" and "b" are two connections. "a <" reads one more reply, "a >" only sends, and @N is the Nth id from XADD.
 SCRIPT = """
@@ -101,6 +100,203 @@ a HELLO 3
 a QUIT
 """
 
+RANGES = """
+a XADD s * n 0
+a XADD s * n 1
+a XADD t * n 2
+a XADD s * n 3
+a XREVRANGE s + -
+a XREVRANGE s + - COUNT 2
+a XREVRANGE s + - COUNT 0
+a XREVRANGE s + - COUNT -1
+a XREVRANGE s + - COUNT
+a XREVRANGE s + - LIMIT 1
+a XREVRANGE s - +
+a XREVRANGE s @1 @1
+a XREVRANGE s (@3 (@0
+a XREVRANGE s @2 - COUNT 1
+a XREVRANGE s + @2
+a XREVRANGE s + 1
+a XREVRANGE s 1 -
+a XREVRANGE s (0-0 -
+a XREVRANGE s x -
+a XREVRANGE s +
+a XREVRANGE none + -
+a XRANGE s 1 +
+a XRANGE s 0-1 +
+a XRANGE s 1-1 + COUNT 1
+a XRANGE s (1 +
+a XRANGE s 1500000000000 +
+a XRANGE s 1 2
+a XRANGE none 1 +
+a XRANGE s (- +
+a XRANGE s - (0-0
+a XRANGE s (18446744073709551615-18446744073709551615 +
+a XREAD STREAMS s 1
+a XREAD STREAMS s 0-1
+a QUIT
+"""
+
+DATABASES = """
+a SELECT 16
+a SELECT -1
+a SELECT 15
+a XADD s * db 15
+b XLEN s
+b XADD s * db 0
+a XRANGE s - +
+a XREAD STREAMS s 0
+b XREVRANGE s + -
+a > XREAD BLOCK 0 STREAMS s @0
+b XADD s * db 0
+b SELECT 15
+b XADD s * db 15
+a <
+a SUBSCRIBE s
+b XADD s * db 15
+b PUBLISH s shared
+a <
+b XLEN s
+b PUBSUB NUMSUB s
+a RESET
+a AUTH secret
+a XLEN only15
+b XADD only15 * db 15
+a XLEN only15
+a QUIT
+"""
+
+SHARDS = """
+a SUNSUBSCRIBE
+a SSUBSCRIBE
+a SSUBSCRIBE room other
+a <
+a SSUBSCRIBE room
+a SUBSCRIBE plain
+a PSUBSCRIBE ro*
+b PUBSUB SHARDNUMSUB room plain none room
+b PUBSUB NUMSUB room plain ''
+b PUBSUB SHARDNUMSUB
+b pubsub numsub
+b PUBSUB
+b SPUBLISH plain no
+b PUBLISH other no
+b SPUBLISH room
+b SELECT 3
+b SPUBLISH room yes
+a <
+a UNSUBSCRIBE
+a PUNSUBSCRIBE
+a PING
+a XLEN room
+a CLIENT GETNAME
+a SUNSUBSCRIBE other none
+a <
+b PUBSUB SHARDNUMSUB room other
+a SUNSUBSCRIBE
+a XLEN room
+a SSUBSCRIBE room
+a RESET
+b PUBSUB SHARDNUMSUB room
+a QUIT
+"""
+
+TRANSACTIONS = """
+a EXEC
+a DISCARD
+a EXEC now
+a MULTI now
+a MULTI
+a EXEC
+a MULTI
+a MULTI
+a PING
+a DISCARD now
+a EXEC
+a MULTI
+a MULTI
+a XLEN s
+a XADD s * n 0
+b XLEN s
+a XLEN s
+a XRANGE s - +
+a XREAD STREAMS s $
+a XREAD BLOCK 0 STREAMS none 0
+a PING one two
+a XADD s nonsense a b
+a XADD s * a b c
+a XRANGE s x +
+a SELECT 99
+a XADD s * n 1
+a XREVRANGE s + -
+a XREAD BLOCK 0 STREAMS s 0
+a ECHO done
+a EXEC
+a EXEC
+a MULTI
+a XADD s * discarded 1
+a DISCARD
+a MULTI
+a XADD s * aborted 1
+a PUBLISH s
+a XADD s * aborted 2
+a EXEC
+a MULTI
+a XADD s * aborted 3
+a CLIENT SETNAME
+a EXEC
+a MULTI
+a XADD s * aborted 4
+a EXEC now
+a EXEC
+a MULTI
+a XADD s * reset 1
+a RESET
+a MULTI
+a EXEC
+a AUTH secret
+a XLEN s
+b SUBSCRIBE news
+b SSUBSCRIBE news
+a MULTI
+a SELECT 2
+a XADD s * db 2
+a XLEN s
+a PUBSUB NUMSUB news none
+a PUBLISH news 1
+a SPUBLISH news 2
+a PUBSUB SHARDNUMSUB news
+a SELECT 0
+a XLEN s
+a SELECT 2
+a CLIENT SETNAME me
+a CLIENT GETNAME
+a EXEC
+b <
+b <
+a XLEN s
+b MULTI
+b EXEC
+b RESET
+b AUTH secret
+a MULTI
+a SELECT 5
+a DISCARD
+a XLEN s
+a MULTI
+a SUBSCRIBE live
+a PSUBSCRIBE li*
+a PING
+a EXEC
+b PUBLISH live hello
+a <
+a <
+a RESET
+a AUTH secret
+a MULTI
+a QUIT
+"""
+
 # Later versions of Redis have reworded two errors. The agent uses the wording of Redis 7.0.
 REWORDED = {
     "Unbalanced 'xread' list": "Unbalanced XREAD list",
@@ -116,7 +312,7 @@ def as_in_redis_7(reply):
     return reply
 
 
-def play(clients, protocol):
+def play(script, clients, protocol):
     ids, replies = [], []
     for client in clients.values():
         assert client.call("PING").startswith("-NOAUTH")
@@ -125,36 +321,59 @@ def play(clients, protocol):
             hello[hello.index(key) + 1] = None
         hello[hello.index("modules") + 1] = None  # Redis 8 has built-in modules.
         replies.append(("HELLO", hello))
-    for line in SCRIPT.strip().splitlines():
+    for line in script.strip().splitlines():
         name, *words = shlex.split(re.sub(r"@(\d)", lambda match: ids[int(match[1])], line))
         if words[0] == ">":
             clients[name].send(*words[1:])
             continue
         reply = clients[name].read() if words == ["<"] else clients[name].call(*words)
         if words[0].upper() == "XADD" and not reply.startswith("-"):
-            ids.append(reply)
+            ids += [reply] if reply != "+QUEUED" else []
             time.sleep(0.002)  # Within one millisecond, two streams of Redis would get the same id.
+        if words[0] == "EXEC" and isinstance(reply, list):
+            ids += [item for item in reply if re.fullmatch(r"\d+-\d+", str(item))]
+            time.sleep(0.002)
         replies.append((line, re.sub(r"\d+-\d+", lambda match: f"@{ids.index(match[0])}", repr(as_in_redis_7(reply)))))
     assert clients["a"].rest() == b""
     return replies
 
 
 class Conformance(AgentTest):
-    def compare(self, protocol):
+    def compare(self, script, protocol):
         self.write_secret("password", "secret\r\n")
         agent = self.agent("a", "--client-listen", "127.0.0.1:0", "--password-file", "password")
         address = ("127.0.0.1", agent.port_of("TCP clients"))
-        # In Debian, redis-server is a link to this program of redis-tools.
-        program = shutil.which("redis-server") or shutil.which("redis-check-rdb")
-        self.spawn("redis-server", "--port", 0, "--unixsocket", "redis.sock", "--requirepass", "secret", "--save", "",
-                   executable=program)
-        wait_for(lambda: "ready to accept" in "".join(self.lines("others.log")).lower(), "redis-server")
-        ours = play({name: self.connect(address) for name in "ab"}, protocol)
-        theirs = play({name: self.connect(self.directory / "redis.sock") for name in "ab"}, protocol)
+        redis = self.redis_server("--requirepass", "secret")
+        ours = play(script, {name: self.connect(address) for name in "ab"}, protocol)
+        theirs = play(script, {name: self.connect(redis) for name in "ab"}, protocol)
         self.assertEqual([pair for pair in zip(ours, theirs) if pair[0] != pair[1]], [])
 
     def test_resp2(self):
-        self.compare(2)
+        self.compare(SCRIPT, 2)
 
     def test_resp3(self):
-        self.compare(3)
+        self.compare(SCRIPT, 3)
+
+    def test_ranges_in_resp2(self):
+        self.compare(RANGES, 2)
+
+    def test_ranges_in_resp3(self):
+        self.compare(RANGES, 3)
+
+    def test_databases_in_resp2(self):
+        self.compare(DATABASES, 2)
+
+    def test_databases_in_resp3(self):
+        self.compare(DATABASES, 3)
+
+    def test_shards_in_resp2(self):
+        self.compare(SHARDS, 2)
+
+    def test_shards_in_resp3(self):
+        self.compare(SHARDS, 3)
+
+    def test_transactions_in_resp2(self):
+        self.compare(TRANSACTIONS, 2)
+
+    def test_transactions_in_resp3(self):
+        self.compare(TRANSACTIONS, 3)

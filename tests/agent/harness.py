@@ -227,6 +227,15 @@ class AgentTest(unittest.TestCase):
     def agent(self, name="a", *flags, durable=True, environment=None):
         return Agent(self, name, [*flags, *(["--data-dir", name] if durable else [])], environment or {})
 
+    def redis_server(self, *flags):
+        """Starts a real redis-server, and returns the path of its socket."""
+        # In Debian, redis-server is a link to this program of redis-tools.
+        program = shutil.which("redis-server") or shutil.which("redis-check-rdb")
+        self.spawn("redis-server", "--port", 0, "--unixsocket", "redis.sock", "--save", "", *flags, executable=program,
+                   log=self.directory / "redis.log")
+        wait_for(lambda: "ready to accept" in "".join(self.lines("redis.log")).lower(), "redis-server")
+        return self.directory / "redis.sock"
+
     def wait_for_roster(self, *agents):
         for agent in agents:
             agent.wait_for_status(members=len(agents))

@@ -15,7 +15,7 @@ from harness import AGENT, PATIENCE, AgentTest, request, wait_for
 
 class Requests(AgentTest):
     def test_pipelined_replies_keep_their_order(self):
-        batch = [("XADD", "t", "*", "n", 1), ("PUBLISH", "t", "x" * 70000), ("PUBLISH", "t", 2), ("NO",), ("XLEN", "t")]
+        batch = [("XADD", "t", "*", "n", 1), ("PUBLISH", "t", "x" * (2**20 + 1)), ("PUBLISH", "t", 2), ("NO",), ("XLEN", "t")]
         replies = self.agent().client().pipeline(batch * 3)
         self.assertEqual([str(reply)[:4] for reply in replies[1::5] + replies[3::5]], ["-ERR"] * 6)
         self.assertEqual(replies[2::5] + replies[4::5], [0, 0, 0, 2, 4, 6])
@@ -189,7 +189,7 @@ class Operations(AgentTest):
         self.agent("taken")
         for flags, cause in [(["--config", "a.toml"], 'a.toml:2: "retain"'), (["--retain-for", "5"], "--retain-for"),
                              (["--client-listen", "0.0.0.0:0"], "--password-file"),
-                             (["--retain-bytes", "64KiB"], "twice --max-value-bytes"),
+                             (["--retain-bytes", "64KiB", "--max-value-bytes", "33KiB"], "twice --max-value-bytes"),
                              (["--socket", "key"], "not a socket"), (["--socket", "taken.sock"], "another process")]:
             ended = self.cli("run", "--key-file", "key", "--listen", "127.0.0.1:0", "--socket", "x", *flags,
                              check=False)

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/protocol/refusal_codes.h"
 
 namespace bruit::agent {
 
@@ -24,8 +25,8 @@ struct Reply {
   std::string text;
   std::vector<Reply> elements;
 
-  // The text of an error without the generic code "ERR".
-  std::string reason() const { return text.starts_with("ERR ") ? text.substr(4) : text; }
+  // The text of an error without the generic code "ERR" and the code of a refusal.
+  std::string reason() const { return std::string(without_error_codes(text)); }
 };
 
 // Every function throws ConnectionError on failure, and a wait may throw Stopped.

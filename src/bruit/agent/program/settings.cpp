@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 #include <cstdlib>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -107,7 +108,8 @@ constexpr auto settings = std::to_array<Setting>({
      [](Config& config, Text text) { config.mesh.retain_bytes = size_value(text); }},
     {"horizon", "Storage", "DURATION", "7d", "Cap --retain-for at this age",
      [](Config& config, Text text) { config.mesh.horizon = duration_value(text); }},
-    {"max-value-bytes", "Storage", "SIZE", "64KiB", "Refuse to publish larger values (up to 1MiB)",
+    {"max-value-bytes", "Storage", "SIZE", "",
+     "Refuse to publish larger values (default and limit: 1MiB, or half of --retain-bytes)",
      [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
     {"socket", "Clients", "FILE", default_socket, "Accept clients at this Unix socket",
      [](Config& config, Text text) { config.socket = text; }},
@@ -186,6 +188,8 @@ std::span<const Setting> all_settings() { return settings; }
 Config load_config(const SettingValues& flags, const std::string& file) {
   const SettingValues file_values = file.empty() ? SettingValues{} : read_config_file(file);
   Config config;
+  constexpr std::size_t unset = std::numeric_limits<std::size_t>::max();
+  config.mesh.value_size_max = unset;
   for (const Setting& setting : settings) {
     const auto [values, source] = choose(setting, flags, file_values, file);
     for (const std::string& value : setting.is_repeatable() ? split_lists(values) : values) {
@@ -203,6 +207,9 @@ Config load_config(const SettingValues& flags, const std::string& file) {
     throw UsageError(
         "--key-file is required. Create one with `bruit-agent keygen > cluster.key`, and copy it "
         "to every member");
+  }
+  if (config.mesh.value_size_max == unset) {
+    config.mesh.value_size_max = std::min(mesh::value_size_limit, config.mesh.retain_bytes / 2);
   }
   if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {
     throw UsageError("--retain-bytes must be at least 64KiB and at least twice --max-value-bytes");

@@ -11,15 +11,22 @@ inline constexpr std::size_t mebibyte = 1024 * kibibyte;
 struct RequestLimits {
   std::size_t bytes_max = 2 * mebibyte;
   std::size_t arguments_max = 4096;
+  // A request that exceeds `bytes_max` by an argument of up to this size is refused, and the
+  // connection stays usable. A larger argument is a protocol error.
+  std::size_t discarded_bytes_max = 64 * mebibyte;
 };
-inline constexpr RequestLimits unauthenticated_limits{.bytes_max = 16 * kibibyte,
-                                                      .arguments_max = 10};
+inline constexpr RequestLimits unauthenticated_limits{
+    .bytes_max = 16 * kibibyte, .arguments_max = 10, .discarded_bytes_max = 0};
 inline constexpr std::size_t inline_bytes_max = 64 * kibibyte;
 
 // Also the limit of a pattern.
 inline constexpr std::size_t topic_bytes_max = 255;
 inline constexpr std::size_t subscriptions_max = 65536;  // Per client.
 inline constexpr std::size_t patterns_max = 1024;        // Per client.
+
+inline constexpr std::size_t database_count = 16;
+// What a client may queue between MULTI and EXEC. Each argument counts for 16 bytes more.
+inline constexpr std::size_t queued_bytes_max = 16 * mebibyte;
 
 // The agent reads no further request from a client that has reached one of these three limits.
 inline constexpr std::size_t pending_publishes_max = 8192;
@@ -29,8 +36,8 @@ inline constexpr std::size_t unread_bytes_max = 8 * mebibyte;
 // A subscriber with this much unread output continues from the log when it has read that output.
 inline constexpr std::size_t subscriber_bytes_max = 256 * kibibyte;
 
-// The sum of what all clients have unread above `subscriber_bytes_max` each. Beyond it the agent
-// closes the largest connections.
+// The sum of what all clients have unread or queued above `subscriber_bytes_max` each. Beyond it
+// the agent closes the largest connections.
 inline constexpr std::size_t total_unread_bytes_max = 256 * mebibyte;
 
 }  // namespace bruit::agent

@@ -93,6 +93,32 @@ void RequestParser::reset() {
   arguments_.clear();
 }
 
+void RequestParser::begin_discarding() {
+  discarded_arguments_ = count_.value_or(0) - ranges_.size();
+  reset();
+}
+
+ParseStatus RequestParser::discard(std::string_view& input) {
+  while (is_discarding()) {
+    if (input.empty()) return Status::incomplete;
+    if (discarded_bytes_ > 0) {
+      const std::size_t size = std::min(discarded_bytes_, input.size());
+      input.remove_prefix(size);
+      discarded_bytes_ -= size;
+      continue;
+    }
+    const LengthLine line = read_length_line(input);
+    if (line.status == Status::incomplete) return line.status;
+    if (input.front() != '$' || line.status == Status::malformed || line.length < 0) {
+      return fail("invalid bulk length");
+    }
+    input.remove_prefix(line.size);
+    discarded_bytes_ = static_cast<std::size_t>(line.length) + 2;
+    --discarded_arguments_;
+  }
+  return Status::complete;
+}
+
 ParseStatus RequestParser::parse_array(std::string_view input, const RequestLimits& limits) {
   if (!count_) {
     const LengthLine line = read_length_line(input);
@@ -123,6 +149,9 @@ ParseStatus RequestParser::parse_bulk(std::string_view input, const RequestLimit
   const auto size = static_cast<std::size_t>(line.length);
   const std::size_t offset = position_ + line.size;
   if (offset + size + 2 > limits.bytes_max) {
+    if (!ranges_.empty() && size <= limits.discarded_bytes_max && limits.discarded_bytes_max > 0) {
+      return Status::oversized;
+    }
     return fail(
         fmt::format("invalid bulk length: a request has at most {} bytes", limits.bytes_max));
   }

@@ -22,6 +22,7 @@ class RequestParser {
   enum class Status {
     incomplete,
     complete,
+    oversized,  // The first size() bytes are valid. Call begin_discarding() to get past the rest.
     malformed,  // error() has the reason. The stream cannot be resynchronised.
     http,       // A web page may have sent this. Nothing of it must be executed.
   };
@@ -40,6 +41,13 @@ class RequestParser {
   // Prepares for the next request.
   void reset();
 
+  // In place of reset() after Status::oversized.
+  void begin_discarding();
+  bool is_discarding() const { return discarded_arguments_ > 0 || discarded_bytes_ > 0; }
+  // Removes what belongs to the oversized request from the front of `input`. Returns `complete`,
+  // `incomplete` or `malformed`.
+  Status discard(std::string_view& input);
+
  private:
   Status parse_array(std::string_view input, const RequestLimits& limits);
   Status parse_bulk(std::string_view input, const RequestLimits& limits);
@@ -52,6 +60,8 @@ class RequestParser {
   std::vector<std::string> words_;                           // The arguments of an inline command.
   std::vector<std::string_view> arguments_;
   std::string error_;
+  std::size_t discarded_arguments_ = 0;  // Those whose length is still to come.
+  std::size_t discarded_bytes_ = 0;      // The rest of the current one.
 };
 
 }  // namespace bruit::agent

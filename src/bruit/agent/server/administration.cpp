@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/command.h"
 #include "bruit/agent/server/connection_commands.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/reports.h"

@@ -6,7 +6,7 @@
 
 #include "bruit/agent/protocol/fields.h"
 #include "bruit/agent/protocol/glob.h"
-#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/command.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -19,26 +19,35 @@ std::string_view literal_prefix(std::string_view pattern) {
 
 TopicSet& names_of(Session& session, Channels::Kind kind) {
   Subscriptions& subscriptions = session.state().subscriptions;
+  if (kind == Channels::Kind::shard) return subscriptions.shards;
   return kind == Channels::Kind::topic ? subscriptions.topics : subscriptions.patterns;
 }
 
-void confirm_subscription(Session& session, std::string_view action,
+// `action` is that of a topic. As in Redis, sharded channels are counted apart from the rest.
+void confirm_subscription(Session& session, Channels::Kind kind, std::string_view action,
                           std::optional<std::string_view> name) {
+  const Subscriptions& all = session.state().subscriptions;
+  const bool is_shard = kind == Channels::Kind::shard;
+  const std::string_view prefix = kind == Channels::Kind::pattern ? "p" : "";
   Writer reply = session.reply();
   reply.push(3);
-  reply.bulk(action);
+  reply.bulk(fmt::format("{}{}", is_shard ? "s" : prefix, action));
   name ? reply.bulk(*name) : reply.null_bulk();
-  reply.integer(session.state().subscriptions.size());
+  reply.integer(is_shard ? all.shards.size() : all.topics.size() + all.patterns.size());
 }
 
 // `pattern` is null for a subscription to the topic itself.
-void write_message(Session& session, const std::string* pattern, std::string_view topic,
+void write_message(Session& session, const std::string* pattern, const mesh::Value& value,
                    std::string_view message) {
   Writer output = session.reply();
   output.push(pattern == nullptr ? 3 : 4);
-  output.bulk(pattern == nullptr ? "message" : "pmessage");
-  if (pattern != nullptr) output.bulk(*pattern);
-  output.bulk(topic);
+  if (pattern == nullptr) {
+    output.bulk(value.space == shard_space ? "smessage" : "message");
+  } else {
+    output.bulk("pmessage");
+    output.bulk(*pattern);
+  }
+  output.bulk(value.topic);
   output.bulk(message);
 }
 
@@ -49,10 +58,11 @@ bool is_output_full(const Session& session) {
 }  // namespace
 
 template <typename Visit>
-void Channels::for_each_match(std::string_view topic, const Visit& visit) const {
-  if (const auto found = by_topic_.find(topic); found != by_topic_.end()) {
-    visit(nullptr, found->second);
-  }
+void Channels::for_each_match(mesh::Space space, std::string_view topic, const Visit& visit) const {
+  if (space != channel_space && space != shard_space) return;
+  const SessionIndex& index = space == shard_space ? by_shard_ : by_topic_;
+  if (const auto found = index.find(topic); found != index.end()) visit(nullptr, found->second);
+  if (space == shard_space) return;
   for (const auto& [length, count] : prefix_lengths_) {
     if (length > topic.size()) break;
     const auto found = by_prefix_.find(topic.substr(0, length));
@@ -66,7 +76,7 @@ void Channels::for_each_match(std::string_view topic, const Visit& visit) const 
 void Channels::subscribe(Session& session, Kind kind, Arguments names) {
   if (!std::ranges::all_of(names, is_topic)) return session.reply().error(invalid_topic_error());
   const TopicSet& existing = names_of(session, kind);
-  const std::size_t limit = kind == Kind::topic ? subscriptions_max : patterns_max;
+  const std::size_t limit = kind == Kind::pattern ? patterns_max : subscriptions_max;
   const auto added =
       std::ranges::count_if(names, [&](std::string_view name) { return !existing.contains(name); });
   if (existing.size() + static_cast<std::size_t>(added) > limit) {
@@ -75,25 +85,24 @@ void Channels::subscribe(Session& session, Kind kind, Arguments names) {
   }
   for (const std::string_view name : names) {
     add(session, kind, name);
-    confirm_subscription(session, kind == Kind::topic ? "subscribe" : "psubscribe", name);
+    confirm_subscription(session, kind, "subscribe", name);
   }
 }
 
 void Channels::unsubscribe(Session& session, Kind kind, Arguments names) {
-  const std::string_view action = kind == Kind::topic ? "unsubscribe" : "punsubscribe";
   const TopicSet& existing = names_of(session, kind);
   const std::vector<std::string> ending =
       names.empty() ? std::vector<std::string>(existing.begin(), existing.end())
                     : std::vector<std::string>(names.begin(), names.end());
-  if (ending.empty()) confirm_subscription(session, action, std::nullopt);
+  if (ending.empty()) confirm_subscription(session, kind, "unsubscribe", std::nullopt);
   for (const std::string& name : ending) {
     remove(session, kind, name);
-    confirm_subscription(session, action, name);
+    confirm_subscription(session, kind, "unsubscribe", name);
   }
 }
 
 void Channels::forget(Session& session) {
-  for (const Kind kind : {Kind::topic, Kind::pattern}) {
+  for (const Kind kind : {Kind::topic, Kind::pattern, Kind::shard}) {
     for (const std::string& name : TopicSet(names_of(session, kind))) remove(session, kind, name);
   }
 }
@@ -102,9 +111,9 @@ void Channels::add(Session& session, Kind kind, std::string_view name) {
   if (subscribers_.empty()) delivered_ = server_.mesh().end();
   subscribers_.insert(&session);
   names_of(session, kind).emplace(name);
-  if (kind == Kind::topic) {
-    by_topic_[std::string(name)].insert(&session);
-    return;
+  if (kind != Kind::pattern) {
+    index_of(kind)[std::string(name)].insert(&session);
+    return report_count(kind, name);
   }
   const auto [entry, is_new] = by_prefix_.try_emplace(std::string(literal_prefix(name)));
   if (is_new) ++prefix_lengths_[entry->first.size()];
@@ -114,7 +123,10 @@ void Channels::add(Session& session, Kind kind, std::string_view name) {
 void Channels::remove(Session& session, Kind kind, std::string_view name) {
   if (names_of(session, kind).erase(std::string(name)) == 0) return;
   if (session.state().subscriptions.empty()) subscribers_.erase(&session);
-  if (kind == Kind::topic) return remove_from(by_topic_, name, session);
+  if (kind != Kind::pattern) {
+    remove_from(index_of(kind), name, session);
+    return report_count(kind, name);
+  }
   const auto entry = by_prefix_.find(literal_prefix(name));
   remove_from(entry->second, name, session);
   if (!entry->second.empty()) return;
@@ -122,14 +134,19 @@ void Channels::remove(Session& session, Kind kind, std::string_view name) {
   by_prefix_.erase(entry);
 }
 
-std::size_t Channels::count_subscribers(std::string_view topic) const {
-  const auto found = by_topic_.find(topic);
-  return found == by_topic_.end() ? 0 : found->second.size();
+// PUBSUB NUMSUB on any agent adds up what the agents report here.
+void Channels::report_count(Kind kind, std::string_view name) {
+  if (!server_.has_mesh()) return;
+  const SessionIndex& index = index_of(kind);
+  const auto found = index.find(name);
+  const auto count = static_cast<std::uint32_t>(found == index.end() ? 0 : found->second.size());
+  server_.mesh().set_subscriber_count(name, count,
+                                      kind == Kind::shard ? shard_space : channel_space);
 }
 
-std::size_t Channels::count_receivers(std::string_view topic) const {
+std::size_t Channels::count_receivers(mesh::Space space, std::string_view topic) const {
   std::size_t count = 0;
-  for_each_match(topic,
+  for_each_match(space, topic,
                  [&](const std::string*, const auto& sessions) { count += sessions.size(); });
   return count;
 }
@@ -142,7 +159,7 @@ std::string_view Channels::message_of(const mesh::Value& value) {
 void Channels::deliver() {
   if (subscribers_.empty()) return;
   delivered_ = server_.mesh().read(
-      mesh::all_topics, {.after = delivered_, .skip_history = true},
+      mesh::all_topics, {.after = delivered_, .skip_history = true, .space = mesh::all_spaces},
       [this](const mesh::Value& value) { deliver_value(value); },
       [this](const mesh::Gap&) {
         for (Session* session : subscribers_) {
@@ -153,13 +170,13 @@ void Channels::deliver() {
 
 void Channels::deliver_value(const mesh::Value& value) {
   std::optional<std::string_view> message;
-  for_each_match(value.topic, [&](const std::string* pattern, const auto& sessions) {
+  for_each_match(value.space, value.topic, [&](const std::string* pattern, const auto& sessions) {
     if (!message) message = message_of(value);
     for (Session* session : sessions) {
       // A session that falls behind at this value still gets it for its other subscriptions.
       auto& behind = session->state().subscriptions.behind;
       if (session->is_finishing() || (behind && *behind != value.cursor)) continue;
-      write_message(*session, pattern, value.topic, *message);
+      write_message(*session, pattern, value, *message);
       if (is_output_full(*session)) behind = value.cursor;
       session->schedule_turn();
     }
@@ -177,7 +194,8 @@ void Channels::catch_up(Session& session) {
   for (int chunk = 0; chunk < chunks_max && behind && !is_stopped(); ++chunk) {
     std::size_t count = 0;
     server_.mesh().read(
-        mesh::all_topics, {.after = *behind, .limit = chunk_size, .skip_history = true},
+        mesh::all_topics,
+        {.after = *behind, .limit = chunk_size, .skip_history = true, .space = mesh::all_spaces},
         [&](const mesh::Value& value) {
           if (is_stopped()) return;
           send_missed(session, value);
@@ -190,9 +208,8 @@ void Channels::catch_up(Session& session) {
 }
 
 void Channels::send_missed(Session& session, const mesh::Value& value) {
-  for_each_match(value.topic, [&](const std::string* pattern, const auto& sessions) {
-    if (sessions.contains(&session))
-      write_message(session, pattern, value.topic, message_of(value));
+  for_each_match(value.space, value.topic, [&](const std::string* pattern, const auto& sessions) {
+    if (sessions.contains(&session)) write_message(session, pattern, value, message_of(value));
   });
 }
 

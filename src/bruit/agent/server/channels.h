@@ -1,4 +1,4 @@
-// SUBSCRIBE and PSUBSCRIBE: values are pushed as they arrive.
+// SUBSCRIBE, PSUBSCRIBE and SSUBSCRIBE: values are pushed as they arrive.
 #pragma once
 
 #include <cstddef>
@@ -19,19 +19,19 @@ class Server;
 struct Subscriptions {
   TopicSet topics;
   TopicSet patterns;
+  TopicSet shards;  // Sharded channels.
   // Set while the client reads too slowly to be sent values as they arrive: the last value that it
   // was sent. Its requests wait until it has caught up.
   std::optional<mesh::Cursor> behind;
 
-  std::size_t size() const { return topics.size() + patterns.size(); }
-  bool empty() const { return size() == 0; }
+  bool empty() const { return topics.empty() && patterns.empty() && shards.empty(); }
 };
 
 // A value costs one lookup, one more for each distinct length of the patterns' literal prefixes,
 // and the patterns whose prefix it has. Other subscriptions cost nothing.
 class Channels {
  public:
-  enum class Kind { topic, pattern };
+  enum class Kind { topic, pattern, shard };
 
   explicit Channels(Server& server) : server_(server) {}
 
@@ -40,9 +40,8 @@ class Channels {
   void unsubscribe(Session& session, Kind kind, Arguments names);
   void forget(Session& session);
 
-  std::size_t count_subscribers(std::string_view topic) const;
-  // Also counts subscriptions to patterns.
-  std::size_t count_receivers(std::string_view topic) const;
+  // Counts the subscriptions of this agent's clients, including those to patterns.
+  std::size_t count_receivers(mesh::Space space, std::string_view topic) const;
 
   // Sends the values that have arrived to the subscribers that are not behind.
   void deliver();
@@ -51,9 +50,11 @@ class Channels {
 
  private:
   template <typename Visit>
-  void for_each_match(std::string_view topic, const Visit& visit) const;
+  void for_each_match(mesh::Space space, std::string_view topic, const Visit& visit) const;
+  SessionIndex& index_of(Kind kind) { return kind == Kind::shard ? by_shard_ : by_topic_; }
   void add(Session& session, Kind kind, std::string_view name);
   void remove(Session& session, Kind kind, std::string_view name);
+  void report_count(Kind kind, std::string_view name);
   void deliver_value(const mesh::Value& value);
   void send_missed(Session& session, const mesh::Value& value);
   void disconnect_at_gap(Session& session);
@@ -61,6 +62,7 @@ class Channels {
 
   Server& server_;
   SessionIndex by_topic_;
+  SessionIndex by_shard_;
   TopicMap<SessionIndex> by_prefix_;                   // Literal prefix, then pattern.
   std::map<std::size_t, std::size_t> prefix_lengths_;  // The number of prefixes of each length.
   std::unordered_set<Session*> subscribers_;

@@ -5,62 +5,59 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <limits>
 
+#include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/administration.h"
 #include "bruit/agent/server/connection_commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
+#include "bruit/agent/server/stream_ranges.h"
+#include "bruit/agent/server/transactions.h"
+#include "bruit/agent/server/write_commands.h"
 
 namespace bruit::agent {
 namespace {
 
 using Kind = Channels::Kind;
-
-struct Command {
-  std::string_view name;
-  std::size_t arguments_min = 1;  // Including the name.
-  std::size_t arguments_max = std::numeric_limits<std::size_t>::max();
-  bool before_auth = false;
-  bool while_subscribed = false;  // A restriction of RESP2 only.
-  void (*run)(Server&, Session&, Arguments) = nullptr;
-  // In place of `run`, for a command that overlaps with the publishes before it.
-  bool (Publishes::*try_publish)(Session&, Arguments) = nullptr;
-};
+using InMulti = Command::InMulti;
 
 template <void (Channels::*change)(Session&, Kind, Arguments), Kind kind>
 void change_subscriptions(Server& server, Session& session, Arguments arguments) {
   (server.channels().*change)(session, kind, arguments.subspan(1));
 }
 
-template <void (Streams::*read)(Session&, Arguments)>
-void read_stream(Server& server, Session& session, Arguments arguments) {
-  (server.streams().*read)(session, arguments);
+template <mesh::Space space>
+StagedReply stage_numsub(Stage& /*stage*/, Arguments /*arguments*/) {
+  return SubscriberCountsReply{space};
 }
 
-void run_xlen(Server& server, Session& session, Arguments arguments) {
-  session.reply().integer(server.mesh().length(topic_argument(arguments[1])));
+void run_xread(Server& server, Session& session, Arguments arguments) {
+  server.streams().xread(session, arguments);
 }
 
-void run_pubsub(Server& server, Session& session, Arguments arguments) {
-  if (!is_word(arguments[1], "numsub")) throw CommandError(unknown_subcommand_error(arguments));
-  Writer reply = session.reply();
-  reply.array(2 * (arguments.size() - 2));
-  for (const std::string_view topic : arguments.subspan(2)) {
-    reply.bulk(topic);
-    reply.integer(server.channels().count_subscribers(topic));
-  }
-}
-
+// A request gets the first row that matches, so subcommands precede their command. A row without a
+// function stands for the subcommands that are unknown.
 constexpr auto commands = std::to_array<Command>({
     {.name = "publish",
      .arguments_min = 3,
      .arguments_max = 3,
-     .try_publish = &Publishes::try_publish},
-    {.name = "xadd", .arguments_min = 5, .try_publish = &Publishes::try_xadd},
-    {.name = "xread", .arguments_min = 4, .run = read_stream<&Streams::xread>},
-    {.name = "xrange", .arguments_min = 4, .run = read_stream<&Streams::xrange>},
+     .writes = true,
+     .stage = stage_publish},
+    {.name = "xadd", .arguments_min = 5, .writes = true, .stage = stage_xadd},
+    {.name = "spublish",
+     .arguments_min = 3,
+     .arguments_max = 3,
+     .writes = true,
+     .stage = stage_spublish},
+    {.name = "xread", .arguments_min = 4, .run = run_xread},
+    {.name = "xrange", .arguments_min = 4, .run = run_xrange},
+    {.name = "xrevrange", .arguments_min = 4, .run = run_xrevrange},
     {.name = "xlen", .arguments_min = 2, .arguments_max = 2, .run = run_xlen},
+
+    {.name = "multi", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_multi},
+    {.name = "exec", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_exec},
+    {.name = "discard", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_discard},
+
     {.name = "subscribe",
      .arguments_min = 2,
      .while_subscribed = true,
@@ -69,112 +66,154 @@ constexpr auto commands = std::to_array<Command>({
      .arguments_min = 2,
      .while_subscribed = true,
      .run = change_subscriptions<&Channels::subscribe, Kind::pattern>},
+    {.name = "ssubscribe",
+     .arguments_min = 2,
+     .while_subscribed = true,
+     .run = change_subscriptions<&Channels::subscribe, Kind::shard>},
     {.name = "unsubscribe",
      .while_subscribed = true,
      .run = change_subscriptions<&Channels::unsubscribe, Kind::topic>},
     {.name = "punsubscribe",
      .while_subscribed = true,
      .run = change_subscriptions<&Channels::unsubscribe, Kind::pattern>},
-    {.name = "pubsub", .arguments_min = 2, .run = run_pubsub},
+    {.name = "sunsubscribe",
+     .while_subscribed = true,
+     .run = change_subscriptions<&Channels::unsubscribe, Kind::shard>},
+    {.name = "pubsub", .subcommand = "numsub", .stage = stage_numsub<channel_space>},
+    {.name = "pubsub", .subcommand = "shardnumsub", .stage = stage_numsub<shard_space>},
+    {.name = "pubsub", .arguments_min = 2},
+
     {.name = "ping", .while_subscribed = true, .run = run_ping},
     {.name = "echo", .arguments_min = 2, .arguments_max = 2, .run = run_echo},
     {.name = "hello", .before_auth = true, .run = run_hello},
     {.name = "auth", .arguments_min = 2, .before_auth = true, .run = run_auth},
-    {.name = "quit", .before_auth = true, .while_subscribed = true, .run = run_quit},
+    {.name = "quit",
+     .before_auth = true,
+     .while_subscribed = true,
+     .in_multi = InMulti::immediate,
+     .run = run_quit},
     {.name = "reset",
      .arguments_max = 1,
      .before_auth = true,
      .while_subscribed = true,
+     .in_multi = InMulti::immediate,
      .run = run_reset},
-    {.name = "select", .arguments_min = 2, .arguments_max = 2, .run = run_select},
-    {.name = "client", .arguments_min = 2, .run = run_client},
+    {.name = "select",
+     .arguments_min = 2,
+     .arguments_max = 2,
+     .run = run_select,
+     .stage = stage_select},
+    {.name = "client",
+     .subcommand = "setname",
+     .arguments_min = 3,
+     .arguments_max = 3,
+     .run = run_client_setname},
+    {.name = "client", .subcommand = "getname", .arguments_max = 2, .run = run_client_getname},
+    {.name = "client", .subcommand = "id", .arguments_max = 2, .run = run_client_id},
+    {.name = "client",
+     .subcommand = "setinfo",
+     .arguments_min = 4,
+     .arguments_max = 4,
+     .run = run_client_setinfo},
+    {.name = "client", .arguments_min = 2},
     {.name = "command", .run = run_command},
     {.name = "info", .run = run_info},
+    {.name = "bruit", .subcommand = "leave", .in_multi = InMulti::refused, .run = run_bruit},
     {.name = "bruit", .arguments_min = 2, .run = run_bruit},
 });
 
-constexpr std::size_t quoted_bytes_max = 128;
+const Command* find_command(Arguments arguments) {
+  for (const Command& command : commands) {
+    if (!is_word(arguments[0], command.name)) continue;
+    if (command.subcommand.empty()) return &command;
+    if (arguments.size() > 1 && is_word(arguments[1], command.subcommand)) return &command;
+  }
+  return nullptr;
+}
+
+std::string full_name(const Command& command) {
+  return fmt::format("{}{}{}", command.name, command.subcommand.empty() ? "" : "|",
+                     command.subcommand);
+}
 
 std::string unknown_command_error(std::string_view name) {
   return fmt::format(
       "ERR unknown command '{}': this is bruit-agent, a broadcast service that implements only the "
-      "publish/subscribe commands of Redis and XADD, XREAD, XRANGE and XLEN",
-      name.substr(0, quoted_bytes_max));
+      "publish/subscribe commands of Redis, MULTI, and XADD, XREAD, XRANGE, XREVRANGE and XLEN",
+      name.substr(0, 128));
 }
 
-// Returns an empty text if the client may run the command.
-std::string refusal_of(const Command& command, const ClientState& state, std::size_t arguments) {
-  if (arguments < command.arguments_min || arguments > command.arguments_max) {
-    return arity_error(command.name);
+// Returns an empty text if the client may run or queue the command.
+std::string refusal_of(const Command& command, const ClientState& state, Arguments arguments) {
+  if (arguments.size() < command.arguments_min || arguments.size() > command.arguments_max) {
+    return arity_error(full_name(command));
   }
   if (!state.is_authenticated && !command.before_auth) return "NOAUTH Authentication required.";
+  if (command.run == nullptr && command.stage == nullptr) {
+    return unknown_subcommand_error(arguments);
+  }
+  if (state.transaction && command.in_multi == InMulti::refused) {
+    return "ERR Command not allowed inside a transaction";
+  }
   if (state.protocol == Resp::two && !state.subscriptions.empty() && !command.while_subscribed) {
     return fmt::format(
         "ERR Can't execute '{}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
         "allowed in this context",
-        command.name);
+        full_name(command));
   }
   return {};
+}
+
+// As in Redis, an EXEC that is refused ends its transaction.
+bool try_refuse_exec(Session& session, std::string_view error) {
+  if (!try_refuse(session, abort_error({}, without_error_codes(error)))) return false;
+  session.state().transaction.reset();
+  return true;
+}
+
+// Returns whether the session has to wait before it runs a command that is not a write.
+bool must_wait(const Command& command, Server& server, Session& session) {
+  const ClientState& state = session.state();
+  if (state.pending_publishes > 0) return true;
+  if (command.run == run_exec && state.transaction && state.transaction->has_writes()) {
+    return !server.publishes().has_room(session);
+  }
+  if (!command.while_subscribed) return false;
+  // Values that arrived before this command go to the subscriptions that existed then.
+  server.channels().deliver();
+  return state.subscriptions.behind || session.is_finishing();
 }
 
 }  // namespace
 
 bool try_execute(Server& server, Session& session, Arguments arguments) {
-  const auto* const command =
-      std::find_if(commands.data(), commands.data() + commands.size(),
-                   [&](const Command& candidate) { return is_word(arguments[0], candidate.name); });
-  if (command == commands.data() + commands.size()) {
-    return try_reply_error(session, unknown_command_error(arguments[0]));
+  const Command* const command = find_command(arguments);
+  if (command == nullptr) return try_refuse(session, unknown_command_error(arguments[0]));
+  ClientState& state = session.state();
+  if (const auto refusal = refusal_of(*command, state, arguments); !refusal.empty()) {
+    return command->run == run_exec ? try_refuse_exec(session, refusal)
+                                    : try_refuse(session, refusal);
   }
-  const ClientState& state = session.state();
-  if (const auto refusal = refusal_of(*command, state, arguments.size()); !refusal.empty()) {
-    return try_reply_error(session, refusal);
-  }
-  if (command->try_publish != nullptr) {
-    return (server.publishes().*command->try_publish)(session, arguments);
-  }
-  if (state.pending_publishes > 0) return false;
-  if (command->while_subscribed) {
-    // Values that arrived before this command go to the subscriptions that existed then.
-    server.channels().deliver();
-    if (state.subscriptions.behind || session.is_finishing()) return false;
-  }
-  try {
-    command->run(server, session, arguments);
-  } catch (const CommandError& error) {
-    session.reply().error(error.what());
+  if (state.transaction && command->in_multi == InMulti::queued) {
+    queue_command(session, *state.transaction, *command, arguments);
+  } else if (command->writes) {
+    return server.publishes().try_write(session, *command, arguments);
+  } else if (must_wait(*command, server, session)) {
+    return false;
+  } else if (command->run != nullptr) {
+    run_and_reply(*command, server, session, arguments);
+  } else {
+    execute_alone(server, session, *command, arguments);
   }
   return true;
 }
 
-bool try_reply_error(Session& session, std::string_view error) {
-  if (session.state().pending_publishes > 0) return false;
+bool try_refuse(Session& session, std::string_view error) {
+  ClientState& state = session.state();
+  if (state.pending_publishes > 0) return false;
+  if (state.transaction) state.transaction->fail();
   session.reply().error(error);
   return true;
-}
-
-std::string invalid_topic_error() {
-  return fmt::format("ERR a topic or pattern must have 1 to {} bytes", topic_bytes_max);
-}
-
-std::string arity_error(std::string_view command) {
-  return fmt::format("ERR wrong number of arguments for '{}' command", command);
-}
-
-std::string unknown_subcommand_error(Arguments arguments) {
-  return fmt::format("ERR unknown subcommand '{}': bruit-agent implements only part of '{}'",
-                     arguments[1].substr(0, quoted_bytes_max), arguments[0]);
-}
-
-std::int64_t integer_argument(std::string_view text) {
-  const auto number = to_integer<std::int64_t>(text);
-  if (!number) throw CommandError("ERR value is not an integer or out of range");
-  return *number;
-}
-
-std::string_view topic_argument(std::string_view text) {
-  if (!is_topic(text)) throw CommandError(invalid_topic_error());
-  return text;
 }
 
 }  // namespace bruit::agent

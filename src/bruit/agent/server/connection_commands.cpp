@@ -4,8 +4,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
-#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/command.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
@@ -36,6 +37,14 @@ Resp protocol_argument(std::string_view text) {
   if (!version) throw CommandError("ERR Protocol version is not an integer or out of range");
   if (*version != 2 && *version != 3) throw CommandError("NOPROTO unsupported protocol version");
   return static_cast<Resp>(*version);
+}
+
+mesh::Space database_argument(std::string_view text) {
+  const std::int64_t index = integer_argument(text);
+  if (index < 0 || std::cmp_greater_equal(index, database_count)) {
+    throw CommandError("ERR DB index is out of range");
+  }
+  return static_cast<mesh::Space>(index);
 }
 
 void apply_hello_options(Server& server, Session& session, Arguments options) {
@@ -90,26 +99,23 @@ void run_hello(Server& server, Session& session, Arguments arguments) {
   reply.array(0);
 }
 
-void run_client(Server& /*server*/, Session& session, Arguments arguments) {
-  const auto is = [&](std::string_view name, std::size_t size) {
-    if (!is_word(arguments[1], name)) return false;
-    if (arguments.size() != size) throw CommandError(arity_error(fmt::format("client|{}", name)));
-    return true;
-  };
-  const ClientState& state = session.state();
-  Writer reply = session.reply();
-  if (is("setname", 3)) {
-    set_client_name(session, arguments[2]);
-    reply.simple("OK");
-  } else if (is("getname", 2)) {
-    state.name.empty() ? reply.null_bulk() : reply.bulk(state.name);
-  } else if (is("id", 2)) {
-    reply.integer(state.id);
-  } else if (is("setinfo", 4)) {
-    reply.simple("OK");  // Only CLIENT LIST would show it.
-  } else {
-    throw CommandError(unknown_subcommand_error(arguments));
-  }
+void run_client_setname(Server& /*server*/, Session& session, Arguments arguments) {
+  set_client_name(session, arguments[2]);
+  session.reply().simple("OK");
+}
+
+void run_client_getname(Server& /*server*/, Session& session, Arguments /*arguments*/) {
+  const std::string& name = session.state().name;
+  name.empty() ? session.reply().null_bulk() : session.reply().bulk(name);
+}
+
+void run_client_id(Server& /*server*/, Session& session, Arguments /*arguments*/) {
+  session.reply().integer(session.state().id);
+}
+
+// Only CLIENT LIST would show the information.
+void run_client_setinfo(Server& /*server*/, Session& session, Arguments /*arguments*/) {
+  session.reply().simple("OK");
 }
 
 // Interactive clients ask for the descriptions of commands, and work without them.
@@ -143,13 +149,20 @@ void run_reset(Server& server, Session& session, Arguments /*arguments*/) {
   ClientState& state = session.state();
   state.protocol = Resp::two;
   state.name.clear();
+  state.database = 0;
+  state.transaction.reset();
   state.is_authenticated = !state.needs_password;
   session.reply().simple("RESET");
 }
 
 void run_select(Server& /*server*/, Session& session, Arguments arguments) {
-  if (integer_argument(arguments[1]) != 0) throw CommandError("ERR DB index is out of range");
+  session.state().database = database_argument(arguments[1]);
   session.reply().simple("OK");
+}
+
+StagedReply stage_select(Stage& stage, Arguments arguments) {
+  stage.database = database_argument(arguments[1]);
+  return RunAfterCommit{};
 }
 
 }  // namespace bruit::agent

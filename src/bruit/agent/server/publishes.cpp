@@ -1,10 +1,11 @@
 #include "bruit/agent/server/publishes.h"
 
-#include <array>
-#include <cstdint>
-#include <utility>
+#include <fmt/format.h>
 
-#include "bruit/agent/protocol/fields.h"
+#include <utility>
+#include <variant>
+
+#include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
@@ -18,54 +19,59 @@ constexpr std::size_t total_pending_bytes_max = 2 * pending_bytes_max;
 constexpr std::size_t pending_overhead = 256;
 static_assert(topic_bytes_max == mesh::topic_size_max);
 
-// Skips the options of XADD. The agent accepts and ignores them: every topic exists, and retention
-// applies to the whole log.
-Arguments skip_xadd_options(Arguments rest) {
-  while (rest.size() >= 2) {
-    if (is_word(rest[0], "nomkstream")) {
-      rest = rest.subspan(1);
-    } else if (is_word(rest[0], "maxlen") || is_word(rest[0], "minid") ||
-               is_word(rest[0], "limit")) {
-      const bool has_operator = rest.size() >= 3 && (rest[1] == "~" || rest[1] == "=");
-      rest = rest.subspan(has_operator ? 3 : 2);
-    } else {
+std::string_view code_of(const mesh::PublishResult& result) {
+  if (result.error == mesh::PublishError::too_large) return refusal_code::too_large;
+  switch (result.cause) {
+    case mesh::RefusalCause::back_pressure:
+      return refusal_code::back_pressure;
+    case mesh::RefusalCause::journal:
+      return refusal_code::disk;
+    case mesh::RefusalCause::leaving:
+    case mesh::RefusalCause::stopped:
+      return refusal_code::leaving;
+    case mesh::RefusalCause::none:
       break;
-    }
-  }
-  return rest;
-}
-
-// `entry` is the id followed by the fields. Returns an empty text if it is valid.
-std::string_view xadd_error(Arguments entry) {
-  if (!entry.empty() && entry[0] != "*") {
-    const bool is_id = StreamId::parse(entry[0]) || entry[0].ends_with("-*");
-    return is_id ? "ERR the agent assigns the ids of entries. Pass * as the id" : invalid_id_error;
-  }
-  if (entry.size() < 3 || entry.size() % 2 == 0) {
-    return "ERR wrong number of arguments for 'xadd' command";
-  }
-  for (std::size_t index = 1; index < entry.size(); index += 2) {
-    if (entry[index] == gap_field) return "ERR the field name 'gap' is reserved for gaps";
   }
   return {};
 }
 
-}  // namespace
-
-bool Publishes::try_publish(Session& session, Arguments arguments) {
-  if (!has_room(session)) return false;
-  const std::array fields{plain_field, arguments[2]};
-  submit(session, arguments[1], fields, server_.channels().count_receivers(arguments[1]));
-  return true;
+std::string write_error(const mesh::PublishResult& result) {
+  if (result.error == mesh::PublishError::unknown) return "UNKNOWN " + result.reason;
+  const std::string_view code = code_of(result);
+  return fmt::format("ERR {}{}{}", code, code.empty() ? "" : " ", result.reason);
 }
 
-bool Publishes::try_xadd(Session& session, Arguments arguments) {
-  const Arguments entry = skip_xadd_options(arguments.subspan(2));
-  if (const std::string_view error = xadd_error(entry); !error.empty()) {
-    return try_reply_error(session, error);
+}  // namespace
+
+std::string abort_error(std::string_view code, std::string_view reason) {
+  return fmt::format("EXECABORT {}{}Transaction discarded because of: {}", code,
+                     code.empty() ? "" : " ", reason);
+}
+
+std::string batch_error(const mesh::PublishResult& result) {
+  if (result.error == mesh::PublishError::unknown) return write_error(result);
+  return abort_error(code_of(result), result.reason);
+}
+
+void write_staged_reply(Session& session, const StagedReply& reply,
+                        const mesh::PublishResult& result) {
+  if (const auto* id = std::get_if<IdReply>(&reply)) {
+    session.reply().bulk(id_text(result.cursors.at(id->value)).view());
+  } else {
+    session.append(std::get<KnownReply>(reply).bytes);
   }
+}
+
+bool Publishes::try_write(Session& session, const Command& command, Arguments arguments) {
   if (!has_room(session)) return false;
-  submit(session, arguments[1], entry.subspan(1), std::nullopt);
+  batch_.clear();
+  Stage stage{server_, session, batch_, session.state().database, buffer_};
+  try {
+    StagedReply reply = command.stage(stage, arguments);
+    submit(session, batch_, std::move(reply), {});
+  } catch (const CommandError& error) {
+    return try_refuse(session, error.what());
+  }
   return true;
 }
 
@@ -78,17 +84,19 @@ bool Publishes::has_room(Session& session) {
   return false;
 }
 
-void Publishes::submit(Session& session, std::string_view topic, Arguments fields,
-                       std::optional<std::size_t> receivers) {
-  const std::string_view value = encode_fields(fields, buffer_);
-  const std::size_t bytes = topic.size() + value.size() + pending_overhead;
-  pending_.push_back(
-      {.session = session.shared_from_this(), .bytes = bytes, .receivers = receivers});
+void Publishes::commit(Session& session, const mesh::Batch& batch, OnCommitted done) {
+  submit(session, batch, {}, std::move(done));
+}
+
+void Publishes::submit(Session& session, const mesh::Batch& batch, StagedReply reply,
+                       OnCommitted done) {
+  const std::size_t bytes = batch.bytes() + batch.values() * pending_overhead;
+  pending_.push_back({session.shared_from_this(), bytes, std::move(reply), std::move(done)});
   pending_bytes_ += bytes;
   session.state().pending_bytes += bytes;
   ++session.state().pending_publishes;
-  server_.mesh().async_publish(topic, value,
-                               [this](const mesh::PublishResult& result) { complete(result); });
+  server_.mesh().async_commit(batch,
+                              [this](const mesh::PublishResult& result) { complete(result); });
 }
 
 void Publishes::complete(const mesh::PublishResult& result) {
@@ -106,14 +114,12 @@ void Publishes::complete(const mesh::PublishResult& result) {
   }
   session.schedule_turn();
 
-  Writer reply = session.reply();
-  if (!result) {
-    reply.error((result.error == mesh::PublishError::unknown ? "UNKNOWN " : "ERR ") +
-                result.reason);
-  } else if (pending.receivers) {
-    reply.integer(*pending.receivers);
+  if (pending.done) {
+    pending.done(result);
+  } else if (result) {
+    write_staged_reply(session, pending.reply, result);
   } else {
-    reply.bulk(id_text(result.cursor).view());
+    session.reply().error(write_error(result));
   }
 }
 

@@ -1,46 +1,59 @@
-// PUBLISH and XADD: values on their way into the log, whose replies wait until they are durable.
+// Batches on their way into the log, whose replies wait until they are durable.
 #pragma once
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <memory>
-#include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
-#include "bruit/agent/protocol/request_parser.h"
+#include "bruit/agent/server/command.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
 
-class Server;
-class Session;
-
 class Publishes {
  public:
+  using OnCommitted = std::function<void(const mesh::PublishResult&)>;
+
   explicit Publishes(Server& server) : server_(server) {}
 
-  // Each returns false if the request must wait. The session then gets a turn when it can proceed.
-  bool try_publish(Session& session, Arguments arguments);
-  bool try_xadd(Session& session, Arguments arguments);
+  // Executes a write outside a transaction. Returns false if it must wait.
+  bool try_write(Session& session, const Command& command, Arguments arguments);
+
+  // If this returns false, the session gets a turn when it can proceed.
+  bool has_room(Session& session);
+  // Commits the batch of a transaction, for which there is room. `done` replies.
+  void commit(Session& session, const mesh::Batch& batch, OnCommitted done);
 
  private:
   struct Pending {
     std::shared_ptr<Session> session;
     std::size_t bytes = 0;
-    std::optional<std::size_t> receivers;  // The reply to PUBLISH. XADD replies with the id.
+    StagedReply reply;
+    OnCommitted done;  // in place of `reply`
   };
 
-  bool has_room(Session& session);
-  void submit(Session& session, std::string_view topic, Arguments fields,
-              std::optional<std::size_t> receivers);
+  void submit(Session& session, const mesh::Batch& batch, StagedReply reply, OnCommitted done);
   void complete(const mesh::PublishResult& result);
 
   Server& server_;
-  std::deque<Pending> pending_;  // The mesh completes publishes in order.
+  std::deque<Pending> pending_;  // The mesh completes batches in order.
   std::size_t pending_bytes_ = 0;
   std::unordered_map<const Session*, std::shared_ptr<Session>> waiting_for_room_;
+  mesh::Batch batch_;  // These two keep their memory between writes.
   std::string buffer_;
 };
+
+// Writes a KnownReply or an IdReply of a batch that is committed.
+void write_staged_reply(Session& session, const StagedReply& reply,
+                        const mesh::PublishResult& result);
+
+// The error of an EXEC that had no effect. `code` is from refusal_codes.h, or empty.
+std::string abort_error(std::string_view code, std::string_view reason);
+// The error of an EXEC whose batch has failed.
+std::string batch_error(const mesh::PublishResult& result);
 
 }  // namespace bruit::agent

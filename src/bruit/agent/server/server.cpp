@@ -36,8 +36,9 @@ Server::Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config
       streams_(*this),
       publishes_(*this),
       stall_timer_(context),
-      arrivals_(mesh.subscribe(
-          mesh::all_topics, mesh.end(), [this](const mesh::Value&) { schedule_delivery(); },
+      arrivals_(mesh.subscribe_in(
+          mesh::all_spaces, mesh::all_topics, mesh.end(),
+          [this](const mesh::Value&) { schedule_delivery(); },
           [this](const mesh::Gap&) { schedule_delivery(); })) {}
 
 void Server::set_password(std::string_view password) {
@@ -91,6 +92,7 @@ void Server::limit_unread_output(const Session& changed, std::size_t before) {
 }
 
 void Server::close_sessions() {
+  has_mesh_ = false;
   for (const auto& [key, session] : std::exchange(sessions_, {})) {
     session->write_output();
     session->close();

@@ -51,6 +51,8 @@ class Server {
   void close_sessions();
 
   asio::io_context& context() { return context_; }
+  // False from close_sessions() on.
+  bool has_mesh() const { return has_mesh_; }
   mesh::Mesh& mesh() { return mesh_; }
   Channels& channels() { return channels_; }
   Streams& streams() { return streams_; }
@@ -63,6 +65,7 @@ class Server {
 
   asio::io_context& context_;
   mesh::Mesh& mesh_;
+  bool has_mesh_ = true;
   const Config& config_;
   std::string password_digest_;
   ClientCounters counters_;

@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
+#include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/commands.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
@@ -19,6 +20,8 @@ constexpr std::size_t input_size_min = kibibyte;
 constexpr std::size_t input_size_usual_max = 256 * kibibyte;
 // An empty output buffer above this capacity is released.
 constexpr std::size_t output_capacity_kept = 2 * subscriber_bytes_max;
+// What one turn adds of a long array. It bounds the time for which other clients wait.
+constexpr std::size_t deferred_bytes_per_turn = 128 * kibibyte;
 
 }  // namespace
 
@@ -28,9 +31,29 @@ Session::Session(Server& server, Socket socket, ClientState state)
       state_(std::move(state)),
       input_(input_size_min) {}
 
+void Session::reply_with(EntryArray entries) {
+  reply().array(entries.size());
+  if (deferred_.empty()) entries.write(server_, output_, written_ + unread_bytes_max);
+  if (entries.size() == 0) return;
+  if (!deferred_.empty()) deferred_bytes_ += deferred_.back().after.size();
+  deferred_.push_back({std::move(entries)});
+}
+
+void Session::continue_deferred() {
+  while (!deferred_.empty() && writable_bytes() < deferred_bytes_per_turn) {
+    Deferred& first = deferred_.front();
+    first.entries.write(server_, output_, written_ + deferred_bytes_per_turn);
+    if (first.entries.size() > 0) return;
+    output_ += first.after;
+    if (deferred_.size() > 1) deferred_bytes_ -= first.after.size();
+    deferred_.pop_front();
+  }
+}
+
 void Session::count_unread() {
   if (!socket_.is_open()) return;
-  const std::size_t excess = unread_bytes() - std::min(unread_bytes(), subscriber_bytes_max);
+  const std::size_t bytes = unread_bytes() + (state_.transaction ? state_.transaction->bytes() : 0);
+  const std::size_t excess = bytes - std::min(bytes, subscriber_bytes_max);
   server_.limit_unread_output(*this, std::exchange(counted_bytes_, excess));
 }
 
@@ -60,11 +83,14 @@ void Session::close() {
   socket_.close(ignored);
   std::string().swap(output_);
   written_ = 0;
+  deferred_.clear();
+  deferred_bytes_ = 0;
   server_.forget(*this);
 }
 
 int Session::count_stalled_check() {
-  const bool has_partial_request = needs_input_ && input_begin_ < input_end_;
+  const bool has_partial_request =
+      needs_input_ && (input_begin_ < input_end_ || parser_.is_discarding());
   // A subscriber may pause for any time, since it costs no more memory as it falls behind.
   const bool owes_reading = awaits_writable_ && (is_finishing_ || state_.subscriptions.empty());
   // Behind a full buffer, the end of the connection would go unnoticed.
@@ -77,14 +103,17 @@ int Session::count_stalled_check() {
 
 void Session::take_turn() {
   if (!socket_.is_open()) return;
+  continue_deferred();
   if (state_.subscriptions.behind) server_.channels().catch_up(*this);
   execute_requests();
   const bool was_full = unread_bytes() >= unread_bytes_max;
   write_output();
   count_unread();
   if (has_input_ended_) handle_end_of_input();
+  if (!awaits_writable_ && !deferred_.empty()) schedule_turn();
   if (is_finishing_) {
-    if (unread_bytes() == 0 && state_.pending_publishes == 0) close();
+    const bool owes_reply = state_.pending_publishes > 0 || state_.is_executing;
+    if (writable_bytes() == 0 && deferred_.empty() && !owes_reply) close();
     return;
   }
   if (!awaits_writable_ && (was_full || state_.subscriptions.behind)) schedule_turn();
@@ -99,7 +128,8 @@ void Session::handle_end_of_input() {
 
 bool Session::can_execute() const {
   return !is_finishing_ && !state_.reader.blocked && !state_.subscriptions.behind &&
-         !state_.awaits_leave && unread_bytes() < unread_bytes_max;
+         !state_.awaits_leave && !state_.is_executing && deferred_.empty() &&
+         unread_bytes() < unread_bytes_max;
 }
 
 void Session::execute_requests() {
@@ -109,7 +139,33 @@ void Session::execute_requests() {
   }
 }
 
+void Session::refuse_malformed() {
+  if (state_.pending_publishes > 0) return;
+  reply().error(fmt::format("ERR Protocol error: {}", parser_.error()));
+  drop(parser_.error());
+}
+
+bool Session::refuse_oversized() {
+  const std::string error = fmt::format(
+      "ERR {} A request has at most {} bytes. Publish a reference to the value instead.",
+      refusal_code::too_large, RequestLimits{}.bytes_max);
+  if (!try_refuse(*this, error)) return false;
+  input_begin_ += parser_.size();
+  parser_.begin_discarding();
+  return true;
+}
+
+bool Session::discard_input() {
+  std::string_view input(input_.data() + input_begin_, input_end_ - input_begin_);
+  const RequestParser::Status status = parser_.discard(input);
+  input_begin_ = input_end_ - input.size();
+  needs_input_ = status == RequestParser::Status::incomplete;
+  if (status == RequestParser::Status::malformed) refuse_malformed();
+  return status == RequestParser::Status::complete;
+}
+
 bool Session::execute_next() {
+  if (parser_.is_discarding()) return discard_input();
   const std::string_view input(input_.data() + input_begin_, input_end_ - input_begin_);
   switch (
       parser_.parse(input, state_.is_authenticated ? RequestLimits{} : unauthenticated_limits)) {
@@ -119,10 +175,10 @@ bool Session::execute_next() {
     case RequestParser::Status::http:
       drop("it speaks HTTP. Metrics are served at --metrics-listen");
       return false;
+    case RequestParser::Status::oversized:
+      return refuse_oversized();
     case RequestParser::Status::malformed:
-      if (state_.pending_publishes > 0) return false;
-      reply().error(fmt::format("ERR Protocol error: {}", parser_.error()));
-      drop(parser_.error());
+      refuse_malformed();
       return false;
     case RequestParser::Status::complete:
       break;
@@ -137,12 +193,12 @@ bool Session::execute_next() {
 }
 
 void Session::write_output() {
-  if (unread_bytes() == 0 || awaits_writable_) return;
+  if (writable_bytes() == 0 || awaits_writable_) return;
   ErrorCode error;
   written_ += socket_.write_some(asio::buffer(output_) + written_, error);
   if (error && error != asio::error::would_block) return close();
   if (!error && state_.is_authenticated) stalled_checks_ = 0;
-  if (written_ >= unread_bytes()) output_.erase(0, std::exchange(written_, 0));
+  if (written_ >= writable_bytes()) output_.erase(0, std::exchange(written_, 0));
   if (output_.empty()) {
     if (output_.capacity() > output_capacity_kept) std::string().swap(output_);
     return;

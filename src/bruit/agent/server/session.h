@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +13,8 @@
 #include "bruit/agent/protocol/request_parser.h"
 #include "bruit/agent/protocol/writer.h"
 #include "bruit/agent/server/channels.h"
+#include "bruit/agent/server/command_queue.h"
+#include "bruit/agent/server/entry_array.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/streams.h"
 
@@ -31,22 +34,33 @@ struct ClientState {
   Subscriptions subscriptions{};
   StreamReader reader{};
   bool awaits_leave = false;
+  mesh::Space database = 0;
+  std::optional<CommandQueue> transaction{};       // From MULTI to EXEC.
+  bool is_executing = false;                       // From EXEC to its reply. No command blocks.
+  mesh::Cursor visible_end = mesh::Cursor::now();  // Of the log. Only EXEC lowers it.
 };
 
 // Works in turns. A turn executes every buffered request that can proceed, and then writes all
 // output with one system call. Replies are in the order of requests: publishes overlap and complete
-// in order, and any other command waits for the publishes before it.
+// in order, and any other command waits for the publishes before it. A long array of entries is
+// written over many turns, and later output and requests wait behind it.
 class Session : public std::enable_shared_from_this<Session> {
  public:
   Session(Server& server, Socket socket, ClientState state);
 
   ClientState& state() { return state_; }
 
-  // Returns a writer of output. Outside the session's own turn, call schedule_turn() as well.
-  Writer reply() { return Writer(output_, state_.protocol); }
+  // Returns a writer of output, which is valid until reply_with(). Outside the session's own turn,
+  // call schedule_turn() as well.
+  Writer reply() { return Writer(end_of_output(), state_.protocol); }
   // Appends output that is already RESP.
-  void append(std::string_view bytes) { output_ += bytes; }
-  std::size_t unread_bytes() const { return output_.size() - written_; }
+  void append(std::string_view bytes) { end_of_output() += bytes; }
+  void reply_with(EntryArray entries);
+  // Without the entries that are still in the log.
+  std::size_t unread_bytes() const {
+    return writable_bytes() + deferred_bytes_ +
+           (deferred_.empty() ? 0 : deferred_.back().after.size());
+  }
   // Brings this session's share of the server's total of unread output up to date. That may close
   // other sessions.
   void count_unread();
@@ -64,16 +78,30 @@ class Session : public std::enable_shared_from_this<Session> {
   // Writes what the socket accepts without waiting.
   void write_output();
   void close();
+  bool is_closed() const { return !socket_.is_open(); }
 
   // Returns the number of consecutive calls at which the client had made no progress although the
   // agent was waiting for it: to complete a request, to authenticate, or to read replies.
   int count_stalled_check();
 
  private:
+  // The rest of an array, and the output that follows it.
+  struct Deferred {
+    EntryArray entries;
+    std::string after{};
+  };
+
+  std::string& end_of_output() { return deferred_.empty() ? output_ : deferred_.back().after; }
+  std::size_t writable_bytes() const { return output_.size() - written_; }
+  void continue_deferred();
+
   void take_turn();
   void execute_requests();
   bool can_execute() const;
   bool execute_next();
+  bool discard_input();
+  bool refuse_oversized();
+  void refuse_malformed();
   void read_input();
   void prepare_input_buffer();
   void handle_end_of_input();
@@ -88,6 +116,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::size_t input_end_ = 0;
   std::string output_;
   std::size_t written_ = 0;
+  std::list<Deferred> deferred_;    // It follows `output_`.
+  std::size_t deferred_bytes_ = 0;  // In the `after` of all but the last.
   std::size_t counted_bytes_ = 0;
 
   bool is_turn_scheduled_ = false;

@@ -1,13 +1,10 @@
 #include "bruit/agent/server/streams.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
-#include "bruit/agent/protocol/fields.h"
-#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/command.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -17,67 +14,11 @@ namespace {
 constexpr std::size_t from_now_topics_max = 4096;
 constexpr std::chrono::milliseconds block_max = std::chrono::hours(24 * 365 * 10);
 
-std::string_view gap_name(mesh::GapReason reason) {
-  if (reason == mesh::GapReason::missed) return "missed";
-  return reason == mesh::GapReason::cursor_expired ? "expired" : "unknown-cursor";
-}
-
-// Builds an array of entries at the end of `output`. Its header is known only at its end.
-class EntryArray {
- public:
-  EntryArray(std::string& output, ClientCounters& counters, bool with_origins)
-      : output_(output), start_(output.size()), counters_(counters), with_origins_(with_origins) {}
-
-  void add(const mesh::Value& value) {
-    decode_fields(value.bytes, fields_);
-    if (!with_origins_) return add_entry(value.cursor, {});
-    add_entry(value.cursor,
-              fmt::format("{:016x}-{:x}-{}", value.publisher, value.incarnation, value.sequence));
-  }
-
-  void add(const mesh::Gap& gap) {
-    ++counters_.reader_gaps;
-    const std::string count = std::to_string(gap.count.value_or(0));
-    fields_.assign({gap_field, gap_name(gap.reason)});
-    if (gap.count) fields_.insert(fields_.end(), {std::string_view("count"), count});
-    add_entry(gap.cursor, {});
-  }
-
-  void reply_to(Session& session) const {
-    session.reply().array(size_);
-    session.append(std::string_view(output_).substr(start_, bytes_));
-  }
-
-  std::size_t size() const { return size_; }
-  mesh::Cursor last() const { return last_; }
-
- private:
-  void add_entry(mesh::Cursor cursor, std::string_view origin) {
-    ++size_;
-    last_ = cursor;
-    Writer writer(output_);
-    writer.array(with_origins_ ? 3 : 2);
-    writer.bulk(id_text(cursor).view());
-    writer.array(fields_.size());
-    for (const std::string_view item : fields_) writer.bulk(item);
-    if (with_origins_) writer.bulk(origin);
-    bytes_ = output_.size() - start_;
-  }
-
-  std::string& output_;
-  std::size_t start_;
-  ClientCounters& counters_;
-  bool with_origins_;
-  std::size_t size_ = 0;
-  std::size_t bytes_ = 0;
-  mesh::Cursor last_;
-  std::vector<std::string_view> fields_;
-};
-
-mesh::Cursor cursor_argument(std::string_view text, std::uint64_t missing_position) {
-  const auto id = StreamId::parse(text, missing_position);
-  if (!id) throw CommandError(invalid_id_error);
-  return {.run = id->run, .position = id->position};
+// Programs start a stream at "0", "0-1" or "1" to read all of it.
+mesh::Cursor after_argument(std::string_view text) {
+  const mesh::Cursor after = cursor_argument(text, 0);
+  const bool is_lowest = after.run == 0 || (after.run < run_min && after.position == 0);
+  return is_lowest ? mesh::Cursor::oldest() : after;
 }
 
 std::chrono::milliseconds block_argument(std::string_view text) {
@@ -121,7 +62,7 @@ ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::C
   for (std::size_t index = 0; index < rest.size() / 2; ++index) {
     const std::string_view topic = topic_argument(rest[index]);
     const std::string_view id = rest[rest.size() / 2 + index];
-    const mesh::Cursor after = id == "$" ? end : cursor_argument(id, 0);
+    const mesh::Cursor after = id == "$" ? end : after_argument(id);
     const auto last = reader.from_now.find(topic);
     const bool is_from_now = id == "$" || (last != reader.from_now.end() && last->second == after);
     request.streams.push_back({.topic = std::string(topic),
@@ -133,109 +74,51 @@ ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::C
 
 using FoundStreams = std::vector<std::pair<const ReadRequest::Stream*, EntryArray>>;
 
-void write_streams(Session& session, const FoundStreams& found, bool is_extended) {
-  Writer reply = session.reply();
-  if (found.empty()) return reply.null_array();
+void write_streams(Session& session, FoundStreams found, bool is_extended) {
+  if (found.empty()) return session.reply().null_array();
   const bool is_map = session.state().protocol == Resp::three && !is_extended;
-  is_map ? reply.map(found.size()) : reply.array(found.size());
-  for (const auto& [stream, entries] : found) {
-    if (!is_map) reply.array(is_extended ? 3 : 2);
-    reply.bulk(stream->topic);
-    entries.reply_to(session);
-    if (is_extended) reply.bulk(id_text(stream->after).view());
-  }
-}
-
-// A bound of XRANGE.
-struct Bound {
-  mesh::Cursor cursor;
-  bool is_exclusive = false;
-};
-
-Bound bound_argument(std::string_view text, std::uint64_t missing_position) {
-  if (text == "-") return {.cursor = mesh::Cursor::oldest()};
-  if (text == "+") return {.cursor = {StreamId::part_max, StreamId::part_max}};
-  const bool is_exclusive = text.starts_with('(');
-  return {.cursor = cursor_argument(text.substr(is_exclusive ? 1 : 0), missing_position),
-          .is_exclusive = is_exclusive};
-}
-
-std::size_t xrange_count(Arguments options) {
-  std::size_t count = std::numeric_limits<std::size_t>::max();
-  for (; !options.empty(); options = options.subspan(2)) {
-    if (options.size() < 2 || !is_word(options[0], "count")) throw CommandError(syntax_error);
-    count = static_cast<std::size_t>(std::max<std::int64_t>(integer_argument(options[1]), 0));
-  }
-  return count;
-}
-
-// Reads in growing chunks, so that the cost does not depend on what follows `end`.
-void read_range(const mesh::Mesh& mesh, std::string_view topic, mesh::Cursor after, Bound end,
-                std::size_t count, EntryArray& entries) {
-  const auto add = [&](const auto& entry) {
-    const bool is_within =
-        end.is_exclusive ? entry.cursor < end.cursor : entry.cursor <= end.cursor;
-    if (is_within) entries.add(entry);
-  };
-  for (std::size_t chunk = 4; entries.size() < count; chunk *= 2) {
-    const std::size_t limit = std::min(chunk, count - entries.size());
-    const std::size_t expected = entries.size() + limit;
-    after = mesh.read(topic, {.after = after, .limit = limit}, add, add);
-    if (entries.size() < expected) return;
+  is_map ? session.reply().map(found.size()) : session.reply().array(found.size());
+  for (auto& [stream, entries] : found) {
+    if (!is_map) session.reply().array(is_extended ? 3 : 2);
+    session.reply().bulk(stream->topic);
+    session.reply_with(std::move(entries));
+    if (is_extended) session.reply().bulk(id_text(stream->after).view());
   }
 }
 
 }  // namespace
 
-void Streams::xrange(Session& session, Arguments arguments) {
-  const std::string_view topic = topic_argument(arguments[1]);
-  const Bound start = bound_argument(arguments[2], 0);
-  const Bound end = bound_argument(arguments[3], StreamId::part_max);
-  const std::size_t count = xrange_count(arguments.subspan(4));
-  if (count == 0) return session.reply().null_array();
-
-  EntryArray entries(entries_, server_.counters(), false);
-  // An exclusive start is a reader's cursor, which yields a gap if it is not from this log.
-  if (start.cursor <= end.cursor && (start.is_exclusive || start.cursor <= server_.mesh().end())) {
-    mesh::Cursor after = start.cursor;
-    if (!start.is_exclusive && after.position > 0) --after.position;
-    read_range(server_.mesh(), topic, after, end, count, entries);
-  }
-  entries.reply_to(session);
-  release_entries();
-}
-
-void Streams::release_entries() {
-  entries_.clear();
-  if (entries_.capacity() > unread_bytes_max) std::string().swap(entries_);
-}
-
 void Streams::xread(Session& session, Arguments arguments) {
-  ReadRequest request = parse_xread(arguments, session.state().reader, server_.mesh().end());
-  if (!try_reply(session, request, !request.block)) block(session, std::move(request));
+  const ClientState& state = session.state();
+  const mesh::Cursor end = std::min(server_.mesh().end(), state.visible_end);
+  ReadRequest request = parse_xread(arguments, state.reader, end);
+  const bool may_block = request.block && !state.is_executing;
+  if (!try_reply(session, request, !may_block)) block(session, std::move(request));
 }
 
 // Replies if there are entries, or if `is_final`. Advances the request's cursors.
 bool Streams::try_reply(Session& session, ReadRequest& request, bool is_final) {
+  ClientState& state = session.state();
   FoundStreams found;
+  bool has_entries = false;
   for (ReadRequest::Stream& stream : request.streams) {
-    // The client's next call gets the remaining streams.
-    if (entries_.size() >= unread_bytes_max) break;
-    EntryArray entries(entries_, server_.counters(), request.is_extended);
-    const auto add = [&](const auto& entry) { entries.add(entry); };
-    const mesh::ReadOptions options{stream.after, request.count, stream.skip_history};
-    stream.after = server_.mesh().read(stream.topic, options, add, add);
+    const mesh::ReadOptions range{.after = stream.after,
+                                  .limit = request.count,
+                                  .skip_history = stream.skip_history,
+                                  .space = state.database,
+                                  .until = state.visible_end};
+    EntryArray entries(server_.mesh(), stream.topic, range, request.is_extended);
+    stream.after = entries.extent().next;
+    has_entries = has_entries || entries.size() > 0;
     if (entries.size() == 0 && !request.is_extended) continue;
     if (stream.skip_history && !request.is_extended) {
-      auto& from_now = session.state().reader.from_now;
-      if (from_now.size() >= from_now_topics_max) from_now.clear();
-      from_now[stream.topic] = entries.last();
+      if (state.reader.from_now.size() >= from_now_topics_max) state.reader.from_now.clear();
+      state.reader.from_now[stream.topic] = entries.extent().last;
     }
     found.emplace_back(&stream, std::move(entries));
   }
-  if (entries_.empty() && !is_final) return false;
-  write_streams(session, found, request.is_extended);
-  release_entries();
+  if (!has_entries && !is_final) return false;
+  write_streams(session, std::move(found), request.is_extended);
   return true;
 }
 
@@ -280,7 +163,7 @@ void Streams::wake_readers() {
   bool has_gap = false;
   const mesh::Cursor quiet_until = examined_;
   examined_ = server_.mesh().read(
-      mesh::all_topics, {.after = examined_},
+      mesh::all_topics, {.after = examined_, .space = mesh::all_spaces},
       [&](const mesh::Value& value) {
         const auto found = blocked_.find(value.topic);
         if (found != blocked_.end()) groups.insert(&found->second);

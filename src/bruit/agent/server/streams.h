@@ -1,4 +1,4 @@
-// XREAD and XRANGE: clients read the log from a cursor.
+// XREAD: clients read the log from a cursor, and may wait for more.
 #pragma once
 
 #include <boost/asio/steady_timer.hpp>
@@ -12,20 +12,13 @@
 #include <vector>
 
 #include "bruit/agent/protocol/request_parser.h"
-#include "bruit/agent/protocol/stream_id.h"
+#include "bruit/agent/server/entry_array.h"
 #include "bruit/agent/server/topic_map.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
 
 class Server;
-
-inline constexpr std::string_view invalid_id_error =
-    "ERR Invalid stream ID specified as stream command argument";
-
-inline StreamIdText id_text(mesh::Cursor cursor) {
-  return StreamIdText({.run = cursor.run, .position = cursor.position});
-}
 
 // The arguments of XREAD.
 struct ReadRequest {
@@ -59,7 +52,6 @@ class Streams {
   explicit Streams(Server& server) : server_(server) {}
 
   void xread(Session& session, Arguments arguments);
-  void xrange(Session& session, Arguments arguments);
 
   // Replies to the blocked readers for which entries have arrived.
   void wake_readers();
@@ -67,13 +59,11 @@ class Streams {
 
  private:
   bool try_reply(Session& session, ReadRequest& request, bool is_final);
-  void release_entries();
   void block(Session& session, ReadRequest request);
   void resume(Session& session, mesh::Cursor quiet_until, bool is_final);
 
   Server& server_;
-  std::string entries_;  // Of the reply that is being built.
-  SessionIndex blocked_;
+  SessionIndex blocked_;   // By topic, whatever the database.
   mesh::Cursor examined_;  // No blocked reader has an entry up to here.
 };
 

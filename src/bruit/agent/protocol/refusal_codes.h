@@ -1,0 +1,31 @@
+// The word that tells a program why the agent has refused a write.
+//
+// It is the second word of the error, as in "ERR TOOLARGE The value has ...". The first word stays
+// ERR, which programs written against release 0.3 expect, or is EXECABORT for a transaction.
+#pragma once
+
+#include <string_view>
+
+namespace bruit::agent {
+
+namespace refusal_code {
+inline constexpr std::string_view too_large = "TOOLARGE";
+inline constexpr std::string_view back_pressure = "BACKPRESSURE";
+inline constexpr std::string_view disk = "DISK";
+inline constexpr std::string_view leaving = "LEAVING";  // or stopping
+}  // namespace refusal_code
+
+// Returns the part of an error that is for people: what follows "ERR" and a refusal's code.
+inline std::string_view without_error_codes(std::string_view error) {
+  using namespace refusal_code;
+  if (!error.starts_with("ERR ")) return error;
+  error.remove_prefix(4);
+  const std::size_t space = error.find(' ');
+  if (space == std::string_view::npos) return error;
+  for (const std::string_view code : {too_large, back_pressure, disk, leaving}) {
+    if (error.substr(0, space) == code) return error.substr(space + 1);
+  }
+  return error;
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,41 @@
+#include "bruit/agent/server/command.h"
+
+#include <fmt/format.h>
+
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+
+std::string invalid_topic_error() {
+  return fmt::format("ERR a topic or pattern must have 1 to {} bytes", topic_bytes_max);
+}
+
+std::string arity_error(std::string_view command) {
+  return fmt::format("ERR wrong number of arguments for '{}' command", command);
+}
+
+std::string unknown_subcommand_error(Arguments arguments) {
+  return fmt::format("ERR unknown subcommand '{}': bruit-agent implements only part of '{}'",
+                     arguments[1].substr(0, 128), arguments[0]);
+}
+
+std::int64_t integer_argument(std::string_view text) {
+  const auto number = to_integer<std::int64_t>(text);
+  if (!number) throw CommandError("ERR value is not an integer or out of range");
+  return *number;
+}
+
+std::string_view topic_argument(std::string_view text) {
+  if (!is_topic(text)) throw CommandError(invalid_topic_error());
+  return text;
+}
+
+void run_and_reply(const Command& command, Server& server, Session& session, Arguments arguments) {
+  try {
+    command.run(server, session, arguments);
+  } catch (const CommandError& error) {
+    session.reply().error(error.what());
+  }
+}
+
+}  // namespace bruit::agent

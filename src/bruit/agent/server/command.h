@@ -1,0 +1,96 @@
+// What describes a command, and what the implementations of commands share.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "bruit/agent/protocol/request_parser.h"
+#include "bruit/mesh/batch.h"
+
+namespace bruit::agent {
+
+class Server;
+class Session;
+
+// Channels are topics of space 0, and the streams of database N are those of space N. Journals hold
+// these numbers.
+inline constexpr mesh::Space channel_space = 0;
+inline constexpr mesh::Space shard_space = 16;
+static_assert(shard_space >= database_count);
+
+// The commands of a transaction are staged in order and in one turn. Their batch is then committed,
+// and only then do they reply. A write outside a transaction has a batch of its own.
+struct Stage {
+  Server& server;
+  Session& session;
+  mesh::Batch& batch;    // with the writes of the earlier commands
+  mesh::Space database;  // as the earlier commands have selected it
+  std::string& buffer;   // for any use within one command
+};
+
+// The kinds of reply that staging can arrange.
+struct RunAfterCommit {};
+struct KnownReply {
+  std::string bytes;  // in RESP
+};
+struct IdReply {
+  std::size_t value;  // its index in the batch
+};
+struct SubscriberCountsReply {
+  mesh::Space space;  // of the topics that follow the subcommand
+};
+using StagedReply = std::variant<RunAfterCommit, KnownReply, IdReply, SubscriberCountsReply>;
+
+struct Command {
+  enum class InMulti : std::uint8_t { queued, immediate, refused };
+
+  std::string_view name;
+  std::string_view subcommand{};
+  std::size_t arguments_min = 1;  // Including the name and the subcommand.
+  std::size_t arguments_max = std::numeric_limits<std::size_t>::max();
+  bool before_auth = false;
+  bool while_subscribed = false;  // A restriction of RESP2 only.
+  InMulti in_multi = InMulti::queued;
+  // It stages a KnownReply or an IdReply, and overlaps with the client's earlier writes.
+  bool writes = false;
+
+  // A command has one of these or both. Outside a transaction `run` takes precedence, and inside
+  // one `stage` does. Both may throw CommandError before they have had an effect.
+  void (*run)(Server&, Session&, Arguments) = nullptr;
+  StagedReply (*stage)(Stage&, Arguments) = nullptr;
+};
+
+// The text becomes the command's error reply. The other commands of a transaction still run.
+class CommandError : public std::runtime_error {
+ public:
+  explicit CommandError(std::string_view reply) : std::runtime_error(std::string(reply)) {}
+};
+
+// Staging throws this for a write that Redis would accept. It aborts the whole transaction.
+class UnsupportedWrite : public CommandError {
+ public:
+  using CommandError::CommandError;
+};
+
+inline constexpr std::string_view syntax_error = "ERR syntax error";
+
+inline bool is_topic(std::string_view name) {
+  return !name.empty() && name.size() <= topic_bytes_max;
+}
+std::string invalid_topic_error();
+std::string arity_error(std::string_view command);
+std::string unknown_subcommand_error(Arguments arguments);
+
+// These throw CommandError.
+std::int64_t integer_argument(std::string_view text);
+std::string_view topic_argument(std::string_view text);
+
+// Runs `command`, and replies with its CommandError if it throws one.
+void run_and_reply(const Command& command, Server& server, Session& session, Arguments arguments);
+
+}  // namespace bruit::agent

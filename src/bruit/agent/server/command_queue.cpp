@@ -1,0 +1,39 @@
+#include "bruit/agent/server/command_queue.h"
+
+namespace bruit::agent {
+
+void CommandQueue::add(const Command& command, Arguments arguments) {
+  if (has_failed_) return;
+  commands_.push_back({&command, arguments.size()});
+  has_writes_ = has_writes_ || command.writes;
+  for (const std::string_view argument : arguments) {
+    sizes_.push_back(argument.size());
+    text_ += argument;
+  }
+}
+
+void CommandQueue::fail() {
+  *this = {};
+  text_.shrink_to_fit();  // the assignment keeps the buffer
+  has_failed_ = true;
+}
+
+std::vector<CommandQueue::Request> CommandQueue::requests(
+    std::vector<std::string_view>& views) const {
+  views.clear();
+  std::string_view text = text_;
+  for (const std::size_t size : sizes_) {
+    views.push_back(text.substr(0, size));
+    text.remove_prefix(size);
+  }
+  std::vector<Request> all;
+  all.reserve(commands_.size());
+  Arguments rest = views;
+  for (const auto& [command, arguments] : commands_) {
+    all.push_back({command, rest.first(arguments)});
+    rest = rest.subspan(arguments);
+  }
+  return all;
+}
+
+}  // namespace bruit::agent

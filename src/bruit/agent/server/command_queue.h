@@ -1,0 +1,47 @@
+// The commands that a client has sent since MULTI.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/agent/server/command.h"
+
+namespace bruit::agent {
+
+class CommandQueue {
+ public:
+  struct Request {
+    const Command* command;
+    Arguments arguments;
+  };
+
+  // Copies the arguments. A queue that has failed keeps nothing.
+  void add(const Command& command, Arguments arguments);
+  void fail();
+
+  bool has_failed() const { return has_failed_; }
+  bool has_writes() const { return has_writes_; }
+  // Counted as in queued_bytes_max.
+  std::size_t bytes() const { return text_.size() + sizes_.size() * argument_overhead; }
+
+  // Returns the requests in their order. They refer to the queue and to `views`, which it replaces.
+  std::vector<Request> requests(std::vector<std::string_view>& views) const;
+
+ private:
+  static constexpr std::size_t argument_overhead = 16;
+
+  struct Queued {
+    const Command* command;
+    std::size_t arguments;
+  };
+
+  std::vector<Queued> commands_;
+  std::vector<std::size_t> sizes_;  // of all arguments
+  std::string text_;                // all arguments, one after the other
+  bool has_failed_ = false;
+  bool has_writes_ = false;
+};
+
+}  // namespace bruit::agent

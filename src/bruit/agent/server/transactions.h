@@ -1,0 +1,25 @@
+// MULTI, EXEC and DISCARD.
+//
+// EXEC has three steps. It stages every command, which collects the writes in one batch. It commits
+// the batch, and meanwhile asks the members for subscriber counts. If the batch is accepted, it
+// runs the remaining commands and writes all replies; otherwise no command has had an effect. A
+// command that reads streams sees the log up to the transaction's previous write.
+#pragma once
+
+#include "bruit/agent/server/command_queue.h"
+
+namespace bruit::agent {
+
+void run_multi(Server& server, Session& session, Arguments arguments);
+// If the transaction has writes, Publishes::has_room() must hold.
+void run_exec(Server& server, Session& session, Arguments arguments);
+void run_discard(Server& server, Session& session, Arguments arguments);
+
+// Adds a command to the session's open transaction, and replies.
+void queue_command(Session& session, CommandQueue& queue, const Command& command,
+                   Arguments arguments);
+
+// Takes one command that does not write through the steps of EXEC, and gives it its own reply.
+void execute_alone(Server& server, Session& session, const Command& command, Arguments arguments);
+
+}  // namespace bruit::agent
