@@ -12,7 +12,7 @@ import time
 from concurrent.futures import ProcessPoolExecutor
 from itertools import repeat
 
-from agent_systems import NODES, SYSTEMS, System, exchange, running, values_from
+from agent_systems import NODES, System, exchange, running, values_from
 
 
 class Trial:

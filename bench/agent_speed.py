@@ -6,6 +6,7 @@ a window ahead of the slowest subscriber, so that no system gains speed by dropp
 """
 import argparse
 import contextlib
+import math
 import os
 import signal
 import socket
@@ -29,7 +30,7 @@ class Load:
         self.is_running = True
         for node in NODES:
             threading.Thread(target=self.read, args=(node,), daemon=True).start()
-        time.sleep(1)
+        time.sleep(0.5)
         self.sent = 0
         self.connection = system.publisher(0)
         self.connection.settimeout(30)
@@ -61,50 +62,57 @@ class Load:
         self.system.processes[NODES[-1]].send_signal(signal.SIGSTOP)
         self.received[-1] = sys.maxsize
 
-    def throughput(self, size: int, seconds: float) -> float | None:
-        """Returns values per second, or None if values were lost."""
+    def throughput(self, size: int, seconds: float) -> float:
+        """Returns values per second, or NaN if values are refused or lost."""
+        if size > self.system.size_max:
+            return math.nan
         start, before = time.perf_counter(), self.sent
         window = min(WINDOW_BYTES // size, self.system.window)
         while time.perf_counter() - start < seconds and self.send(size, min(BATCH_BYTES // size, window), window):
             pass
-        return (self.sent - before) / (time.perf_counter() - start) if self.send(size, 0, 0) else None
+        return (self.sent - before) / (time.perf_counter() - start) if self.send(size, 0, 0) else math.nan
 
-    def median_throughput(self, size: int, seconds: float, runs: int) -> str:
-        if size > self.system.size_max:
-            return "too large"
-        rates = []
-        for _ in range(runs):
-            if (rate := self.throughput(size, seconds)) is None:
-                return "lost values"
-            rates.append(rate)
-        return f"{round(statistics.median(rates), -3):,.0f}"
+
+def run_once(name: str, options: argparse.Namespace) -> list[float]:
+    """Returns thousands of values per second for each size, and the idle and the loaded memory."""
+    with running(name) as system, contextlib.ExitStack() as stack:
+        load = Load(system)
+        if options.stop == "subscriber":
+            stack.enter_context(system.subscribe(0))
+        if options.stop == "member":
+            load.stop_member()
+        idle = system.resident_megabytes()
+        load.throughput(options.sizes[0], 1)  # Warms up.
+        rates = [load.throughput(size, options.seconds) / 1000 for size in options.sizes]
+        load.is_running = False
+        return [*rates, idle, system.resident_megabytes()]
+
+
+def summarise(figures: tuple[float, ...], has_range: bool) -> str:
+    if any(map(math.isnan, figures)):
+        return "refused or lost values"
+    return f"{statistics.median(figures):.0f}" + (f" ({min(figures):.0f} to {max(figures):.0f})" if has_range else "")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("systems", nargs="*", default=[name for name in SYSTEMS if name != "serf"])
     parser.add_argument("--sizes", type=int, nargs="+", default=[128, 1000], help="Publish values of these sizes")
-    parser.add_argument("--seconds", type=float, default=2, help="Publish for this long in each run")
+    parser.add_argument("--seconds", type=float, default=1.5, help="Publish for this long in each run")
     parser.add_argument("--runs", type=int, default=3, help="Report the median of this many runs")
     parser.add_argument("--max-latency", default="100ms", help="Give bruit-agent this budget")
     parser.add_argument("--stop", choices=["subscriber", "member"],
                         help="Add a subscriber that never reads, or pause the last server")
     options = parser.parse_args()
     Bruit.flags = ["--max-latency", options.max_latency]
-    print("| system |", *(f"values/s, {size} B |" for size in options.sizes), "idle, MB | loaded, MB |")
+    # The systems take turns, so that a slow minute of a shared machine does not fall on one of them.
+    rounds = [{name: run_once(name, options) for name in options.systems} for _ in range(options.runs)]
+    print("| system |", *(f"1,000 values/s, {size} B |" for size in options.sizes), "idle, MB | loaded, MB |")
     print("|---" * (len(options.sizes) + 3) + "|")
     for name in options.systems:
-        with running(name) as system, contextlib.ExitStack() as stack:
-            load = Load(system)
-            if options.stop == "subscriber":
-                stack.enter_context(system.subscribe(0))
-            if options.stop == "member":
-                load.stop_member()
-            idle = system.resident_megabytes()
-            load.throughput(options.sizes[0], options.seconds)  # Warms up.
-            cells = [load.median_throughput(size, options.seconds, options.runs) for size in options.sizes]
-            load.is_running = False
-            print(f"| {name} | {' | '.join(cells)} | {idle:.0f} | {system.resident_megabytes():.0f} |", flush=True)
+        columns = enumerate(zip(*(results[name] for results in rounds)))
+        cells = (summarise(figures, options.runs > 1 and index < len(options.sizes)) for index, figures in columns)
+        print(f"| {name} | {' | '.join(cells)} |")
     print(f"Load average: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
 
 
