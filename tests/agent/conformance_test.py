@@ -122,6 +122,7 @@ a XREVRANGE s (0-0 -
 a XREVRANGE s x -
 a XREVRANGE s +
 a XREVRANGE none + -
+a XREVRANGE none + - COUNT 0
 a XRANGE s 1 +
 a XRANGE s 0-1 +
 a XRANGE s 1-1 + COUNT 1
@@ -286,6 +287,7 @@ a XLEN s
 a MULTI
 a SUBSCRIBE live
 a PSUBSCRIBE li*
+a SSUBSCRIBE live
 a PING
 a EXEC
 b PUBLISH live hello

@@ -74,6 +74,9 @@ void Channels::for_each_match(mesh::Space space, std::string_view topic, const V
 }
 
 void Channels::subscribe(Session& session, Kind kind, Arguments names) {
+  if (kind == Kind::shard && session.state().is_executing) {
+    return session.reply().error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
+  }
   if (!std::ranges::all_of(names, is_topic)) return session.reply().error(invalid_topic_error());
   const TopicSet& existing = names_of(session, kind);
   const std::size_t limit = kind == Kind::pattern ? patterns_max : subscriptions_max;

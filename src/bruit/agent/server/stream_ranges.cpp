@@ -63,14 +63,20 @@ mesh::Cursor cursor_before(const mesh::Mesh& mesh, Bound start) {
   return {.run = run, .position = start.is_exclusive || position == 0 ? position : position - 1};
 }
 
+std::size_t visible_length(Server& server, Session& session, std::string_view topic) {
+  const ClientState& state = session.state();
+  return server.mesh().measure(topic, {.space = state.database, .until = state.visible_end}).values;
+}
+
 void reply_with_range(Server& server, Session& session, Arguments arguments, bool is_reversed) {
   const std::string_view topic = topic_argument(arguments[1]);
   const Bound start = start_argument(arguments[is_reversed ? 3 : 2]);
   const mesh::Cursor end = end_argument(arguments[is_reversed ? 2 : 3]);
   const std::size_t count = xrange_count(arguments.subspan(4));
-  if (count == 0) return session.reply().null_array();
+  // Redis gives a null reply only if the stream exists.
+  if (count == 0 && visible_length(server, session, topic) > 0) return session.reply().null_array();
   const mesh::Mesh& mesh = server.mesh();
-  if (start.cursor > end || (!start.is_exclusive && start.cursor > mesh.end())) {
+  if (count == 0 || start.cursor > end || (!start.is_exclusive && start.cursor > mesh.end())) {
     return session.reply().array(0);
   }
   const mesh::ReadOptions range{.after = cursor_before(mesh, start),
@@ -84,9 +90,7 @@ void reply_with_range(Server& server, Session& session, Arguments arguments, boo
 }  // namespace
 
 void run_xlen(Server& server, Session& session, Arguments arguments) {
-  const mesh::ReadOptions range{.space = session.state().database,
-                                .until = session.state().visible_end};
-  session.reply().integer(server.mesh().measure(topic_argument(arguments[1]), range).values);
+  session.reply().integer(visible_length(server, session, topic_argument(arguments[1])));
 }
 
 void run_xrange(Server& server, Session& session, Arguments arguments) {
