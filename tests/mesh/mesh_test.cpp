@@ -94,7 +94,8 @@ TEST_F(MeshTest, RefusesValuesThatNoOtherMemberConfirms) {
   const std::string value(40'000, 'x');
   EXPECT_TRUE(a.publish("t", value));
   EXPECT_THAT(a.publish("t", value).reason, HasSubstr("No other member has confirmed"));
-  ASSERT_TRUE(a.remove(a.members().at(1).id));
+  const std::vector<Member> members = a.members();
+  ASSERT_TRUE(a.remove(members.at(members.at(0).is_self ? 1 : 0).id));
   EXPECT_TRUE(a.publish("t", value));
 }
 
