@@ -85,7 +85,8 @@ def run_once(name: str, options: argparse.Namespace) -> list[float]:
         load.throughput(options.sizes[0], 1)  # Warms up.
         rates = [load.throughput(size, options.seconds) / 1000 for size in options.sizes]
         load.is_running = False
-        return [*rates, idle, system.resident_megabytes()]
+        loaded = system.resident_megabytes()
+    return [*rates, idle, loaded]
 
 
 def summarise(figures: tuple[float, ...], has_range: bool) -> str:
