@@ -108,7 +108,8 @@ class Refusals(AgentTest):
         self.assertEqual(client.call("PUBLISH", "t", "x" * 50_000), 0)
         single.send("PUBLISH", "t", "x" * 60_000)
         reply = transaction(client, *[("PUBLISH", "t", "x" * 30_000)] * 2)
-        self.assertEqual((codes(reply), codes(single.read())), (["-EXECABORT", "BACKPRESSURE"], ["-ERR", "BACKPRESSURE"]))
+        self.assertEqual(codes(reply), ["-EXECABORT", "BACKPRESSURE"])
+        self.assertEqual(codes(single.read()), ["-ERR", "BACKPRESSURE"])
         self.assertEqual(client.call("XLEN", "t"), 1)
 
     @unittest.skipUnless(sys.platform == "linux", "needs prlimit")
@@ -164,7 +165,8 @@ class Cluster(AgentTest):
         self.assertEqual(sharded.read(), ["smessage", "t", "shard"])
         b.stop()
         b.start()
-        replies = b.client().pipeline([words for db in range(16) for words in [("SELECT", db), ("XRANGE", "t", "-", "+")]])
+        reads = [words for database in range(16) for words in [("SELECT", database), ("XRANGE", "t", "-", "+")]]
+        replies = b.client().pipeline(reads)
         self.assertEqual([[fields[1] for _, fields in entries] for entries in replies[1::2]],
                          [["channel"], ["stream"]] + [[]] * 14)
 

@@ -15,7 +15,8 @@ from harness import AGENT, PATIENCE, AgentTest, request, wait_for
 
 class Requests(AgentTest):
     def test_pipelined_replies_keep_their_order(self):
-        batch = [("XADD", "t", "*", "n", 1), ("PUBLISH", "t", "x" * (2**20 + 1)), ("PUBLISH", "t", 2), ("NO",), ("XLEN", "t")]
+        batch = [("XADD", "t", "*", "n", 1), ("PUBLISH", "t", "x" * (2**20 + 1)), ("PUBLISH", "t", 2), ("NO",),
+                 ("XLEN", "t")]
         replies = self.agent().client().pipeline(batch * 3)
         self.assertEqual([str(reply)[:4] for reply in replies[1::5] + replies[3::5]], ["-ERR"] * 6)
         self.assertEqual(replies[2::5] + replies[4::5], [0, 0, 0, 2, 4, 6])
