@@ -1,4 +1,4 @@
-#include "bruit/journal/buffered_vfs.h"
+#include "bruit/journal/database/buffered_vfs.h"
 
 #include <gtest/gtest.h>
 

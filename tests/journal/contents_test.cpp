@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "bench/journal_week.h"
+#include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/journal_file.h"
-#include "bruit/journal/sqlite.h"
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "bruit/journal/data_directory.h"
+#include "bruit/journal/database/log_check.h"
 #include "bruit/journal/journal_file.h"
-#include "bruit/journal/log_check.h"
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/journal_folder.h"
-#include "bruit/journal/sqlite.h"
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 

@@ -8,8 +8,8 @@
 
 #include "bruit/core/make_strategy.h"
 #include "bruit/journal/checksum.h"
+#include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/journal_file.h"
-#include "bruit/journal/sqlite.h"
 #include "journal/test_disk.h"
 #include "journal/test_records.h"
 

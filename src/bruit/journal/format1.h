@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/journal_file.h"
-#include "bruit/journal/sqlite.h"
 
 namespace bruit::journal::format1 {
 

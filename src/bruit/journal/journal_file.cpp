@@ -6,17 +6,17 @@
 #include <string_view>
 #include <utility>
 
-#include "bruit/journal/buffered_vfs.h"
 #include "bruit/journal/commit_count.h"
 #include "bruit/journal/contents.h"
 #include "bruit/journal/damage.h"
+#include "bruit/journal/database/buffered_vfs.h"
+#include "bruit/journal/database/log_check.h"
+#include "bruit/journal/database/sqlite.h"
+#include "bruit/journal/database/use_mark.h"
 #include "bruit/journal/file_user.h"
 #include "bruit/journal/folder_lock.h"
 #include "bruit/journal/format1.h"
 #include "bruit/journal/journal_place.h"
-#include "bruit/journal/log_check.h"
-#include "bruit/journal/sqlite.h"
-#include "bruit/journal/use_mark.h"
 #include "bruit/journal/wall_time.h"
 
 namespace bruit::journal {

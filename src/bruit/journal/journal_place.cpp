@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "bruit/journal/database/use_mark.h"
 #include "bruit/journal/journal_file.h"
-#include "bruit/journal/use_mark.h"
 
 namespace bruit::journal {
 namespace {

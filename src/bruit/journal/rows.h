@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/journal/sqlite.h"
+#include "bruit/journal/database/sqlite.h"
 
 namespace bruit::journal {
 

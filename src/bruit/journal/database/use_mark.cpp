@@ -1,4 +1,4 @@
-#include "bruit/journal/use_mark.h"
+#include "bruit/journal/database/use_mark.h"
 
 #include <string>
 

@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "bruit/journal/sqlite.h"
+#include "bruit/journal/database/sqlite.h"
 
 namespace bruit::journal {
 

@@ -1,4 +1,4 @@
-#include "bruit/journal/log_check.h"
+#include "bruit/journal/database/log_check.h"
 
 #include <bit>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "bruit/journal/sqlite.h"
+#include "bruit/journal/database/sqlite.h"
 
 #include <system_error>
 

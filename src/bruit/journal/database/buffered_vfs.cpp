@@ -1,4 +1,4 @@
-#include "bruit/journal/buffered_vfs.h"
+#include "bruit/journal/database/buffered_vfs.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include <new>
 #include <utility>
 
-#include "bruit/journal/sqlite.h"
+#include "bruit/journal/database/sqlite.h"
 
 namespace bruit::journal {
 namespace {
