@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <vector>
 
 #include "bruit/mesh/mesh.h"
 
@@ -33,6 +34,7 @@ class PublishCalls {
   };
 
   std::deque<Call> calls_;
+  std::vector<Cursor> single_cursor_;  // lent to the result of a batch of one value
   std::size_t undecided_from_ = 0;     // the calls before this index are decided
   std::size_t failed_unobserved_ = 0;  // values without a callback that complete() has yet to count
 };
