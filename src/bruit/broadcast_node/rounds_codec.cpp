@@ -18,7 +18,8 @@ namespace {
 // Whether the fields of a part lie beside those of the message that has it.
 template <typename T>
 inline constexpr bool lies_beside = 
-    std::same_as<T, core::rounds::Header> || std::same_as<T, core::anti_entropy::Exchange>;
+    std::same_as<T, core::rounds::Header> || std::same_as<T, core::anti_entropy::Exchange> ||
+    std::same_as<T, core::keys::Sender>;
 
 // --- Writing ---
 
@@ -295,6 +296,11 @@ void append_members(const rounds::Scatter& scatter, std::string& out) { append(s
 void append_members(const rounds::Push& push, std::string& out) { append(push, out); }
 void append_members(const rounds::Exchange& exchange, std::string& out) { append(exchange, out); }
 void append_members(const core::roster::Update& update, std::string& out) { append(update, out); }
+void append_members(const core::keys::Updates& updates, std::string& out) { append(updates, out); }
+void append_members(const core::keys::Probe& probe, std::string& out) { append(probe, out); }
+void append_members(const core::keys::Receipt& receipt, std::string& out) { append(receipt, out); }
+void append_members(const core::keys::Fetch& fetch, std::string& out) { append(fetch, out); }
+void append_members(const core::keys::Page& page, std::string& out) { append(page, out); }
 
 core::Message decode_gather(const json::object& body) { return decode<rounds::Gather>(body); }
 core::Message decode_scatter(const json::object& body) { return decode<rounds::Scatter>(body); }

@@ -30,6 +30,12 @@ void append_members(const core::rounds::Scatter& scatter, std::string& out);
 void append_members(const core::rounds::Push& push, std::string& out);
 void append_members(const core::rounds::Exchange& exchange, std::string& out);
 void append_members(const core::roster::Update& update, std::string& out);
+// Only traces show the messages of the keys in this form, so nothing decodes it.
+void append_members(const core::keys::Updates& updates, std::string& out);
+void append_members(const core::keys::Probe& probe, std::string& out);
+void append_members(const core::keys::Receipt& receipt, std::string& out);
+void append_members(const core::keys::Fetch& fetch, std::string& out);
+void append_members(const core::keys::Page& page, std::string& out);
 
 // Decode a body of each type. They throw RpcError: not_supported for another wire version, and
 // malformed_request with the name of the field. The caller must then call core::validate().

@@ -9,6 +9,9 @@ bruit_library(bruit_core INSTALLED
   core/feed/cursor.h
   core/feed/feed.h
   core/journal_queue.h
+  core/wire/key_messages.h
+  core/keys/row.h
+  core/keys/stored.h
   core/make_strategy.h
   core/member.h
   core/member_ids.h
@@ -27,3 +30,4 @@ bruit_library(bruit_core INSTALLED
 
 # Tests replace this unit (tests/planted).
 bruit_unite(bruit_core rounds anti_entropy strategies/rounds)
+bruit_unite(bruit_core keys keys)

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "bruit/core/wire/key_messages.h"
 #include "bruit/core/member.h"
 #include "bruit/core/wire/roster_update.h"
 #include "bruit/core/shared.h"
@@ -38,16 +39,24 @@ struct Ack {
   std::uint64_t id;
 };
 
-// The messages of `rounds` are in strategies/rounds/messages.h.
+// The messages of `rounds` are in strategies/rounds/messages.h, and those of the keys in
+// wire/key_messages.h.
 
 using Message = std::variant<Rumor, Batch, Ack, rounds::Gather, rounds::Scatter, rounds::Push,
-                             rounds::Exchange, roster::Update>;
+                             rounds::Exchange, roster::Update, keys::Updates, keys::Probe,
+                             keys::Receipt, keys::Fetch, keys::Page>;
+
+template <typename Kind>
+inline constexpr bool is_key_message =
+    std::is_same_v<Kind, keys::Updates> || std::is_same_v<Kind, keys::Probe> ||
+    std::is_same_v<Kind, keys::Receipt> || std::is_same_v<Kind, keys::Fetch> ||
+    std::is_same_v<Kind, keys::Page>;
 
 template <typename Kind>
 inline constexpr bool is_rounds_message =
     std::is_same_v<Kind, rounds::Gather> || std::is_same_v<Kind, rounds::Scatter> ||
     std::is_same_v<Kind, rounds::Push> || std::is_same_v<Kind, rounds::Exchange> ||
-    std::is_same_v<Kind, roster::Update>;
+    std::is_same_v<Kind, roster::Update> || is_key_message<Kind>;
 
 // What is wrong with a message from `sender`; nothing if all is right. Of the baselines' any is
 // right. Who reads messages from outside calls it, to say what is wrong; strategies do it

@@ -1,6 +1,7 @@
 // Retention: how much of the log a `rounds` node keeps.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <limits>
@@ -29,6 +30,7 @@ struct Retention {
   // A second limit of the age: the lower of the two applies.
   Duration horizon = forever;
 
+  Duration age_limit() const { return std::min(age_max, horizon); }
   bool is_valid() const {
     const auto is_within = [](Duration duration, Duration least) {
       return duration == forever || (duration >= least && duration <= longest);

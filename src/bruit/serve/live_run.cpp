@@ -54,6 +54,11 @@ Kind kind_of(const core::Message& message) {
       return {"exchange", exchange.body.entries.size()};
     }
     Kind operator()(const core::roster::Update&) const { return {"roster"}; }
+    Kind operator()(const core::keys::Updates&) const { return {"keys"}; }
+    Kind operator()(const core::keys::Probe&) const { return {"keys"}; }
+    Kind operator()(const core::keys::Receipt&) const { return {"keys"}; }
+    Kind operator()(const core::keys::Fetch&) const { return {"keys"}; }
+    Kind operator()(const core::keys::Page&) const { return {"keys"}; }
   };
   return std::visit(Tell{count}, message);
 }

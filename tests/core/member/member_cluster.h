@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bruit/core/member/member.h"
+#include "bruit/workbench/hosts/members/key_disk.h"
 
 namespace bruit::core::member_cluster {
 
@@ -21,6 +22,7 @@ struct Disk {
   std::vector<Entry> entries{};
   JournalState state{};
   std::vector<roster::Record> roster{};
+  workbench::KeyDisk keys{};
 };
 
 struct Process {
@@ -38,6 +40,7 @@ struct Process {
   std::vector<Completion> completions{};
   std::vector<Member::Event> events{};
   std::vector<Census::Result> censuses{};
+  std::vector<Completion::Outcome> key_outcomes{};
 
   std::vector<Completion::Outcome> outcomes() const {
     std::vector<Completion::Outcome> all;
@@ -52,6 +55,10 @@ class MemberCluster {
   Member::Options options{.roster = {.self = {}, .remove_after = 1min, .forget_after = 1h},
                           .rounds = {.budget = {100ms, 100ms}, .latency_hint = 5ms}};
   std::function<bool(const std::string&, const std::string&)> is_cut = [](auto&, auto&) {
+    return false;
+  };
+  // Sees every message that is sent, and returns whether it is lost.
+  std::function<bool(const std::string& from, const Send&)> loses = [](auto&, auto&) {
     return false;
   };
   Time now{1000h};
@@ -77,9 +84,11 @@ class MemberCluster {
     own.roster.name = own.roster.address = address;
     own.roster.seeds = std::move(seeds);
     std::optional<Member::Stored> stored;
+    keys::Stored keys;
     if (disk) {
+      keys = disk->keys.read();
       own.roster.stored = disk->roster;
-      stored = {disk->entries, &disk->state};
+      stored = {disk->entries, &disk->state, &keys};
     }
     auto member = std::make_unique<Member>(own, stored, Feed({}, starts_, now), now);
     processes_[address] = {.member = std::move(member), .disk = std::move(disk)};
@@ -147,6 +156,7 @@ class MemberCluster {
 
   static void store(const Member::Write& write, Disk& disk) {
     disk.member = write.member.value_or(disk.member);
+    disk.keys.commit(write.keys);
     disk.roster = write.roster.value_or(disk.roster);
     disk.entries.insert(disk.entries.end(), write.batch->entries.begin(),
                         write.batch->entries.end());
@@ -168,6 +178,7 @@ class MemberCluster {
     append(process.gaps, output.outbox.gaps);
     append(process.completions, output.completions);
     append(process.events, output.events);
+    append(process.key_outcomes, output.key_completions);
     append(process.censuses, output.censuses);
     if (output.write) {
       ASSERT_FALSE(process.write) << "one write at a time";
@@ -195,6 +206,7 @@ class MemberCluster {
 
   void transmit(const std::string& from, const Process& sender, const Send& send) {
     ++messages;
+    if (loses(from, send)) return;
     const auto route = sender.routes.find(send.to);
     const bool is_open = route != sender.routes.end() && processes_.contains(route->second) &&
                          member(route->second).self() == send.to;

@@ -106,7 +106,7 @@ struct Describer {
   template <Described RoundsMessage>
   std::string operator()(const RoundsMessage& message) const {
     FieldWriter writer(RoundsMessage::name);
-    writer.write_fields(message);
+    if constexpr (!is_key_message<RoundsMessage>) writer.write_fields(message);
     return writer.text();
   }
 };

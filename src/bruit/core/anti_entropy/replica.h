@@ -5,14 +5,12 @@
 //
 // R1 Accept    A node delivers an entry only if it is the next of its origin. (store.h)
 // R2 Skip      A reply names requested entries that are gone. The requester adopts the count and
-// the
-//              checksum at their end, and reports a gap. It first looks for another member that
+//              the checksum at their end, and reports a gap. It first looks for another member that
 //              still holds them. (reply.h, store.h, survey.h)
 // R3 Exchange  A request describes the sender's rows: all of them, or some and a digest of the
-// rest.
-//              The reply has the replier's rows and what the requester lacks, and divides a range
-//              whose digest differs. A side that still lacks something requests again. Once per
-//              interval a node sends a request to the next member of a rotation: the *sweep*.
+//              rest. The reply has the replier's rows and what the requester lacks, and divides a
+//              range whose digest differs. A side that still lacks something requests again. Once
+//              per interval a node sends a request to the next member of a rotation: the *sweep*.
 //              (summary.h, reply.h, catch_up.h)
 // R4 Link      A member's new origin names its previous one and that one's count. First entries and
 //              skips carry the link, and wait until the node has reached it. (publisher.h, store.h)
@@ -21,14 +19,13 @@
 //              a gap of unknown size. So does a node that skips in an origin of which it keeps
 //              entries. (store.h)
 // R6 Renew     A node whose current origin a peer exceeds or contradicts starts another. It takes
-// no
-//              entry of an origin from a peer while it has pending values of it. (publisher.h)
+//              no entry of an origin from a peer while it has pending values of it. (publisher.h)
 // R7 Keep      A node keeps its own entries until a staying member shows them as durable, with a
 //              matching checksum, or until it is the sole member. It drops other entries by age or
 //              size, in the order in which it accepted them. (store.h)
 // R8 Leave     A leaving node vouches for no count. When all its own entries are confirmed, it
-// waits
-//              for an *heir*: a staying member that durably counts all that it counts. (handover.h)
+//              waits for an *heir*: a staying member that durably counts all that it counts.
+//              (handover.h)
 // R9 Bulk      After a large reply, a node sends that peer no entries until a request echoes that
 //              reply or a later one. (bulk_gate.h)
 //

@@ -15,7 +15,7 @@ std::uint64_t count_in(const Versions& versions, const Origin& origin) {
 }
 
 Store::Store(const Retention& retention, bool writes_checkpoints, Effects& effects)
-    : age_max_(std::min(retention.age_max, retention.horizon)),
+    : age_max_(retention.age_limit()),
       bytes_max_(retention.bytes_max),
       writes_checkpoints_(writes_checkpoints),
       effects_(effects) {}

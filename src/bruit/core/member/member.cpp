@@ -43,6 +43,19 @@ StrategyOptions strategy_of(const Member::Options& options,
   return strategy;
 }
 
+// A change waits at its writer and at the hub, which leaves half of the budget for the network.
+keys::Replica::Timing key_timing(const RoundsOptions& rounds, Duration sweep_interval) {
+  const Duration pace_max = rounds.budget.worst / 4;
+  const std::uint32_t allowance = rounds.message_allowance;
+  return {sweep_interval, allowance > 0 ? Duration(std::chrono::seconds(1)) / allowance : pace_max,
+          pace_max};
+}
+
+std::optional<keys::Stored> take_keys(const std::optional<Member::Stored>& stored) {
+  if (!stored) return std::nullopt;
+  return stored->keys != nullptr ? std::move(*stored->keys) : keys::Stored{};
+}
+
 template <typename T>
 void move_all(std::vector<T>& from, std::vector<T>& to) {
   if (to.empty()) {
@@ -59,6 +72,8 @@ void Member::Output::clear() {
   dials.clear();
   completions.clear();
   censuses.clear();
+  key_completions.clear();
+  changed_keys.clear();
   events.clear();
   write.reset();
 }
@@ -67,7 +82,7 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
     : publish_timeout_(options.publish_timeout),
       write_timeout_(options.write_timeout),
       census_timeout_(options.census_timeout),
-      age_max_(std::min(options.rounds.retention.age_max, options.rounds.retention.horizon)),
+      age_max_(options.rounds.retention.age_limit()),
       pending_bytes_max_(options.pending_bytes_max),
       unsynced_bytes_max_(options.unsynced_bytes_max),
       is_durable_(stored.has_value()),
@@ -75,7 +90,12 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       reported_self_(self()),
       feed_(std::move(feed)),
       census_(mix(options.random)),
+      keys_(options.keys, key_timing(options.rounds, node_.rounds().sweep_interval()),
+            take_keys(stored), options.random, now, key_effects_),
+      keys_at_(now),
+      own_seed_settled_at_(now + keys::timing::own_seed_wait),
       stored_{.member = self()} {
+  describe_cluster_to_keys(now);
   // The first write shows whether the journal works.
   if (is_durable_) queue_.request_write(now);
 }
@@ -107,6 +127,7 @@ std::uint64_t Member::begin_census(std::span<const std::string> names, Time now,
 
 void Member::leave(Time now, Output& output) {
   submit_values(now, output);
+  describe_keys_to_node(now, output);
   node_.leave(now, outbox_);
   absorb(now, output);
 }
@@ -117,6 +138,7 @@ void Member::force_leave(Time now, Output& output) {
   absorb(now, output);
   publishes_.abandon();
   publishes_.complete(output.completions);
+  complete_key_calls(decided_keys_ + keys_.writer().staged(), Outcome::unknown, output);
 }
 
 bool Member::remove(NodeId member, Time now, Output& output) {
@@ -127,6 +149,7 @@ bool Member::remove(NodeId member, Time now, Output& output) {
 
 void Member::stop(Time now, Output& output) {
   is_stopping_ = true;
+  keys_.note_running_time();
   census_.end_due(Time::max(), output.censuses);
   submit_values(now, output);
 }
@@ -137,6 +160,7 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
     census_.receive(from, *update, output.outbox, output.censuses);
     return;
   }
+  if (keys_.receive(from, message, now)) return;
   node_.receive(from, message, now, outbox_);
   absorb(now, output);
 }
@@ -151,6 +175,12 @@ void Member::reconnected(NodeId peer, Time now, Output& output) {
   node_.synchronize(peer, now, outbox_);
   absorb(now, output);
   census_.repeat(peer, output.outbox);
+  if (node_.roster().is_present(peer)) keys_.reconnected(peer);
+}
+
+void Member::receiving(NodeId peer, Time now) {
+  node_.on_progress(peer, now);
+  keys_.on_progress(peer, now);
 }
 
 void Member::set_address(std::string address, Time now, Output& output) {
@@ -166,13 +196,14 @@ void Member::settle(Time now, Output& output) {
   census_.end_due(now, output.censuses);
   watch_write(now, output);
   submit_values(now, output);
+  settle_keys(now, output);
   if (held_back_ && (!node_.is_catching_up() || now >= held_back_->until)) held_back_.reset();
   if (is_durable_) begin_write(now, output);
 }
 
 Time Member::next_settle() const {
   const bool may_hang = writing_ && health_ != JournalHealth::hanging;
-  return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_,
+  return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_, keys_at_,
                    held_back_ ? held_back_->until : Time::max(), census_.next_deadline(),
                    queue_.next().value_or(Time::max()),
                    may_hang ? writing_->since + write_timeout_ : Time::max()});
@@ -243,10 +274,7 @@ std::optional<Outcome> Member::reason_to_refuse(Time now) const {
 // The journal's queue puts all values that it gets between two writes into one.
 std::optional<Outcome> Member::try_to_submit(Time now) {
   // After a restart, the journal's id tells which of its uncounted entries are own ones.
-  const bool awaits_new_id = is_durable_ && stored_.member != self();
-  if (awaits_new_id || publishes_.submitted_bytes() >= unsynced_bytes_max_) {
-    return Outcome::slow_journal;
-  }
+  if (awaits_new_id()) return Outcome::slow_journal;
   publishes_.copy_waiting(submitting_);
   const PublishResult result = node_.publish_all(submitting_, now, outbox_);
   submitting_.clear();
@@ -257,10 +285,14 @@ std::optional<Outcome> Member::try_to_submit(Time now) {
 
 void Member::submit_values(Time now, Output& output) {
   submit_at_ = Time::max();
-  if (!publishes_.has_waiting()) return;
+  if (!publishes_.has_waiting() && (is_durable_ || publishes_.submitted() == 0)) return;
   const std::optional<Outcome> reason = reason_to_refuse(now);
   while (publishes_.has_waiting()) {
-    const std::optional<Outcome> obstacle = reason ? reason : try_to_submit(now);
+    std::optional<Outcome> obstacle = reason;
+    if (!obstacle) {
+      const bool is_write_full = publishes_.submitted_bytes() >= unsynced_bytes_max_;
+      obstacle = is_write_full ? Outcome::slow_journal : try_to_submit(now);
+    }
     if (!obstacle) continue;
     // In memory there is room again when this batch is confirmed, below.
     const bool is_next_batch = !is_durable_ && obstacle == Outcome::slow_journal;
@@ -296,7 +328,8 @@ void Member::confirm_values(std::size_t count, Time now, Output& output) {
 // --- The journal ---
 
 Member::Progress Member::progress() const {
-  return {feed_.end(), node_.revision(), node_.unreplicated_bytes(), self()};
+  return {feed_.end(), node_.revision(), node_.unreplicated_bytes(), self(),
+          keys_.journal_revision()};
 }
 
 bool Member::is_flushed() const {
@@ -310,7 +343,8 @@ void Member::begin_write(Time now, Output& output) {
   Progress next = progress();
   const bool has_new_id = next.member != stored_.member;
   if (next != stored_ || queue_.size() > 0) {
-    queue_.request_write(is_stopping_ || has_new_id ? now : now + JournalQueue::learned_wait);
+    const bool is_urgent = is_stopping_ || has_new_id || keys_.writer().staged() > 0;
+    queue_.request_write(is_urgent ? now : now + JournalQueue::learned_wait);
   }
   const JournalQueue::Batch* batch = queue_.begin_partial(now, node_);
   if (batch == nullptr) return;
@@ -319,7 +353,7 @@ void Member::begin_write(Time now, Output& output) {
     next.member = stored_.member;
     next.roster_revision = stored_.roster_revision;
   }
-  Write& write = output.write.emplace(Write{batch});
+  Write& write = output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(now)});
   if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;
   writing_ = {next, batch->own, now};
@@ -331,6 +365,7 @@ void Member::watch_write(Time now, Output& output) {
   health_ = JournalHealth::hanging;
   publishes_.abandon();
   publishes_.complete(output.completions);
+  complete_key_calls(decided_keys_ + keys_.writer().staged(), Outcome::unknown, output);
 }
 
 void Member::end_write(WriteResult result, Time now, Output& output) {
@@ -351,6 +386,7 @@ void Member::end_write(WriteResult result, Time now, Output& output) {
     }
   }
   publishes_.complete(output.completions);
+  end_key_write(result, now, output);
 }
 
 }  // namespace bruit::core

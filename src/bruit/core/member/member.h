@@ -1,8 +1,8 @@
 // Member: all of one member of an open cluster but its I/O. The mesh and the simulator drive it.
 //
-// It owns the strategy with its roster, the feed, the journal's queue and the pending publishes. A
-// driver passes each event to one of the inputs below, and then runs settle() once for all events
-// that were ready:
+// It owns the strategy with its roster, the feed, the keys, the journal's queue and the pending
+// calls. A driver passes each event to one of the inputs below, and then runs settle() once for all
+// events that were ready:
 //
 //     member.receive(from, message, now, output);    // or any other input
 //     member.settle(now, output);
@@ -21,14 +21,17 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/feed/feed.h"
 #include "bruit/core/journal_queue.h"
+#include "bruit/core/keys/replica.h"
 #include "bruit/core/member/census.h"
 #include "bruit/core/member/publishes.h"
 #include "bruit/core/roster/node.h"
@@ -51,12 +54,14 @@ class Member {
     Duration write_timeout = std::chrono::seconds(10);
     // A census waits this long for answers.
     Duration census_timeout = std::chrono::milliseconds(500);
+    keys::Options keys{};
   };
 
   // What a journal holds. It is read during the construction only.
   struct Stored {
     std::span<const Entry> entries;
     const JournalState* state = nullptr;  // not null; empty for a new journal
+    keys::Stored* keys = nullptr;         // the member takes its contents; null if it is empty
   };
 
   // One atomic transaction. Besides these fields it stores feed() as it is when settle() returns.
@@ -66,6 +71,7 @@ class Member {
         nullptr;  // valid until end_write(); its checkpoint is partial
     std::optional<std::vector<roster::Record>> roster{};  // for roster::Options::stored
     std::optional<NodeId> member{};                       // the id from now on
+    keys::Transaction keys{};
   };
   enum class WriteResult : std::uint8_t {
     durable,
@@ -92,6 +98,9 @@ class Member {
     std::vector<std::string> dials;        // each success is to be reported with reached()
     std::vector<Completion> completions;   // one for each queued value, in their order
     std::vector<Census::Result> censuses;  // one for each begin_census(), in any order
+    // One for each successful commit(), in their order. They do not wait for `completions`.
+    std::vector<Completion::Outcome> key_completions;
+    std::vector<keys::RowRef> changed_keys;  // see keys::Effects::changed; set by settle() only
     std::vector<Event> events;
     std::optional<Write> write;  // set by settle() only
 
@@ -110,6 +119,12 @@ class Member {
   // Queues a batch of at least one value. Its values get the same outcome, consecutive sequence
   // numbers and one write, so a restart finds all or none. Peers may receive a part of it first.
   bool publish_all(std::span<const Value> batch, Time now);
+  // Writes and deletes keys, and publishes `values`, which may be none, in the same transaction.
+  // `wall` is the wall clock, since 1970. It never waits: it returns why it refuses all of that, or
+  // else a key completion follows, and a completion for each value.
+  std::optional<Completion::Outcome> commit(std::vector<keys::Write> writes,
+                                            std::span<const Value> values, Duration wall, Time now,
+                                            Output& output);
   // Sets the number that this member contributes to a census of `name`. It is not stored.
   void set_tally(std::string name, std::uint32_t count);
   // Sums the tallies of this member and of all that are present and not suspected. Returns the
@@ -135,7 +150,7 @@ class Member {
   void reconnected(NodeId peer, Time now, Output& output);
   // Bytes of an unfinished message of `peer` have arrived. A driver that reports this a few times
   // per second keeps a catch-up on a slow link from asking another peer for the same values.
-  void receiving(NodeId peer, Time now) { node_.on_progress(peer, now); }
+  void receiving(NodeId peer, Time now);
   void set_address(std::string address, Time now, Output& output);
   void end_write(WriteResult result, Time now, Output& output);
 
@@ -157,6 +172,7 @@ class Member {
   const roster::Node& node() const { return node_; }
   std::string_view address_of(NodeId member) const { return node_.address_of(member); }
   bool has_left() const { return node_.has_left(); }
+  const keys::Replica& keys() const { return keys_; }
   const Feed& feed() const { return feed_; }
   // Subscribers read the feed up to this position. During a catch-up it stays before the gaps at
   // the end for a moment, so that they reach a subscriber as one.
@@ -173,6 +189,7 @@ class Member {
     std::uint64_t roster_revision = 0;
     std::size_t unreplicated_bytes = 0;  // a confirmation changes nothing else
     NodeId member;
+    std::uint64_t keys_revision = 0;
     friend bool operator==(const Progress&, const Progress&) = default;
   };
 
@@ -181,11 +198,20 @@ class Member {
   void append_to_feed(Time now);
   std::optional<Completion::Outcome> reason_to_refuse(Time now) const;
   std::optional<Completion::Outcome> try_to_submit(Time now);
+  bool awaits_new_id() const { return is_durable_ && stored_.member != self(); }
   void submit_values(Time now, Output& output);
   void confirm_values(std::size_t count, Time now, Output& output);
   Progress progress() const;
   void begin_write(Time now, Output& output);
   void watch_write(Time now, Output& output);
+
+  // member_keys.cpp
+  std::optional<Completion::Outcome> submit_at_once(std::span<const Value> values, Time now);
+  void settle_keys(Time now, Output& output);
+  void describe_cluster_to_keys(Time now);
+  void describe_keys_to_node(Time now, Output& output);
+  void end_key_write(WriteResult result, Time now, Output& output);
+  void complete_key_calls(std::uint64_t end, Completion::Outcome outcome, Output& output);
 
   Duration publish_timeout_, write_timeout_, census_timeout_, age_max_;
   std::size_t pending_bytes_max_, unsynced_bytes_max_;
@@ -211,6 +237,18 @@ class Member {
   std::vector<Value> submitting_;  // empty between calls
 
   Census census_;
+
+  keys::Effects key_effects_;  // empty after settle()
+  keys::Replica keys_;
+  Time keys_at_;
+  Time own_seed_settled_at_;
+  // What the keys last learned of the cluster: the roster's revision, and whether it is leaving.
+  std::optional<std::pair<std::uint64_t, bool>> described_;
+  std::vector<NodeId> neighbours_;
+  // Staged changes are numbered in their order. Those below `decided_keys_` are committed or
+  // withdrawn, and each call waits for all below its number.
+  std::deque<std::uint64_t> key_calls_;
+  std::uint64_t decided_keys_ = 0;
 
   JournalQueue queue_;
   JournalHealth health_ = JournalHealth::working;

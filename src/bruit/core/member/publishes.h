@@ -26,6 +26,7 @@ struct Completion {
     unconfirmed,  // too many earlier values are held by no other member
     slow_journal,
     broken_journal,  // it fails or hangs
+    keys_full,       // the keys would exceed keys::Options::bytes_max
   };
   Outcome outcome = Outcome::published;
   Cursor cursor{};  // of a published value

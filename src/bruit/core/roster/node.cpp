@@ -291,10 +291,34 @@ void Node::dial(Time now) {
   dial_at_ = now + dial_interval_;
 }
 
+// A seed that has dialled first is not dialled, so the addresses of the roster count too.
+std::optional<std::vector<NodeId>> Node::seed_members(Time now) const {
+  const std::vector<Record> records = roster_.records(now);
+  std::set<NodeId> members;
+  for (const std::string& seed : seeds_) {
+    const auto reached = reached_seeds_.find(seed);
+    bool is_known = own_seeds_.contains(seed);
+    for (const Record& record : records) {
+      const bool has_answered =
+          reached != reached_seeds_.end() && reached->second.contains(record.member);
+      if (record.is_gone() || (record.address != seed && !has_answered)) continue;
+      is_known = true;
+      if (record.member != own_.member) members.insert(record.member);
+    }
+    if (!is_known) return std::nullopt;
+  }
+  return std::vector(members.begin(), members.end());
+}
+
 void Node::reached(std::string_view address, NodeId peer, Incarnation run, Time now,
                    Outbox& outbox) {
   if (has_left_) return;
   if (address == rival_address_) rival_dials_left_ = 0;
+  if (const auto seed = seeds_.find(address); seed != seeds_.end() && peer != own_.member) {
+    std::set<NodeId>& members = reached_seeds_[*seed];
+    std::erase_if(members, [this](NodeId member) { return !roster_.is_present(member); });
+    members.insert(peer);
+  }
   if (peer == own_.member && run == own_.run) {
     if (seeds_.contains(address)) own_seeds_.emplace(address);
     apply_roster(now, outbox);

@@ -97,6 +97,16 @@ class Node final : public Strategy {
   // Whether the node has known another member, or has no seed other than itself.
   bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
   bool is_sole() const;
+  // The other members that stay, or if there are none, those that are leaving too.
+  std::vector<NodeId> heirs() const;
+  // Whether it needs an heir, or has left.
+  bool seeks_heir() const { return own_.is_gone() || standing_ == anti_entropy::Standing::leaving; }
+  // Reports the state of the keys, for which V5 waits as it does for the log.
+  void set_keys(bool has_staged, bool has_handed_over, Time now, Outbox& outbox);
+  // The other members that its seeds lead to, or nothing while a seed leads to no present member.
+  std::optional<std::vector<NodeId>> seed_members(Time now) const;
+  bool has_dialled_itself() const { return !own_seeds_.empty(); }
+  const rounds::Rounds& rounds() const { return rounds_; }
   bool is_catching_up() const { return !own_.is_gone() && rounds_.replica().is_catching_up(); }
   std::size_t retained_entries() const { return rounds_.replica().store().size(); }
   std::optional<Duration> round_trip(NodeId peer) const { return rounds_.round_trip(peer); }
@@ -146,7 +156,6 @@ class Node final : public Strategy {
   void dial(Time now);
 
   // node_leaving.cpp
-  std::vector<NodeId> heirs() const;
   anti_entropy::Standing standing() const;
   void update_standing(Time now, Outbox& outbox);
   void poll_heir(Time now, Outbox& outbox);
@@ -178,6 +187,7 @@ class Node final : public Strategy {
   // The seeds that have led to this node. They are still dialled, since a name can have several
   // addresses, or get another.
   std::set<std::string, std::less<>> own_seeds_;
+  std::map<std::string, std::set<NodeId>, std::less<>> reached_seeds_;  // and whom they led to
   std::vector<std::string> dials_;
   Duration dial_interval_;
   std::uint64_t rotation_ = 0;
@@ -187,6 +197,7 @@ class Node final : public Strategy {
   std::uint64_t polls_ = 0;
   anti_entropy::Standing standing_ = anti_entropy::Standing::staying;  // as `rounds` knows it
   bool has_joined_ = false, has_left_ = false;
+  bool has_staged_keys_ = false, has_handed_keys_over_ = true;
 
   std::optional<Time> connected_at_;  // of the first message from another member
   std::string rival_address_;         // at which a process with this id may be running

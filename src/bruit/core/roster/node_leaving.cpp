@@ -19,7 +19,6 @@ bool Node::is_sole() const {
   return members_.size() == 1 && knows_its_cluster && roster_.count_missing() == 0;
 }
 
-// Returns the other members that stay, or if there are none, those that are leaving too.
 std::vector<NodeId> Node::heirs() const {
   std::vector<NodeId> others = roster_.by_rank();
   std::erase(others, own_.member);
@@ -73,9 +72,16 @@ void Node::poll_heir(Time now, Outbox& outbox) {
   }
 }
 
+void Node::set_keys(bool has_staged, bool has_handed_over, Time now, Outbox& outbox) {
+  has_staged_keys_ = has_staged;
+  has_handed_keys_over_ = has_handed_over;
+  end_handover(now, outbox);
+}
+
 void Node::end_handover(Time now, Outbox& outbox) {
   if (own_.state != State::leaving || rounds_.replica().publisher().pending() > 0) return;
-  if (standing_ != Standing::sole && !rounds_.replica().has_handed_over()) return;
+  const bool has_heirs = rounds_.replica().has_handed_over() && has_handed_keys_over_;
+  if (has_staged_keys_ || (standing_ != Standing::sole && !has_heirs)) return;
   mark_left(now, outbox);
   poll_at_ = now;
 }

@@ -53,7 +53,8 @@ struct KindList {
   }
 };
 using Kinds =
-    KindList<rounds::Gather, rounds::Scatter, rounds::Push, rounds::Exchange, roster::Update>;
+    KindList<rounds::Gather, rounds::Scatter, rounds::Push, rounds::Exchange, roster::Update,
+             keys::Updates, keys::Probe, keys::Receipt, keys::Fetch, keys::Page>;
 
 }  // namespace
 

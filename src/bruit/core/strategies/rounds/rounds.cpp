@@ -308,6 +308,14 @@ Status Rounds::status(Time now) const {
           .origins = store.rows().size()};
 }
 
+void Rounds::list_neighbours(std::vector<NodeId>& neighbours) const {
+  neighbours.clear();
+  for (const auto& [node, peer] : peers_.state.peers) {
+    const bool is_linked = peer.is_served() || node == peers_.hub() || node == peers_.state.bridge;
+    if (is_linked && node != ranking_.self()) neighbours.push_back(node);
+  }
+}
+
 std::size_t Rounds::pending() const {
   const std::size_t queued = std::max(hub_.state.fresh.size(), follower_.size());
   if (queued > 0 || replica_.store().size() == 0) return queued;

@@ -84,6 +84,9 @@ class Rounds final : public Strategy {
   const anti_entropy::Replica& replica() const { return replica_; }
   // Returns the smoothed RTT to `peer`, or nothing if no message has measured it.
   std::optional<Duration> round_trip(NodeId peer) const;
+  // Replaces `neighbours` with its hub, the followers that it serves, and its bridge (P7).
+  void list_neighbours(std::vector<NodeId>& neighbours) const;
+  Duration sweep_interval() const { return sweep_interval_of(options_); }
 
   // For tests, which overwrite the soft state and then call tick().
   std::tuple<Peers::State&, Hub::State&, Follower::State&> soft_state() {

@@ -1,0 +1,280 @@
+#include "bruit/core/keys/replica.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <variant>
+
+namespace bruit::core::keys {
+
+Replica::Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
+                 std::uint64_t random, Time start, Effects& effects)
+    : options_(options),
+      timing_(timing),
+      effects_(effects),
+      has_journal_(stored.has_value()),
+      state_(has_journal_, options.probed_counts_max, mix(random + 1)),
+      writer_(state_, mix(random + 2)),
+      relay_(state_, options_),
+      links_(state_.counts()),
+      syncs_(state_, options_, mix(random + 3)),
+      source_(state_, options.message_bytes),
+      completeness_(stored && stored->is_complete),
+      rotation_(mix(random + 4) >> 1),
+      sweep_at_(start + timing.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 512)),
+      seek_at_(start),
+      epoch_(start - (stored ? stored->running_time : Duration())),
+      written_at_(start),
+      is_stored_complete_(is_complete()) {
+  if (stored) state_.restore(std::move(*stored), start);
+}
+
+// --- Clients ---
+
+bool Replica::has_room(std::span<const Write> writes, Time now) const {
+  const std::int64_t growth = writer_.growth(writes, now);
+  return growth <= 0 || std::cmp_less_equal(writer_.bytes() + growth, options_.bytes_max);
+}
+
+void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
+  writer_.observe_clock(wall, now);
+  for (Write& write : writes) writer_.stage(std::move(write), wall, now);
+}
+
+// --- Messages ---
+
+bool Replica::receive(NodeId from, const Message& message, Time now) {
+  return std::visit(
+      [&](const auto& received) {
+        if constexpr (requires { this->on(from, received, now); }) {
+          if (!validate(received, from, Members::open(self_))) on(from, received, now);
+          report_changes(now);
+          return true;
+        } else {
+          return false;
+        }
+      },
+      message);
+}
+
+void Replica::on(NodeId from, const Updates& updates, Time now) {
+  relay_.receive(from, *updates.updates, now);
+}
+
+void Replica::on(NodeId from, const Probe& probe, Time now) {
+  const auto is_counted = [this](const Count& count) {
+    return count.count <= count_in(state_.counts().all(), count.origin);
+  };
+  bool is_covered = false;
+  if (probe.counts.empty()) {
+    is_covered = compare_digests(from, probe.sender, now);
+  } else if (std::ranges::all_of(probe.counts, is_counted)) {
+    is_covered = true;
+    synced_at_ = now;
+  } else {
+    syncs_.want(from, probe.sender.digest);
+  }
+  effects_.sends.push_back({from, Receipt{.sender = describe_self(),
+                                          .covered = is_covered ? probe.sender.revision : 0,
+                                          .compares_digests = probe.counts.empty()}});
+}
+
+void Replica::on(NodeId from, const Receipt& receipt, Time now) {
+  links_.on_receipt(from, receipt.covered);
+  if (is_leaving_ && receipt.is_heir && state_.counts().has_issued(receipt.covered)) {
+    has_heir_ = true;
+  }
+  if (receipt.compares_digests) compare_digests(from, receipt.sender, now);
+}
+
+void Replica::on(NodeId from, const Fetch& fetch, Time now) {
+  if (std::optional<Page> page = source_.answer(from, fetch, describe_self(), now)) {
+    effects_.sends.push_back({from, std::move(*page)});
+  }
+}
+
+void Replica::on(NodeId from, const Page& page, Time now) {
+  if (!syncs_.receive(from, page, now, effects_.sends)) return;
+  merged_digest_ = page.sender.digest;
+  relay_.admit_held();
+  if (syncs_.is_idle()) relay_.forget_held();
+  note_covered(from, page.sender, now);
+  effects_.sends.push_back({from, Receipt{describe_self(), page.sender.revision}});
+}
+
+// Returns true if this member has all that the peer has. Otherwise a sync follows.
+bool Replica::compare_digests(NodeId peer, const Sender& sender, Time now) {
+  if (sender.digest != 0 && sender.digest != state_.digest() && sender.digest != merged_digest_) {
+    syncs_.want(peer, sender.digest);
+    return false;
+  }
+  note_covered(peer, sender, now);
+  return true;
+}
+
+void Replica::note_covered(NodeId peer, const Sender& sender, Time now) {
+  synced_at_ = now;
+  completeness_.on_covered(peer, sender);
+  if (sender.is_leaving) inheritances_.insert({peer, {sender.revision, journal_revision()}});
+}
+
+void Replica::report_changes(Time now) {
+  writer_.observe_counts(now);
+  for (RowRef& row : state_.take_changed()) {
+    syncs_.note_arrival(*row);
+    effects_.changed.push_back(std::move(row));
+  }
+}
+
+// --- Probes ---
+
+Sender Replica::describe_self() const {
+  Sender self{state_.counts().revision(), state_.digest(), is_leaving_};
+  completeness_.describe(self);
+  return self;
+}
+
+void Replica::probe(NodeId peer, std::vector<Count> counts) {
+  effects_.sends.push_back({peer, Probe{describe_self(), std::move(counts)}});
+}
+
+void Replica::probe_next(const std::vector<NodeId>& candidates) {
+  if (!candidates.empty()) probe(candidates[rotation_++ % candidates.size()]);
+}
+
+void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<NodeId> heirs,
+                          bool is_leaving, Time now) {
+  // Copies of one process have the same origin, until one of them takes a new id.
+  if (std::exchange(self_, self) != self) writer_.renew(self.bits());
+  if (others == others_ && heirs == heirs_ && is_leaving == is_leaving_) return;
+  // The heir must have been staying after this member began to leave. With older receipts, two
+  // members could each take the other for its heir.
+  if (is_leaving != is_leaving_) {
+    has_heir_ = false;
+    state_.restart_revisions(state_.counts().revision() + now.time_since_epoch().count());
+  }
+  const std::set<NodeId> present(others.begin(), others.end());
+  for (const NodeId former : others_) {
+    if (!present.contains(former)) syncs_.forget(former);
+  }
+  others_ = std::move(others);
+  heirs_ = std::move(heirs);
+  is_leaving_ = is_leaving;
+  seek_at_ = now;
+  seek_interval_ = timing::probe_interval_first;
+}
+
+void Replica::reconnected(NodeId peer) {
+  if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete())) probe(peer);
+}
+
+// A probe lists counts whose updates must have left before it.
+Time Replica::probe_neighbours(Time now) {
+  std::vector<Links::Due> due;
+  const Time probe_at = links_.tick(now, due);
+  const std::vector<NodeId>& neighbours = links_.neighbours();
+  const Duration pace =
+      std::min(timing_.pace * static_cast<std::int64_t>(neighbours.size()), timing_.pace_max);
+  const Time flush_at =
+      relay_.flush(neighbours, due.empty() ? pace : Duration(), now, effects_.sends);
+  for (Links::Due& each : due) {
+    if (each.is_silent) effects_.silent.push_back(each.peer);
+    probe(each.peer, std::move(each.counts));
+  }
+  return std::min(probe_at, flush_at);
+}
+
+// A member without counts has nothing to give, and the others' sweeps reach it. So a cluster that
+// uses no keys is silent.
+Time Replica::sweep(Time now) {
+  if (state_.counts().all().empty()) return Time::max();
+  if (now >= sweep_at_) {
+    sweep_at_ = now + timing_.sweep_interval;
+    probe_next(others_);
+  }
+  return sweep_at_;
+}
+
+// A member that has just started or wants to leave does not wait for a sweep.
+Time Replica::seek(Time now) {
+  const bool seeks_heir = is_leaving_ && !has_handed_over();
+  const bool seeks_state = (!is_complete() || !synced_at_) && syncs_.is_idle();
+  if (others_.empty() || (!seeks_heir && !seeks_state)) return Time::max();
+  if (now < seek_at_) return seek_at_;
+  probe_next(seeks_heir ? heirs_ : others_);
+  if (!is_complete()) {
+    for (const NodeId member : completeness_.awaited(self_)) probe(member);
+  }
+  seek_at_ = now + seek_interval_;
+  const Duration longest = seeks_heir ? Duration() : timing_.sweep_interval;
+  seek_interval_ = std::min(2 * seek_interval_, std::max(timing::probe_interval_max, longest));
+  return seek_at_;
+}
+
+void Replica::answer_leaving_members() {
+  std::erase_if(inheritances_, [this](const auto& each) {
+    const auto& [peer, inheritance] = each;
+    if (is_leaving_) return true;
+    if (has_journal_ && inheritance.journal_revision > durable_revision_) return false;
+    effects_.sends.push_back({peer, Receipt{describe_self(), inheritance.covered, true}});
+    return true;
+  });
+}
+
+Time Replica::tick(Time now) {
+  state_.expire(now);
+  report_changes(now);
+  const Time sync_at = syncs_.tick(now, effects_.sends);
+  if (syncs_.is_idle()) completeness_.conclude(self_);
+  answer_leaving_members();
+  Time write_at = Time::max();
+  if (has_journal_ && !must_write_ && state_.next_expiry() != Time::max()) {
+    write_at = written_at_ + timing::running_time_interval;
+    must_write_ = now >= write_at;
+  }
+  return std::min({state_.next_expiry(), sync_at, probe_neighbours(now), sweep(now), seek(now),
+                   source_.tick(now), must_write_ ? Time::max() : write_at});
+}
+
+// --- The journal ---
+
+std::uint64_t Replica::journal_revision() const {
+  const bool has_news = must_write_ || writer_.staged() > writing_ || !state_.unstored().empty() ||
+                        is_complete() != is_stored_complete_;
+  return begun_revision_ + (has_news ? 1 : 0);
+}
+
+void Replica::note_running_time() {
+  if (state_.next_expiry() != Time::max()) must_write_ = true;
+}
+
+Transaction Replica::begin_write(Time now) {
+  begun_revision_ = journal_revision();
+  writing_ = writer_.staged();
+  written_at_ = now;
+  must_write_ = false;
+  is_stored_complete_ = is_complete();
+  Transaction transaction{
+      .epoch = epoch_, .running_time = now - epoch_, .is_complete = is_complete()};
+  if (has_journal_) {
+    state_.unstored().begin(state_.counts().all(), transaction);
+    writer_.describe(transaction);
+  }
+  return transaction;
+}
+
+std::size_t Replica::confirm_write(Time now) {
+  durable_revision_ = begun_revision_;
+  state_.unstored().confirm();
+  for (std::size_t i = 0; i < writing_; ++i) relay_.publish(writer_.commit());
+  report_changes(now);
+  return std::exchange(writing_, 0);
+}
+
+std::size_t Replica::fail_write(Time now) {
+  state_.unstored().retry();
+  writer_.withdraw(now);
+  return std::exchange(writing_, 0);
+}
+
+}  // namespace bruit::core::keys

@@ -1,0 +1,175 @@
+// keys::Replica: a member's copy of the keys. Every member holds every key, any member accepts
+// writes, and connected members end with the same state. docs/keys.md states the exceptions.
+//
+// A member has *rows*, and a *count* for each origin. A write that is counted but not held is gone,
+// so a delete needs no tombstone, and rows and counts are stored together.
+//
+// M1 Write     A write or a delete takes the next number of the member's origin, and replaces the
+//              rows of its key that the member holds. Its stamp is the wall clock, but above those
+//              rows. It takes effect when it is durable. (writer.h)
+// M2 Read      A read returns the row with the highest stamp, and then the highest id. (table.h)
+// M3 Update    A member applies a change if it is the next of its origin and all that it replaces
+//              is counted. It then passes it to its neighbours in the tree of the fast path.
+//              (relay.h)
+// M4 Probe     A member probes a neighbour with its counts until that has them all. It compares
+//              digests with a new neighbour, after a reconnection, and once per sweep with the next
+//              member of a rotation. A side that may lack something starts a sync. (links.h)
+// M5 Sync      The requester sends its counts and the digests of ranges of keys. From one snapshot,
+//              the peer returns its counts, the uncounted rows, and the tags in the ranges that
+//              still differ. After the last page, and in one transaction, the requester drops the
+//              rows that the peer counts but lacks, adds the others, and raises its counts.
+//              (sync.h)
+// M6 Expire    A member drops a row when its time to live has passed in running time. (state.h)
+// M7 Complete  A new member is complete when it has all that a complete member has. It also is when
+//              it has all that its seeds have, and their seeds, and so on. (completeness.h)
+// M8 Renew     A member starts a new origin in each process, when its wall clock has stepped, and
+//              when a peer counts more of its origin than it has written. (writer.h)
+// M9 Leave     A leaving member waits for a staying one that durably has all that it has.
+//
+// Convergence. To a member, each write is unknown, held or gone, and it only moves in that order. A
+// sync gives each write the later of its two states. So members that keep comparing digests become
+// equal, even if a reverted machine has given one number to two writes: both are then gone.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "bruit/core/keys/completeness.h"
+#include "bruit/core/keys/links.h"
+#include "bruit/core/keys/relay.h"
+#include "bruit/core/keys/sync_source.h"
+#include "bruit/core/keys/syncs.h"
+#include "bruit/core/keys/view.h"
+
+namespace bruit::core::keys {
+
+// What calls of the replica have caused. The caller carries it out and clears it.
+struct Effects {
+  std::vector<Send> sends;
+  std::vector<RowRef> changed;  // rows that were added or dropped; a read of their keys may differ
+  std::vector<NodeId> silent;   // neighbours that have left a probe unanswered
+};
+
+class Replica {
+ public:
+  struct Timing {
+    Duration sweep_interval;
+    // The least time between two messages of updates: `pace` for each neighbour, up to `pace_max`.
+    Duration pace, pace_max;
+  };
+
+  // A replica without `stored` runs in memory. `effects` outlives it. Every batch of calls ends
+  // with tick().
+  Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
+          std::uint64_t random, Time start, Effects& effects);
+  Replica(const Replica&) = delete;
+  Replica& operator=(const Replica&) = delete;
+
+  // --- Clients ---
+
+  // Whether the writes stay within Options::bytes_max, or at least add nothing.
+  bool has_room(std::span<const Write> writes, Time now) const;
+  void stage(std::vector<Write> writes, Duration wall, Time now);
+  const Writer& writer() const { return writer_; }
+  View view(bool with_staged, Time now) const {
+    return {state_.table(), with_staged ? &writer_ : nullptr, now};
+  }
+
+  // --- The cluster ---
+
+  // `others` are the other members, and `heirs` those among them that could be an heir. A member
+  // that is leaving has no staged change.
+  void set_members(NodeId self, std::vector<NodeId> others, std::vector<NodeId> heirs,
+                   bool is_leaving, Time now);
+  void set_neighbours(std::span<const NodeId> neighbours) { links_.assign(neighbours); }
+  // See Completeness::set_seeds().
+  void set_seeds(std::optional<std::vector<NodeId>> seeds) {
+    completeness_.set_seeds(std::move(seeds));
+  }
+  // Returns false if the message is not one of the keys.
+  bool receive(NodeId from, const Message& message, Time now);
+  void reconnected(NodeId peer);
+  void on_progress(NodeId peer, Time now) { syncs_.on_progress(peer, now); }
+  // Runs the timers, and returns when it must be called next.
+  Time tick(Time now);
+
+  // --- The journal ---
+
+  // Rises when there is something new to store.
+  std::uint64_t journal_revision() const;
+  // Has the running time stored, if a key expires.
+  void note_running_time();
+  // The transaction has all changes so far. A replica in memory returns none, but is confirmed too.
+  Transaction begin_write(Time now);
+  // Returns how many staged changes it has committed.
+  std::size_t confirm_write(Time now);
+  // Withdraws all staged changes, and returns how many were in the transaction.
+  std::size_t fail_write(Time now);
+
+  // --- State ---
+
+  const State& state() const { return state_; }
+  bool is_complete() const { return completeness_.is_complete(); }
+  bool is_readable() const { return is_complete() || options_.accepts_incomplete; }
+  // Whether a leaving member may stop.
+  bool has_handed_over() const { return has_heir_ || state_.counts().all().empty(); }
+  // When it last found that it has all that some peer has.
+  std::optional<Time> synced_at() const { return synced_at_; }
+
+ private:
+  struct Inheritance {
+    std::uint64_t covered;           // the leaving member's revision
+    std::uint64_t journal_revision;  // that makes it durable
+  };
+
+  void on(NodeId from, const Updates& updates, Time now);
+  void on(NodeId from, const Probe& probe, Time now);
+  void on(NodeId from, const Receipt& receipt, Time now);
+  void on(NodeId from, const Fetch& fetch, Time now);
+  void on(NodeId from, const Page& page, Time now);
+  bool compare_digests(NodeId peer, const Sender& sender, Time now);
+  void note_covered(NodeId peer, const Sender& sender, Time now);
+  void report_changes(Time now);
+
+  Sender describe_self() const;
+  void probe(NodeId peer, std::vector<Count> counts = {});
+  void probe_next(const std::vector<NodeId>& candidates);
+  Time probe_neighbours(Time now);
+  Time sweep(Time now);
+  Time seek(Time now);
+  void answer_leaving_members();
+
+  Options options_;
+  Timing timing_;
+  Effects& effects_;
+  bool has_journal_;
+  State state_;
+  Writer writer_;
+  Relay relay_;
+  Links links_;
+  Syncs syncs_;
+  SyncSource source_;
+  Completeness completeness_;
+
+  NodeId self_;
+  std::vector<NodeId> others_, heirs_;
+  std::uint64_t rotation_;
+  Time sweep_at_, seek_at_;
+  Duration seek_interval_ = timing::probe_interval_first;
+  std::optional<Time> synced_at_;
+  std::uint64_t merged_digest_ = 0;  // of the latest snapshot; that state needs no further sync
+  bool is_leaving_ = false, has_heir_ = false;
+  std::map<NodeId, Inheritance> inheritances_;  // by leaving member
+
+  Time epoch_;  // when the running time was zero
+  Time written_at_;
+  bool is_stored_complete_, must_write_ = false;
+  std::uint64_t begun_revision_ = 0, durable_revision_ = 0;
+  std::size_t writing_ = 0;  // the staged changes that the running transaction has
+};
+
+}  // namespace bruit::core::keys

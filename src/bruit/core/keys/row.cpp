@@ -1,0 +1,40 @@
+#include "bruit/core/keys/row.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "bruit/core/anti_entropy/checksum.h"
+
+namespace bruit::core::keys {
+
+using anti_entropy::empty_checksum;
+using anti_entropy::roll;
+
+Name Name::of(std::uint32_t space, std::string_view key) {
+  return {roll(mix(space) | empty_checksum, key), space, key};
+}
+
+RowRef make_row(Record record, std::uint64_t serial, Time now) {
+  const std::uint64_t hash = Name::of(record.space, record.key).hash;
+  const std::uint64_t seed = mix(mix(hash + record.id.origin) + record.id.number) + record.stamp;
+  return RowRef({.id = record.id,
+                 .stamp = record.stamp,
+                 .deadline = record.ttl == Duration::zero() ? Time::max() : now + record.ttl,
+                 .hash = hash,
+                 .tag = roll(mix(seed) | empty_checksum, record.value),
+                 .serial = serial,
+                 .space = record.space,
+                 .key = std::move(record.key),
+                 .value = std::move(record.value)});
+}
+
+Record record_of(const Row& row, Time now) {
+  return {.id = row.id,
+          .space = row.space,
+          .key = row.key,
+          .value = row.value,
+          .stamp = row.stamp,
+          .ttl = row.expires() ? std::max(row.deadline - now, Duration(1)) : Duration::zero()};
+}
+
+}  // namespace bruit::core::keys

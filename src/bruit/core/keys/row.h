@@ -1,0 +1,58 @@
+// Row: one write of a key. A key has several rows only after concurrent writes.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/core/wire/key_messages.h"
+
+namespace bruit::core::keys {
+
+// What a row counts for in addition to its key and value: about its overhead in memory.
+inline constexpr std::size_t row_overhead = 200;
+
+// A key in a space. Names are ordered by their hash, which is the same on every member.
+struct Name {
+  std::uint64_t hash = 0;
+  std::uint32_t space = 0;
+  std::string_view key{};
+
+  static Name of(std::uint32_t space, std::string_view key);
+  friend auto operator<=>(const Name&, const Name&) = default;
+};
+
+struct Row {
+  WriteId id{};
+  std::uint64_t stamp = 0;      // zero in a delete, which no table holds
+  Time deadline = Time::max();  // on this member's clock
+  std::uint64_t hash = 0;       // of the name
+  std::uint64_t tag = 0;        // a hash of all but the deadline; it names the row in a sync
+  std::uint64_t serial = 0;     // names the row in this member's journal
+  std::uint32_t space = 0;
+  std::string key{};
+  std::string value{};
+
+  Name name() const { return {hash, space, key}; }
+  bool is_delete() const { return stamp == 0; }
+  bool expires() const { return deadline != Time::max(); }
+  std::size_t bytes() const { return key.size() + value.size() + row_overhead; }
+};
+using RowRef = Shared<Row>;
+
+// A write or a delete.
+struct Change {
+  RowRef row;
+  std::vector<WriteId> replaces{};
+};
+
+RowRef make_row(Record record, std::uint64_t serial, Time now);
+// A row whose deadline has passed gets the shortest time to live.
+Record record_of(const Row& row, Time now);
+// About the size of the row's record in a message.
+inline std::size_t message_bytes(const Row& row) { return row.key.size() + row.value.size() + 32; }
+
+}  // namespace bruit::core::keys

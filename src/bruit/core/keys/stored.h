@@ -1,0 +1,36 @@
+// What a journal stores of the keys.
+//
+// Deadlines are in *running time*: the time for which the journal's member has run, in all its
+// processes together. No wall clock can therefore expire a key.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "bruit/core/keys/row.h"
+
+namespace bruit::core::keys {
+
+// What a member restores.
+struct Stored {
+  struct Item {
+    std::uint64_t serial = 0;
+    Record record{};  // its `ttl` counts from `running_time`
+  };
+  std::vector<Item> rows{};
+  std::vector<Count> counts{};
+  Duration running_time{};  // of the latest transaction
+  bool is_complete = false;
+};
+
+// The part of a transaction that belongs to the keys. A journal applies the lists in this order.
+struct Transaction {
+  std::vector<RowRef> added{};           // each replaces a stored row of the same serial
+  std::vector<std::uint64_t> dropped{};  // serials, some of which the journal may not hold
+  std::vector<Count> counts{};           // each replaces the stored count of its origin
+  Time epoch{};                          // a time on the member's clock, less this, is running time
+  Duration running_time{};
+  bool is_complete = false;
+};
+
+}  // namespace bruit::core::keys

@@ -1,0 +1,54 @@
+#include "bruit/core/keys/view.h"
+
+#include <algorithm>
+
+namespace bruit::core::keys {
+namespace {
+
+// A cursor is exact as a double, to which some clients convert it.
+constexpr unsigned cursor_bits = 53;
+
+std::uint64_t cursor_of(std::uint64_t hash) { return range_of(hash, cursor_bits); }
+
+}  // namespace
+
+const Row* View::find(const Name& name) const {
+  return staged_ != nullptr ? staged_->find(name, now_) : table_.find(name, now_);
+}
+
+std::size_t View::size(std::uint32_t space) const {
+  std::size_t size = table_.keys(space);
+  if (staged_ == nullptr) return size;
+  for (const auto& [name, row] : staged_->latest()) {
+    if (name.space != space) continue;
+    if (!row->is_delete()) ++size;
+    if (!table_.rows_of(name).empty()) --size;
+  }
+  return size;
+}
+
+std::uint64_t View::scan(std::uint32_t space, std::uint64_t cursor, std::size_t effort,
+                         const std::function<void(const Row&)>& visit) const {
+  if (cursor >> cursor_bits != 0) return 0;
+  const std::uint64_t first = first_hash_of(cursor, cursor_bits);
+  std::uint64_t next = 0, latest = cursor;
+  std::size_t seen = 0;
+  table_.for_each_from(first, [&](const Table::Slot& slot) {
+    if (seen++ >= std::max<std::size_t>(effort, 1) && cursor_of(slot.hash) != latest) {
+      next = cursor_of(slot.hash);
+      return false;
+    }
+    latest = cursor_of(slot.hash);
+    const Row& row = *slot.row;
+    if (row.space == space && find(row.name()) == &row) visit(row);
+    return true;
+  });
+  if (staged_ == nullptr) return next;
+  for (auto at = staged_->latest().lower_bound({first}); at != staged_->latest().end(); ++at) {
+    if (next != 0 && cursor_of(at->first.hash) >= next) break;
+    if (at->first.space == space && find(at->first) != nullptr) visit(*at->second);
+  }
+  return next;
+}
+
+}  // namespace bruit::core::keys

@@ -1,0 +1,40 @@
+// View: reads the keys at one moment (M2). It and the rows that it returns last until the member's
+// next call.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string_view>
+
+#include "bruit/core/keys/writer.h"
+
+namespace bruit::core::keys {
+
+class View {
+ public:
+  // With `staged`, the view includes the changes that are not durable yet.
+  View(const Table& table, const Writer* staged, Time now)
+      : table_(table), staged_(staged), now_(now) {}
+
+  // Returns null if the key is absent.
+  const Row* find(std::uint32_t space, std::string_view key) const {
+    return find(Name::of(space, key));
+  }
+  // The number of keys. It may include some that expired a moment ago.
+  std::size_t size(std::uint32_t space) const;
+  // Looks at about `effort` rows of all spaces, and visits the keys of `space` among them. A scan
+  // starts with the cursor 0 and continues with the returned one, which is below 2^53, until that
+  // is 0. It visits each key once that is present all the while, and no key twice.
+  std::uint64_t scan(std::uint32_t space, std::uint64_t cursor, std::size_t effort,
+                     const std::function<void(const Row&)>& visit) const;
+
+ private:
+  const Row* find(const Name& name) const;
+
+  const Table& table_;
+  const Writer* staged_;
+  Time now_;
+};
+
+}  // namespace bruit::core::keys

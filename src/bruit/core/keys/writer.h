@@ -1,0 +1,78 @@
+// Writer: numbers the writes and deletes of this member's clients. It implements M1 and M8.
+//
+// A change is *staged* until it is durable. Neither a peer nor a plain read sees it, so a change
+// whose transaction fails can be withdrawn.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "bruit/core/keys/state.h"
+#include "bruit/core/mix.h"
+
+namespace bruit::core::keys {
+
+struct Write {
+  std::uint32_t space = 0;             // below `spaces`
+  std::string key{};                   // at most key_size_max bytes
+  std::optional<std::string> value{};  // nothing deletes the key
+  Duration ttl{};                      // up to ttl_max; zero if the key does not expire
+};
+
+class Writer {
+ public:
+  // The latest staged write or delete of each name. A name points into its row.
+  using Latest = std::map<Name, RowRef>;
+
+  // `state` outlives the writer.
+  Writer(State& state, std::uint64_t random) : state_(state), origin_(mix(random)) {}
+
+  // M8. `wall` is the wall clock, since 1970.
+  void observe_clock(Duration wall, Time now);
+  void observe_counts(Time now);
+  void renew(std::uint64_t entropy);
+
+  // How much the writes would add to bytes(), at most.
+  std::int64_t growth(std::span<const Write> writes, Time now) const;
+  void stage(Write write, Duration wall, Time now);
+  // Adds all staged changes to a transaction that has the state's unstored changes.
+  void describe(Transaction& transaction) const;
+  // Applies the oldest staged change, which is durable, and returns it.
+  Change commit();
+  void withdraw(Time now);
+
+  // The row that a read returns once the staged changes are durable, or null.
+  const Row* find(const Name& name, Time now) const;
+  const Latest& latest() const { return latest_; }
+  std::uint64_t origin() const { return origin_; }
+  std::size_t staged() const { return staged_.size(); }
+  std::size_t staged_bytes() const { return staged_bytes_; }
+  // The size of the rows once the staged changes are durable.
+  std::int64_t bytes() const { return static_cast<std::int64_t>(state_.table().bytes()) + growth_; }
+
+ private:
+  struct Staged {
+    Change change;
+    std::vector<std::uint64_t> replaced_serials;
+    std::int64_t growth;
+  };
+
+  std::int64_t bytes_of(const Name& name, Time now) const;
+
+  State& state_;
+  std::uint64_t origin_;
+  std::uint64_t next_number_ = 0;
+  std::optional<Duration> clock_offset_;  // of the wall clock at the latest write
+  std::deque<Staged> staged_;
+  Latest latest_;
+  std::size_t staged_bytes_ = 0;
+  std::int64_t growth_ = 0;  // the sum over `staged_`
+};
+
+}  // namespace bruit::core::keys

@@ -1,0 +1,115 @@
+// The part of member.h that joins the keys with the roster, the log and the journal.
+#include <algorithm>
+#include <utility>
+
+#include "bruit/core/member/member.h"
+
+namespace bruit::core {
+
+std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> writes,
+                                                  std::span<const Value> values, Duration wall,
+                                                  Time now, Output& output) {
+  if (const auto reason = reason_to_refuse(now)) return reason;
+  if (keys_.writer().staged_bytes() >= pending_bytes_max_) return Completion::Outcome::slow_journal;
+  if (!keys_.has_room(writes, now)) return Completion::Outcome::keys_full;
+  if (!values.empty()) {
+    const auto obstacle = submit_at_once(values, now);
+    absorb(now, output);
+    if (obstacle) return obstacle;
+  }
+  keys_.stage(std::move(writes), wall, now);
+  key_calls_.push_back(decided_keys_ + keys_.writer().staged());
+  keys_at_ = now;
+  return std::nullopt;
+}
+
+// The caller has based its writes on what it has just read, so they cannot wait with the values.
+// The values that are waiting go first, even if they make the write large.
+std::optional<Completion::Outcome> Member::submit_at_once(std::span<const Value> values, Time now) {
+  if (awaits_new_id() || publishes_.bytes() >= pending_bytes_max_) {
+    return Completion::Outcome::slow_journal;
+  }
+  submit_at_ = now;
+  while (publishes_.has_waiting()) {
+    if (const auto obstacle = try_to_submit(now)) return obstacle;
+  }
+  if (node_.publish_all(values, now, outbox_) != PublishResult::accepted) {
+    return Completion::Outcome::unconfirmed;
+  }
+  publishes_.add(values, now);
+  publishes_.submit(outbox_.own);
+  return std::nullopt;
+}
+
+void Member::settle_keys(Time now, Output& output) {
+  if (!is_durable_ && keys_.writer().staged() > 0) {
+    keys_.begin_write(now);
+    end_key_write(WriteResult::durable, now, output);
+  }
+  complete_key_calls(decided_keys_, Completion::Outcome::published, output);
+  describe_cluster_to_keys(now);
+  keys_at_ = keys_.tick(now);
+  if (!keys_.is_complete() && now < own_seed_settled_at_) {
+    keys_at_ = std::min(keys_at_, own_seed_settled_at_);
+  }
+  // The fast path finds out whether a silent neighbour has failed, and then changes the tree.
+  for (const NodeId peer : std::exchange(key_effects_.silent, {})) {
+    node_.synchronize(peer, now, outbox_);
+    absorb(now, output);
+  }
+  describe_keys_to_node(now, output);
+  for (Send& send : key_effects_.sends) output.outbox.sends.push_back(std::move(send));
+  key_effects_.sends.clear();
+  for (keys::RowRef& row : std::exchange(key_effects_.changed, {})) {
+    output.changed_keys.push_back(std::move(row));
+  }
+}
+
+void Member::describe_cluster_to_keys(Time now) {
+  const bool is_present = node_.roster().is_present(self());
+  const bool is_leaving = !is_present || (node_.seeks_heir() && keys_.writer().staged() == 0);
+  if (const std::pair cluster(node_.revision(), is_leaving); described_ != cluster) {
+    described_ = cluster;
+    std::vector<NodeId> others = is_present ? node_.roster().by_rank() : std::vector<NodeId>();
+    std::erase(others, self());
+    keys_.set_members(self(), std::move(others), node_.heirs(), is_leaving, now);
+  }
+  if (is_present && keys_.state().digest() != 0) {
+    node_.rounds().list_neighbours(neighbours_);
+  } else {
+    neighbours_.clear();
+  }
+  keys_.set_neighbours(neighbours_);
+  if (keys_.is_complete()) return;
+  const bool may_reach_more = node_.has_dialled_itself() && now < own_seed_settled_at_;
+  keys_.set_seeds(may_reach_more ? std::nullopt : node_.seed_members(now));
+}
+
+void Member::describe_keys_to_node(Time now, Output& output) {
+  node_.set_keys(keys_.writer().staged() > 0, keys_.has_handed_over(), now, outbox_);
+  if (node_.is_leaving()) absorb(now, output);
+}
+
+void Member::end_key_write(WriteResult result, Time now, Output& output) {
+  using enum Completion::Outcome;
+  keys_at_ = now;
+  if (result == WriteResult::durable) {
+    decided_keys_ += keys_.confirm_write(now);
+    complete_key_calls(decided_keys_, published, output);
+    return;
+  }
+  const std::size_t staged = keys_.writer().staged();
+  const std::size_t written = keys_.fail_write(now);
+  if (result == WriteResult::unknown) complete_key_calls(decided_keys_ + written, unknown, output);
+  decided_keys_ += staged;
+  complete_key_calls(decided_keys_, broken_journal, output);
+}
+
+// Completes the calls that wait for no change from `end` on.
+void Member::complete_key_calls(std::uint64_t end, Completion::Outcome outcome, Output& output) {
+  for (; !key_calls_.empty() && key_calls_.front() <= end; key_calls_.pop_front()) {
+    output.key_completions.push_back(outcome);
+  }
+}
+
+}  // namespace bruit::core

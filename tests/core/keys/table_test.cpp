@@ -1,0 +1,194 @@
+// The table, the counts and the journal's share of the keys.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <numeric>
+#include <set>
+#include <string>
+
+#include "bruit/core/keys/view.h"
+
+namespace bruit::core::keys::table_test {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+constexpr Time start{1h};
+
+RowRef row(std::uint64_t serial, const std::string& key, std::uint64_t stamp = 1, Duration ttl = {},
+           std::uint32_t space = 0) {
+  return make_row({{serial, 0}, space, key, "v" + std::to_string(serial), stamp, ttl}, serial,
+                  start);
+}
+
+TEST(KeyTable, AReadTakesTheHighestStampAndThenTheHighestIdThatHasNotExpired) {
+  Table table;
+  for (const RowRef& each :
+       {row(1, "k", 9, 1s), row(3, "k", 5, 2s), row(2, "k", 5), row(4, "k", 4)}) {
+    table.insert(each);
+  }
+  const Name name = Name::of(0, "k");
+  EXPECT_EQ(table.find(name, start + 1s - 1ns)->value, "v1");
+  EXPECT_EQ(table.find(name, start + 1s)->value, "v3");
+  EXPECT_EQ(table.find(name, start + 2s)->value, "v2");
+  EXPECT_EQ(table.find(Name::of(1, "k"), start), nullptr);
+  EXPECT_EQ(table.keys(0), 1U);
+  table.erase(*table.next_to_expire());
+  EXPECT_EQ(table.next_to_expire()->value, "v3");
+  EXPECT_EQ(table.keys(0), 1U);
+}
+
+TEST(KeyTable, KeysWithOneHashStaySeparateAndAreScannedTogether) {
+  Table table;
+  for (std::uint64_t i = 1; i <= 40; ++i) {
+    Row forged = *row(i, std::to_string(i));
+    forged.hash = std::uint64_t{7} << 40;
+    table.insert(RowRef(forged));
+  }
+  EXPECT_EQ(table.find({std::uint64_t{7} << 40, 0, "17"}, start)->value, "v17");
+  std::size_t seen = 0;
+  EXPECT_EQ(View(table, nullptr, start).scan(0, 0, 1, [&](const Row&) { ++seen; }), 0U);
+  EXPECT_EQ(seen, 40U);
+}
+
+TEST(KeyTable, DigestsAndSizesDoNotDependOnTheHistory) {
+  Table grown, direct;
+  std::vector<RowRef> passing;
+  for (std::uint64_t i = 1; i <= 3000; ++i) {
+    const RowRef each = row(i, std::to_string(i));
+    grown.insert(each);
+    if (i % 100 == 0) {
+      direct.insert(each);
+    } else {
+      passing.push_back(each);
+    }
+  }
+  for (const RowRef& each : passing) grown.erase(*each);
+  for (const unsigned bits : {0U, 3U, 7U, 13U}) {
+    const std::vector<std::uint64_t> digests = grown.digests(bits);
+    EXPECT_EQ(digests, direct.digests(bits));
+    EXPECT_EQ(std::accumulate(digests.begin(), digests.end(), std::uint64_t{0}), grown.digest());
+  }
+  EXPECT_EQ(grown.bytes(), direct.bytes());
+  EXPECT_EQ(grown.rows(), 30U);
+  EXPECT_EQ(grown.keys(0), 30U);
+}
+
+TEST(KeyTable, ATagDependsOnAllThatMembersShare) {
+  const Record record{{1, 2}, 3, "key", "value", 4, 5s};
+  std::vector<Record> variants(7, record);
+  ++variants[0].id.origin;
+  ++variants[1].id.number;
+  ++variants[2].space;
+  variants[3].key += 'x';
+  variants[4].value += 'x';
+  ++variants[5].stamp;
+  std::set<std::uint64_t> tags;
+  for (const Record& variant : variants) tags.insert(make_row(variant, 1, start)->tag);
+  EXPECT_EQ(tags.size(), 7U);
+  const RowRef copy = make_row(record_of(*make_row(record, 1, start), start + 9s), 2, start);
+  EXPECT_EQ(copy->tag, make_row(record, 1, start)->tag);
+  EXPECT_EQ(copy->deadline, start + 1ns);
+}
+
+TEST(KeyView, AScanVisitsEachLastingKeyOnceWhileTheTableGrows) {
+  Table table;
+  std::uint64_t serial = 0;
+  for (int i = 0; i < 300; ++i) table.insert(row(++serial, "old" + std::to_string(i % 200)));
+  table.insert(row(++serial, "other space", 1, {}, 1));
+  table.insert(row(++serial, "expired", 1, 1s));
+  std::map<std::string, int> visits;
+  std::uint64_t cursor = 0;
+  int calls = 0;
+  do {
+    cursor = View(table, nullptr, start + 1s).scan(0, cursor, 10, [&](const Row& found) {
+      ++visits[found.key];
+    });
+    ASSERT_LT(cursor, std::uint64_t{1} << 53);
+    for (int i = 0; i < 8; ++i, ++serial) table.insert(row(serial + 1, std::to_string(serial)));
+    ++calls;
+  } while (cursor != 0);
+  EXPECT_GT(calls, 30);
+  EXPECT_EQ(std::ranges::count_if(visits, [](auto& v) { return v.first.starts_with("o"); }), 200);
+  EXPECT_FALSE(visits.contains("expired"));
+  for (const auto& [key, count] : visits) EXPECT_EQ(count, 1) << key;
+}
+
+TEST(KeyView, TheStagedViewShowsWhatTheCommitsWill) {
+  State state(false, 8, 1);
+  Writer writer(state, 1);
+  for (int i = 0; i < 50; ++i) writer.stage({0, std::to_string(i), "old"}, 1h, start);
+  while (writer.staged() > 0) writer.commit();
+  for (int i = 30; i < 80; ++i) writer.stage({0, std::to_string(i), "new"}, 1h, start);
+  for (int i = 0; i < 80; i += 3) writer.stage({0, std::to_string(i)}, 1h, start);
+  writer.stage({1, "1", "other space"}, 1h, start);
+  const auto contents = [&](const Writer* staged) {
+    const View view(state.table(), staged, start);
+    std::multimap<std::string, std::string> all;
+    std::uint64_t cursor = 0;
+    do {
+      cursor = view.scan(0, cursor, 3, [&](const Row& each) { all.emplace(each.key, each.value); });
+    } while (cursor != 0);
+    EXPECT_EQ(view.size(0), all.size());
+    return all;
+  };
+  const auto promised = contents(&writer);
+  const std::int64_t bytes = writer.bytes();
+  EXPECT_EQ(contents(nullptr).size(), 50U);
+  while (writer.staged() > 0) writer.commit();
+  EXPECT_EQ(contents(nullptr), promised);
+  EXPECT_EQ(promised.size(), 53U);
+  EXPECT_EQ(std::int64_t(state.table().bytes()), bytes);
+  EXPECT_EQ(writer.bytes(), bytes);
+  EXPECT_EQ(writer.staged_bytes(), 0U);
+  EXPECT_THAT(writer.latest(), IsEmpty());
+}
+
+TEST(KeyCounts, ListWhatHasRisenOnlyIfTheyKnowAllOfIt) {
+  Counts counts(2, 1);
+  const std::uint64_t empty = counts.revision();
+  counts.raise({1, 5});
+  const std::uint64_t first = counts.revision();
+  EXPECT_FALSE(counts.raise({1, 5}));
+  EXPECT_FALSE(counts.raise({9, 0}));
+  counts.raise({2, 1});
+  counts.raise({2, 4});
+  EXPECT_THAT(counts.risen_since(empty), ElementsAre(Count{1, 5}, Count{2, 4}));
+  counts.raise({3, 1});
+  EXPECT_THAT(counts.risen_since(first), ElementsAre(Count{2, 4}, Count{3, 1}));
+  EXPECT_THAT(counts.risen_since(empty), IsEmpty());
+  EXPECT_FALSE(counts.has_issued(counts.revision() + 1));
+  counts.restart_revisions(2);
+  EXPECT_FALSE(counts.has_issued(first));
+  EXPECT_EQ(counts.all().size(), 3U);
+}
+
+TEST(UnstoredKeys, ARetryHoldsOnlyWhatStillMatters) {
+  Unstored unstored;
+  const CountMap counts{{7, 3}, {8, 1}};
+  const RowRef kept = row(2, "a"), passing = row(3, "b"), later = row(4, "c"), brief = row(5, "d");
+  unstored.add(kept);
+  unstored.add(passing);
+  unstored.drop(*row(1, "stored"));
+  unstored.raise(7);
+  Transaction failed, retried;
+  unstored.begin(counts, failed);
+  EXPECT_TRUE(unstored.empty());
+  unstored.drop(*passing);
+  unstored.add(later);
+  unstored.add(brief);
+  unstored.drop(*brief);
+  unstored.raise(8);
+  unstored.retry();
+  unstored.begin(counts, retried);
+  ASSERT_EQ(retried.added.size(), 2U);
+  EXPECT_EQ(retried.added[0]->key + retried.added[1]->key, "ac");
+  EXPECT_THAT(retried.dropped, ElementsAre(1));
+  EXPECT_THAT(retried.counts, ElementsAre(Count{7, 3}, Count{8, 1}));
+}
+
+}  // namespace
+}  // namespace bruit::core::keys::table_test

@@ -1,0 +1,335 @@
+// The keys of whole members: the journal, the tree, loading and leaving.
+#include <gmock/gmock.h>
+
+#include "core/member/member_cluster.h"
+
+namespace bruit::core::member_keys_test {
+namespace {
+
+using namespace member_cluster;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using Outcome = Completion::Outcome;
+
+class MemberKeys : public testing::Test {
+ protected:
+  std::optional<Outcome> commit(const std::string& address, std::vector<keys::Write> writes,
+                                const std::vector<Value>& values = {}) {
+    std::optional<Outcome> refusal;
+    cluster.call(address, [&](Member& at, auto& output) {
+      refusal = at.commit(writes, values, cluster.now.time_since_epoch(), cluster.now, output);
+    });
+    return refusal;
+  }
+  void set(const std::string& address, const std::string& key, std::optional<std::string> value,
+           Duration ttl = {}) {
+    EXPECT_EQ(commit(address, {{0, key, std::move(value), ttl}}), std::nullopt);
+  }
+  // One character for each of the addresses.
+  std::string get(const std::string& addresses, const std::string& key) {
+    std::string values;
+    for (const char address : addresses) {
+      const keys::Row* row = cluster.member({address}).keys().view(false, cluster.now).find(0, key);
+      values += row != nullptr ? row->value : "-";
+    }
+    return values;
+  }
+  bool is_complete(const std::string& address) {
+    return cluster.member(address).keys().is_complete();
+  }
+  void restart(const std::string& address, std::vector<std::string> seeds = {"a"}) {
+    cluster.start(address, std::move(seeds), Disk(cluster[address].disk.value()));
+  }
+  // Counts the messages of one kind from now on, and loses the first `lost`.
+  template <typename Kind>
+  void count(int lost = 0) {
+    counted = 0;
+    cluster.loses = [this, lost](auto&, const Send& send) {
+      return std::holds_alternative<Kind>(send.message) && counted++ < lost;
+    };
+  }
+
+  MemberCluster cluster;
+  int counted = 0;
+};
+
+TEST_F(MemberKeys, AWriteIsHiddenUntilItIsDurableAndThenTravelsWithoutASync) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  start_three(cluster);
+  set("c", "first", "0");
+  cluster.run(1s);
+  count<keys::Fetch>();
+  cluster["b"].disk_result.reset();
+  set("b", "k", "1");
+  cluster.run(1s);
+  EXPECT_EQ(get("abc", "k"), "---");
+  EXPECT_THAT(cluster["b"].key_outcomes, IsEmpty());
+  cluster["b"].disk_result = Member::WriteResult::durable;
+  cluster.run(40ms);
+  EXPECT_EQ(get("abc", "k"), "111");
+  EXPECT_THAT(cluster["b"].key_outcomes, ElementsAre(Outcome::published));
+  for (int i = 0; i < 300; ++i, cluster.run(7ms)) set(i % 2 == 0 ? "b" : "c", "k", "2");
+  cluster.run(1s);
+  EXPECT_EQ(counted, 0);
+  EXPECT_THAT(cluster["a"].delivered, IsEmpty());
+}
+
+TEST_F(MemberKeys, UpdatesArePacedAndAClusterFallsSilentAfterwards) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  cluster.start("a", {});
+  cluster.start("b", {"a"});
+  cluster.run(5s);
+  count<keys::Probe>();
+  cluster.run(10min);
+  EXPECT_EQ(counted, 0) << "no key was ever written";
+  count<keys::Updates>();
+  for (int i = 0; i < 1000; ++i, cluster.run(1ms)) set("b", "k", "1");
+  EXPECT_THAT(counted, testing::AllOf(testing::Ge(40), testing::Le(45)));
+  cluster.run(2s);
+  count<keys::Probe>();
+  cluster.run(10min);
+  EXPECT_EQ(counted, 20) << "one sweep of each member per minute";
+}
+
+TEST_F(MemberKeys, ALostUpdateIsRepairedWithoutTheSweep) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  start_three(cluster);
+  set("b", "k", "1");
+  cluster.run(1s);
+  count<keys::Updates>(100);
+  set("b", "k", "2");
+  cluster.run(700ms);
+  EXPECT_EQ(get("abc", "k"), "222");
+}
+
+TEST_F(MemberKeys, WritesAloneMakeTheTreeReplaceADeadHub) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  start_three(cluster);
+  set("c", "k", "1");
+  cluster.run(1s);
+  cluster.kill("a");
+  set("c", "k", "2");
+  cluster.run(4s);
+  EXPECT_EQ(get("bc", "k"), "22");
+}
+
+TEST_F(MemberKeys, AReconnectionRepairsANeighbourThatHasLostItsState) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  start_three(cluster);
+  set("a", "k", "1");
+  cluster.run(350ms);
+  cluster.isolate("b");
+  restart("b");
+  cluster.run(9s);
+  ASSERT_EQ(get("b", "k"), "-");
+  cluster.heal();
+  cluster.loses = [](const std::string& from, const Send& send) {
+    return from == "b" && std::holds_alternative<keys::Probe>(send.message);
+  };
+  const NodeId b = cluster.member("b").self();
+  cluster.call("a", [&](Member& at, auto& output) { at.reconnected(b, cluster.now, output); });
+  cluster.run(50ms);
+  EXPECT_EQ(get("b", "k"), "1");
+}
+
+TEST_F(MemberKeys, ADeleteOutlastsAnAbsenceBeyondTheRetention) {
+  cluster.options.rounds.retention = {.age_max = 1s};
+  start_three(cluster);
+  set("a", "ban", "1");
+  cluster.run(1s);
+  const Disk disk = cluster["c"].disk.value();
+  cluster.kill("c");
+  set("b", "ban", {});
+  cluster.run(2h);
+  cluster.start("c", {"a"}, disk);
+  EXPECT_EQ(get("c", "ban"), "1");
+  cluster.run(1s);
+  EXPECT_EQ(get("abc", "ban"), "---");
+}
+
+TEST_F(MemberKeys, AFailedWriteTakesKeysAndValuesBackTogether) {
+  for (const auto result : {Member::WriteResult::failed, Member::WriteResult::unknown}) {
+    const Outcome first =
+        result == Member::WriteResult::failed ? Outcome::broken_journal : Outcome::unknown;
+    cluster = {};
+    start_three(cluster);
+    cluster["a"].disk_result = result;
+    EXPECT_EQ(commit("a", {{0, "k", "1"}}, {Value("v")}), std::nullopt);
+    set("a", "behind", "1");
+    cluster.run(10ms);
+    EXPECT_THAT(cluster["a"].key_outcomes, ElementsAre(first, Outcome::broken_journal));
+    EXPECT_THAT(cluster["a"].outcomes(), ElementsAre(first));
+    EXPECT_EQ(commit("a", {{0, "k", "2"}}), Outcome::broken_journal);
+    cluster["a"].disk_result = Member::WriteResult::durable;
+    cluster.run(2s);
+    count<keys::Fetch>();
+    EXPECT_EQ(commit("a", {{0, "j", "3"}}, {Value("w")}), std::nullopt);
+    cluster.run(1s);
+    restart("a");
+    EXPECT_EQ(get("abc", "k") + get("abc", "behind") + get("abc", "j"), "------333");
+    EXPECT_THAT(cluster["b"].delivered, ElementsAre("w"));
+  }
+}
+
+TEST_F(MemberKeys, AHangingWriteCompletesAsUnknownAndMayStillArrive) {
+  start_three(cluster);
+  cluster["a"].disk_result.reset();
+  set("a", "k", "1");
+  cluster.run(11s);
+  EXPECT_THAT(cluster["a"].key_outcomes, ElementsAre(Outcome::unknown));
+  cluster["a"].disk_result = Member::WriteResult::durable;
+  cluster.run(1s);
+  set("a", "j", "2");
+  EXPECT_EQ(cluster["a"].key_outcomes.size(), 1U);
+  cluster.run(1s);
+  EXPECT_THAT(cluster["a"].key_outcomes, ElementsAre(Outcome::unknown, Outcome::published));
+  EXPECT_EQ(get("abc", "k"), "111");
+}
+
+TEST_F(MemberKeys, KeysDoNotWaitForAFullBacklogButATransactionWithValuesIsRefusedWhole) {
+  cluster.options.rounds.unreplicated_bytes_max = 100;
+  start_three(cluster);
+  cluster.isolate("b");
+  cluster.publish("b", "fits");
+  cluster.publish("b", "waits");
+  EXPECT_EQ(commit("b", {{0, "mixed", "1"}}, {Value("v")}), Outcome::unconfirmed);
+  set("b", "k", "1");
+  cluster.run(10ms);
+  EXPECT_THAT(cluster["b"].key_outcomes, ElementsAre(Outcome::published));
+  cluster.heal();
+  cluster.run(5s);
+  EXPECT_EQ(get("abc", "k") + get("abc", "mixed"), "111---");
+  EXPECT_THAT(cluster["a"].delivered, ElementsAre("fits", "waits"));
+}
+
+TEST_F(MemberKeys, AMemberInMemoryCompletesATransactionAtOnceAndKeepsTheOrderOfValues) {
+  cluster.options.keys.bytes_max = 300;
+  cluster.start("a", {});
+  cluster.call("a", [&](Member& at, auto& output) {
+    at.publish(Value("1"), cluster.now);
+    at.commit({{0, "k", "1"}}, std::vector{Value("2")}, {}, cluster.now, output);
+  });
+  EXPECT_THAT(cluster["a"].delivered, ElementsAre("1", "2"));
+  EXPECT_THAT(cluster["a"].key_outcomes, ElementsAre(Outcome::published));
+  EXPECT_EQ(commit("a", {{0, "j", "1"}}, {Value("3")}), Outcome::keys_full);
+  set("a", "absent", {});
+  EXPECT_EQ(cluster["a"].key_outcomes.size(), 2U);
+  EXPECT_EQ(cluster["a"].delivered.size(), 2U);
+}
+
+TEST_F(MemberKeys, ASlowDiskBoundsTheStagedWrites) {
+  cluster.options.pending_bytes_max = 1000;
+  cluster.start_durable("a");
+  for (int i = 0; i < 5; ++i) set("a", "k", "1");
+  EXPECT_EQ(commit("a", {{0, "k", "1"}}), Outcome::slow_journal);
+}
+
+TEST_F(MemberKeys, DowntimeDoesNotCountAndACrashLosesLittleRunningTime) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  cluster.start_durable("a");
+  cluster.run(1s);
+  set("a", "k", "1", 100s);
+  cluster.run(55s);
+  const Duration at_crash = cluster["a"].disk.value().keys.read().running_time;
+  EXPECT_GE(at_crash, 46s);
+  restart("a");
+  cluster.run(25s);
+  cluster.call("a", [&](Member& at, auto& output) { at.stop(cluster.now, output); });
+  cluster.run(10ms);
+  const Disk disk = cluster["a"].disk.value();
+  cluster.kill("a");
+  cluster.run(1h);
+  cluster.start("a", {}, disk);
+  cluster.run(101s - at_crash - 25s - 1ms);
+  EXPECT_EQ(get("a", "k"), "1");
+  cluster.run(1ms);
+  EXPECT_EQ(get("a", "k"), "-");
+  cluster.run(1s);
+  EXPECT_THAT(cluster["a"].disk.value().keys.read().rows, IsEmpty());
+  const std::size_t writes = cluster["a"].writes;
+  cluster.run(1min);
+  EXPECT_EQ(cluster["a"].writes, writes);
+}
+
+TEST_F(MemberKeys, ANewMemberIsCompleteOnlyWithTheWholeStateAndRemembersThat) {
+  cluster.start_durable("a");
+  cluster.run(10ms);
+  EXPECT_TRUE(is_complete("a"));
+  set("a", "k", "1");
+  cluster.loses = [](auto&, const Send& send) {
+    return std::holds_alternative<keys::Page>(send.message);
+  };
+  cluster.start_durable("b", {"a"});
+  cluster.start_durable("c", {"b"});
+  cluster.run(30s);
+  EXPECT_FALSE(is_complete("b") || is_complete("c"));
+  count<keys::Page>();
+  cluster.run(40s);
+  EXPECT_EQ(get("bc", "k"), "11");
+  cluster.isolate("b");
+  restart("b");
+  EXPECT_TRUE(is_complete("b") && is_complete("c"));
+}
+
+TEST_F(MemberKeys, AColdStartWaitsForEverySeedAndForTheirSeeds) {
+  cluster.start("a", {"a", "b"});
+  cluster.start("b", {"a", "c"});
+  cluster.run(1min);
+  EXPECT_FALSE(is_complete("a") || is_complete("b"));
+  set("b", "k", "1");
+  cluster.start("c", {"a", "b", "c"});
+  cluster.run(2s);
+  EXPECT_TRUE(is_complete("a") && is_complete("b") && is_complete("c"));
+  EXPECT_EQ(get("abc", "k"), "111");
+}
+
+TEST_F(MemberKeys, AcceptingAnIncompleteStateMisleadsNoOtherMember) {
+  cluster.options.keys.accepts_incomplete = true;
+  cluster.start("b", {"dead"});
+  cluster.options.keys.accepts_incomplete = false;
+  cluster.start("c", {"b"});
+  cluster.run(1min);
+  EXPECT_TRUE(cluster.member("b").keys().is_readable());
+  EXPECT_FALSE(cluster.member("c").keys().is_readable());
+}
+
+TEST_F(MemberKeys, ALeavingMemberWaitsUntilAnHeirHasItsKeysOnDisk) {
+  start_three(cluster);
+  cluster["a"].disk_result = cluster["c"].disk_result = std::nullopt;
+  cluster.call("b", [&](Member& at, auto& output) {
+    at.commit({{0, "k", "1"}}, {}, {}, cluster.now, output);
+    at.leave(cluster.now, output);
+  });
+  EXPECT_EQ(commit("b", {{0, "j", "1"}}), Outcome::leaving);
+  cluster.run(5s);
+  EXPECT_FALSE(cluster.member("b").has_left());
+  cluster["c"].disk_result = Member::WriteResult::durable;
+  cluster.run(2s);
+  EXPECT_TRUE(cluster.member("b").has_left());
+  EXPECT_EQ(cluster["c"].disk.value().keys.read().rows.size(), 1U);
+}
+
+TEST_F(MemberKeys, WhenAllLeaveTheLastOneHasEveryKey) {
+  start_three(cluster);
+  cluster.is_cut = [](auto&, auto&) { return true; };
+  for (const char* address : {"a", "b", "c"}) {
+    set(address, address, "1");
+    cluster.leave(address);
+  }
+  cluster.run(5s);
+  cluster.heal();
+  cluster.run(20s);
+  EXPECT_TRUE(cluster.member("a").has_left());
+  EXPECT_EQ(get("a", "a") + get("a", "b") + get("a", "c"), "111");
+}
+
+TEST_F(MemberKeys, AForcedLeaveCompletesThePendingWritesAsUnknown) {
+  start_three(cluster);
+  set("b", "k", "1");
+  cluster.call("b", [&](Member& at, auto& output) { at.force_leave(cluster.now, output); });
+  cluster.run(1s);
+  EXPECT_THAT(cluster["b"].key_outcomes, ElementsAre(Outcome::unknown));
+}
+
+}  // namespace
+}  // namespace bruit::core::member_keys_test
