@@ -271,5 +271,33 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoInvariant) {
   }
 }
 
+TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
+  std::vector<SimulationResult> results;
+  for (const auto& [nodes, interval] : {std::pair{2U, 4s}, {4U, 6s}}) {
+    SimulationOptions options = with_everything(nodes, interval);
+    options.test.keys = true;
+    for (auto& result : simulate_seeds(options, {0, 149}, 2, {})) {
+      EXPECT_TRUE(result.passed() || result.outcome() == SimulationOutcome::unknown)
+          << nodes << " nodes, seed " << result.seed << ": " << describe_failure(result);
+      results.push_back(std::move(result));
+    }
+  }
+  const auto runs = summarise(results).exceptions.value_or(SimulationSummary::Exceptions{}).runs;
+  for (const Exception each : {Exception::key_destroyed, Exception::key_given_up,
+                               Exception::key_renumbered, Exception::key_shown_again}) {
+    EXPECT_GT(runs.at(static_cast<std::size_t>(each)), 0U);
+  }
+}
+
+TEST(MachineFaults, KeysOnJournalsNeedNoExceptionButOldStateAfterACrash) {
+  SimulationOptions options = three_members();
+  options.test.keys = true;
+  const Replay replay("2s kill n1\n3s clock n0 step 1000h\n9s restart n1\n12s leave n2", options);
+  EXPECT_GT(replay.nodes_with<member_event::KeyCompleted>().size(), 50U);
+  EXPECT_EQ(replay.excused(Exception::key_destroyed) + replay.excused(Exception::key_given_up) +
+                replay.excused(Exception::key_renumbered),
+            0U);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::machine_faults_test

@@ -120,7 +120,7 @@ using NamedFlags = std::pair<std::string_view, std::string_view>;
 constexpr std::array<NamedFlags, 9> flag_topics{{
     {"Cluster",
      "--node-count --node --nodes --nodes-file --topology --start-spread --remove-after "
-     "--random-options"},
+     "--random-options --keys"},
     {"Load",
      "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
      "--max-writes-per-key --only-operations --values"},

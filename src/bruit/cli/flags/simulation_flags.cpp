@@ -34,6 +34,9 @@ void SimulationFlags::add_random_options(CLI::App& app) {
        {"--retain-for", "--retain-bytes", "--horizon", "--remove-after", "--journal"}) {
     flag->excludes(drawn);
   }
+  app.add_flag("--keys", keys_,
+               "Run an open cluster whose clients also write and delete keys, and check the keys "
+               "(rounds)");
 }
 
 workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const {
@@ -51,6 +54,7 @@ workbench::SimulationOptions SimulationFlags::options(OnIdleFlag on_idle) const 
   }
   workbench::SimulationOptions options = strategy_.simulation(std::move(test), budget, on_idle);
   options.test.random_options = random_options_;
+  options.test.keys = keys_;
   faults_.apply_to(options.test, FaultFlags::Nodes::strategies);
   if (workbench::is_open_cluster(options.test)) check_open_cluster(options);
   for (const IdleFlag& idle : idle_test_flags(app_, options.test, FaultFlags::Nodes::strategies)) {

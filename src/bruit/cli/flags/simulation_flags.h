@@ -22,7 +22,7 @@ class SimulationFlags {
   SimulationFlags(const SimulationFlags&) = delete;
   SimulationFlags& operator=(const SimulationFlags&) = delete;
 
-  // Also adds --random-options.
+  // Also adds --random-options and --keys.
   void add_random_options(CLI::App& app);
 
   // What was parsed. Throws CLI::ValidationError, which names the flag. Calls `on_idle` for each
@@ -36,6 +36,7 @@ class SimulationFlags {
   const CLI::App& app_;
   std::string challenge_;
   bool random_options_ = false;
+  bool keys_ = false;
   SimulatedStrategy strategy_;
   TestFlags test_;
   FaultFlags faults_;

@@ -215,7 +215,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 22> all{{
+  const std::array<std::pair<bool, std::string>, 23> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
@@ -238,6 +238,7 @@ std::string faults_text(const workbench::TestOptions& test) {
       {faults.stall > workbench::Duration::zero(), "a stall"},
       {faults.stall_node > workbench::Duration::zero(), "a node that stalls"},
       {test.random_options, "random options"},
+      {test.keys, "keys"},
   }};
   std::string text;
   for (const auto& [given, name] : all) {
@@ -407,6 +408,7 @@ json::object options_json(const workbench::SimulationOptions& options) {
           {"faults", faults_json(test)},
           {"journal_sync", milliseconds_json(test.journal_sync)},
           {"random_options", test.random_options},
+          {"keys", test.keys},
           {"start_spread", milliseconds_of(test.start_spread)},
           {"regions", test.regions},
           {"region_latency", milliseconds_of(test.region_latency)},

@@ -52,6 +52,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
     faults_.emplace(options);
   }
   if (is_open_cluster(options)) members_.emplace(names_);
+  if (options.keys) keys_.emplace(names_);
 }
 
 void Invariants::rely_on_clients() {
@@ -149,6 +150,7 @@ void Invariants::on_durable(std::uint32_t node, ElementId id, Time, Time) {
 
 void Invariants::on_member(std::uint32_t node, const MemberEvent& event, Time now) {
   if (members_) members_->on_event(node, event, now);
+  if (keys_) keys_->on_event(node, event, now);
   const bool reverts = std::holds_alternative<member_event::Reverted>(event);
   if (reverts || std::holds_alternative<member_event::Stopped>(event)) forget(node, false);
   if (reverts || std::holds_alternative<member_event::Started>(event)) {
@@ -258,6 +260,7 @@ void Invariants::on_node_fault(const Fault& fault) {
   if (members_) {  // on_member() has followed the processes
     if (const auto* rate = std::get_if<SetClockRate>(&fault)) {
       members_->on_clock_rate(rate->parts_per_million);
+      if (keys_) keys_->on_clock_rate(rate->parts_per_million);
     }
     if (std::holds_alternative<StepClock>(fault)) members_->on_clock_step();
     return;
@@ -404,7 +407,7 @@ bool Invariants::lies_in_gaps(ElementId id) const {
 }
 
 bool Invariants::has_converged() const {
-  if (members_) return members_->has_converged();
+  if (members_) return members_->has_converged() && (!keys_ || keys_->has_converged());
   for (ElementId id = 0; id < elements_.size(); ++id) {
     const Element& element = elements_[id];
     const bool is_owed = element.holders > 0 || (element.acknowledged && !has_died(element));
@@ -442,6 +445,7 @@ void Invariants::check_at_end(ElementId id, const ElementTable& elements, Time n
 
 void Invariants::check_members(MemberChecker& members, const ElementTable& elements, Time now) {
   of_members_ = members.finish(elements, now);
+  if (keys_) keys_->finish(now, of_members_);
   for (const auto& [invariant, at, what] : of_members_.findings) violated(invariant, at, what);
   report_.died = of_members_.died.size();
   report_.exceptions = of_members_.exceptions;

@@ -38,6 +38,7 @@
 
 #include "bruit/workbench/basics/node_statistics.h"
 #include "bruit/workbench/checkers/delivery_log.h"
+#include "bruit/workbench/checkers/members/key_checker.h"
 #include "bruit/workbench/checkers/members/member_checker.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
@@ -211,6 +212,7 @@ class Invariants final : public EventLog {
   bool has_journals_;
   DeliveryLog deliveries_;                // of a fixed list
   std::optional<MemberChecker> members_;  // of an open cluster
+  std::optional<KeyChecker> keys_;        // with TestOptions::keys
   MemberChecker::Report of_members_;
   std::vector<Element> elements_;
   std::vector<Node> nodes_;

@@ -80,7 +80,7 @@ bool needs_open_cluster(const Scenario& scenario) {
 }
 
 bool is_open_cluster(const TestOptions& options) {
-  if (options.random_options) return true;
+  if (options.random_options || options.keys) return true;
   return options.scenario != nullptr ? needs_open_cluster(*options.scenario)
                                      : options.faults.needs_open_cluster();
 }

@@ -3,6 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -89,7 +93,46 @@ struct DiskCloned {
   std::uint32_t original = 0;
 };
 
-// --- Both ---
+// --- Keys ---
+
+// Numbers the writes and deletes of a run. The value of a write is its number.
+using KeyOperation = std::uint32_t;
+
+// The rows and counts of a process or a disk.
+struct KeyCopy {
+  std::map<std::uint64_t, std::uint64_t> counts{};
+  std::set<KeyOperation> rows{};
+  friend bool operator==(const KeyCopy&, const KeyCopy&) = default;
+};
+
+// A process has accepted an operation. They are numbered in the order of these events.
+struct KeyIssued {
+  std::uint32_t key = 0;
+  bool is_delete = false;
+  core::Duration ttl{};
+  // The origin and the number. A delete of an absent key has none.
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> id{};
+  std::optional<KeyOperation> staged{};  // the latest write of the key that is not durable yet
+  core::Duration clock_offset{};         // the wall clock, less the process's clock
+};
+// An operation may also have neither outcome.
+struct KeyCompleted {
+  KeyOperation operation = 0;
+  bool is_acknowledged = false;  // otherwise it is refused
+};
+// It follows the start of a process, and every change.
+struct KeysHeld {
+  KeyCopy copy{};
+  std::map<std::uint32_t, KeyOperation> reads{};  // what a read of each present key returns
+  bool is_complete = false;
+  core::Time clock{};  // of the process
+  friend bool operator==(const KeysHeld&, const KeysHeld&) = default;
+};
+struct KeysStored {
+  KeyCopy copy{};
+};
+
+// --- The process and the disk ---
 
 struct SnapshotTaken {};
 // The process and the disk are those of the snapshot again.
@@ -107,6 +150,7 @@ using MemberEvent =
                  member_event::Dropped, member_event::WriteBegan, member_event::WriteInDoubt,
                  member_event::WriteStored, member_event::Deleted, member_event::DiskErased,
                  member_event::BackupRestored, member_event::DiskCloned,
-                 member_event::SnapshotTaken, member_event::Reverted>;
+                 member_event::SnapshotTaken, member_event::Reverted, member_event::KeyIssued,
+                 member_event::KeyCompleted, member_event::KeysHeld, member_event::KeysStored>;
 
 }  // namespace bruit::workbench

@@ -194,6 +194,8 @@ struct TestOptions {
   // The cluster is open, and the seed determines the options and the lifetimes of its members. They
   // replace `remove_after`, `journal_sync` and the retention (hosts/members/cluster_options.h).
   bool random_options = false;
+  // The cluster is open, and each request of a client also writes or deletes keys on its member.
+  bool keys = false;
 };
 
 std::string_view to_string(Workload workload);

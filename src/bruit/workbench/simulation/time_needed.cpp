@@ -70,6 +70,17 @@ void allow_roster(const SimulationOptions& options, Expectations& expectations) 
   }
 }
 
+// The keys have a sweep of their own, which is a probe and its receipt.
+void allow_keys(const SimulationOptions& options, Expectations& expectations) {
+  const ClusterOptions cluster = cluster_options(options.test, options.strategy.rounds);
+  Duration interval = cluster.remove_after / core::roster::sweeps_per_removal;
+  for (const ClusterOptions::Machine& machine : cluster.machines) {
+    interval = std::min(interval, core::sweep_interval_of(machine.rounds));
+  }
+  expectations.idle_rate =
+      expectations.idle_rate.value_or(0) + 2 / std::chrono::duration<double>(interval).count();
+}
+
 }  // namespace
 
 Duration longest_way(const SimulationOptions& options) {
@@ -124,6 +135,7 @@ Expectations with_silence(const SimulationOptions& options) {
                         test.latency_matrix != nullptr || test.latency_replay != nullptr;
     const std::chrono::duration<double> interval = core::sweep_interval_of(options.strategy.rounds);
     expectations.idle_rate = (varies ? 4 : 2) / interval.count();
+    if (test.keys) allow_keys(options, expectations);
     if (is_open_cluster(test)) allow_roster(options, expectations);
   }
   return expectations;

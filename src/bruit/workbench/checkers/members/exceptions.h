@@ -15,6 +15,11 @@ enum class Exception : std::uint8_t {
   unordered,             // the value came after a newer one of its member, across a restoration
   sole_seed,             // a seed that knew no other member dropped the only copy, or left with it
   sole_survivor,         // so did a member whose peers had all left or been removed by an operator
+  // These count writes and deletes of keys.
+  key_destroyed,    // a fault destroyed its last copy
+  key_given_up,     // a sole member left with its last copy
+  key_renumbered,   // a machine that was reverted without a step of its clock used its number again
+  key_shown_again,  // a member that had lost state showed the replaced write again, until it synced
 };
 
 struct ExceptionName {
@@ -22,13 +27,17 @@ struct ExceptionName {
   std::string_view text;  // in a summary
 };
 // In the order of the enumeration.
-inline constexpr std::array<ExceptionName, 6> exception_names{{
+inline constexpr std::array<ExceptionName, 10> exception_names{{
     {"fork_without_witness", "in a fork whose last witness vanished"},
     {"fork_hidden_by_skip", "in a fork that a skip hid"},
     {"redelivered", "delivered again after a loss of state"},
     {"unordered", "out of order across a restoration"},
     {"sole_seed", "given up by a seed that knew no other member"},
     {"sole_survivor", "given up by a member whose peers had all gone"},
+    {"key_destroyed", "keys: a fault destroyed the last copy"},
+    {"key_given_up", "keys: a sole member left with the last copy"},
+    {"key_renumbered", "keys: a silent revert used the number again"},
+    {"key_shown_again", "keys: shown again after a loss of state"},
 }};
 
 // The number of values to which each exception applied, by its place in the enumeration.

@@ -130,6 +130,11 @@ class MemberChecker {
   void on(std::uint32_t node, const member_event::DiskCloned& event);
   void on(std::uint32_t node, const member_event::SnapshotTaken& event);
   void on(std::uint32_t node, const member_event::Reverted& event);
+  // KeyChecker follows these.
+  static void on(std::uint32_t /*node*/, const member_event::KeyIssued& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::KeyCompleted& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::KeysHeld& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::KeysStored& /*event*/) {}
 
   Value& value_of(ElementId value);
   // `what` is a predicate whose subject is the node.

@@ -58,12 +58,30 @@ ClusterOptions draw_cluster_options(const TestOptions& test, core::RoundsOptions
   return cluster;
 }
 
+core::keys::Options draw_key_options(const TestOptions& test) {
+  constexpr std::uint64_t keys_stream = 50;
+  Random random(test.seed, keys_stream);
+  core::keys::Options keys;
+  if (random.chance(0.6)) keys.message_bytes = draw_magnitude(random, 32, 4);
+  if (random.chance(0.3)) keys.held_bytes_max = draw_magnitude(random, 1, 10);
+  if (random.chance(0.8)) keys.range_rows = draw_magnitude(random, 1, 3);
+  if (random.chance(0.5)) keys.probed_counts_max = draw_magnitude(random, 1, 3);
+  if (random.chance(0.2)) keys.bytes_max = draw_magnitude(random, 1024, 2);
+  return keys;
+}
+
 }  // namespace
 
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds) {
-  if (test.random_options) return draw_cluster_options(test, rounds);
+  if (test.random_options) {
+    ClusterOptions cluster = draw_cluster_options(test, rounds);
+    if (test.keys) cluster.keys = draw_key_options(test);
+    return cluster;
+  }
   const ClusterOptions::Machine machine{.rounds = rounds, .journal_sync = test.journal_sync};
-  return {.machines = std::vector(test.nodes.size(), machine), .remove_after = test.remove_after};
+  return {.machines = std::vector(test.nodes.size(), machine),
+          .remove_after = test.remove_after,
+          .keys = test.keys ? std::optional(core::keys::Options{}) : std::nullopt};
 }
 
 }  // namespace bruit::workbench

@@ -75,7 +75,8 @@ MemberDisk::Transaction MemberDisk::prepare(const core::Member::Write& write,
                           .member = write.member,
                           .feed_first = feed.first(),
                           .items_first = std::max(feed.first(), feed_first_ + feed_.size()),
-                          .items = {}};
+                          .items = {},
+                          .keys = write.keys};
   for (std::uint64_t position = transaction.items_first; position < feed.end(); ++position) {
     const core::Feed::Item& item = feed.at(position);
     const WallTime born = wall - (now - item.born);
@@ -98,6 +99,7 @@ std::vector<MemberDisk::EntryId> MemberDisk::commit(const Transaction& transacti
     const bool is_new = entries_.emplace(EntryId(entry.origin, entry.sequence), stored).second;
     BRUIT_CHECK(is_new);
   }
+  keys_.commit(transaction.keys);
   if (transaction.member) member_ = transaction.member;
   if (transaction.roster) {
     roster_ = *transaction.roster;

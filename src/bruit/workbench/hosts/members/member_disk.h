@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "bruit/core/member/member.h"
+#include "bruit/workbench/hosts/members/key_disk.h"
 
 namespace bruit::workbench {
 
@@ -36,6 +37,7 @@ class MemberDisk {
     std::uint64_t feed_first = 0;  // the oldest position that the feed retains
     std::uint64_t items_first = 0;
     std::vector<FeedItem> items;
+    core::keys::Transaction keys;
   };
 
   // What a process reads when it starts.
@@ -59,6 +61,8 @@ class MemberDisk {
                       core::Time now) const;
   // `transaction` was prepared after the latest commit. Returns the entries that it deletes.
   std::vector<EntryId> commit(const Transaction& transaction);
+
+  const KeyDisk& keys() const { return keys_; }
 
  private:
   struct StoredEntry {
@@ -85,6 +89,7 @@ class MemberDisk {
   std::vector<core::Feed::Run> runs_;
   std::uint64_t feed_first_ = 1;  // the position of feed_[0]
   std::deque<FeedItem> feed_;
+  KeyDisk keys_;
 };
 
 }  // namespace bruit::workbench

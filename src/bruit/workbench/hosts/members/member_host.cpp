@@ -30,6 +30,7 @@ MemberHost::MemberHost(ClusterOptions options, const TestOptions& test, HostCont
       context_(context),
       records_(snapshots == Snapshots::possible),
       random_(test.seed, member_stream),
+      key_workload_(test.seed),
       machines_(options_.machines.size()),
       connections_(static_cast<std::uint32_t>(machines_.size())) {
   scatter(machines_, test.seed, test.start_spread);
@@ -43,16 +44,6 @@ MemberHost::Process& MemberHost::process_of(std::uint32_t node) {
 
 WallTime MemberHost::wall(std::uint32_t node, Time now) const {
   return WallTime(wall_clock_start + machines_[node].wall_offset + now.time_since_epoch());
-}
-
-template <typename Input>
-auto MemberHost::input(std::uint32_t node, Time now, Input call) {
-  has_input_ = true;
-  return process_of(node).member.apply(
-      [call = std::move(call), time = shown(node, now)](Member& member, Member::Output& output) {
-        return call(member, time, output);
-      },
-      output_);
 }
 
 // --- Starting and stopping ---
@@ -70,7 +61,8 @@ Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
   roster.forget_after = std::max(roster.forget_after, roster.remove_after);
   return {.roster = std::move(roster),
           .rounds = options_.machines[node].rounds,
-          .random = random_.next()};
+          .random = random_.next(),
+          .keys = options_.keys.value_or(core::keys::Options{})};
 }
 
 void MemberHost::start(std::uint32_t node, Time now) {
@@ -93,6 +85,7 @@ void MemberHost::start(std::uint32_t node, Time now) {
   RecordedMember member({.options = std::move(options),
                          .entries = stored.entries,
                          .state = has_journal ? std::optional(stored.state) : std::nullopt,
+                         .keys = machine.disk.keys().read(),
                          .feed = std::move(feed),
                          .now = time},
                         records_);
@@ -174,6 +167,7 @@ void MemberHost::handle(std::uint32_t node, const Packet& packet, Time now) {
 
 void MemberHost::answer(std::uint32_t node, Endpoint client, const Request& request, Time now) {
   if (request.kind == Request::Kind::broadcast) {
+    if (options_.keys) write_keys(node, now);
     publish(node, {request.element, client, request.msg_id}, now);
     return;
   }
@@ -255,6 +249,8 @@ void MemberHost::carry_out(std::uint32_t node, Member::Output output, Time now) 
     complete(node, process.calls.front(), completion.outcome, now);
     process.calls.pop_front();
   }
+  if (options_.keys) report_keys(node, now);
+  for (const Outcome outcome : output.key_completions) complete_keys(node, outcome, now);
   for (core::Send& message : output.outbox.sends) send(node, std::move(message), output.dials, now);
   for (const std::string& address : output.dials) dial(node, address, now);
 }
@@ -422,6 +418,9 @@ void MemberHost::store(std::uint32_t node, const MemberDisk::Transaction& transa
   for (const auto& [origin, sequence] : machines_[node].disk.commit(transaction)) {
     context_.on_member(node, member_event::Deleted{origin, sequence}, now);
   }
+  if (options_.keys) {
+    context_.on_member(node, member_event::KeysStored{machines_[node].disk.keys().copy()}, now);
+  }
   for (const core::Entry& entry : transaction.batch.entries) {
     context_.durable(node, unpadded(entry.value), since, now);
   }
@@ -490,7 +489,8 @@ void MemberHost::move(std::uint32_t node, Time now) {
 
 void MemberHost::take_snapshot(std::uint32_t node, Time now) {
   Machine& machine = machines_[node];
-  machine.snapshot.emplace(Snapshot{process_of(node), machine.disk, shown(node, now)});
+  machine.snapshot.emplace(
+      Snapshot{process_of(node), machine.disk, shown(node, now), wall(node, now)});
   context_.on_member(node, member_event::SnapshotTaken{}, now);
 }
 
@@ -512,6 +512,9 @@ void MemberHost::revert_memory(std::uint32_t node, Time now) {
   machine.disk = snapshot.disk;
   machine.clock = NodeClock(snapshot.shown - now);
   machine.set_clock_rate(machine.clock_rate, now);
+  if (options_.keys && key_workload_.reverts_wall_clock()) {
+    step_clock(node, snapshot.wall - wall(node, now), now);
+  }
   open_session(node);
 
   member_event::Reverted reverted;

@@ -18,6 +18,7 @@
 
 #include "bruit/workbench/hosts/members/cluster_options.h"
 #include "bruit/workbench/hosts/members/connections.h"
+#include "bruit/workbench/hosts/members/key_workload.h"
 #include "bruit/workbench/hosts/members/member_disk.h"
 #include "bruit/workbench/hosts/members/recorded_member.h"
 #include "bruit/workbench/hosts/simulated_host.h"
@@ -79,6 +80,9 @@ class MemberHost final : public SimulatedHost {
   struct Process {
     RecordedMember member;
     std::deque<Call> calls{};  // of publish(), until their completions
+    // Of each call of commit(), until its completion.
+    std::deque<std::vector<member_event::KeyOperation>> key_calls{};
+    std::optional<member_event::KeysHeld> keys{};  // as last reported, without the time
     std::optional<Write> write{};
     std::optional<MemberDisk::Transaction> in_doubt{};
     ElementList visible{};  // shared with the replies to reads
@@ -93,6 +97,7 @@ class MemberHost final : public SimulatedHost {
     Process process;
     MemberDisk disk;
     Time shown;
+    WallTime wall;
   };
   struct Machine : SimulatedNode {
     std::optional<Process> process;
@@ -112,7 +117,13 @@ class MemberHost final : public SimulatedHost {
   WallTime wall(std::uint32_t node, Time now) const;
   // Calls call(member, time on its clock, output). `call` owns what it passes to the member.
   template <typename Input>
-  auto input(std::uint32_t node, Time now, Input call);
+  auto input(std::uint32_t node, Time now, Input call) {
+    has_input_ = true;
+    return process_of(node).member.apply(
+        [call = std::move(call), time = shown(node, now)](
+            core::Member& member, core::Member::Output& out) { return call(member, time, out); },
+        output_);
+  }
 
   void start(std::uint32_t node, Time now);
   core::Member::Options member_options(std::uint32_t node, Time now);
@@ -135,6 +146,11 @@ class MemberHost final : public SimulatedHost {
   void show(std::uint32_t node, const core::Value& value, Time now);
   std::string_view unpadded(const core::Value& value) const;
 
+  // member_host_keys.cpp
+  void write_keys(std::uint32_t node, Time now);
+  void complete_keys(std::uint32_t node, core::Completion::Outcome outcome, Time now);
+  void report_keys(std::uint32_t node, Time now);
+
   // Adds an address to `dials` if another member answers there.
   void send(std::uint32_t node, core::Send message, std::vector<std::string>& dials, Time now);
   void dial(std::uint32_t node, const std::string& address, Time now);
@@ -148,6 +164,7 @@ class MemberHost final : public SimulatedHost {
   HostContext& context_;
   bool records_;
   Random random_;
+  KeyWorkload key_workload_;
   std::vector<Machine> machines_;
   Connections connections_;
   core::Member::Output output_;  // empty between events

@@ -7,7 +7,8 @@ namespace {
 
 std::unique_ptr<core::Member> construct_member(const RecordedMember::Start& start) {
   std::optional<core::Member::Stored> stored;
-  if (start.state) stored = core::Member::Stored{.entries = start.entries, .state = &*start.state};
+  core::keys::Stored keys = start.keys;
+  if (start.state) stored = {.entries = start.entries, .state = &*start.state, .keys = &keys};
   return std::make_unique<core::Member>(start.options, stored, start.feed, start.now);
 }
 

@@ -21,6 +21,7 @@ class RecordedMember {
     core::Member::Options options;
     std::vector<core::Entry> entries;
     std::optional<core::JournalState> state;  // nothing without a journal
+    core::keys::Stored keys;
     core::Feed feed;
     core::Time now;
   };

@@ -1,0 +1,146 @@
+// The checker of the keys finds each kind of violation, and excuses only the documented cases.
+#include "bruit/workbench/checkers/members/key_checker.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace bruit::workbench::key_checker_test {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::Contains;
+using testing::HasSubstr;
+using testing::IsEmpty;
+namespace event = member_event;
+
+// Two members with journals. All operations are of one key, and of the origin 1.
+class Keys : public testing::Test {
+ protected:
+  Keys() {
+    for (const std::uint32_t node : {0, 1}) start(node);
+  }
+
+  void on(std::uint32_t node, std::initializer_list<MemberEvent> events) {
+    for (const MemberEvent& each : events) checker_.on_event(node, each, now);
+  }
+  void start(std::uint32_t node) { on(node, {event::Started{{}, true}, event::RosterChanged{1}}); }
+  void issue(std::uint64_t number, event::KeyIssued issued = {}) {
+    issued.id = {1, number};
+    on(0, {issued});
+  }
+  void hold(std::uint32_t node, std::uint64_t count, const std::set<event::KeyOperation>& rows) {
+    event::KeysHeld held{.copy = {.rows = rows}, .clock = now};
+    if (count > 0) held.copy.counts[1] = count;
+    if (!rows.empty()) held.reads[0] = *rows.rbegin();
+    on(node, {event::KeysStored{held.copy}, held});
+  }
+  void write_first(event::KeyIssued issued = {}) {
+    issue(0, issued);
+    hold(0, 1, {0});
+    on(0, {event::KeyCompleted{0, true}});
+  }
+  std::vector<std::string> finish() {
+    checker_.finish(now, report_);
+    std::vector<std::string> texts;
+    for (const auto& finding : report_.findings) texts.push_back(finding.what);
+    return texts;
+  }
+  std::uint64_t excused(Exception exception) const {
+    return report_.exceptions.at(static_cast<std::size_t>(exception));
+  }
+
+  core::Time now{};
+
+ private:
+  KeyChecker checker_{{"n0", "n1"}};
+  MemberChecker::Report report_;
+};
+
+TEST_F(Keys, AWriteAndItsDeletePass) {
+  write_first();
+  hold(1, 1, {0});
+  issue(1, {.is_delete = true});
+  hold(0, 2, {});
+  hold(1, 2, {});
+  EXPECT_THAT(finish(), IsEmpty());
+}
+
+TEST_F(Keys, MembersMustEndEqual) {
+  write_first();
+  EXPECT_THAT(finish(), Contains("n0 and n1 end with different keys"));
+}
+
+TEST_F(Keys, ACountedWriteMustBeHeldUntilItMayHaveExpired) {
+  write_first({.ttl = 2s});
+  now += 1s;
+  hold(1, 1, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));
+}
+
+TEST_F(Keys, AWriteMustExpire) {
+  write_first({.ttl = 2s});
+  now += 3s;
+  hold(0, 1, {0});
+  EXPECT_THAT(finish(), Contains(HasSubstr("after its time to live")));
+}
+
+TEST_F(Keys, ADeletedWriteMustNotBeHeldBesideItsDelete) {
+  write_first();
+  issue(1, {.is_delete = true});
+  hold(1, 2, {0});
+  EXPECT_THAT(finish(), Contains(HasSubstr("after it was replaced")));
+}
+
+TEST_F(Keys, OnlyAnotherProcessMayShowADeletedWriteAgain) {
+  write_first();
+  issue(1, {.is_delete = true});
+  hold(1, 1, {0});
+  hold(1, 2, {});
+  on(1, {event::Stopped{}});
+  start(1);
+  hold(1, 1, {0});
+  EXPECT_THAT(finish(), IsEmpty());
+  EXPECT_EQ(excused(Exception::key_shown_again), 1U);
+  hold(0, 2, {});
+  hold(0, 1, {0});
+  EXPECT_THAT(finish(), Contains(HasSubstr("again after dropping it")));
+}
+
+TEST_F(Keys, AnAcknowledgementNeedsTheDiskAndARefusalTakesNoEffect) {
+  issue(0);
+  issue(1);
+  on(0, {event::KeyCompleted{0, true}, event::KeyCompleted{1, false}});
+  hold(1, 2, {0, 1});
+  const std::vector<std::string> findings = finish();
+  EXPECT_THAT(findings, Contains(HasSubstr("before it was durable")));
+  EXPECT_THAT(findings, Contains(HasSubstr("although it was refused")));
+}
+
+TEST_F(Keys, AFaultExcusesOnlyTheLossOfTheLastCopy) {
+  write_first();
+  on(0, {event::Stopped{}, event::DiskErased{}});
+  EXPECT_THAT(finish(), IsEmpty());
+  EXPECT_EQ(excused(Exception::key_destroyed), 1U);
+}
+
+TEST_F(Keys, LeavingExcusesNothingUnlessTheMemberIsSole) {
+  write_first();
+  on(0, {event::BeganLeaving{}, event::Left{}, event::Stopped{}, event::DiskErased{}});
+  EXPECT_THAT(finish(), Contains(HasSubstr("end without it")));
+}
+
+TEST_F(Keys, OnlyASilentRevertMayUseANumberAgain) {
+  write_first();
+  on(0, {event::SnapshotTaken{}});
+  issue(1);
+  on(0, {event::Reverted{}});
+  issue(1, {.clock_offset = 999ms});
+  hold(1, 1, {0});
+  EXPECT_THAT(finish(), IsEmpty());
+  on(0, {event::Reverted{}});
+  issue(1, {.clock_offset = 1s});
+  EXPECT_THAT(finish(), Contains(HasSubstr("used its number before")));
+}
+
+}  // namespace
+}  // namespace bruit::workbench::key_checker_test
