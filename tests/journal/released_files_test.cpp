@@ -159,5 +159,13 @@ TEST_F(ReleasedDirectory, KeepsItsContactsUntilTheFirstCheckpoint) {
   EXPECT_THAT(journal.take_stored().state.checkpoint.contacts, testing::IsEmpty());
 }
 
+TEST_F(ReleasedDirectory, HasAllKeysSoThatAnUpgradeWaitsForNoPeer) {
+  install(clean_0_3);
+  for (int start = 0; start < 2; ++start) {
+    DataDirectory directory({.path = folder, .cluster = "bruit"}, {});
+    EXPECT_TRUE(directory.take_restored().keys.is_complete);
+  }
+}
+
 }  // namespace
 }  // namespace bruit::journal::released_files_test

@@ -6,6 +6,7 @@
 
 #include "bruit/core/fnv.h"
 #include "bruit/journal/contents.h"
+#include "bruit/journal/key_rows.h"
 
 namespace bruit::journal::schema {
 
@@ -42,6 +43,7 @@ class Contents::Loader {
     std::ranges::sort(stored_.state.checkpoint.logs, {}, &core::Checkpoint::Log::origin);
     contents_.rows_.scan(
         Table::chunks, [this](std::uint64_t id, std::string_view bytes) { load_chunk(id, bytes); });
+    stored_.keys = load_keys(contents_.rows_);
     contents_.salt_ = core::fnv1a(contents_.rows_.get(Table::salt, 1));
     contents_.rows_.verify();
     for (const ChunkIndex::Piece& piece : pieces_.all()) contents_.index_.add(piece);

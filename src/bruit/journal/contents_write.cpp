@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/journal/contents.h"
+#include "bruit/journal/key_rows.h"
 
 namespace bruit::journal::schema {
 
@@ -17,6 +18,7 @@ void create(Database& database, const Identity& identity) {
   rows.put(Table::parts, part::gaps, "");
   rows.put(Table::parts, part::runs, "");
   rows.put(Table::parts, part::roster, encode(RosterRow{}));
+  if (identity.is_open()) put_keys(rows, {});
   rows.finish();
 }
 
@@ -47,6 +49,7 @@ class Contents::Stager {
     if (transaction.roster) {
       rows_.put(Table::parts, part::roster, encode(RosterRow{*transaction.roster, now_}));
     }
+    if (transaction.keys != nullptr) put_keys(rows_, *transaction.keys);
     put_identity(transaction.member);
     ++change_.latest.transaction;
     rows_.put(Table::parts, part::latest, encode(change_.latest));

@@ -153,7 +153,7 @@ DataDirectory::DataDirectory(Options options, core::Time now)
 
   restored_.emplace(Restored{std::move(entries), std::move(stored.state), std::move(feed),
                              std::move(stored.roster), stored.roster_age,
-                             std::move(stored.warnings)});
+                             std::move(stored.warnings), std::move(stored.keys)});
   writer_ = std::make_unique<JournalWriter>(std::move(file), std::move(options.on_written));
 }
 
@@ -172,6 +172,8 @@ void DataDirectory::set_member(core::MemberId member) {
   ++member_version_;
 }
 
+void DataDirectory::set_keys(core::keys::Transaction keys) { keys_ = std::move(keys); }
+
 void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Feed& feed,
                           core::Time now) {
   BRUIT_CHECK(batch.checkpoint.has_value());
@@ -181,6 +183,8 @@ void DataDirectory::write(const core::JournalQueue::Batch& batch, const core::Fe
   transaction.feed = order_of(feed, durable_.feed_end, now);
   if (roster_version_ != durable_.roster_version) transaction.roster = roster_;
   if (member_version_ != durable_.member_version) transaction.member = member_;
+  lent_keys_ = std::exchange(keys_, std::nullopt);
+  if (lent_keys_) transaction.keys = &*lent_keys_;
   submitted_ = progress(feed);
   writer_->commit(std::move(transaction));
 }
@@ -189,6 +193,7 @@ std::optional<JournalWriter::Written> DataDirectory::take_written(core::Duration
   auto written = writer_->take_written(timeout);
   if (!written) return std::nullopt;
   lent_.clear();
+  lent_keys_.reset();
   if (written->error.empty()) {
     durable_ = submitted_;
   } else {

@@ -1,4 +1,5 @@
-// DataDirectory: the durable state of one member of an open cluster: its id, log, feed and roster.
+// DataDirectory: the durable state of one member of an open cluster: its id, log, feed, roster
+// and keys.
 //
 //     DataDirectory directory({.path = path, .cluster = "shop", .retention = retention}, now);
 //     DataDirectory::Restored restored = directory.take_restored();
@@ -57,6 +58,7 @@ class DataDirectory {
     core::Duration roster_age{};       // the wall-clock time since the roster was stored
     // Whole sentences for the log: the journal has lost writes, or cannot be written at present.
     std::vector<std::string> warnings{};
+    core::keys::Stored keys{};
   };
 
   // The name of the journal in the directory.
@@ -77,6 +79,8 @@ class DataDirectory {
   void set_roster(std::string roster);
   // Replaces the member's id in the next write(). The entries of the former id stay.
   void set_member(core::MemberId member);
+  // Adds changes of the keys to the next write() only: after a failure, the caller repeats them.
+  void set_keys(core::keys::Transaction keys);
   // Starts a transaction with the batch, the feed's new items and a changed roster or id, and
   // returns at once. The result of the previous transaction must have been taken. After a failure,
   // the next write() repeats all but the batch.
@@ -109,6 +113,7 @@ class DataDirectory {
   Progress submitted_;
   // Keeps the values that the running write reads. It outlives `writer_`, which ends that write.
   std::vector<core::Entry> lent_;
+  std::optional<core::keys::Transaction> keys_, lent_keys_;  // of the next write, and of that one
   std::unique_ptr<JournalWriter> writer_;
 };
 

@@ -78,6 +78,7 @@ struct Stored {
   core::Duration roster_age{};
   // Whole sentences for a log, about damage that did not prevent the opening.
   std::vector<std::string> warnings{};
+  core::keys::Stored keys{};
 };
 
 class JournalFile {

@@ -1,8 +1,9 @@
 // The rows of a journal and their encodings. They are in users' files, so a change needs a new
 // format. docs/journal.md gives an overview.
 //
-// Format 3 only adds to format 2: fields at the end of an OriginRow, and the row part::latest. Both
-// may be absent and then have their defaults, so every row of format 2 is a row of format 3.
+// Format 3 only adds to format 2: fields at the end of an OriginRow, the row part::latest, and the
+// keys. All may be absent and then have their defaults, so every row of format 2 is one of
+// format 3.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,7 @@ inline constexpr std::uint64_t gaps = 3;
 inline constexpr std::uint64_t runs = 4;
 inline constexpr std::uint64_t roster = 5;
 inline constexpr std::uint64_t latest = 6;
+inline constexpr std::uint64_t keys = 7;  // see key_rows.h
 }  // namespace part
 
 // The first number of a row of Table::chunks. A chunk of entries continues with ChunkEntries, and

@@ -1,6 +1,7 @@
 #include "bruit/journal/rows.h"
 
 #include <memory>
+#include <span>
 #include <utility>
 
 // The library is compiled into this unit, so programs that link bruit::journal do not need it.
@@ -15,11 +16,28 @@ static_assert(XXH_VERSION_NUMBER >= 800, "XXH3 has had stable results since xxHa
 namespace bruit::journal {
 namespace {
 
-constexpr std::array all_tables{Table::parts, Table::origins, Table::chunks, Table::salt};
+constexpr std::array log_tables{Table::parts, Table::origins, Table::chunks, Table::salt};
+constexpr std::array key_tables{Table::keys, Table::key_counts};
 constexpr std::uint64_t sum_row = 0;
 
 std::string table_name(Table table) {
-  return std::array{"parts", "origins", "chunks", "salt"}.at(static_cast<std::size_t>(table));
+  constexpr std::array names{"parts", "origins", "chunks", "salt", "keys", "key_counts"};
+  return names.at(static_cast<std::size_t>(table));
+}
+
+void create_table(Database& database, Table table) {
+  const std::string columns =
+      "(id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, bytes BLOB NOT NULL)";
+  database.execute(("CREATE TABLE " + table_name(table) + columns).c_str());
+}
+
+std::uint64_t sum_checksums(const Database& database, std::span<const Table> tables) {
+  std::uint64_t sum = 0;
+  for (const Table table : tables) {
+    Statement row(database.get(), "SELECT checksum FROM " + table_name(table));
+    while (row.step()) sum += static_cast<std::uint64_t>(row.integer(0));
+  }
+  return sum;
 }
 
 std::string row_name(Table table, std::uint64_t id) {
@@ -52,16 +70,20 @@ std::string_view checked_bytes(Table table, const Statement& row) {
 }  // namespace
 
 void Rows::create(Database& database) {
-  for (const Table table : all_tables) {
-    const std::string columns =
-        "(id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, bytes BLOB NOT NULL)";
-    database.execute(("CREATE TABLE " + table_name(table) + columns).c_str());
-  }
+  for (const Table table : log_tables) create_table(database, table);
   std::array<char, 16> salt{};
   sqlite3_randomness(static_cast<int>(salt.size()), salt.data());
   Rows rows(database);
   rows.put(Table::salt, 1, {salt.data(), salt.size()});
   rows.finish();
+}
+
+bool Rows::has_key_tables() const {
+  return Statement(database_.get(), "SELECT 1 FROM sqlite_schema WHERE name = 'keys'").step();
+}
+
+void Rows::create_key_tables() {
+  for (const Table table : key_tables) create_table(database_, table);
 }
 
 Rows::Statements& Rows::statements(Table table) {
@@ -100,11 +122,8 @@ void Rows::scan(Table table, const Visitor& visit) {
 }
 
 void Rows::verify() {
-  std::uint64_t sum = 0;
-  for (const Table table : all_tables) {
-    Statement row(database_.get(), "SELECT checksum FROM " + table_name(table));
-    while (row.step()) sum += static_cast<std::uint64_t>(row.integer(0));
-  }
+  std::uint64_t sum = sum_checksums(database_, log_tables);
+  if (has_key_tables()) sum += sum_checksums(database_, key_tables);
   sum_ = Decoder(get(Table::parts, sum_row)).number();
   if (sum - stored_checksum(Table::parts, sum_row) != sum_) {
     throw Damage("a row is missing, outdated or from another journal");

@@ -18,15 +18,17 @@
 
 namespace bruit::journal {
 
-enum class Table : std::uint8_t { parts, origins, chunks, salt };
+enum class Table : std::uint8_t { parts, origins, chunks, salt, keys, key_counts };
 
 class Rows {
  public:
   using Visitor = std::function<void(std::uint64_t id, std::string_view bytes)>;
 
-  // Creates the tables in the current transaction.
+  // Creates the tables but those of the keys, in the current transaction.
   static void create(Database& database);
   explicit Rows(Database& database) : database_(database) {}
+  bool has_key_tables() const;
+  void create_key_tables();
 
   // These throw Damage. verify() checks the sum, and relies on scan() for the rows themselves.
   std::string get(Table table, std::uint64_t id);
@@ -50,7 +52,7 @@ class Rows {
   void store(Table table, std::uint64_t id, std::string_view bytes, std::uint64_t checksum);
 
   Database& database_;
-  std::array<std::optional<Statements>, 4> statements_;
+  std::array<std::optional<Statements>, 6> statements_;
   std::uint64_t sum_ = 0;
 };
 

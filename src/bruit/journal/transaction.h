@@ -13,6 +13,7 @@
 #include "bruit/core/entry.h"
 #include "bruit/core/feed/feed.h"
 #include "bruit/core/journal_queue.h"
+#include "bruit/core/keys/stored.h"
 
 namespace bruit::journal {
 
@@ -63,6 +64,8 @@ struct Transaction {
   // Further records, which follow `records` in the journal and in `ages`. Their values must stay
   // valid until the write has ended.
   std::vector<BorrowedRecord> borrowed{};
+  // The changes of the keys, or null. They too must stay valid until the write has ended.
+  const core::keys::Transaction* keys = nullptr;
 };
 
 // These copy the bytes of the values.

@@ -1,0 +1,90 @@
+// The keys in a journal.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "bruit/journal/database/sqlite.h"
+#include "journal/test_disk.h"
+#include "journal/test_records.h"
+
+namespace bruit::journal::keys_test {
+namespace {
+
+using namespace std::chrono_literals;
+using core::keys::Count;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr std::uint64_t origin = ~std::uint64_t{0};
+
+class JournalKeys : public JournalFileTest {
+ protected:
+  JournalFile open(const char* vfs = nullptr) const {
+    return JournalFile::of_cluster(file, "shop", 1, {.vfs = vfs});
+  }
+  core::keys::Stored read(const char* vfs = nullptr) const {
+    JournalFile journal = open(vfs);
+    journal.read();
+    return journal.take_stored().keys;
+  }
+  static core::keys::RowRef row(std::uint64_t number, core::Duration ttl = {}) {
+    return make_row(core::keys::Record{{origin, number}, 15, {"k\0", 2}, "v", 7, ttl}, number + 1,
+                    core::Time(1h));
+  }
+};
+
+TEST_F(JournalKeys, RowsCountsAndTheRunningTimeSurvive) {
+  EXPECT_FALSE(read().is_complete);
+  const core::keys::Transaction first{.added = {row(0), row(1), row(2, 10s), row(3, 4s)},
+                                      .dropped = {1, 99},
+                                      .counts = {{origin, 2}, {origin, 4}},
+                                      .epoch = core::Time(1h - 5s),
+                                      .running_time = 5s};
+  const core::keys::Transaction second{.running_time = 9s, .is_complete = true};
+  open().commit({.keys = &first});
+  open().commit({.keys = &second});
+  open().commit({});
+  const core::keys::Stored stored = read();
+  EXPECT_TRUE(stored.is_complete);
+  EXPECT_EQ(stored.running_time, 9s);
+  EXPECT_THAT(stored.counts, ElementsAre(Count{origin, 4}));
+  ASSERT_EQ(stored.rows.size(), 3U);
+  EXPECT_EQ(stored.rows[0].serial, 2U);
+  EXPECT_EQ(make_row(stored.rows[0].record, 0, {})->tag, row(1)->tag);
+  EXPECT_EQ(stored.rows[0].record.ttl, 0s);
+  EXPECT_EQ(stored.rows[1].record.ttl, 6s);
+  EXPECT_EQ(stored.rows[2].record.ttl, 1ns);
+}
+
+TEST_F(JournalKeys, APowerCutLeavesKeysCountsAndValuesTogetherOrNone) {
+  const core::keys::Transaction keys{.added = {row(0)}, .counts = {{origin, 1}}};
+  bool has_finished = false;
+  for (std::uint64_t step = 1; !has_finished; ++step) {
+    TestDisk disk;
+    open(disk.name());
+    disk.cut_at(disk.steps() + step);
+    has_finished = error_of([&] {
+                     open(disk.name()).commit({.records = {record(0)}, .keys = &keys});
+                   }) == "no error";
+    disk.power_on(step);
+    const core::keys::Stored stored = read(disk.name());
+    ASSERT_EQ(stored.rows.size(), open(disk.name()).size()) << step;
+    ASSERT_EQ(stored.counts.size(), stored.rows.size()) << step;
+    ASSERT_TRUE(!has_finished || stored.rows.size() == 1);
+  }
+}
+
+// A missing row would read as a delete, and spread to every member.
+TEST_F(JournalKeys, AMissingRowOrTableIsDamage) {
+  const core::keys::Transaction keys{.added = {row(0), row(1)}, .counts = {{origin, 2}}};
+  for (const char* change : {"DELETE FROM keys WHERE id = 1", "DELETE FROM key_counts",
+                             "DROP TABLE keys", "DELETE FROM parts WHERE id = 7"}) {
+    std::filesystem::remove_all(folder);
+    make_folder(folder);
+    open().commit({.keys = &keys});
+    Database(file.string(), SQLITE_OPEN_READWRITE, nullptr).execute(change);
+    EXPECT_THAT(error_of([&] { read(); }), HasSubstr("is damaged")) << change;
+  }
+}
+
+}  // namespace
+}  // namespace bruit::journal::keys_test
