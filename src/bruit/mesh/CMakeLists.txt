@@ -3,6 +3,7 @@ bruit_library(bruit_mesh INSTALLED
   mesh.h
   mesh/batch.h
   mesh/executor.h
+  mesh/key_value.h
   mesh/mesh.h
   mesh/options.h
   mesh/status.h)

@@ -13,7 +13,19 @@ std::size_t Batch::publish(std::string_view topic, std::string_view bytes, Space
   return values_.size() - 1;
 }
 
+void Batch::set(std::string_view key, std::string_view value,
+                std::optional<std::chrono::nanoseconds> ttl, Space space) {
+  keys_.push_back({space, std::string(key), std::string(value), ttl});
+  bytes_ += key.size() + value.size();
+}
+
+void Batch::erase(std::string_view key, Space space) {
+  keys_.push_back({space, std::string(key), std::nullopt, std::nullopt});
+  bytes_ += key.size();
+}
+
 void Batch::clear() {
+  keys_.clear();
   values_.clear();
   stored_.clear();
   bytes_ = 0;

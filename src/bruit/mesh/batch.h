@@ -1,8 +1,10 @@
 // Batch: changes that a member accepts together or not at all, and the spaces of topics.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,8 +17,8 @@ using Space = std::uint8_t;
 // Selects every space for reading, together with `all_topics`.
 inline constexpr Space all_spaces = 255;
 
-// The topics and payloads of one batch have at most this many bytes. Several values must also fit
-// into half of Options::retain_bytes, counted as there.
+// The topics, payloads, keys and their values of one batch have at most this many bytes. Several
+// published values must also fit into half of Options::retain_bytes, counted as there.
 inline constexpr std::size_t batch_size_max = std::size_t{4} << 20;
 
 namespace detail {
@@ -28,11 +30,16 @@ class Batch {
  public:
   // Copies a value, and returns its index in PublishResult::cursors.
   std::size_t publish(std::string_view topic, std::string_view bytes, Space space = 0);
+  // Copies a write of a key, which expires after `ttl`. key_value.h has the limits.
+  void set(std::string_view key, std::string_view value,
+           std::optional<std::chrono::nanoseconds> ttl = {}, Space space = 0);
+  void erase(std::string_view key, Space space = 0);
 
   std::size_t values() const { return values_.size(); }
+  std::size_t key_writes() const { return keys_.size(); }  // including the deletes
   // Counted as in batch_size_max.
   std::size_t bytes() const { return bytes_; }
-  bool empty() const { return values_.empty(); }
+  bool empty() const { return values_.empty() && keys_.empty(); }
   // Keeps the memory for the next use.
   void clear();
 
@@ -45,7 +52,15 @@ class Batch {
     std::size_t stored_size;
   };
 
+  struct KeyWrite {
+    Space space;
+    std::string key;
+    std::optional<std::string> value;  // nothing in a delete
+    std::optional<std::chrono::nanoseconds> ttl;
+  };
+
   std::vector<Publish> values_;
+  std::vector<KeyWrite> keys_;
   std::string stored_;  // the values as the log stores them, one after the other
   std::size_t bytes_ = 0;
 };

@@ -17,8 +17,7 @@ namespace {
 constexpr std::size_t reader_stride = 4096;
 
 std::uint64_t unix_milliseconds() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  const auto count = std::chrono::floor<std::chrono::milliseconds>(since).count();
+  const auto count = std::chrono::floor<std::chrono::milliseconds>(wall_clock_now()).count();
   return static_cast<std::uint64_t>(std::max<decltype(count + 0)>(count, 0));
 }
 
@@ -85,7 +84,10 @@ core::Member::Options Engine::member_options(
           .publish_timeout = options_.publish_timeout,
           .pending_bytes_max = options_.publish_queue_bytes_max,
           .unsynced_bytes_max = limits::unconfirmed_bytes,
-          .write_timeout = limits::write_timeout};
+          .write_timeout = limits::write_timeout,
+          .keys = {.bytes_max = options_.key_bytes_max,
+                   .accepts_incomplete = options_.accept_incomplete_keys,
+                   .message_bytes = limits::message_bytes}};
 }
 
 void Engine::start() {
@@ -98,7 +100,7 @@ void Engine::start() {
       std::make_shared<Transport>(context_, options_, std::move(keys), counters_, observer);
   const core::Member::Options options = member_options(restored);
   std::optional<core::Member::Stored> stored;
-  if (directory_) stored = {restored.entries, &restored.state};
+  if (directory_) stored = {restored.entries, &restored.state, &restored.keys};
   member_ = std::make_unique<core::Member>(options, stored, std::move(restored.feed), now);
   feed_ = std::make_unique<TopicFeed>(member_->feed());
   reporter_ = std::make_unique<Reporter>(options_, *member_, counters_, now);
@@ -123,10 +125,13 @@ void Engine::stop() {
   } while (!member_->is_flushed());
   transport_->stop();
   directory_.reset();
-  publishes_.complete(counters_);
+  complete_calls();
   complete_counts();
   complete_leavers(core::Time::max());
-  for (const auto& reader : std::exchange(readers_, {})) reader->cancel();
+  for (const auto& reader : std::exchange(readers_, {})) {
+    reader->cancel();
+    reader->release();
+  }
 }
 
 // --- Events ---
@@ -172,14 +177,21 @@ void Engine::carry_out(core::Time now) {
   for (const core::Completion& completion : output_.completions) {
     publishes_.decide(reporter_->result_of(completion));
   }
+  for (const core::Completion::Outcome outcome : output_.key_completions) {
+    key_calls_.decide(reporter_->result_of({outcome}));
+  }
+  if (!output_.changed_keys.empty()) {
+    for (const auto& reader : readers_) reader->note_changes(output_.changed_keys);
+  }
   for (core::Census::Result& result : output_.censuses) counted_.push_back(std::move(result));
   if (output_.write) start_write(*output_.write, now);
   output_.clear();
 }
 
-void Engine::start_write(const core::Member::Write& write, core::Time now) {
+void Engine::start_write(core::Member::Write& write, core::Time now) {
   if (write.roster) directory_->set_roster(encode_roster(*write.roster));
   if (write.member) directory_->set_member(write.member->bits());
+  directory_->set_keys(std::move(write.keys));
   directory_->write(*write.batch, member_->feed(), now);
   is_writing_ = true;
 }
@@ -211,7 +223,7 @@ void Engine::settle() {
   if (is_stopped_) return;
   settle_member({});
   transport_->flush();
-  publishes_.complete(counters_);
+  complete_calls();
   complete_counts();
   pump_readers();
   const core::Time now = member_now();
@@ -249,14 +261,15 @@ void Engine::publish(std::string_view topic, std::string_view bytes, OnPublished
   submit(single_, false, std::move(done));
 }
 
-// Returns an error if no retry of `batch` can succeed.
+PublishResult too_large(std::string_view what, std::size_t size, std::size_t limit,
+                        std::string_view remedy) {
+  std::string reason = "The " + std::string(what) + " has " + std::to_string(size) +
+                       " bytes, and the limit is " + std::to_string(limit) + ". ";
+  return {PublishError::too_large, {}, reason.append(remedy)};
+}
+
+// Returns an error if `batch` must not reach the member.
 PublishResult Engine::check(const Batch& batch) const {
-  const auto too_large = [](std::string_view what, std::size_t size, std::size_t limit,
-                            std::string_view remedy) {
-    std::string reason = "The " + std::string(what) + " has " + std::to_string(size) +
-                         " bytes, and the limit is " + std::to_string(limit) + ". ";
-    return PublishResult{PublishError::too_large, {}, reason.append(remedy)};
-  };
   for (const Batch::Publish& value : batch.values_) {
     if (!is_valid_topic_size(value.topic_size)) {
       return {PublishError::invalid_topic,
@@ -281,7 +294,7 @@ PublishResult Engine::check(const Batch& batch) const {
     return too_large("batch", retained, options_.retain_bytes / 2,
                      "Split it, or raise the retention.");
   }
-  return {};
+  return check_keys(batch);
 }
 
 void Engine::submit(const Batch& batch, bool lists_cursors, OnPublished done) {
@@ -293,13 +306,14 @@ void Engine::submit(const Batch& batch, bool lists_cursors, OnPublished done) {
   }
   request_settle();
   if (PublishResult result = check(batch); !result || batch.empty()) {
-    return publishes_.add_decided(batch.values(), std::move(result), std::move(done));
+    return calls_of(batch).add_decided(batch.values(), std::move(result), std::move(done));
   }
   std::string_view rest = batch.stored_;
   for (const Batch::Publish& value : batch.values_) {
     values_.emplace_back(rest.substr(0, value.stored_size));
     rest.remove_prefix(value.stored_size);
   }
+  if (batch.key_writes() > 0) return submit_keys(batch, std::move(done));
   const bool is_queued = member_->publish_all(values_, member_now());
   values_.clear();
   if (is_queued) return publishes_.add(batch.values(), lists_cursors, std::move(done));
@@ -310,6 +324,12 @@ void Engine::submit(const Batch& batch, bool lists_cursors, OnPublished done) {
        "Too many values are waiting to be published. Retry when earlier ones have completed.",
        RefusalCause::back_pressure},
       std::move(done));
+}
+
+void Engine::complete_calls() {
+  publishes_.complete(counters_);
+  Counters uncounted;  // the counters are of published values
+  key_calls_.complete(uncounted);
 }
 
 // --- Subscriber counts ---
@@ -355,7 +375,11 @@ void Engine::pump_readers() {
   for (std::size_t i = 0, count = readers_.size(); i < count; ++i) {
     if (readers_[i]->pump(*feed_, added + reader_stride)) request_settle();
   }
-  std::erase_if(readers_, [](const auto& reader) { return reader->is_cancelled(); });
+  std::erase_if(readers_, [](const auto& reader) {
+    const bool is_cancelled = reader->is_cancelled();
+    if (is_cancelled) reader->release();
+    return is_cancelled;
+  });
 }
 
 bool Engine::remove(MemberId id) {

@@ -28,6 +28,11 @@ namespace bruit::mesh::detail {
 
 using OnCounted = std::function<void(const SubscriberCounts&)>;
 
+// Throws std::out_of_range.
+void require_key_space(Space space);
+PublishResult too_large(std::string_view what, std::size_t size, std::size_t limit,
+                        std::string_view remedy);
+
 class Engine final : public std::enable_shared_from_this<Engine>, private Transport::Observer {
  public:
   // Throws Error.
@@ -44,6 +49,9 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
   const TopicFeed& feed() const { return *feed_; }
+  const core::keys::Replica& keys() const { return member_->keys(); }
+  // Throws KeysLoading or std::out_of_range.
+  core::keys::View view_keys(const KeyOptions& options, core::Time now) const;
 
   std::vector<Member> members() const;
   bool remove(MemberId id);
@@ -71,10 +79,17 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   template <typename Input>
   void pass(Input&& input);
   void carry_out(core::Time now);
-  void start_write(const core::Member::Write& write, core::Time now);
+  void start_write(core::Member::Write& write, core::Time now);
 
   PublishResult check(const Batch& batch) const;
   void submit(const Batch& batch, bool lists_cursors, OnPublished done);
+  PublishCalls& calls_of(const Batch& batch) {
+    return batch.key_writes() > 0 && batch.values() == 0 ? key_calls_ : publishes_;
+  }
+  void complete_calls();
+  // engine_keys.cpp
+  PublishResult check_keys(const Batch& batch) const;
+  void submit_keys(const Batch& batch, OnPublished done);
 
   void settle();
   void settle_member(Duration write_wait);
@@ -95,6 +110,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::unique_ptr<Reporter> reporter_;
 
   PublishCalls publishes_;
+  PublishCalls key_calls_;                       // one for each call that writes keys
   Batch single_;                                 // holds the value of publish()
   std::vector<core::Value> values_;              // empty between calls
   std::map<std::uint64_t, OnCounted> counting_;  // by the number of the census

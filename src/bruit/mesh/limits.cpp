@@ -50,6 +50,7 @@ void check_ranges(const Options& options) {
                  "retain_bytes", "at least 64 KiB and at least twice value_size_max");
   require_option(options.unreplicated_bytes_max >= bytes_min, "unreplicated_bytes_max",
                  "at least 64 KiB");
+  require_option(options.key_bytes_max >= bytes_min, "key_bytes_max", "at least 64 KiB");
   require_option(within(options.publish_timeout, 0s, 1h), "publish_timeout", "from 0 to 1 hour");
   require_option(options.publish_queue_bytes_max > 0, "publish_queue_bytes_max", "above zero");
   require_option(within(options.remove_after, 1s, 24h * 365), "remove_after",

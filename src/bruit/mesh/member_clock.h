@@ -20,4 +20,9 @@ inline core::Time member_now() {
   return core::Time(std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec));
 }
 
+// Since 1970.
+inline core::Duration wall_clock_now() {
+  return std::chrono::system_clock::now().time_since_epoch();
+}
+
 }  // namespace bruit::mesh::detail

@@ -14,6 +14,7 @@
 #include "bruit/mesh/engine.h"
 #include "bruit/mesh/executor.h"
 #include "bruit/mesh/limits.h"
+#include "bruit/mesh/member_clock.h"
 
 namespace bruit::mesh {
 namespace detail {
@@ -100,11 +101,16 @@ class Driver {
                                     ReaderSetup setup) {
     return call([&](Engine& engine) {
       setup.place = engine.feed().open(topic, options);
-      std::shared_ptr<Reader> reader = own_context_
-                                           ? start_thread_reader(std::move(setup))
-                                           : std::make_shared<InlineReader>(std::move(setup));
-      if (reader) engine.add_reader(reader);
-      return reader;
+      return add_reader(std::move(setup));
+    });
+  }
+
+  std::shared_ptr<Reader> watch(OnKeyEvent on_event, WatchOptions options) {
+    require_key_space(options.space);
+    if (!on_event) return nullptr;
+    return call([&](Engine& engine) {
+      auto watch = std::make_unique<KeyWatch>(engine.keys(), std::move(options));
+      return add_reader({{}, {}, {}, std::move(watch), std::move(on_event)});
     });
   }
 
@@ -150,6 +156,14 @@ class Driver {
                        std::move(done));
       rest.remove_prefix(topic_size + payload_size);
     }
+  }
+
+  std::shared_ptr<Reader> add_reader(ReaderSetup setup) {
+    std::shared_ptr<Reader> reader = own_context_
+                                         ? start_thread_reader(std::move(setup))
+                                         : std::make_shared<InlineReader>(std::move(setup));
+    if (reader) engine_->add_reader(reader);
+    return reader;
   }
 
   std::shared_ptr<Reader> start_thread_reader(ReaderSetup setup) {
@@ -313,6 +327,57 @@ void Mesh::async_count_subscribers(const std::vector<std::string>& topics, Space
                             " topics. Pass at most " + std::to_string(counted_topics_max) + ".");
   }
   driver_->call([&](Engine& engine) { engine.count_subscribers(space, topics, std::move(done)); });
+}
+
+PublishResult Mesh::set(std::string_view key, std::string_view value, std::optional<Duration> ttl,
+                        Space space) {
+  Batch batch;
+  batch.set(key, value, ttl, space);
+  return commit(batch);
+}
+
+PublishResult Mesh::erase(std::string_view key, Space space) {
+  Batch batch;
+  batch.erase(key, space);
+  return commit(batch);
+}
+
+bool Mesh::has_all_keys() const {
+  return driver_->call([](Engine& engine) { return engine.keys().is_readable(); });
+}
+
+std::optional<KeyValue> Mesh::get(std::string_view key, const KeyOptions& options) const {
+  return driver_->call([&](Engine& engine) -> std::optional<KeyValue> {
+    const core::Time now = detail::member_now();
+    const core::keys::Row* row = engine.view_keys(options, now).find(options.space, key);
+    if (row == nullptr) return std::nullopt;
+    return KeyValue{row->value, detail::entry_of(*row, now).ttl};
+  });
+}
+
+std::uint64_t Mesh::scan(std::uint64_t cursor, std::size_t effort, const OnKey& on_key,
+                         const KeyOptions& options) const {
+  return driver_->call([&](Engine& engine) {
+    const core::Time now = detail::member_now();
+    return engine.view_keys(options, now)
+        .scan(options.space, cursor, effort, [&](const core::keys::Row& row) {
+          if (on_key) on_key(detail::entry_of(row, now));
+        });
+  });
+}
+
+std::size_t Mesh::count_keys(const KeyOptions& options) const {
+  return driver_->call([&](Engine& engine) {
+    return engine.view_keys(options, detail::member_now()).size(options.space);
+  });
+}
+
+Subscription Mesh::watch(OnKeyEvent on_event, WatchOptions options) {
+  return Subscription(driver_->watch(std::move(on_event), std::move(options)));
+}
+
+void Mesh::resume_watches() {
+  driver_->call([](Engine& engine) { engine.request_settle(); });
 }
 
 std::vector<Member> Mesh::members() const {

@@ -18,9 +18,10 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/mesh/batch.h"    // IWYU pragma: export
-#include "bruit/mesh/options.h"  // IWYU pragma: export
-#include "bruit/mesh/status.h"   // IWYU pragma: export
+#include "bruit/mesh/batch.h"      // IWYU pragma: export
+#include "bruit/mesh/key_value.h"  // IWYU pragma: export
+#include "bruit/mesh/options.h"    // IWYU pragma: export
+#include "bruit/mesh/status.h"     // IWYU pragma: export
 
 namespace bruit::mesh {
 
@@ -106,9 +107,10 @@ struct Extent {
 enum class PublishError {
   none,
   invalid_topic,  // empty, longer than topic_size_max, or in `all_spaces`
-  too_large,      // above Options::value_size_max, or a batch above batch_size_max
+  too_large,      // above Options::value_size_max, key_size_max or batch_size_max
   refused,        // not published: back-pressure, a broken disk, or a member that is leaving
   unknown,        // a write hangs or has failed midway, and the value may still be delivered
+  invalid_key,    // the space of a key or its time to live is out of range
 };
 
 // Why a publish was refused.
@@ -118,6 +120,8 @@ enum class RefusalCause {
   journal,        // the disk is full, fails or hangs
   leaving,        // the member is leaving or has left; publish on another member
   stopped,        // the Mesh is being destroyed
+  keys_full,      // the keys would exceed Options::key_bytes_max; delete some
+  keys_loading,   // a delete needs the whole state; see Mesh::has_all_keys()
 };
 
 struct PublishResult {
@@ -226,6 +230,35 @@ class Mesh {
   // Like count_subscribers(), but calls `done` on the member's thread, never within this call.
   void async_count_subscribers(const std::vector<std::string>& topics, Space space,
                                std::function<void(const SubscriberCounts&)> done);
+
+  // Writes a key, and waits until that is durable. Every member holds every key, and accepts writes
+  // during a partition too. A write or a delete replaces the writes that this member has seen.
+  // These two are short for commit() of one Batch::set() or Batch::erase().
+  //
+  // Batches without published values complete in their own order: they do not wait for the log. A
+  // batch with both keys and values is refused at once if the log has no room.
+  [[nodiscard]] PublishResult set(std::string_view key, std::string_view value,
+                                  std::optional<Duration> ttl = {}, Space space = 0);
+  [[nodiscard]] PublishResult erase(std::string_view key, Space space = 0);
+
+  // Whether the member has the whole state of the keys, or Options::accept_incomplete_keys is set.
+  // It never becomes false again. Until then, the three reads below throw KeysLoading. They and
+  // watch() throw std::out_of_range for a space from key_spaces on.
+  bool has_all_keys() const;
+  // Returns nothing if the key is absent. It takes constant time.
+  std::optional<KeyValue> get(std::string_view key, const KeyOptions& options = {}) const;
+  // Passes the keys among the next `effort` ones of all spaces to the callback, in no order, and
+  // returns the cursor to continue from. A scan starts with the cursor 0, and has ended when that
+  // is returned. It passes every key that is present all the while, and none twice. A cursor is
+  // below 2^53, and valid on every member. The callback runs as those of read() do.
+  std::uint64_t scan(std::uint64_t cursor, std::size_t effort, const OnKey& on_key,
+                     const KeyOptions& options = {}) const;
+  std::size_t count_keys(const KeyOptions& options = {}) const;
+  // Waits for has_all_keys(), and then passes the state and its changes (see KeyEvent). The
+  // callback runs as those of subscribe() do.
+  Subscription watch(OnKeyEvent on_event, WatchOptions options = {});
+  // See WatchOptions::has_room.
+  void resume_watches();
 
   // The roster: members by rank, oldest first, and then those that are gone.
   std::vector<Member> members() const;

@@ -91,6 +91,12 @@ struct Options {
   // / message_allowance seconds, have passed since its last send. With 0, members batch values for
   // as long as `max_latency` allows, which needs the fewest messages.
   std::uint32_t message_allowance = 4000;
+  // A write that would make the keys larger than this is refused. Each key counts with its value
+  // and 200 more bytes. Deletes and the writes of other members are always accepted, and nothing is
+  // evicted. At least 64 KiB.
+  std::size_t key_bytes_max = 256 << 20;
+  // Reads keys without waiting for the whole state, as after a cold start with a dead seed.
+  bool accept_incomplete_keys = false;
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

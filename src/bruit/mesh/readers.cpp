@@ -16,9 +16,10 @@ thread_local ThreadReader* reader_of_this_thread = nullptr;
 bool InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
   ReaderSetup& reader = setup();
   for (; limit > 0; --limit) {
-    if (is_cancelled() || !feed.next(reader.place, reader.on_value, reader.on_gap)) {
-      return false;
-    }
+    if (is_cancelled()) return false;
+    const bool has_passed = reader.watch ? reader.watch->next(reader.on_key_event)
+                                         : feed.next(reader.place, reader.on_value, reader.on_gap);
+    if (!has_passed) return false;
   }
   return true;
 }
@@ -47,8 +48,14 @@ bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
     bytes_.append(value.topic).append(value.bytes);
   };
   const OnGap copy_gap = [this](const Gap& gap) { items_.emplace_back(gap); };
-  while (bytes_.size() + items_.size() * sizeof(Copy) < batch_bytes &&
-         feed.next(setup().place, copy_value, copy_gap)) {
+  const OnKeyEvent copy_key = [this](const KeyEvent& event) {
+    items_.emplace_back(KeyCopy{event, bytes_.size()});
+    bytes_.append(event.entry.key).append(event.entry.value);
+  };
+  KeyWatch* const watch = setup().watch.get();
+  while (
+      bytes_.size() + items_.size() * sizeof(Item) < batch_bytes &&
+      (watch != nullptr ? watch->next(copy_key) : feed.next(setup().place, copy_value, copy_gap))) {
   }
   is_full_ = !items_.empty();
   if (is_full_) changed_.notify_one();
@@ -69,7 +76,15 @@ void ThreadReader::run() {
   }
 }
 
-void ThreadReader::deliver(const std::variant<Copy, Gap>& item) {
+void ThreadReader::deliver(const Item& item) {
+  if (const KeyCopy* copy = std::get_if<KeyCopy>(&item)) {
+    KeyEvent event = copy->event;
+    const std::string_view bytes = std::string_view(bytes_).substr(copy->offset);
+    event.entry.key = bytes.substr(0, event.entry.key.size());
+    event.entry.value = bytes.substr(event.entry.key.size(), event.entry.value.size());
+    setup().on_key_event(event);
+    return;
+  }
   if (const Gap* gap = std::get_if<Gap>(&item)) {
     if (setup().on_gap) setup().on_gap(*gap);
     return;

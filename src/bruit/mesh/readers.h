@@ -1,4 +1,5 @@
-// The two kinds of subscription. Each is a place in the feed, so a slow one costs no memory.
+// The two kinds of subscription. Each is a place in the feed, so a slow one costs no memory, or
+// else a watch of keys.
 #pragma once
 
 #include <atomic>
@@ -7,12 +8,14 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <string>
 #include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "bruit/mesh/key_value/key_watch.h"
 #include "bruit/mesh/topic_feed.h"
 
 namespace bruit::mesh::detail {
@@ -21,6 +24,9 @@ struct ReaderSetup {
   TopicFeed::Place place;
   OnValue on_value;
   OnGap on_gap;
+  // In place of the three above.
+  std::unique_ptr<KeyWatch> watch{};
+  OnKeyEvent on_key_event{};
 };
 
 class Reader {
@@ -33,6 +39,11 @@ class Reader {
   virtual bool pump(const TopicFeed& feed, std::size_t limit) = 0;
   virtual void cancel() { is_cancelled_ = true; }
   bool is_cancelled() const { return is_cancelled_; }
+  // These two are called on the member's thread. The watch must end there, after the last pump().
+  void note_changes(std::span<const core::keys::RowRef> rows) const {
+    if (setup_.watch) setup_.watch->note_changes(rows);
+  }
+  void release() { setup_.watch.reset(); }
 
  protected:
   ReaderSetup& setup() { return setup_; }
@@ -65,15 +76,21 @@ class ThreadReader final : public Reader, public std::enable_shared_from_this<Th
     Value value;  // only the sizes of its views are valid
     std::size_t offset;
   };
+  struct KeyCopy {
+    KeyEvent event;  // likewise
+    std::size_t offset;
+  };
+  using Item = std::variant<Copy, Gap, KeyCopy>;
+
   void run();
   bool begin_await() const;
-  void deliver(const std::variant<Copy, Gap>& item);
+  void deliver(const Item& item);
 
   std::thread::id member_thread_;
   std::function<void()> wake_;
 
   // The batch belongs to the reader's thread while `is_full_`, and otherwise to the member's.
-  std::vector<std::variant<Copy, Gap>> items_;
+  std::vector<Item> items_;
   std::string bytes_;
   std::mutex mutex_;
   std::condition_variable changed_;

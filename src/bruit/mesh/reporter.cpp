@@ -165,12 +165,18 @@ PublishResult Reporter::result_of(const core::Completion& completion) const {
                      "The disk does not keep up with the values. Retry later.");
     case Outcome::broken_journal:
       return refused(RefusalCause::journal, "The journal cannot be written: " + journal_error());
+    case Outcome::keys_full:
+      return refused(RefusalCause::keys_full,
+                     "The keys have " + std::to_string(member_.keys().writer().bytes()) +
+                         " bytes, and this write would exceed the limit of " +
+                         std::to_string(options_.key_bytes_max) +
+                         ". Delete keys, or raise the limit.");
     case Outcome::unknown:
       break;
   }
   return {PublishError::unknown,
           {},
-          "The value may or may not be delivered. " +
+          "The write may or may not reach the members. " +
               (member_.has_left() ? "The member has left the cluster."
                                   : "The journal cannot be written: " + journal_error())};
 }
@@ -222,6 +228,15 @@ Status Reporter::status(core::Time now) const {
       .missing = node.roster().count_missing(),
       .origins = rounds.origins};
   status.counters.duplicate_id = node.duplicate_ids();
+  const core::keys::Replica& keys = member_.keys();
+  status.has_all_keys = keys.is_readable();
+  for (std::uint32_t space = 0; space < core::keys::spaces; ++space) {
+    status.keys += keys.state().table().keys(space);
+  }
+  status.key_bytes = keys.state().table().bytes();
+  if (!keys.is_complete() || (keys.state().digest() != 0 && !node.is_sole())) {
+    status.key_sync_age = now - keys.synced_at().value_or(started_);
+  }
   return status;
 }
 

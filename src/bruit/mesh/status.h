@@ -100,6 +100,13 @@ struct Status {
   Counters counters{};
   std::size_t missing = 0;  // members; see Member::is_missing
   std::size_t origins = 0;  // runs of members that have published; they are never forgotten
+
+  bool has_all_keys = false;  // see Mesh::has_all_keys()
+  std::size_t keys = 0;       // of all spaces
+  std::size_t key_bytes = 0;  // counted as in Options::key_bytes_max
+  // Since the member last found that it has all keys of some peer. It counts from the start until
+  // the first sync, and is zero while no key was ever written or there is no other member.
+  Duration key_sync_age{};
 };
 
 }  // namespace bruit::mesh

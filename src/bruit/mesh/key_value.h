@@ -1,0 +1,72 @@
+// The types with which a Mesh reads and watches the cluster's keys. docs/keys.md has the semantics.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "bruit/mesh/batch.h"
+#include "bruit/mesh/options.h"
+
+namespace bruit::mesh {
+
+inline constexpr Space key_spaces = 16;            // keys are in the spaces 0 to 15
+inline constexpr std::size_t key_size_max = 1024;  // bytes; a key may be empty, and hold any byte
+inline constexpr Duration ttl_max = std::chrono::hours(24 * 365 * 100);
+
+// A read of keys throws this while the member does not have the whole state yet.
+class KeysLoading : public Error {
+ public:
+  using Error::Error;
+};
+
+struct KeyOptions {
+  Space space = 0;
+  // Includes this member's writes and deletes that have not completed. They may still fail. A
+  // caller on the member's thread sets this to read what its next commit will replace.
+  bool includes_pending = false;
+};
+
+struct KeyValue {
+  std::string value{};
+  std::optional<Duration> ttl{};  // what is left of it; nothing if the key does not expire
+};
+
+// The views are valid during the callback that receives the entry.
+struct KeyEntry {
+  std::string_view key{};
+  std::string_view value{};
+  std::optional<Duration> ttl{};
+};
+
+// A watch passes `reset`, a `set` for each key, `synced`, and then the changes. Changes of one key
+// may coalesce, and a `set` or an `erase` may change nothing. A watch that has fallen behind by
+// more keys than there are, and by at least 65,536, starts again with `reset`.
+struct KeyEvent {
+  enum class Kind {
+    reset,   // forget the earlier events; the whole state follows
+    set,     // the key has this value now
+    erase,   // the key was deleted or has expired
+    synced,  // the events since `reset` are the whole state at one moment
+  };
+  Kind kind = Kind::reset;
+  KeyEntry entry{};
+};
+
+struct WatchOptions {
+  Space space = 0;
+  // Selects the keys; empty selects all. It runs on the member's thread, and must not call the
+  // Mesh.
+  std::function<bool(std::string_view key)> filter{};
+  // For a member on an executor, whose callbacks must not block: while this returns false, the
+  // watch passes no event. Mesh::resume_watches() makes it ask again.
+  std::function<bool()> has_room{};
+};
+
+using OnKey = std::function<void(const KeyEntry&)>;
+using OnKeyEvent = std::function<void(const KeyEvent&)>;
+
+}  // namespace bruit::mesh

@@ -1,0 +1,77 @@
+// The part of engine.h that reads and writes keys.
+#include <string>
+#include <utility>
+
+#include "bruit/mesh/engine.h"
+#include "bruit/mesh/member_clock.h"
+
+namespace bruit::mesh::detail {
+namespace {
+
+static_assert(key_spaces == core::keys::spaces && key_size_max == core::keys::key_size_max &&
+              ttl_max == core::keys::ttl_max);
+
+constexpr const char* loading_text =
+    "This member does not have all keys yet. Wait until it has synced with a member that has them.";
+
+}  // namespace
+
+void require_key_space(Space space) {
+  if (space < key_spaces) return;
+  throw std::out_of_range("The space of a key is " + std::to_string(space) + ". Use 0 to 15.");
+}
+
+PublishResult Engine::check_keys(const Batch& batch) const {
+  const auto invalid = [](std::string reason) {
+    return PublishResult{PublishError::invalid_key, {}, std::move(reason)};
+  };
+  for (const Batch::KeyWrite& write : batch.keys_) {
+    if (write.space >= key_spaces) {
+      return invalid("The space of a key is " + std::to_string(write.space) + ". Use 0 to 15.");
+    }
+    if (write.ttl && (*write.ttl <= Duration::zero() || *write.ttl > ttl_max)) {
+      return invalid("The time to live is out of range. It must be above zero, up to 100 years.");
+    }
+    if (write.key.size() > key_size_max) {
+      return too_large("key", write.key.size(), key_size_max, "Use a hash of it instead.");
+    }
+    if (write.value && write.value->size() > options_.value_size_max) {
+      return too_large("value", write.value->size(), options_.value_size_max,
+                       "Store a reference to it instead.");
+    }
+    // A delete would miss the rows that have not arrived.
+    if (!write.value && !member_->keys().is_readable()) {
+      return {PublishError::refused, {}, loading_text, RefusalCause::keys_loading};
+    }
+  }
+  return {};
+}
+
+// `values_` has the batch's values. With any, the call completes among the publishes.
+void Engine::submit_keys(const Batch& batch, OnPublished done) {
+  std::vector<core::keys::Write> writes;
+  writes.reserve(batch.keys_.size());
+  for (const Batch::KeyWrite& write : batch.keys_) {
+    writes.push_back({write.space, write.key, write.value, write.ttl.value_or(Duration())});
+  }
+  const core::Time now = member_now();
+  const auto refusal = member_->commit(std::move(writes), values_, wall_clock_now(), now, output_);
+  values_.clear();
+  if (refusal) {
+    calls_of(batch).add_decided(batch.values(), reporter_->result_of({*refusal}), std::move(done));
+  } else if (batch.values() > 0) {
+    publishes_.add(batch.values(), true, std::move(done));
+    key_calls_.add(1, false, {});
+  } else {
+    key_calls_.add(1, false, std::move(done));
+  }
+  carry_out(now);
+}
+
+core::keys::View Engine::view_keys(const KeyOptions& options, core::Time now) const {
+  require_key_space(options.space);
+  if (!member_->keys().is_readable()) throw KeysLoading(loading_text);
+  return member_->keys().view(options.includes_pending, now);
+}
+
+}  // namespace bruit::mesh::detail

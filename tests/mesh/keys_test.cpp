@@ -1,0 +1,158 @@
+// Keys through the library.
+#include <boost/asio/io_context.hpp>
+#include <map>
+
+#include "bruit/mesh/executor.h"
+#include "mesh/fixture.h"
+
+namespace bruit::mesh::keys_test {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+std::string get(const Mesh& member, std::string_view key, const KeyOptions& options = {}) {
+  if (!member.has_all_keys()) return "loading";
+  return member.get(key, options).value_or(KeyValue{"-"}).value;
+}
+
+std::string text_of(const KeyEvent& event) {
+  const std::string key(event.entry.key);
+  if (event.kind == KeyEvent::Kind::set) return key + "=" + std::string(event.entry.value);
+  if (event.kind == KeyEvent::Kind::erase) return "-" + key;
+  return event.kind == KeyEvent::Kind::reset ? "reset" : "synced";
+}
+
+TEST_F(MeshTest, KeysReachEveryMemberSurviveARestartAndStayOutOfTheLog) {
+  const std::string large(value_size_limit, 'x');
+  std::optional<Mesh> a(std::in_place, options(nullptr, "a"));
+  ASSERT_TRUE(a->set("kept", "1", 1h));
+  ASSERT_TRUE(a->set("kept", large, {}, 15));
+  ASSERT_TRUE(a->set("lifted", "2"));
+  Mesh b(options(&*a));
+  ASSERT_TRUE(eventually([&] { return get(b, "lifted") == "2"; }));
+  EXPECT_TRUE(get(b, "kept", {.space = 15}) == large);
+  ASSERT_TRUE(b.erase("lifted"));
+  ASSERT_TRUE(eventually([&] { return get(*a, "lifted") == "-"; }));
+  a.reset();
+  a.emplace(options(nullptr, "a"));
+  EXPECT_EQ(get(*a, "kept") + get(*a, "lifted"), "1-");
+  const Duration ttl = a->get("kept").value().ttl.value();
+  EXPECT_TRUE(ttl > 50min && ttl < 1h);
+  EXPECT_EQ(a->count_keys(), 1U);
+  const Status status = b.status();
+  EXPECT_EQ(status.keys, 2U);
+  EXPECT_EQ(status.key_bytes, 2 * 204 + 1 + large.size());
+  EXPECT_EQ(status.retained_values + status.counters.delivered + status.counters.published, 0U);
+}
+
+TEST_F(MeshTest, InvalidKeysAndAFullMapAreRefusedWithTheirBatch) {
+  Options small = options();
+  small.key_bytes_max = 64 << 10;
+  Mesh a(small);
+  EXPECT_EQ(a.set(std::string(1025, 'k'), "").error, PublishError::too_large);
+  EXPECT_EQ(a.set("k", std::string(value_size_limit + 1, 'x')).error, PublishError::too_large);
+  EXPECT_EQ(a.set("k", "", 0s).error, PublishError::invalid_key);
+  EXPECT_EQ(a.set("k", "", ttl_max + 1s).error, PublishError::invalid_key);
+  EXPECT_EQ(a.erase("k", 16).error, PublishError::invalid_key);
+  EXPECT_THROW(a.get("k", {.space = 16}), std::out_of_range);
+  EXPECT_TRUE(a.set("", "", ttl_max));
+  Batch batch;
+  batch.publish("t", "1");
+  batch.set("k", std::string(64 << 10, 'x'));
+  const PublishResult result = a.commit(batch);
+  EXPECT_EQ(result.cause, RefusalCause::keys_full);
+  EXPECT_THAT(result.reason, HasSubstr("65536"));
+  batch.set("k", "small");
+  EXPECT_EQ(a.commit(batch).cursors.size(), 1U);
+  EXPECT_EQ(get(a, "k"), "small");
+  EXPECT_THAT(read_all(a, "t"), ElementsAre("1"));
+}
+
+TEST_F(MeshTest, AMemberWithoutTheWholeStateAcceptsWritesButNoReadsOrDeletes) {
+  Options alone = options();
+  alone.seeds = {Mesh(options()).address()};
+  Mesh b(alone);
+  Lines events;
+  const Subscription watch = b.watch([&](const KeyEvent& event) { events.add(text_of(event)); });
+  EXPECT_TRUE(b.set("k", "1"));
+  EXPECT_THROW(b.get("k"), KeysLoading);
+  EXPECT_THROW(b.scan(0, 10, {}), KeysLoading);
+  EXPECT_EQ(b.erase("k").cause, RefusalCause::keys_loading);
+  EXPECT_FALSE(b.status().has_all_keys);
+  EXPECT_THAT(events.all(), testing::IsEmpty());
+
+  alone.accept_incomplete_keys = true;
+  EXPECT_EQ(get(Mesh(alone), "k"), "-");
+  Options seed = options();
+  seed.listen = alone.seeds[0];
+  const Mesh a(seed);
+  ASSERT_TRUE(eventually([&] { return events.count("synced") == 1; }));
+  EXPECT_THAT(events.all(), ElementsAre("reset", "k=1", "synced"));
+}
+
+TEST_F(MeshTest, AWatchGetsTheSelectedStateAndThenWritesDeletesAndExpiries) {
+  Mesh a(options());
+  ASSERT_TRUE(a.set("ban:1", "x") && a.set("other", "x") && a.set("ban:9", "x", {}, 1));
+  Lines events;
+  const Subscription watch =
+      a.watch([&](const KeyEvent& event) { events.add(text_of(event)); },
+              {.filter = [](std::string_view name) { return name.starts_with("ban:"); }});
+  ASSERT_TRUE(eventually([&] { return events.count("synced") == 1; }));
+  ASSERT_TRUE(a.set("other", "y") && a.erase("ban:1") && a.set("ban:2", "y", 50ms));
+  ASSERT_TRUE(eventually([&] { return events.count("-ban:2") > 0; }));
+  std::vector<std::string> all = events.all();
+  std::erase(all, "ban:2=y");  // a slow watch may miss it
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  EXPECT_THAT(all, ElementsAre("reset", "ban:1=x", "synced", "-ban:1", "-ban:2"));
+}
+
+TEST_F(MeshTest, AWatchWithoutRoomCoalescesAndStartsAgainWhenItIsFarBehind) {
+  boost::asio::io_context context;
+  Mesh a = start_on(context, options());
+  bool has_room = true;
+  std::vector<std::string> events;
+  const Subscription watch = a.watch([&](const KeyEvent& each) { events.push_back(text_of(each)); },
+                                     {.has_room = [&] { return has_room; }});
+  const auto write = [&](const std::string& name, const std::string& value, bool is_brief = false) {
+    Batch batch;
+    batch.set(name, value);
+    if (is_brief) batch.erase(name);
+    a.async_commit(batch, {});
+    EXPECT_EQ(get(a, name, {.includes_pending = true}), is_brief ? "-" : value);
+    context.poll();
+  };
+  const auto resume = [&] {
+    has_room = true;
+    a.resume_watches();
+    context.poll();
+    has_room = false;
+    return std::exchange(events, {});
+  };
+  EXPECT_THAT(resume(), ElementsAre("reset", "synced"));
+  write("k", "1");
+  write("j", "2");
+  write("k", "3");
+  EXPECT_THAT(resume(), ElementsAre("k=3", "j=2"));
+  for (int i = 0; i < 70'000; ++i) write("brief" + std::to_string(i), "", true);
+  EXPECT_THAT(resume(), testing::UnorderedElementsAre("reset", "k=3", "j=2", "synced"));
+}
+
+TEST_F(MeshTest, AScanPassesEveryKeyOfItsSpace) {
+  Mesh a(options());
+  Batch batch;
+  for (int i = 0; i < 1000; ++i) batch.set(std::to_string(i), "v", {}, Space(i % 2));
+  ASSERT_TRUE(a.commit(batch));
+  std::map<std::string, int> visits;
+  std::uint64_t cursor = 0;
+  do {
+    cursor = a.scan(cursor, 100, [&](const KeyEntry& entry) { ++visits[std::string(entry.key)]; },
+                    {.space = 1});
+  } while (cursor != 0);
+  EXPECT_EQ(visits.size(), 500U);
+  EXPECT_EQ(visits["999"], 1);
+}
+
+}  // namespace
+}  // namespace bruit::mesh::keys_test
