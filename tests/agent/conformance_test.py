@@ -299,6 +299,161 @@ a MULTI
 a QUIT
 """
 
+# No reply depends on the order of keys. Times to live are compared by their first digit.
+KEYS = """
+a GET k
+a GET
+a GET k j
+a DBSIZE
+a SCAN 0
+a KEYS *
+a SET k v
+a set k 'two words'
+a GET k
+a SET '' ''
+a GET ''
+a SET k
+a SET k v nonsense
+a SET k v EX
+a SET k v EX 0
+a SET k v EX -1
+a SET k v EX x
+a SET k v EX 1.5
+a SET k v EX 9223372036854775807
+a SET k v PX 9223372036854775807
+a SET k v EXAT 0
+a SET k v EX 1 PX 1
+a SET k v EX 1 KEEPTTL
+a SET k v KEEPTTL EX 1
+a GET k
+a TTL k
+a PTTL k
+a TTL none
+a PTTL none
+a SET k v EX 5 ex 9000
+a TTL k
+a SET k w KEEPTTL
+a TTL k
+a SET k x
+a TTL k
+a SET k x KEEPTTL
+a TTL k
+a SET k v PX 2000000
+a PTTL k
+a SET k v EXAT 4000000000
+a PERSIST k
+a PERSIST k
+a PERSIST none
+a SET k v PXAT 4000000000000
+a PERSIST k
+a SET k v PXAT 1
+a EXISTS k
+a SETEX k 3000 v
+a TTL k
+a PSETEX k 4000000 w
+a TTL k
+a SETEX k 0 v
+a PSETEX k x v
+a SETEX k 1
+a EXPIRE k 5000
+a TTL k
+a GET k
+a PEXPIRE k 6000000
+a TTL k
+a EXPIRE none 1
+a EXPIRE k x
+a EXPIRE k 1 nonsense
+a EXPIRE k 9223372036854775807
+a PEXPIRE k 9223372036854775807
+a EXPIRE k -9223372036854775807
+a EXPIREAT k 4000000000
+a PEXPIREAT k 4000000000000
+a EXPIRE k 0
+a GET k
+a SET k v
+a PEXPIREAT k 1
+a EXISTS k
+a MSET a 1 b 2 a 3
+a MSET a 1 b
+a MSET a
+a MGET a none b a
+a MGET
+a EXISTS a a none b
+a STRLEN a
+a STRLEN none
+a TYPE a
+a TYPE none
+a DBSIZE
+a KEYS [a]
+a KEYS nothing*
+a SCAN 0 MATCH b* COUNT 100 TYPE string
+a SCAN 0 TYPE hash
+a SCAN x
+a SCAN 0 COUNT 0
+a SCAN 0 COUNT x
+a SCAN 0 MATCH
+a SCAN 0 a b
+a DEL a a none
+a UNLINK b ''
+a DEL
+a DBSIZE
+a SELECT 15
+a SET k fifteen
+b GET k
+b SET k zero
+a GET k
+a DBSIZE
+a SELECT 0
+a MULTI
+a SET j 1 EX 8000
+a GET j
+a TTL j
+a DEL k
+a EXISTS k j
+a KEYS *
+a SCAN 0
+a SET x y EX nonsense
+a PERSIST j
+a SET j 2 KEEPTTL
+a TTL j
+a DBSIZE
+a PUBLISH news v
+a XADD s * f v
+a SELECT 15
+a EXPIRE k 2000
+a MGET k j
+b GET j
+a EXEC
+a TTL k
+b MGET k j
+a MULTI
+a SET j discarded
+a DISCARD
+a MULTI
+a SET j aborted
+a GET
+a EXEC
+a MULTI
+a GET j
+a EXPIRE none 1
+a EXEC
+a > SET p 1
+a > EXPIRE p 1000
+a > PUBLISH news v
+a > PERSIST none
+a > DEL p
+a > DEL p
+a > GET p
+a <
+a <
+a <
+a <
+a <
+a <
+a <
+a QUIT
+"""
+
 # Later versions of Redis have reworded two errors. The agent uses the wording of Redis 7.0.
 REWORDED = {
     "Unbalanced 'xread' list": "Unbalanced XREAD list",
@@ -312,6 +467,12 @@ def as_in_redis_7(reply):
         for later, earlier in REWORDED.items():
             reply = reply.replace(later, earlier)
     return reply
+
+
+def rounded(reply):
+    if isinstance(reply, list):
+        return [rounded(item) for item in reply]
+    return float(f"{reply:.0e}") if isinstance(reply, int) and reply > 100 else reply
 
 
 def play(script, clients, protocol):
@@ -335,6 +496,7 @@ def play(script, clients, protocol):
         if words[0] == "EXEC" and isinstance(reply, list):
             ids += [item for item in reply if re.fullmatch(r"\d+-\d+", str(item))]
             time.sleep(0.002)
+        reply = rounded(reply) if script is KEYS else reply
         replies.append((line, re.sub(r"\d+-\d+", lambda match: f"@{ids.index(match[0])}", repr(as_in_redis_7(reply)))))
     assert clients["a"].rest() == b""
     return replies
@@ -379,3 +541,9 @@ class Conformance(AgentTest):
 
     def test_transactions_in_resp3(self):
         self.compare(TRANSACTIONS, 3)
+
+    def test_keys_in_resp2(self):
+        self.compare(KEYS, 2)
+
+    def test_keys_in_resp3(self):
+        self.compare(KEYS, 3)

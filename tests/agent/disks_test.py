@@ -1,19 +1,9 @@
 """An agent reports a disk that hangs, is full or has lost writes, and recovers."""
-import http.client
 import os
 import time
 
-from harness import PATIENCE, AgentTest, lines_of, numbered, wait_for
+from harness import AgentTest, lines_of, numbered, readiness, wait_for
 from host import Host
-
-
-def readiness(agent):
-    connection = http.client.HTTPConnection("127.0.0.1", agent.port_of("metrics"), timeout=PATIENCE)
-    try:
-        connection.request("GET", "/ready")
-        return connection.getresponse().status
-    finally:
-        connection.close()
 
 
 def accepts(agent, value):

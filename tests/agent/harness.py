@@ -1,7 +1,9 @@
 """Processes and a minimal RESP client for the tests of bruit-agent. BRUIT_AGENT names the program."""
 import contextlib
+import http.client
 import json
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -43,6 +45,21 @@ def lines_of(path):
     return path.read_text().splitlines() if path.exists() else []
 
 
+def recipe(page, name):
+    """Returns the block of that page of docs/ that has this mark."""
+    text = (Path(__file__).parents[2] / "docs" / page).read_text()
+    return re.search(rf"<!-- test: not here, recipe {re.escape(name)} -->\n```\w+\n(.*?)```", text, re.S)[1]
+
+
+def readiness(agent):
+    connection = http.client.HTTPConnection("127.0.0.1", agent.port_of("metrics"), timeout=PATIENCE)
+    try:
+        connection.request("GET", "/ready")
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
 class Client:
     """An error is a string that starts with "-". Types that only RESP3 has are tagged with their first byte."""
 
@@ -76,7 +93,7 @@ class Client:
         if not line.endswith("\r\n"):
             raise ConnectionError("closed")
         kind, text = line[0], line[1:-2]
-        if kind in "+-_" or text == "-1":
+        if kind in "+-_" or (kind != ":" and text == "-1"):
             return kind + text
         if kind == ":":
             return int(text)
@@ -208,6 +225,14 @@ class AgentTest(unittest.TestCase):
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process
+
+    def shell_environment(self, agent):
+        """In it, `bruit-agent` uses this agent, and the programs in the test's directory come first."""
+        path = f"{self.directory}/bin:{os.path.dirname(AGENT)}:{os.environ['PATH']}"
+        return dict(os.environ, PATH=path, BRUIT_AGENT_SOCKET=str(agent.socket))
+
+    def run_recipe(self, page, name, agent):
+        return self.spawn("sh", "-c", "exec " + recipe(page, name), env=self.shell_environment(agent))
 
     def connect(self, address):
         client = Client(address)

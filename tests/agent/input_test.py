@@ -95,3 +95,16 @@ class Settings(AgentTest):
         self.assertEqual(file.read_text(), key)
         self.assertIn("cannot create", self.cli("keygen", "missing/new.key", check=False).stderr)
         self.assertTrue(self.agent("a", "--key-file", "new.key").status()["ready"])
+
+
+class Commands(AgentTest):
+    def test_the_flag_for_the_socket_overrides_the_variable(self):
+        a, b = self.agent("a"), self.agent("b")
+        environment = dict(os.environ, BRUIT_AGENT_SOCKET=str(a.socket))
+        b.cli("set", "k", "flag", env=environment)
+        self.cli("set", "k", "variable", env=environment)
+        self.assertEqual([a.call("GET", "k"), b.call("GET", "k")], ["variable", "flag"])
+
+    def test_each_command_for_keys_has_help_with_an_example(self):
+        for command in "set", "get", "del", "list", "watch":
+            self.assertIn(f"\n  bruit-agent {command} ", self.cli(command, "--help").stdout)

@@ -1,6 +1,6 @@
 # The daemon and its clients. It links the mesh, and nothing of the workbench or of cli/.
 foreach(part protocol client server)
-  file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/*.cpp")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/*.cpp")
   add_library(bruit_agent_${part} STATIC ${sources})
   bruit_unite(bruit_agent_${part})
 endforeach()

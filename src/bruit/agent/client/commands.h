@@ -1,15 +1,18 @@
 // The client commands. Each returns its exit status, or throws an exception with the reason.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace bruit::agent {
 
 inline constexpr int exit_failed = 1;
 inline constexpr int exit_unknown_outcome = 2;
 inline constexpr int exit_gap = 3;
+inline constexpr int exit_absent = 4;
 inline constexpr int exit_usage = 254;
 
 // Writes one line to standard error.
@@ -31,6 +34,23 @@ struct SubscribeOptions {
   bool json = false;
 };
 int subscribe(const std::string& socket, const SubscribeOptions& options);
+
+// Without a value, it takes all of standard input.
+int set_key(const std::string& socket, int database, const std::string& key,
+            const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl);
+int get_key(const std::string& socket, int database, const std::string& key);
+int delete_keys(const std::string& socket, int database, std::vector<std::string> keys);
+int list_keys(const std::string& socket, int database, const std::string& pattern, bool json);
+
+struct WatchOptions {
+  int database = 0;
+  std::string pattern;
+  std::string state_file;
+  std::string command;
+  bool is_whole_state = false;
+  bool json = false;
+};
+int watch(const std::string& socket, const WatchOptions& options);
 
 // Sends "BRUIT action [argument] TEXT|JSON" and prints the reply.
 int administer(const std::string& socket, std::string_view action, std::string_view argument,

@@ -39,6 +39,10 @@ bool Connection::has_ended() const {
   return ::poll(&readable, 1, 0) > 0;
 }
 
+bool Connection::await_input(std::chrono::milliseconds timeout) const {
+  return consumed_ < input_.size() || wait_until_readable(socket_.get(), timeout);
+}
+
 void Connection::send(std::string_view requests) {
   while (!requests.empty()) {
     const auto size = ::write(socket_.get(), requests.data(), requests.size());
@@ -72,6 +76,7 @@ Reply Connection::receive_nested(int depth) {
     throw std::runtime_error("the reply is not RESP. Check that --socket names an agent");
   }
   Reply reply;
+  reply.is_null = *size < 0;
   if (is_bulk && *size >= 0) {
     reply.text = take(static_cast<std::size_t>(*size));
     take(2);

@@ -1,6 +1,7 @@
 // A blocking RESP2 connection to an agent.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <initializer_list>
 #include <stdexcept>
@@ -19,11 +20,11 @@ class ConnectionError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// A null has neither text nor elements.
 struct Reply {
   bool is_error = false;
   std::string text;
   std::vector<Reply> elements;
+  bool is_null = false;
 
   // The text of an error without the generic code "ERR" and the code of a refusal.
   std::string reason() const { return std::string(without_error_codes(text)); }
@@ -36,6 +37,8 @@ class Connection {
 
   // Whether the agent has closed the connection. No reply may be outstanding.
   bool has_ended() const;
+  // Whether a reply has begun to arrive, or the connection has ended, within `timeout`.
+  bool await_input(std::chrono::milliseconds timeout) const;
   void send(std::string_view requests);
   Reply receive() { return receive_nested(0); }
   Reply call(std::initializer_list<std::string_view> request);

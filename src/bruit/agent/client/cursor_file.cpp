@@ -1,76 +1,18 @@
 #include "bruit/agent/client/cursor_file.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <array>
-#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/agent/client/stop_request.h"
-
 namespace bruit::agent {
-namespace {
-
-// The bytes whose record locks a subscriber and its running command hold. A process keeps such a
-// lock across exec but does not pass it to its children, so no daemon inherits it.
-constexpr off_t subscriber_byte = 0;
-constexpr off_t command_byte = 1;
-
-struct flock lock_of(off_t byte) {
-  struct flock lock {};
-  lock.l_type = F_WRLCK;
-  lock.l_whence = SEEK_SET;
-  lock.l_start = byte;
-  lock.l_len = 1;
-  return lock;
-}
-
-}  // namespace
 
 CursorFile::CursorFile(std::string path, std::string topic)
     : path_(std::move(path)),
       topic_(std::move(topic)),
-      file_(::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666)) {
-  if (!file_) {
-    throw std::runtime_error(fmt::format("cannot open the cursor {}: {}", path_, last_error()));
-  }
-  lock();
-  await_command();
+      file_(path_, "the cursor " + path_, "subscriber") {
   load();
-}
-
-void CursorFile::lock() {
-  struct flock wanted = lock_of(subscriber_byte);
-  // A subscriber that was just killed may not have exited yet.
-  for (int attempt = 0; attempt < 20; ++attempt) {
-    if (::fcntl(file_.get(), F_SETLK, &wanted) == 0) return;
-    if (errno != EACCES && errno != EAGAIN) return;  // The file system has no locks.
-    pause_for(std::chrono::milliseconds(50));
-  }
-  throw std::runtime_error(fmt::format(
-      "the cursor {} is in use by another process. Give each subscriber its own file", path_));
-}
-
-// If that command ended after the next ones, an older value would take effect last.
-void CursorFile::await_command() const {
-  for (int attempt = 0;; ++attempt) {
-    struct flock held = lock_of(command_byte);
-    if (::fcntl(file_.get(), F_GETLK, &held) != 0 || held.l_type == F_UNLCK) return;
-    if (attempt == 10) {
-      report(fmt::format("waiting for the previous subscriber's command, process {}", held.l_pid));
-    }
-    pause_for(std::chrono::milliseconds(50));
-  }
-}
-
-void CursorFile::lock_as_command() const {
-  // Closing any descriptor of the file releases the lock, and scripts use the numbers below 10.
-  const int kept = ::fcntl(file_.get(), F_DUPFD, 10);
-  ::close(file_.get());
-  struct flock wanted = lock_of(command_byte);
-  ::fcntl(kept, F_SETLK, &wanted);
 }
 
 void CursorFile::load() {
@@ -105,11 +47,7 @@ void CursorFile::save(StreamId id) {
       (is_first && (::ftruncate(file_.get(), size) != 0 || ::fsync(file_.get()) != 0))) {
     throw std::runtime_error(fmt::format("cannot write the cursor {}: {}", path_, last_error()));
   }
-  if (!is_first) return;
-  const auto parent = std::filesystem::absolute(path_).parent_path();
-  if (const Descriptor directory(::open(parent.c_str(), O_RDONLY)); directory) {
-    ::fsync(directory.get());
-  }
+  if (is_first) sync_parent_directory(path_);
 }
 
 }  // namespace bruit::agent

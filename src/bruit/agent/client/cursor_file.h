@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/client/locked_file.h"
 #include "bruit/agent/protocol/stream_id.h"
 
 namespace bruit::agent {
@@ -12,8 +12,7 @@ namespace bruit::agent {
 // The functions throw std::runtime_error with a message for the user.
 class CursorFile {
  public:
-  // Opens or creates the file, locks it against other subscribers, and waits for a command that an
-  // earlier subscriber has left running.
+  // Opens or creates the file as a LockedFile.
   CursorFile(std::string path, std::string topic);
 
   // Returns the id that the file held when it was opened.
@@ -23,17 +22,14 @@ class CursorFile {
   // older id after a power failure merely repeats values.
   void save(StreamId id);
 
-  // Marks the calling process as this subscriber's command. It is called between fork and exec.
-  void lock_as_command() const;
+  const LockedFile& lock() const { return file_; }
 
  private:
-  void lock();
-  void await_command() const;
   void load();
 
   std::string path_;
   std::string topic_;
-  Descriptor file_;
+  LockedFile file_;
   std::optional<StreamId> initial_;
   bool is_synchronized_ = false;
 };

@@ -5,6 +5,7 @@
 
 #include <cerrno>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -28,6 +29,11 @@ class Descriptor {
  private:
   int number_;
 };
+
+inline bool write_whole(int descriptor, std::string_view bytes) {
+  return bytes.empty() ||
+         std::cmp_equal(::write(descriptor, bytes.data(), bytes.size()), bytes.size());
+}
 
 inline std::string last_error() { return std::generic_category().message(errno); }
 

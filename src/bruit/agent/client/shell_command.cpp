@@ -15,11 +15,6 @@
 namespace bruit::agent {
 namespace {
 
-bool write_whole(int descriptor, std::string_view bytes) {
-  return bytes.empty() ||
-         std::cmp_equal(::write(descriptor, bytes.data(), bytes.size()), bytes.size());
-}
-
 // Returns a descriptor from which `input` can be read: a pipe if it fits, else a temporary file.
 Descriptor open_input(std::string_view input) {
   std::array<int, 2> ends{};
@@ -39,9 +34,9 @@ Descriptor open_input(std::string_view input) {
 }
 
 // Runs in the child. The subscriber has one thread, so every call is safe after fork.
-[[noreturn]] void become_shell(const std::string& command, int input, const CursorFile* cursor,
+[[noreturn]] void become_shell(const std::string& command, int input, const LockedFile* lock,
                                pid_t subscriber) {
-  if (cursor != nullptr) cursor->lock_as_command();
+  if (lock != nullptr) lock->lock_as_command();
   std::signal(SIGPIPE, SIG_DFL);  // The subscriber ignores it.
   // If the subscriber has died already, its successor may have passed the lock.
   if (::getppid() == subscriber && ::dup2(input, STDIN_FILENO) >= 0 && ::close(input) == 0) {
@@ -53,13 +48,13 @@ Descriptor open_input(std::string_view input) {
 }  // namespace
 
 std::optional<std::string> run_shell_command(const std::string& command, std::string_view input,
-                                             const CursorFile* cursor) {
+                                             const LockedFile* lock) {
   const Descriptor source = open_input(input);
   if (!source) return "could not be given its input: " + last_error();
   const pid_t subscriber = ::getpid();
   const pid_t child = ::fork();
   if (child < 0) return "could not be started: " + last_error();
-  if (child == 0) become_shell(command, source.get(), cursor, subscriber);
+  if (child == 0) become_shell(command, source.get(), lock, subscriber);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0) {
     if (errno != EINTR) return "could not be waited for: " + last_error();

@@ -1,11 +1,11 @@
-// Runs the commands of `subscribe --exec` and `--on-gap`.
+// Runs the commands of `--exec` and `--on-gap`.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "bruit/agent/client/cursor_file.h"
+#include "bruit/agent/client/locked_file.h"
 
 namespace bruit::agent {
 
@@ -14,6 +14,6 @@ namespace bruit::agent {
 // All of `input` is in place before the command starts, so the command never reads a truncated
 // value, even if this process is killed.
 std::optional<std::string> run_shell_command(const std::string& command, std::string_view input,
-                                             const CursorFile* cursor);
+                                             const LockedFile* lock);
 
 }  // namespace bruit::agent

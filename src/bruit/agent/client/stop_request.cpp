@@ -36,10 +36,14 @@ void pause_for(std::chrono::milliseconds duration) {
 }
 
 void wait_until_readable(int descriptor) {
+  while (!wait_until_readable(descriptor, poll_slice)) {
+  }
+}
+
+bool wait_until_readable(int descriptor, std::chrono::milliseconds timeout) {
+  throw_if_stop_requested();
   pollfd wanted{.fd = descriptor, .events = POLLIN, .revents = 0};
-  do {
-    throw_if_stop_requested();
-  } while (::poll(&wanted, 1, static_cast<int>(poll_slice.count())) <= 0);
+  return ::poll(&wanted, 1, static_cast<int>(std::clamp(timeout, {}, poll_slice).count())) > 0;
 }
 
 }  // namespace bruit::agent

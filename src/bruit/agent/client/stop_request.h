@@ -18,5 +18,7 @@ void pause_for(std::chrono::milliseconds duration);
 
 // Waits until the descriptor is readable, or throws Stopped.
 void wait_until_readable(int descriptor);
+// Returns false if it is not readable after `timeout`, or perhaps earlier.
+bool wait_until_readable(int descriptor, std::chrono::milliseconds timeout);
 
 }  // namespace bruit::agent

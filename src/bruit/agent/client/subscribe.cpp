@@ -10,6 +10,7 @@
 #include "bruit/agent/client/commands.h"
 #include "bruit/agent/client/connection.h"
 #include "bruit/agent/client/cursor_file.h"
+#include "bruit/agent/client/reconnect.h"
 #include "bruit/agent/client/shell_command.h"
 #include "bruit/agent/client/stop_request.h"
 #include "bruit/agent/protocol/fields.h"
@@ -17,26 +18,10 @@
 namespace bruit::agent {
 namespace {
 
-using std::chrono::milliseconds;
-
-constexpr milliseconds first_retry{100};
-constexpr milliseconds command_retry_max{30'000};
-constexpr milliseconds connect_retry_max{1000};
-
-[[noreturn]] void fail_unexpected_reply() {
-  throw std::runtime_error("the server's reply is unexpected. Check that --socket names an agent");
-}
-
 StreamId id_of(const Reply& reply) {
   const auto id = StreamId::parse(reply.text);
   if (!id) fail_unexpected_reply();
   return *id;
-}
-
-Reply checked(Reply reply) {
-  if (!reply.is_error) return reply;
-  if (reply.text.starts_with("ERR max number of clients")) throw ConnectionError(reply.reason());
-  throw std::runtime_error(reply.reason());
 }
 
 // An entry of XREAD EXTENDED. It refers to the reply.
@@ -139,7 +124,7 @@ class Subscriber {
     ::setenv("BRUIT_ORIGIN", entry.origin.c_str(), 1);
     for (auto delay = first_retry;; delay = std::min(2 * delay, command_retry_max)) {
       throw_if_stop_requested();
-      const auto failure = run_shell_command(command, input, file_ ? &*file_ : nullptr);
+      const auto failure = run_shell_command(command, input, file_ ? &file_->lock() : nullptr);
       if (!failure) return advance(entry.id);
       report(fmt::format("the command for {} {}; retrying in {} ms", id, *failure, delay.count()));
       pause_for(delay);
@@ -163,36 +148,19 @@ class Subscriber {
   std::optional<StreamId> last_buffered_;  // The id of the last value in `unprinted_`.
 };
 
-int follow(const std::string& socket, Subscriber& subscriber) {
-  // Zero while the connection works, so that each outage is reported once.
-  milliseconds delay{0};
-  while (true) {
-    try {
-      Connection connection(socket);
-      checked(connection.call({"PING"}));
-      if (delay.count() > 0) report("connected to the agent");
-      delay = {};
-      while (subscriber.handle_next_batch(connection)) {
-      }
-      report("values may be missing. Use --on-gap COMMAND to handle a gap and continue");
-      return exit_gap;
-    } catch (const ConnectionError& error) {
-      subscriber.on_disconnect();
-      if (delay.count() == 0)
-        report(fmt::format("{}. Retrying until it is reachable", error.what()));
-      delay = std::clamp(2 * delay, first_retry, connect_retry_max);
-      pause_for(delay);
-    }
-  }
-}
-
 }  // namespace
 
 int subscribe(const std::string& socket, const SubscribeOptions& options) {
   catch_stop_signals();
   try {
     Subscriber subscriber(options);
-    return follow(socket, subscriber);
+    const auto follow = [&](Connection& connection) {
+      while (subscriber.handle_next_batch(connection)) {
+      }
+      report("values may be missing. Use --on-gap COMMAND to handle a gap and continue");
+      return exit_gap;
+    };
+    return with_reconnection(socket, follow, [&] { subscriber.on_disconnect(); });
   } catch (const Stopped&) {
     return 0;
   }

@@ -53,7 +53,8 @@ const Setting& setting_named(std::string_view typed) {
 }
 
 std::vector<std::string> values_of(const Setting& setting, const toml::node& node) {
-  const auto text_of = [](const toml::node& item) {
+  const auto text_of = [&](const toml::node& item) -> std::string {
+    if (item.is_boolean() && setting.is_switch()) return item.value_or(false) ? "true" : "false";
     if (const auto* text = item.as_string()) return text->get();
     if (const auto* number = item.as_integer()) return std::to_string(number->get());
     throw std::invalid_argument("must be a string or a whole number");

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <csignal>
 #include <exception>
+#include <iterator>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,18 +22,19 @@
 #include "bruit/agent/program/settings.h"
 #include "bruit/agent/program/typed_path.h"
 #include "bruit/agent/server/daemon.h"
+#include "bruit/core/duration.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
 namespace {
 
 constexpr const char* program_description =
-    "Broadcast values between hosts without a broker. Every agent gets every value, or reports a "
-    "gap. Any Redis client can use it.";
+    "Broadcast values and share keys between hosts without a broker. Every agent gets every value, "
+    "or reports a gap, and holds every key. Any Redis client can use it.";
 
 constexpr const char* program_footer =
-    "Exit status: 0 success, 1 failure, 2 unknown outcome of a publish, 3 gap, 254 invalid "
-    "arguments.";
+    "Exit status: 0 success, 1 failure, 2 unknown outcome of a write, 3 gap, 4 absent key, 254 "
+    "invalid arguments.";
 
 constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
@@ -43,6 +46,33 @@ constexpr const char* subscribe_footer =
     R"(A command runs in /bin/sh, with the value on its standard input and with
 BRUIT_TOPIC, BRUIT_ID and BRUIT_ORIGIN in its environment. It is retried until
 it succeeds, and may see a value again after a crash.)";
+
+constexpr const char* list_footer =
+    R"(Each line has a key, a tab and the value, sorted by key. A backslash and control
+characters are written as \\, \t, \n, \r and \xNN. Quote the pattern: 'ban:*'.)";
+
+constexpr const char* watch_footer =
+    R"(A command runs in /bin/sh, once for each key that differs from what it has
+applied. It gets the value on its standard input, the key in BRUIT_KEY, and set
+or del in BRUIT_EVENT. With --all it gets the lines of `list` instead. It is
+retried until it succeeds, and may run again after a crash.)";
+
+const CLI::Validator& is_not_empty() {
+  static const CLI::Validator validator(
+      [](const std::string& text) { return std::string(text.empty() ? "must not be empty" : ""); },
+      "");
+  return validator;
+}
+
+std::chrono::nanoseconds ttl_of(const std::string& typed) {
+  try {
+    const std::chrono::nanoseconds ttl = core::parse_duration(typed);
+    if (ttl.count() <= 0) throw std::invalid_argument("expected a duration above zero");
+    return ttl;
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("invalid value \"{}\" for --ttl: {}", typed, error.what()));
+  }
+}
 
 std::string path_of(std::string_view option, const std::string& typed) {
   try {
@@ -62,6 +92,30 @@ void warn_of_unknown_variables(const char* const* environment) {
       fmt::join(names, ", ")));
 }
 
+// CLI11 reads "[a,b]" as a list, "{}" as an empty one, and "++" as the end of a command, but each
+// is an ordinary key or value. A final zero byte, which no argument can contain, hides them from
+// it.
+std::string shielded(std::string word) {
+  if (word.ends_with(']') || word == "++" || word == "{}" || word == "%%") word += '\0';
+  return word;
+}
+
+std::string unshielded(std::string word) {
+  if (word.ends_with('\0')) word.pop_back();
+  return word;
+}
+
+// In the reverse order that CLI11 takes. `help COMMAND` stands for `COMMAND --help`.
+std::vector<std::string> words_to_parse(std::span<char*> words) {
+  std::vector<std::string> result;
+  if (!words.empty() && std::string_view(words[0]) == "help") {
+    result.emplace_back("--help");
+    words = words.subspan(1);
+  }
+  std::transform(words.rbegin(), words.rend(), std::back_inserter(result), shielded);
+  return result;
+}
+
 class CommandLine {
  public:
   CommandLine() {
@@ -73,6 +127,9 @@ class CommandLine {
     add_run();
     add_publish();
     add_subscribe();
+    add_set();
+    add_get_del_and_list();
+    add_watch();
     add_administration("members", "List the members of the cluster");
     add_administration("status", "Print the state and the counters of the agent");
     add_administration("leave",
@@ -84,12 +141,15 @@ class CommandLine {
         ->add_option("member", argument_, "Remove the member with this name or id")
         ->required();
     add_reference();
+    for (CLI::App* command : app_.get_subcommands({})) {
+      for (CLI::Option* option : command->get_options()) option->transform(unshielded);
+    }
   }
 
   int run(int count, char** words) {
     literal_words_ = {std::find(words, words + count, std::string_view("--")), words + count};
     try {
-      app_.parse(count, words);
+      app_.parse(words_to_parse({words + std::min(count, 1), words + count}));
     } catch (const CLI::ParseError& error) {
       if (error.get_exit_code() == 0) return app_.exit(error);
       const auto chosen = app_.get_subcommands();
@@ -120,6 +180,16 @@ class CommandLine {
         ->type_name("FILE")
         ->envname(config_variable);
     for (const Setting& setting : all_settings()) {
+      if (setting.is_switch()) {
+        const auto choose = [this, &setting](std::int64_t count) {
+          flags_[setting.name] = {count > 0 ? "true" : "false"};
+        };
+        command
+            ->add_flag_function(fmt::format("--{}", setting.name), choose,
+                                std::string(setting.description))
+            ->group(std::string(setting.group));
+        continue;
+      }
       command
           ->add_option(fmt::format("--{}", setting.name), flags_[setting.name],
                        std::string(setting.description))
@@ -137,7 +207,11 @@ class CommandLine {
 
   CLI::App* add_client(const std::string& name, const std::string& description) {
     CLI::App* command = app_.add_subcommand(name, description);
-    command->add_option("--socket", socket_, "Use the agent at this Unix socket")
+    // Each command has its own variable, because CLI11 also applies the environment to the
+    // commands that were not chosen.
+    command
+        ->add_option("--socket", sockets_[name] = default_socket,
+                     "Use the agent at this Unix socket")
         ->type_name("FILE")
         ->envname("BRUIT_AGENT_SOCKET")
         ->capture_default_str();
@@ -164,26 +238,21 @@ class CommandLine {
     CLI::App* command =
         add_client("subscribe", "Print the values of a topic, or run a command for each");
     SubscribeOptions& options = subscription_;
-    const CLI::Validator is_not_empty(
-        [](const std::string& text) {
-          return std::string(text.empty() ? "must not be empty" : "");
-        },
-        "");
     command->footer(subscribe_footer);
     command->add_option("topic", options.topic, "Read this topic")->required();
     command
         ->add_option("--cursor", options.cursor_file,
                      "Keep the position in this file, and resume there")
         ->type_name("FILE")
-        ->check(is_not_empty);
+        ->check(is_not_empty());
     command->add_option("--exec", options.command, "Run this command for each value, in order")
         ->type_name("COMMAND")
-        ->check(is_not_empty);
+        ->check(is_not_empty());
     command
         ->add_option("--on-gap", options.gap_command,
                      "Run this command at a gap instead of exiting")
         ->type_name("COMMAND")
-        ->check(is_not_empty);
+        ->check(is_not_empty());
     command
         ->add_option("--from", options.from,
                      "Begin at the `start` of the log or `now`, unless the cursor file has a "
@@ -194,6 +263,74 @@ class CommandLine {
     command->callback([this] {
       subscription_.cursor_file = path_of("--cursor", subscription_.cursor_file);
       status_ = subscribe(socket(), subscription_);
+    });
+  }
+
+  CLI::App* add_key_client(const std::string& name, const std::string& description) {
+    CLI::App* command = add_client(name, description);
+    command->add_option("--db", watch_.database, "Use this database, from 0 to 15")
+        ->type_name("N")
+        ->check(CLI::Range(0, mesh::key_spaces - 1).description(""));
+    return command;
+  }
+
+  void add_set() {
+    CLI::App* command = add_key_client("set", "Write a key on every member");
+    command->add_option("key", key_, "Write this key")->required();
+    command
+        ->add_option("value", value_,
+                     "Write this value, or all of standard input for -; put -- before a value "
+                     "that starts with a dash")
+        ->required();
+    const CLI::Option* ttl =
+        command->add_option("--ttl", argument_, "Let the key expire after this time, such as 10m")
+            ->type_name("DURATION");
+    command->callback([this, ttl] {
+      status_ = set_key(socket(), watch_.database, key_,
+                        names_input(value_) ? std::nullopt : std::optional(value_),
+                        ttl->count() > 0 ? std::optional(ttl_of(argument_)) : std::nullopt);
+    });
+  }
+
+  void add_get_del_and_list() {
+    add_key_client("get", "Print the value of a key, or exit with status 4 if it is absent")
+        ->callback([this] { status_ = get_key(socket(), watch_.database, key_); })
+        ->add_option("key", key_, "Read this key")
+        ->required();
+    add_key_client("del", "Delete keys on every member")
+        ->callback([this] { status_ = delete_keys(socket(), watch_.database, keys_); })
+        ->add_option("key", keys_, "Delete these keys; an absent one is no error")
+        ->required();
+    CLI::App* list = add_key_client("list", "Print keys with their values")->footer(list_footer);
+    list->add_option("pattern", pattern_, "List the keys that match this pattern (default: all)");
+    list->add_flag("--json", json_, "Print each key as a line of JSON");
+    list->callback([this] { status_ = list_keys(socket(), watch_.database, pattern_, json_); });
+  }
+
+  void add_watch() {
+    CLI::App* command =
+        add_key_client("watch", "Print keys and their changes, or run a command for them")
+            ->footer(watch_footer);
+    command->add_option("pattern", watch_.pattern, "Watch the keys that match this pattern")
+        ->required();
+    command->add_option("--exec", watch_.command, "Run this command for each key or state")
+        ->type_name("COMMAND")
+        ->check(is_not_empty());
+    CLI::Option* state =
+        command
+            ->add_option("--state", watch_.state_file,
+                         "Record in this file what was applied, so that a restart also handles "
+                         "the keys that were deleted meanwhile")
+            ->type_name("FILE")
+            ->check(is_not_empty());
+    command
+        ->add_flag("--all", watch_.is_whole_state,
+                   "Give the whole state at the start and after changes, at most once per second")
+        ->excludes(state);
+    command->add_flag("--json", watch_.json, "Give each key as a line of JSON");
+    command->callback([this] {
+      watch_.state_file = path_of("--state", watch_.state_file);
+      status_ = watch(socket(), watch_);
     });
   }
 
@@ -215,7 +352,9 @@ class CommandLine {
         ->check(CLI::IsMember({"bash", "zsh"}));
   }
 
-  std::string socket() const { return path_of("--socket", socket_); }
+  std::string socket() const {
+    return path_of("--socket", sockets_.at(app_.get_subcommands().at(0)->get_name()));
+  }
 
   // After --, a script can pass any value.
   bool names_input(const std::string& word) const {
@@ -227,10 +366,14 @@ class CommandLine {
   SettingValues flags_;
   std::string key_file_ = "-";
   std::string config_file_;
-  std::string socket_{default_socket};
+  std::map<std::string, std::string> sockets_;  // by command
   SubscribeOptions subscription_;
+  WatchOptions watch_;  // its database is that of every command for keys
+  std::string key_;
+  std::vector<std::string> keys_;
+  std::string pattern_ = "*";
   std::string value_;
-  std::string argument_;  // of an administrative command
+  std::string argument_;  // of an administrative command, or of --ttl
   std::string shell_;
   bool json_ = false;
   int status_ = 0;

@@ -48,6 +48,15 @@ void set_message_allowance(Config& config, Text text) {
   config.mesh.message_allowance = *allowance;
 }
 
+bool switch_value(Text text) {
+  const auto is_among = [&](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(words, [&](std::string_view word) { return is_word(text, word); });
+  };
+  if (is_among({"true", "yes", "on", "1"})) return true;
+  if (is_among({"false", "no", "off", "0"})) return false;
+  throw std::invalid_argument("expected true or false");
+}
+
 void set_clients_max(Config& config, Text text) {
   config.clients_max = to_integer<std::size_t>(text).value_or(0);
   if (config.clients_max < 1 || config.clients_max > 1'000'000) {
@@ -96,8 +105,14 @@ constexpr auto settings = std::to_array<Setting>({
     {"horizon", "Storage", "DURATION", "7d", "Cap --retain-for at this age",
      [](Config& config, Text text) { config.mesh.horizon = duration_value(text); }},
     {"max-value-bytes", "Storage", "SIZE", "",
-     "Refuse to publish larger values (default and limit: 1MiB, or half of --retain-bytes)",
+     "Refuse larger values (default and limit: 1MiB, or half of --retain-bytes)",
      [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
+    {"map-bytes", "Storage", "SIZE", "256MiB",
+     "Refuse writes that make the keys larger than this; nothing is evicted",
+     [](Config& config, Text text) { config.mesh.key_bytes_max = size_value(text); }},
+    {"map-accept-incomplete", "Storage", "", "",
+     "Answer reads of keys without the whole state, if an address of --join will not return",
+     [](Config& config, Text text) { config.mesh.accept_incomplete_keys = switch_value(text); }},
     {"socket", "Clients", "FILE", default_socket, "Accept clients at this Unix socket",
      [](Config& config, Text text) { config.socket = text; }},
     {"client-listen", "Clients", "HOST:PORT", "",
@@ -216,6 +231,11 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   if (config.mesh.value_size_max == unset) {
     config.mesh.value_size_max = std::min(mesh::value_size_limit, config.mesh.retain_bytes / 2);
   }
+  if (config.mesh.value_size_max > mesh::value_size_limit) {
+    throw UsageError("--max-value-bytes must be at most 1MiB");
+  }
+  if (config.mesh.key_bytes_max < 64 * kibibyte)
+    throw UsageError("--map-bytes must be at least 64KiB");
   if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {
     throw UsageError("--retain-bytes must be at least 64KiB and at least twice --max-value-bytes");
   }

@@ -32,6 +32,8 @@ struct Setting {
   void (*apply)(Config&, const std::string&);  // Throws std::invalid_argument.
 
   bool is_repeatable() const { return name == "join"; }
+  // Its flag needs no value.
+  bool is_switch() const { return value_name.empty(); }
   bool is_path() const { return value_name == "FILE" || value_name == "DIR"; }
 };
 

@@ -1,4 +1,4 @@
-// The patterns of PSUBSCRIBE.
+// The patterns of PSUBSCRIBE, KEYS and SCAN.
 #pragma once
 
 #include <string_view>

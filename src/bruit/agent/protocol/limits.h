@@ -14,9 +14,13 @@ struct RequestLimits {
   // A request that exceeds `bytes_max` by an argument of up to this size is refused, and the
   // connection stays usable. A larger argument is a protocol error.
   std::size_t discarded_bytes_max = 64 * mebibyte;
+  // The same for a request that exceeds `arguments_max`.
+  std::size_t discarded_arguments_max = 1'000'000;
 };
-inline constexpr RequestLimits unauthenticated_limits{
-    .bytes_max = 16 * kibibyte, .arguments_max = 10, .discarded_bytes_max = 0};
+inline constexpr RequestLimits unauthenticated_limits{.bytes_max = 16 * kibibyte,
+                                                      .arguments_max = 10,
+                                                      .discarded_bytes_max = 0,
+                                                      .discarded_arguments_max = 0};
 inline constexpr std::size_t inline_bytes_max = 64 * kibibyte;
 
 // Also the limit of a pattern.
@@ -25,6 +29,9 @@ inline constexpr std::size_t subscriptions_max = 65536;  // Per client.
 inline constexpr std::size_t patterns_max = 1024;        // Per client.
 
 inline constexpr std::size_t database_count = 16;
+inline constexpr std::size_t key_pattern_bytes_max = 4 * kibibyte;
+// The replies that one command, or one transaction, builds from keys.
+inline constexpr std::size_t key_reply_bytes_max = 128 * mebibyte;
 // What a client may queue between MULTI and EXEC. Each argument counts for 16 bytes more.
 inline constexpr std::size_t queued_bytes_max = 16 * mebibyte;
 

@@ -124,13 +124,15 @@ ParseStatus RequestParser::parse_array(std::string_view input, const RequestLimi
     const LengthLine line = read_length_line(input);
     if (line.status == Status::incomplete) return line.status;
     if (line.status == Status::malformed) return fail("invalid multibulk length");
-    if (std::cmp_greater(line.length, limits.arguments_max)) {
+    if (std::cmp_greater(line.length,
+                         std::max(limits.arguments_max, limits.discarded_arguments_max))) {
       return fail(fmt::format("invalid multibulk length: a request has at most {} arguments",
                               limits.arguments_max));
     }
     count_ = static_cast<std::size_t>(std::max<std::int64_t>(line.length, 0));
     position_ = line.size;
   }
+  if (*count_ > limits.arguments_max) return Status::oversized;
   while (ranges_.size() < *count_) {
     if (const Status status = parse_bulk(input, limits); status != Status::complete) return status;
   }

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <charconv>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
@@ -22,10 +23,13 @@ class Writer {
   explicit Writer(std::string& output, Resp version = Resp::two)
       : output_(output), is_resp3_(version == Resp::three) {}
 
+  Resp version() const { return is_resp3_ ? Resp::three : Resp::two; }
+
   void simple(std::string_view text) { line('+', text); }
   // `text` starts with the error code, such as "ERR".
   void error(std::string_view text) { line('-', one_line(text)); }
   void integer(std::size_t number) { header(':', number); }
+  void signed_integer(std::int64_t number) { header(':', number); }
   void bulk(std::string_view bytes) {
     header('$', bytes.size());
     output_.append(bytes).append("\r\n", 2);
@@ -42,6 +46,8 @@ class Writer {
   void array(std::size_t size) { header('*', size); }
   void push(std::size_t size) { header(is_resp3_ ? '>' : '*', size); }
   void map(std::size_t pairs) { is_resp3_ ? header('%', pairs) : array(2 * pairs); }
+  // Elements that another writer has written.
+  void elements(std::string_view bytes) { output_ += bytes; }
 
   // An array of bulk strings, which is also the form of a request.
   void bulks(std::initializer_list<std::string_view> items) {
@@ -53,7 +59,7 @@ class Writer {
   void line(char type, std::string_view text) {
     output_.append(1, type).append(text).append("\r\n", 2);
   }
-  void header(char type, std::size_t number) {
+  void header(char type, std::integral auto number) {
     std::array<char, 24> text{type};
     char* end = std::to_chars(text.data() + 1, text.data() + text.size() - 2, number).ptr;
     *end++ = '\r';

@@ -82,9 +82,10 @@ std::string mention_missing(const mesh::Mesh& mesh) {
 std::string describe_loss(const mesh::Mesh& mesh, bool has_handed_over) {
   if (!has_handed_over) return " without a handover, giving up the values that only it holds";
   const mesh::Status status = mesh.status();
-  if (status.members > 0 || status.retained_values == 0) return "";
-  return fmt::format(" as its last member, so no member took over its {} values",
-                     status.retained_values);
+  if (status.members > 0 || status.retained_values + status.keys == 0) return "";
+  return fmt::format(" as its last member, so no member took over its {} values{}",
+                     status.retained_values,
+                     status.keys > 0 ? fmt::format(" and {} keys", status.keys) : "");
 }
 
 void end_leave(Server& server, Session& session, bool has_handed_over, Format format) {
@@ -118,6 +119,16 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
   server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);
 }
 
+std::string keyspace_lines(const mesh::Mesh& mesh) {
+  std::string lines;
+  for (mesh::Space space = 0; space < mesh::key_spaces && mesh.has_all_keys(); ++space) {
+    const std::size_t keys = mesh.count_keys({.space = space});
+    // Clients parse only a line with several fields. In Redis too, an avg_ttl of 0 is unknown.
+    if (keys > 0) lines += fmt::format("db{}:keys={},avg_ttl=0\r\n", space, keys);
+  }
+  return lines;
+}
+
 mesh::Cursor named_cursor(const mesh::Mesh& mesh, Arguments rest) {
   if (rest.size() == 1 && is_word(rest[0], "end")) return mesh.end();
   if (rest.size() != 1 || !is_word(rest[0], "start")) throw CommandError(syntax_error);
@@ -142,7 +153,8 @@ void run_bruit(Server& server, Session& session, Arguments arguments) {
   } else if (is_word(action, "remove") && !rest.empty()) {
     remove_member(server, session, rest[0], format_argument(rest.subspan(1)));
   } else {
-    throw CommandError("ERR BRUIT takes MEMBERS, STATUS, CURSOR, LEAVE or REMOVE with a member");
+    throw CommandError(
+        "ERR BRUIT takes MEMBERS, STATUS, CURSOR, WATCH, LEAVE or REMOVE with a member");
   }
 }
 
@@ -151,15 +163,17 @@ void run_info(Server& server, Session& session, Arguments arguments) {
     std::string_view name;
     std::string text;
   };
-  const std::array<Section, 6> sections{{
+  const std::array<Section, 7> sections{{
       {"server", fmt::format("# Server\r\nredis_version:{}\r\nredis_mode:standalone\r\n"
                              "server_name:bruit-agent\r\n",
                              redis_version)},
       {"clients",
        fmt::format("# Clients\r\nconnected_clients:{}\r\n", server.counters().connected)},
+      // Clients such as ioredis send nothing while `loading` is set, not even to channels.
       {"persistence", "# Persistence\r\nloading:0\r\n"},
       {"replication", "# Replication\r\nrole:master\r\n"},
       {"cluster", "# Cluster\r\ncluster_enabled:0\r\n"},
+      {"keyspace", "# Keyspace\r\n" + keyspace_lines(server.mesh())},
       {"bruit",
        "# Bruit\r\n" + status_report(server.mesh().status(), server.counters(), Format::info)},
   }};

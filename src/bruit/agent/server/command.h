@@ -4,13 +4,17 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "bruit/agent/protocol/request_parser.h"
 #include "bruit/mesh/batch.h"
+#include "bruit/mesh/key_value.h"
 
 namespace bruit::agent {
 
@@ -23,6 +27,9 @@ inline constexpr mesh::Space channel_space = 0;
 inline constexpr mesh::Space shard_space = 16;
 static_assert(shard_space >= database_count);
 
+// What a batch makes of keys, by their database and name. Nothing stands for a delete.
+using StagedKeys = std::map<std::pair<mesh::Space, std::string>, std::optional<mesh::KeyValue>>;
+
 // The commands of a transaction are staged in order and in one turn. Their batch is then committed,
 // and only then do they reply. A write outside a transaction has a batch of its own.
 struct Stage {
@@ -31,6 +38,9 @@ struct Stage {
   mesh::Batch& batch;    // with the writes of the earlier commands
   mesh::Space database;  // as the earlier commands have selected it
   std::string& buffer;   // for any use within one command
+  bool is_transaction = false;
+  bool writes_keys = false;  // some command of the batch may
+  StagedKeys keys{};
 };
 
 // The kinds of reply that staging can arrange.
@@ -48,6 +58,7 @@ using StagedReply = std::variant<RunAfterCommit, KnownReply, IdReply, Subscriber
 
 struct Command {
   enum class InMulti : std::uint8_t { queued, immediate, refused };
+  enum class Writes : std::uint8_t { nothing, values, keys };
 
   std::string_view name;
   std::string_view subcommand{};
@@ -56,8 +67,10 @@ struct Command {
   bool before_auth = false;
   bool while_subscribed = false;  // A restriction of RESP2 only.
   InMulti in_multi = InMulti::queued;
-  // It stages a KnownReply or an IdReply, and overlaps with the client's earlier writes.
-  bool writes = false;
+  // A write stages a KnownReply or an IdReply, and overlaps with the client's earlier writes of the
+  // same kind.
+  Writes writes = Writes::nothing;
+  bool needs_all_keys = false;
 
   // A command has one of these or both. Outside a transaction `run` takes precedence, and inside
   // one `stage` does. Both may throw CommandError before they have had an effect.

@@ -5,11 +5,17 @@ namespace bruit::agent {
 void CommandQueue::add(const Command& command, Arguments arguments) {
   if (has_failed_) return;
   commands_.push_back({&command, arguments.size()});
-  has_writes_ = has_writes_ || command.writes;
+  writes_values_ = writes_values_ || command.writes == Command::Writes::values;
+  writes_keys_ = writes_keys_ || command.writes == Command::Writes::keys;
   for (const std::string_view argument : arguments) {
     sizes_.push_back(argument.size());
     text_ += argument;
   }
+}
+
+Command::Writes CommandQueue::writes() const {
+  if (writes_values_) return Command::Writes::values;
+  return writes_keys_ ? Command::Writes::keys : Command::Writes::nothing;
 }
 
 void CommandQueue::fail() {

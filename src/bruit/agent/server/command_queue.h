@@ -22,7 +22,9 @@ class CommandQueue {
   void fail();
 
   bool has_failed() const { return has_failed_; }
-  bool has_writes() const { return has_writes_; }
+  // With both values and keys, it counts as writing values.
+  Command::Writes writes() const;
+  bool writes_keys() const { return writes_keys_; }
   // Counted as in queued_bytes_max.
   std::size_t bytes() const { return text_.size() + sizes_.size() * argument_overhead; }
 
@@ -41,7 +43,7 @@ class CommandQueue {
   std::vector<std::size_t> sizes_;  // of all arguments
   std::string text_;                // all arguments, one after the other
   bool has_failed_ = false;
-  bool has_writes_ = false;
+  bool writes_values_ = false, writes_keys_ = false;
 };
 
 }  // namespace bruit::agent

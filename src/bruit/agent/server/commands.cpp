@@ -9,6 +9,10 @@
 #include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/administration.h"
 #include "bruit/agent/server/connection_commands.h"
+#include "bruit/agent/server/keys/key_reads.h"
+#include "bruit/agent/server/keys/key_watches.h"
+#include "bruit/agent/server/keys/key_writes.h"
+#include "bruit/agent/server/refused_commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 #include "bruit/agent/server/stream_ranges.h"
@@ -20,6 +24,7 @@ namespace {
 
 using Kind = Channels::Kind;
 using InMulti = Command::InMulti;
+using Writes = Command::Writes;
 
 template <void (Channels::*change)(Session&, Kind, Arguments), Kind kind>
 void change_subscriptions(Server& server, Session& session, Arguments arguments) {
@@ -35,24 +40,73 @@ void run_xread(Server& server, Session& session, Arguments arguments) {
   server.streams().xread(session, arguments);
 }
 
+constexpr std::size_t any_number = Command{}.arguments_max;
+
+template <KeyCommand command>
+constexpr Command key_read(std::string_view name, std::size_t least, std::size_t most) {
+  return {
+      .name = name,
+      .arguments_min = least,
+      .arguments_max = most,
+      .needs_all_keys = true,
+      .run = [](Server& server, Session& session,
+                Arguments all) { run_key_command(command, server, session, all); },
+      .stage = [](Stage& stage, Arguments all) { return stage_key_command(command, stage, all); }};
+}
+
+// A write whose effect depends on the key's present state needs all keys, as a read does.
+enum class Effect : std::uint8_t { blind, dependent };
+
+template <KeyCommand command>
+constexpr Command key_write(std::string_view name, std::size_t least, std::size_t most,
+                            Effect effect) {
+  Command write = key_read<command>(name, least, most);
+  write.writes = Writes::keys;
+  write.needs_all_keys = effect == Effect::dependent;
+  write.run = nullptr;
+  return write;
+}
+
 // A request gets the first row that matches, so subcommands precede their command. A row without a
 // function stands for the subcommands that are unknown.
 constexpr auto commands = std::to_array<Command>({
     {.name = "publish",
      .arguments_min = 3,
      .arguments_max = 3,
-     .writes = true,
+     .writes = Writes::values,
      .stage = stage_publish},
-    {.name = "xadd", .arguments_min = 5, .writes = true, .stage = stage_xadd},
+    {.name = "xadd", .arguments_min = 5, .writes = Writes::values, .stage = stage_xadd},
     {.name = "spublish",
      .arguments_min = 3,
      .arguments_max = 3,
-     .writes = true,
+     .writes = Writes::values,
      .stage = stage_spublish},
+    key_read<key_get>("get", 2, 2),
+    key_write<key_set>("set", 3, any_number, Effect::blind),
     {.name = "xread", .arguments_min = 4, .run = run_xread},
     {.name = "xrange", .arguments_min = 4, .run = run_xrange},
     {.name = "xrevrange", .arguments_min = 4, .run = run_xrevrange},
     {.name = "xlen", .arguments_min = 2, .arguments_max = 2, .run = run_xlen},
+
+    key_read<key_mget>("mget", 2, any_number),
+    key_read<key_exists>("exists", 2, any_number),
+    key_read<key_type>("type", 2, 2),
+    key_read<key_ttl>("ttl", 2, 2),
+    key_read<key_ttl>("pttl", 2, 2),
+    key_read<key_scan>("scan", 2, any_number),
+    key_read<key_keys>("keys", 2, 2),
+    key_read<key_strlen>("strlen", 2, 2),
+    key_read<key_dbsize>("dbsize", 1, 1),
+    key_write<key_setex>("setex", 4, 4, Effect::blind),
+    key_write<key_setex>("psetex", 4, 4, Effect::blind),
+    key_write<key_mset>("mset", 3, any_number, Effect::blind),
+    key_write<key_del>("del", 2, any_number, Effect::dependent),
+    key_write<key_del>("unlink", 2, any_number, Effect::dependent),
+    key_write<key_expire>("expire", 3, any_number, Effect::dependent),
+    key_write<key_expire>("pexpire", 3, any_number, Effect::dependent),
+    key_write<key_expire>("expireat", 3, any_number, Effect::dependent),
+    key_write<key_expire>("pexpireat", 3, any_number, Effect::dependent),
+    key_write<key_persist>("persist", 2, 2, Effect::dependent),
 
     {.name = "multi", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_multi},
     {.name = "exec", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_exec},
@@ -119,6 +173,12 @@ constexpr auto commands = std::to_array<Command>({
     {.name = "command", .run = run_command},
     {.name = "info", .run = run_info},
     {.name = "bruit", .subcommand = "leave", .in_multi = InMulti::refused, .run = run_bruit},
+    {.name = "bruit",
+     .subcommand = "watch",
+     .arguments_min = 3,
+     .arguments_max = 3,
+     .in_multi = InMulti::refused,
+     .run = run_watch},
     {.name = "bruit", .arguments_min = 2, .run = run_bruit},
 });
 
@@ -136,15 +196,9 @@ std::string full_name(const Command& command) {
                      command.subcommand);
 }
 
-std::string unknown_command_error(std::string_view name) {
-  return fmt::format(
-      "ERR unknown command '{}': this is bruit-agent, a broadcast service that implements only the "
-      "publish/subscribe commands of Redis, MULTI, and XADD, XREAD, XRANGE, XREVRANGE and XLEN",
-      name.substr(0, 128));
-}
-
 // Returns an empty text if the client may run or queue the command.
-std::string refusal_of(const Command& command, const ClientState& state, Arguments arguments) {
+std::string refusal_of(const Command& command, Server& server, const ClientState& state,
+                       Arguments arguments) {
   if (arguments.size() < command.arguments_min || arguments.size() > command.arguments_max) {
     return arity_error(full_name(command));
   }
@@ -161,6 +215,11 @@ std::string refusal_of(const Command& command, const ClientState& state, Argumen
         "allowed in this context",
         full_name(command));
   }
+  if (state.watch && !command.while_subscribed) {
+    return fmt::format("ERR Can't execute '{}' on a connection that watches keys. RESET ends that",
+                       full_name(command));
+  }
+  if (command.needs_all_keys && !server.mesh().has_all_keys()) return std::string(loading_error);
   return {};
 }
 
@@ -175,8 +234,9 @@ bool try_refuse_exec(Session& session, std::string_view error) {
 bool must_wait(const Command& command, Server& server, Session& session) {
   const ClientState& state = session.state();
   if (state.pending_publishes > 0) return true;
-  if (command.run == run_exec && state.transaction && state.transaction->has_writes()) {
-    return !server.publishes().has_room(session);
+  if (command.run == run_exec && state.transaction &&
+      state.transaction->writes() != Writes::nothing) {
+    return !server.publishes().has_room(session, state.transaction->writes());
   }
   if (!command.while_subscribed) return false;
   // Values that arrived before this command go to the subscriptions that existed then.
@@ -190,13 +250,13 @@ bool try_execute(Server& server, Session& session, Arguments arguments) {
   const Command* const command = find_command(arguments);
   if (command == nullptr) return try_refuse(session, unknown_command_error(arguments[0]));
   ClientState& state = session.state();
-  if (const auto refusal = refusal_of(*command, state, arguments); !refusal.empty()) {
+  if (const auto refusal = refusal_of(*command, server, state, arguments); !refusal.empty()) {
     return command->run == run_exec ? try_refuse_exec(session, refusal)
                                     : try_refuse(session, refusal);
   }
   if (state.transaction && command->in_multi == InMulti::queued) {
     queue_command(session, *state.transaction, *command, arguments);
-  } else if (command->writes) {
+  } else if (command->writes != Writes::nothing) {
     return server.publishes().try_write(session, *command, arguments);
   } else if (must_wait(*command, server, session)) {
     return false;

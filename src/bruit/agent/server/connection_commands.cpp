@@ -151,6 +151,7 @@ void run_reset(Server& server, Session& session, Arguments /*arguments*/) {
   state.name.clear();
   state.database = 0;
   state.transaction.reset();
+  state.watch.reset();
   state.is_authenticated = !state.needs_password;
   session.reply().simple("RESET");
 }

@@ -29,6 +29,10 @@ std::string_view code_of(const mesh::PublishResult& result) {
     case mesh::RefusalCause::leaving:
     case mesh::RefusalCause::stopped:
       return refusal_code::leaving;
+    case mesh::RefusalCause::keys_full:
+      return refusal_code::keys_full;
+    case mesh::RefusalCause::keys_loading:
+      return refusal_code::keys_loading;
     case mesh::RefusalCause::none:
       break;
   }
@@ -38,6 +42,10 @@ std::string_view code_of(const mesh::PublishResult& result) {
 std::string write_error(const mesh::PublishResult& result) {
   if (result.error == mesh::PublishError::unknown) return "UNKNOWN " + result.reason;
   const std::string_view code = code_of(result);
+  if (code == refusal_code::keys_full) {
+    return fmt::format("{} {} The option is --map-bytes.", code, result.reason);
+  }
+  if (code == refusal_code::keys_loading) return fmt::format("{} {}", code, result.reason);
   return fmt::format("ERR {}{}{}", code, code.empty() ? "" : " ", result.reason);
 }
 
@@ -63,24 +71,34 @@ void write_staged_reply(Session& session, const StagedReply& reply,
 }
 
 bool Publishes::try_write(Session& session, const Command& command, Arguments arguments) {
-  if (!has_room(session)) return false;
+  const ClientState& state = session.state();
+  // Replies keep their order only within one lane.
+  if (state.pending_publishes > 0 && state.pending_writes != command.writes) return false;
+  if (!has_room(session, command.writes)) return false;
   batch_.clear();
-  Stage stage{server_, session, batch_, session.state().database, buffer_};
+  Stage stage{server_, session, batch_, state.database, buffer_};
+  stage.writes_keys = command.writes == Command::Writes::keys;
   try {
     StagedReply reply = command.stage(stage, arguments);
-    submit(session, batch_, std::move(reply), {});
+    if (batch_.empty()) {
+      if (state.pending_publishes > 0) return false;
+      write_staged_reply(session, reply, {});
+    } else {
+      submit(session, batch_, std::move(reply), {});
+    }
   } catch (const CommandError& error) {
     return try_refuse(session, error.what());
   }
   return true;
 }
 
-bool Publishes::has_room(Session& session) {
+bool Publishes::has_room(Session& session, Command::Writes writes) {
   const ClientState& state = session.state();
   if (state.pending_publishes >= pending_publishes_max) return false;
   if (state.pending_bytes >= pending_bytes_max) return false;
-  if (pending_bytes_ < total_pending_bytes_max) return true;
-  waiting_for_room_.try_emplace(&session, session.shared_from_this());
+  Lane& lane = lane_of(writes);
+  if (lane.bytes < total_pending_bytes_max) return true;
+  lane.waiting_for_room.try_emplace(&session, session.shared_from_this());
   return false;
 }
 
@@ -90,27 +108,32 @@ void Publishes::commit(Session& session, const mesh::Batch& batch, OnCommitted d
 
 void Publishes::submit(Session& session, const mesh::Batch& batch, StagedReply reply,
                        OnCommitted done) {
-  const std::size_t bytes = batch.bytes() + batch.values() * pending_overhead;
-  pending_.push_back({session.shared_from_this(), bytes, std::move(reply), std::move(done)});
-  pending_bytes_ += bytes;
-  session.state().pending_bytes += bytes;
-  ++session.state().pending_publishes;
-  server_.mesh().async_commit(batch,
-                              [this](const mesh::PublishResult& result) { complete(result); });
+  const std::size_t bytes =
+      batch.bytes() + (batch.values() + batch.key_writes()) * pending_overhead;
+  ClientState& state = session.state();
+  state.pending_writes = batch.values() > 0 ? Command::Writes::values : Command::Writes::keys;
+  state.pending_bytes += bytes;
+  ++state.pending_publishes;
+  Lane& lane = lane_of(state.pending_writes);
+  lane.pending.push_back({session.shared_from_this(), bytes, std::move(reply), std::move(done)});
+  lane.bytes += bytes;
+  server_.mesh().async_commit(
+      batch, [&lane](const mesh::PublishResult& result) { complete(lane, result); });
 }
 
-void Publishes::complete(const mesh::PublishResult& result) {
-  const Pending pending = std::move(pending_.front());
-  pending_.pop_front();
+void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
+  const Pending pending = std::move(lane.pending.front());
+  lane.pending.pop_front();
   Session& session = *pending.session;
-  pending_bytes_ -= pending.bytes;
+  lane.bytes -= pending.bytes;
   session.state().pending_bytes -= pending.bytes;
   --session.state().pending_publishes;
 
   // Sessions that found no room go first, so that busy ones cannot starve them.
-  if (!waiting_for_room_.empty() && pending_bytes_ < total_pending_bytes_max) {
-    for (const auto& [key, waiting] : std::exchange(waiting_for_room_, {}))
+  if (!lane.waiting_for_room.empty() && lane.bytes < total_pending_bytes_max) {
+    for (const auto& [key, waiting] : std::exchange(lane.waiting_for_room, {})) {
       waiting->schedule_turn();
+    }
   }
   session.schedule_turn();
 

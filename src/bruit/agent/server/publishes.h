@@ -1,4 +1,4 @@
-// Batches on their way into the log, whose replies wait until they are durable.
+// Batches on their way into the log or the keys, whose replies wait until they are durable.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ class Publishes {
   bool try_write(Session& session, const Command& command, Arguments arguments);
 
   // If this returns false, the session gets a turn when it can proceed.
-  bool has_room(Session& session);
+  bool has_room(Session& session, Command::Writes writes);
   // Commits the batch of a transaction, for which there is room. `done` replies.
   void commit(Session& session, const mesh::Batch& batch, OnCommitted done);
 
@@ -36,13 +36,19 @@ class Publishes {
     OnCommitted done;  // in place of `reply`
   };
 
+  // The mesh completes the batches of each lane in order. A full log does not hold up the keys.
+  struct Lane {
+    std::deque<Pending> pending;
+    std::size_t bytes = 0;
+    std::unordered_map<const Session*, std::shared_ptr<Session>> waiting_for_room;
+  };
+
+  Lane& lane_of(Command::Writes writes) { return writes == Command::Writes::keys ? keys_ : log_; }
   void submit(Session& session, const mesh::Batch& batch, StagedReply reply, OnCommitted done);
-  void complete(const mesh::PublishResult& result);
+  static void complete(Lane& lane, const mesh::PublishResult& result);
 
   Server& server_;
-  std::deque<Pending> pending_;  // The mesh completes batches in order.
-  std::size_t pending_bytes_ = 0;
-  std::unordered_map<const Session*, std::shared_ptr<Session>> waiting_for_room_;
+  Lane log_, keys_;
   mesh::Batch batch_;  // These two keep their memory between writes.
   std::string buffer_;
 };

@@ -33,6 +33,7 @@ double in_seconds(mesh::Duration duration) {
 std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters& clients) {
   const mesh::Counters& counters = status.counters;
   const auto oldest = std::chrono::floor<std::chrono::milliseconds>(status.oldest_age);
+  const auto sync_age = std::chrono::floor<std::chrono::milliseconds>(status.key_sync_age);
   return {
       {"members", status.members, "Members in the roster, including this one."},
       {"suspected_members", status.suspected, "Members that were unreachable at the last attempt."},
@@ -43,6 +44,9 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"origins", status.origins, "Runs of members that have published."},
       {"backlog_bytes", status.unreplicated_bytes, "Own values that no other member holds yet."},
       {"publish_queue_bytes", status.publish_queue_bytes, "Publishes that await their reply."},
+      {"keys", status.keys, "Keys of all databases."},
+      {"key_bytes", status.key_bytes, "Size of the keys, as --map-bytes counts it."},
+      {"key_sync_age_seconds", in_seconds(sync_age), "Time since it last had all keys of a peer."},
       {"published_total", counters.published, "Values published through this agent."},
       {"publishes_failed_total", counters.publishes_failed, "Publishes that got an error."},
       {"delivered_total", counters.delivered, "Values added to the log, from all members."},
@@ -125,7 +129,10 @@ std::string latency_histogram(const mesh::Counters& counters) {
 std::string reason_not_ready(const mesh::Status& status) {
   if (!status.journal_error.empty()) return status.journal_error;
   if (status.is_leaving) return "the agent is leaving the cluster";
-  return status.has_joined ? "" : "the agent has not reached any address of --join";
+  if (!status.has_joined) return "the agent has not reached any address of --join";
+  if (status.has_all_keys) return "";
+  return "the agent does not have all keys yet: it waits for a member that has them, or for all "
+         "addresses of --join (see --map-accept-incomplete)";
 }
 
 std::string members_report(const std::vector<mesh::Member>& members, Format format) {

@@ -8,6 +8,7 @@
 
 #include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/keys/key_watches.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
 
@@ -85,6 +86,7 @@ void Session::close() {
   written_ = 0;
   deferred_.clear();
   deferred_bytes_ = 0;
+  state_.watch.reset();
   server_.forget(*this);
 }
 
@@ -92,7 +94,8 @@ int Session::count_stalled_check() {
   const bool has_partial_request =
       needs_input_ && (input_begin_ < input_end_ || parser_.is_discarding());
   // A subscriber may pause for any time, since it costs no more memory as it falls behind.
-  const bool owes_reading = awaits_writable_ && (is_finishing_ || state_.subscriptions.empty());
+  const bool is_subscriber = !state_.subscriptions.empty() || state_.watch;
+  const bool owes_reading = awaits_writable_ && (is_finishing_ || !is_subscriber);
   // Behind a full buffer, the end of the connection would go unnoticed.
   const bool is_jammed = state_.reader.blocked && input_end_ == input_.size();
   const bool is_awaited =
@@ -109,6 +112,7 @@ void Session::take_turn() {
   const bool was_full = unread_bytes() >= unread_bytes_max;
   write_output();
   count_unread();
+  resume_watch(server_, *this);
   if (has_input_ended_) handle_end_of_input();
   if (!awaits_writable_ && !deferred_.empty()) schedule_turn();
   if (is_finishing_) {
@@ -147,8 +151,9 @@ void Session::refuse_malformed() {
 
 bool Session::refuse_oversized() {
   const std::string error = fmt::format(
-      "ERR {} A request has at most {} bytes. Publish a reference to the value instead.",
-      refusal_code::too_large, RequestLimits{}.bytes_max);
+      "ERR {} A request has at most {} bytes and {} arguments. Split it, or send a reference in "
+      "place of a large value.",
+      refusal_code::too_large, RequestLimits{}.bytes_max, RequestLimits{}.arguments_max);
   if (!try_refuse(*this, error)) return false;
   input_begin_ += parser_.size();
   parser_.begin_discarding();

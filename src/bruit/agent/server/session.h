@@ -31,6 +31,7 @@ struct ClientState {
   std::string name{};
   std::size_t pending_publishes = 0;
   std::size_t pending_bytes = 0;
+  Command::Writes pending_writes = Command::Writes::nothing;  // The kind of all that are pending.
   Subscriptions subscriptions{};
   StreamReader reader{};
   bool awaits_leave = false;
@@ -38,6 +39,8 @@ struct ClientState {
   std::optional<CommandQueue> transaction{};       // From MULTI to EXEC.
   bool is_executing = false;                       // From EXEC to its reply. No command blocks.
   mesh::Cursor visible_end = mesh::Cursor::now();  // Of the log. Only EXEC lowers it.
+  std::optional<mesh::Subscription> watch{};       // Of keys.
+  bool is_watch_behind = false;                    // It waits until the client has read.
 };
 
 // Works in turns. A turn executes every buffered request that can proceed, and then writes all

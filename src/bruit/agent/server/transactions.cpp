@@ -62,10 +62,21 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void stage_all(mesh::Batch& batch) {
     std::string buffer;
     Stage stage{server_, *session_, batch, session_->state().database, buffer};
+    stage.is_transaction = true;
+    stage.writes_keys = queue_.writes_keys();
+    std::size_t reply_bytes = 0;
     staged_.reserve(requests_.size());
     for (const CommandQueue::Request& request : requests_) {
       const std::size_t values_before = batch.values();
       staged_.push_back({stage_one(stage, request), values_before});
+      if (const auto* known = std::get_if<KnownReply>(&staged_.back().reply)) {
+        reply_bytes += known->bytes.size();
+      }
+      // EXPIRE copies its key's value, so a short queue can make a huge batch.
+      if (reply_bytes > key_reply_bytes_max || batch.bytes() > queued_bytes_max) {
+        throw CommandError(abort_error(refusal_code::too_large,
+                                       "Its replies or writes have too many bytes. Split it."));
+      }
     }
   }
 

@@ -1,0 +1,85 @@
+#include "bruit/agent/server/keys/key_access.h"
+
+#include <string>
+
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+
+static_assert(database_count == mesh::key_spaces);
+
+// A write must replace what earlier writes of any client have staged. Its own reply waits for them.
+KeyAccess::KeyAccess(Stage& stage)
+    : mesh_(stage.server.mesh()), options_{stage.database, stage.writes_keys}, stage_(&stage) {}
+
+const StagedKeys::mapped_type* KeyAccess::find_staged(std::string_view key) const {
+  if (stage_ == nullptr || stage_->keys.empty()) return nullptr;
+  const auto found = stage_->keys.find({options_.space, std::string(key)});
+  return found != stage_->keys.end() ? &found->second : nullptr;
+}
+
+std::optional<mesh::KeyValue> KeyAccess::get(std::string_view key) const {
+  const auto* staged = find_staged(key);
+  return staged != nullptr ? *staged : mesh_.get(key, options_);
+}
+
+std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,
+                              const mesh::OnKey& on_key) const {
+  const auto pass = [&](const mesh::KeyEntry& entry) {
+    const auto* staged = find_staged(entry.key);
+    if (staged == nullptr || staged->has_value()) on_key(entry);
+  };
+  const std::uint64_t next = mesh_.scan(cursor, effort, pass, options_);
+  if (next != 0 || stage_ == nullptr) return next;
+  for (const auto& [name, value] : stage_->keys) {
+    if (name.first == options_.space && value && !mesh_.get(name.second, options_)) {
+      on_key({name.second, value->value, value->ttl});
+    }
+  }
+  return 0;
+}
+
+std::size_t KeyAccess::size() const {
+  std::size_t size = mesh_.count_keys(options_);
+  if (stage_ == nullptr) return size;
+  for (const auto& [name, value] : stage_->keys) {
+    if (name.first != options_.space) continue;
+    if (value) ++size;
+    if (mesh_.get(name.second, options_)) --size;
+  }
+  return size;
+}
+
+void KeyAccess::set(std::string_view key, std::string_view value,
+                    std::optional<mesh::Duration> ttl) {
+  stage_->batch.set(key, value, ttl, options_.space);
+  // Outside a transaction no command reads what it has set, so the copy is not needed.
+  if (!stage_->is_transaction) return;
+  stage_->keys[{options_.space, std::string(key)}] = mesh::KeyValue{std::string(value), ttl};
+}
+
+void KeyAccess::erase(std::string_view key) {
+  stage_->batch.erase(key, options_.space);
+  stage_->keys[{options_.space, std::string(key)}].reset();
+}
+
+void run_key_command(KeyCommand command, Server& server, Session& session, Arguments arguments) {
+  KeyAccess keys(server.mesh(), session.state().database);
+  Writer reply = session.reply();
+  command(keys, arguments, reply);
+}
+
+StagedReply stage_key_command(KeyCommand command, Stage& stage, Arguments arguments) {
+  KeyAccess keys(stage);
+  KnownReply known;
+  Writer reply(known.bytes, stage.session.state().protocol);
+  try {
+    command(keys, arguments, reply);
+  } catch (const mesh::KeysLoading&) {
+    throw UnsupportedWrite(loading_error);
+  }
+  return known;
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,50 @@
+// KeyAccess: the keys of one database as a command sees them, and the batch for its writes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "bruit/agent/protocol/writer.h"
+#include "bruit/agent/server/command.h"
+#include "bruit/mesh/mesh.h"
+
+namespace bruit::agent {
+
+// The reads throw mesh::KeysLoading.
+class KeyAccess {
+ public:
+  // For a read outside a transaction, which sees only durable writes.
+  KeyAccess(const mesh::Mesh& mesh, mesh::Space database) : mesh_(mesh), options_{database} {}
+  // It sees the earlier commands of the batch.
+  explicit KeyAccess(Stage& stage);
+
+  std::optional<mesh::KeyValue> get(std::string_view key) const;
+  // See mesh::Mesh::scan(). A key that only the batch has comes with the last part.
+  std::uint64_t scan(std::uint64_t cursor, std::size_t effort, const mesh::OnKey& on_key) const;
+  std::size_t size() const;
+
+  // These need a stage.
+  void set(std::string_view key, std::string_view value, std::optional<mesh::Duration> ttl);
+  void erase(std::string_view key);
+
+ private:
+  const StagedKeys::mapped_type* find_staged(std::string_view key) const;
+
+  const mesh::Mesh& mesh_;
+  mesh::KeyOptions options_;
+  Stage* stage_ = nullptr;
+};
+
+// A command of the keys. It throws CommandError before it has written a key.
+using KeyCommand = void (*)(KeyAccess& keys, Arguments arguments, Writer& reply);
+
+void run_key_command(KeyCommand command, Server& server, Session& session, Arguments arguments);
+StagedReply stage_key_command(KeyCommand command, Stage& stage, Arguments arguments);
+
+inline constexpr std::string_view loading_error =
+    "LOADING The agent does not have all keys yet. It waits for a member that has them, or for all "
+    "addresses of --join. If these will not return, start it with --map-accept-incomplete";
+
+}  // namespace bruit::agent

@@ -1,0 +1,144 @@
+#include "bruit/agent/server/keys/key_writes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <limits>
+
+#include "bruit/agent/server/refused_commands.h"
+
+namespace bruit::agent {
+namespace {
+
+using std::chrono::milliseconds;
+
+// A way to say when a key expires: an option of SET, and the commands that have the same unit.
+struct Expiry {
+  std::string_view option, set_command, expire_command;
+  std::int64_t unit;  // in milliseconds
+  bool is_absolute;
+};
+constexpr auto expiries = std::to_array<Expiry>({
+    {"ex", "setex", "expire", 1000, false},
+    {"px", "psetex", "pexpire", 1, false},
+    {"exat", "", "expireat", 1000, true},
+    {"pxat", "", "pexpireat", 1, true},
+});
+
+const Expiry* find_expiry(std::string_view word, std::string_view Expiry::*name) {
+  const auto* found =
+      std::ranges::find_if(expiries, [&](const Expiry& each) { return is_word(word, each.*name); });
+  return found != expiries.end() ? found : nullptr;
+}
+
+[[noreturn]] void refuse_time(std::string_view command) {
+  throw CommandError(fmt::format("ERR invalid expire time in '{}' command", command));
+}
+
+// Returns the time to live, which is not above zero if the time has passed. It refuses the numbers
+// that overflow in Redis. Only here does the wall clock have a part in an expiry.
+mesh::Duration ttl_of(const Expiry& expiry, std::int64_t number, std::string_view command) {
+  using Limits = std::numeric_limits<std::int64_t>;
+  const std::int64_t now = std::max<std::int64_t>(
+      std::chrono::system_clock::now().time_since_epoch() / milliseconds(1), 0);
+  if (number > Limits::max() / expiry.unit || number < Limits::min() / expiry.unit ||
+      (!expiry.is_absolute && number * expiry.unit > Limits::max() - now)) {
+    refuse_time(command);
+  }
+  const std::int64_t left =
+      std::max<std::int64_t>(number * expiry.unit, 0) - (expiry.is_absolute ? now : 0);
+  return milliseconds(std::clamp<std::int64_t>(left, 0, mesh::ttl_max / milliseconds(1)));
+}
+
+mesh::Duration positive_ttl_of(const Expiry& expiry, std::string_view text,
+                               std::string_view command) {
+  const std::int64_t number = integer_argument(text);
+  if (number <= 0) refuse_time(command);
+  return ttl_of(expiry, number, command);
+}
+
+void set_or_expire(KeyAccess& keys, std::string_view key, std::string_view value,
+                   std::optional<mesh::Duration> ttl) {
+  ttl == mesh::Duration::zero() ? keys.erase(key) : keys.set(key, value, ttl);
+}
+
+void refuse_conditions(std::string_view command, std::string_view word,
+                       std::initializer_list<std::string_view> conditions) {
+  for (const std::string_view condition : conditions) {
+    if (!is_word(word, condition)) continue;
+    throw UnsupportedWrite(not_atomic_error(fmt::format("{} {}", command, condition)));
+  }
+}
+
+}  // namespace
+
+void key_set(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const Expiry* expiry = nullptr;
+  std::string_view time;
+  bool keeps_ttl = false;
+  for (std::size_t i = 3; i < arguments.size(); ++i) {
+    refuse_conditions("set", arguments[i], {"nx", "xx", "get", "ifeq"});
+    const Expiry* named = find_expiry(arguments[i], &Expiry::option);
+    if (is_word(arguments[i], "keepttl") && expiry == nullptr) {
+      keeps_ttl = true;
+    } else if (named != nullptr && !keeps_ttl && (expiry == nullptr || expiry == named) &&
+               i + 1 < arguments.size()) {
+      expiry = named;
+      time = arguments[++i];
+    } else {
+      throw CommandError(syntax_error);
+    }
+  }
+  std::optional<mesh::Duration> ttl;
+  if (expiry != nullptr) ttl = positive_ttl_of(*expiry, time, "set");
+  if (keeps_ttl) ttl = keys.get(arguments[1]).value_or(mesh::KeyValue{}).ttl;
+  set_or_expire(keys, arguments[1], arguments[2], ttl);
+  reply.simple("OK");
+}
+
+void key_setex(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const Expiry& expiry = *find_expiry(arguments[0], &Expiry::set_command);
+  keys.set(arguments[1], arguments[3], positive_ttl_of(expiry, arguments[2], expiry.set_command));
+  reply.simple("OK");
+}
+
+void key_mset(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  if (arguments.size() % 2 == 0) throw CommandError(arity_error("mset"));
+  for (std::size_t i = 1; i < arguments.size(); i += 2) {
+    keys.set(arguments[i], arguments[i + 1], std::nullopt);
+  }
+  reply.simple("OK");
+}
+
+// The delete of an absent key changes nothing, but its reply waits for the delete that made it so.
+void key_del(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  std::size_t deleted = 0;
+  for (const std::string_view key : arguments.subspan(1)) {
+    if (keys.get(key)) ++deleted;
+    if (key.size() <= mesh::key_size_max) keys.erase(key);
+  }
+  reply.integer(deleted);
+}
+
+void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const Expiry& expiry = *find_expiry(arguments[0], &Expiry::expire_command);
+  if (arguments.size() > 3) {
+    refuse_conditions(expiry.expire_command, arguments[3], {"nx", "xx", "gt", "lt"});
+    throw CommandError(fmt::format("ERR Unsupported option {}", arguments[3].substr(0, 128)));
+  }
+  const mesh::Duration ttl = ttl_of(expiry, integer_argument(arguments[2]), expiry.expire_command);
+  const auto found = keys.get(arguments[1]);
+  if (found) set_or_expire(keys, arguments[1], found->value, ttl);
+  reply.integer(found ? 1 : 0);
+}
+
+void key_persist(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const auto found = keys.get(arguments[1]);
+  const bool expires = found && found->ttl;
+  if (expires) keys.set(arguments[1], found->value, std::nullopt);
+  reply.integer(expires ? 1 : 0);
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,61 @@
+#include "bruit/agent/server/refused_commands.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <span>
+
+#include "bruit/agent/protocol/text.h"
+
+namespace bruit::agent {
+namespace {
+
+constexpr std::string_view not_atomic_reason =
+    "it cannot be atomic, because every member accepts writes, also during a partition. Keep "
+    "locks, counters and scripts in Redis, etcd or a database";
+
+constexpr auto not_atomic = std::to_array<std::string_view>(
+    {"setnx",  "msetnx",      "getset", "getdel",   "getex",  "incr",    "incrby",
+     "decr",   "incrbyfloat", "decrby", "append",   "setbit", "rename",  "renamenx",
+     "move",   "copy",        "watch",  "setrange", "eval",   "evalsha", "eval_ro",
+     "script", "evalsha_ro",  "fcall",  "function"});
+
+constexpr auto other_types = std::to_array<std::string_view>(
+    {"hset",      "hsetnx",  "hmset", "hget",       "hmget",  "hgetall", "hdel",
+     "hexists",   "hincrby", "hkeys", "hvals",      "hlen",   "sadd",    "srem",
+     "sismember", "scard",   "spop",  "smembers",   "lpush",  "rpush",   "lpop",
+     "rpop",      "blpop",   "brpop", "lrange",     "llen",   "zadd",    "zrem",
+     "zcard",     "zscore",  "hscan", "smismember", "zrange", "sscan"});
+
+constexpr auto flushes = std::to_array<std::string_view>({"flushdb", "flushall"});
+
+bool is_among(std::span<const std::string_view> names, std::string_view name) {
+  return std::ranges::any_of(names, [&](std::string_view each) { return is_word(name, each); });
+}
+
+std::string_view reason_for(std::string_view name) {
+  if (is_among(not_atomic, name)) return not_atomic_reason;
+  if (is_among(other_types, name)) {
+    return "the keys of bruit-agent hold only strings. Use one key for each field or element";
+  }
+  if (is_among(flushes, name)) {
+    return "it would miss the keys that are on their way from other members. Delete keys with SCAN "
+           "and DEL";
+  }
+  return "this is bruit-agent, which implements only the main commands of Redis for "
+         "publish/subscribe, streams and strings";
+}
+
+}  // namespace
+
+std::string not_atomic_error(std::string_view what) {
+  return fmt::format("ERR '{}' is refused: {}", what, not_atomic_reason);
+}
+
+// Clients recognise "unknown command", and may fall back to other commands.
+std::string unknown_command_error(std::string_view name) {
+  return fmt::format("ERR unknown command '{}': {}", name.substr(0, 128), reason_for(name));
+}
+
+}  // namespace bruit::agent

@@ -1,0 +1,14 @@
+// The errors for commands that the agent does not implement.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace bruit::agent {
+
+// For a command, or a command and its option, that would only pretend to be atomic.
+std::string not_atomic_error(std::string_view what);
+// It gives the reason if the command is one that users of keys may expect.
+std::string unknown_command_error(std::string_view name);
+
+}  // namespace bruit::agent
