@@ -258,6 +258,27 @@ install_packages() {
   fi
 }
 
+# unpack_package NAME: puts the files of a Debian package into build/unpacked/NAME, and runs none of its scripts.
+unpack_package() {
+  local target=$root/build/unpacked/$1
+  rm -rf "$target.partial" && mkdir -p "$target.partial" &&
+    (cd "$target.partial" && apt-get --quiet download "$1" && dpkg-deb --extract ./*.deb files) &&
+    mv "$target.partial/files" "$target" && rm -r "$target.partial"
+}
+
+# unpack_packages PURPOSE...: for programs whose installation would start a service. A failure is only reported.
+unpack_packages() {
+  [[ ${BRUIT_INSTALL:-yes} != no ]] && has_debian_packages && command -v dpkg-deb > /dev/null || return 0
+  local name
+  for name in $(package_lines "$@" | cut -d '|' -f 1); do
+    [[ -d $root/build/unpacked/$name ]] && continue
+    # A download needs no root, so it is no reason to ask for a password.
+    if ((EUID == 0)) && ! package_lists_are_fresh; then update_package_lists || true; fi
+    logged_step "unpacking $name" "$name unpacked" "$root/build/unpacked.log" unpack_package "$name" ||
+      say "continuing without $name; its tests will be skipped. Run apt-get update as root, and try again."
+  done
+}
+
 # fail_with_packages REASON PACKAGE...
 fail_with_packages() {
   local reason=$1

@@ -1,4 +1,4 @@
-"""Unchanged Redis clients publish on one agent, subscribe on another, and resume from a cursor."""
+"""Unchanged Redis clients publish on one agent, subscribe on another, resume from a cursor, and share keys."""
 import os
 import subprocess
 import unittest
@@ -52,16 +52,26 @@ class Clients(AgentTest):
             [[_, [(cursor, fields)]]] = b.xread({"bans": cursor}, count=1, block=0)
             self.assertEqual(int(fields[b"n"]), number)
         self.assertEqual(b.info()["bruit_members"], 2)
-        with self.assertRaisesRegex(redis.ResponseError, "this is bruit-agent"):
-            a.get("key")
         live.close()
+
+    def test_keys_with_redis_py_and_redis_cli(self):
+        a, b = (redis.Redis(unix_socket_path=str(agent.socket), socket_timeout=PATIENCE) for agent in (self.a, self.b))
+        wait_for(lambda: self.b.status()["ready"])
+        self.assertEqual(a.pipeline().set("k", b"\xff", ex=1000).mset({"j": 1}).execute(), [True, True])
+        wait_for(lambda: b.mget("k", "j") == [b"\xff", b"1"])
+        self.assertTrue(0 < b.ttl("k") <= 1000)
+        self.assertEqual((b.delete("k"), list(b.scan_iter())), (1, [b"j"]))
+        wait_for(lambda: a.get("k") is None)
+        self.assertEqual(subprocess.check_output(["redis-cli", "-s", self.a.socket, "--scan"]), b"j\n")
+        with self.assertRaisesRegex(redis.ResponseError, "cannot be atomic"):
+            a.lock("lock").acquire()
 
     def test_the_default_pipeline_of_redis_py_is_a_transaction(self):
         a, b = (redis.Redis(unix_socket_path=str(agent.socket), db=1, socket_timeout=PATIENCE)
                 for agent in (self.a, self.b))
         with self.assertRaises(redis.ResponseError):
             a.pipeline().xadd("orders", {"n": 0}).publish("orders", b"x" * (2**20 + 1)).execute()
-        with self.assertRaisesRegex(redis.ResponseError, "this is bruit-agent"):
+        with self.assertRaisesRegex(redis.ResponseError, "only strings"):
             a.pipeline().xadd("orders", {"n": 0}).sadd("set", "member").execute()
         pipeline = a.pipeline().xadd("orders", {"n": 1}).xlen("orders").publish("news", "x").xadd("orders", {"n": 2})
         first, length, receivers, second = pipeline.execute()
@@ -74,3 +84,9 @@ class Clients(AgentTest):
     def test_node_redis(self):
         subprocess.run(["node", Path(__file__).parent / "node/client.js", self.a.socket, self.b.socket],
                        timeout=PATIENCE, check=True)
+
+    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/keyv"), "./check installs Keyv")
+    def test_keyv_works_across_two_agents_as_with_one_redis_server(self):
+        wait_for(lambda: self.b.status()["ready"])
+        for sockets in [self.redis_server()] * 2, [self.a.socket, self.b.socket]:
+            subprocess.run(["node", Path(__file__).parent / "node/keyv.js", *sockets], timeout=PATIENCE, check=True)

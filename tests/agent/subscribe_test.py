@@ -1,10 +1,10 @@
-"""`subscribe --exec`, the recipes of docs/agent.md, and crashes. BRUIT_CRASH_SECONDS prolongs the crash test."""
+"""`subscribe --exec`, the recipe of docs/agent.md, and crashes. BRUIT_CRASH_SECONDS prolongs the crash test."""
+import hashlib
 import os
 import random
 import re
 import threading
 import time
-from pathlib import Path
 
 from harness import AGENT, PATIENCE, AgentTest, Client, wait_for
 
@@ -77,32 +77,19 @@ class Subscribe(AgentTest):
         self.assertNotIn("value", self.lines("cursor"))
         self.assertIn("standard input", agent.cli("publish", "t", preexec_fn=lambda: os.close(0), check=False).stderr)
 
-    def recipe(self, name, agent):
-        """Runs the block of docs/agent.md that has this mark."""
-        page = (Path(__file__).parents[2] / "docs/agent.md").read_text()
-        script = re.search(rf"<!-- test: not here, recipe {name} -->\n```sh\n(.*?)```", page, re.S)[1]
-        path = f"{os.path.dirname(AGENT)}:{os.environ['PATH']}"
-        return self.spawn("sh", "-c", "exec " + script,
-                          env=dict(os.environ, PATH=path, BRUIT_AGENT_SOCKET=str(agent.socket)))
-
-    def test_recipe_shared_bans(self):
-        a, b = self.cluster("ab")
-        a.cli("publish", "bans", "203.0.113.7")
-        self.recipe("bans", b)
-        a.cli("publish", "bans", input="203.0.113.7\nall; allow x\n2001:DB8::1\n")
-        wait_for(lambda: self.lines("bans.conf") == ["deny 203.0.113.7;", "deny 2001:DB8::1;"])
-
     def test_recipe_purges_flushes_after_an_absence_longer_than_the_retention(self):
         a, b, _ = self.cluster("abc", "--retain-for", "2s")
         cache = self.directory / "cache"
         cache.mkdir()
-        for name in ("one", "two", "three"):
-            (cache / name).touch()
+        odd = ["https://example.org/a/b?c", "x" * 300, "../key", "$(touch injected)", "line\n", "zero\0byte"]
+        files = {key: cache / hashlib.sha256(key.encode()).hexdigest() for key in [*odd, "two", "three"]}
+        for file in files.values():
+            file.touch()
         strict = b.subscribe("purges", "--cursor", "strict.cursor")
-        self.recipe("purges", b)
+        self.run_recipe("agent.md", "purges", b)
         wait_for(lambda: self.lines("purges.cursor") and self.lines("strict.cursor"))
-        a.cli("publish", "purges", input="x" * 300 + "\n..\none")
-        wait_for(lambda: not (cache / "one").exists())
+        a.client().pipeline([("PUBLISH", "purges", key) for key in ["not cached", *odd]])
+        wait_for(lambda: set(cache.iterdir()) == {files["two"], files["three"]}, "the purges")
         b.kill()
         a.cli("publish", "purges", "two")
         wait_for(lambda: a.status()["retained_values"] == 0)

@@ -82,6 +82,19 @@ class SetUpTest(unittest.TestCase):
         self.run_bash("install_packages build test lint")
         self.assertEqual(self.log("apt-get"), "")
 
+    def test_services_are_unpacked_once_and_never_installed(self):
+        for name in "mv", "rm":
+            (self.bin / name).symlink_to(shutil.which(name))
+        self.system(installed={"fail2ban": None, "nginx": None}, offered={"fail2ban": "1.0", "nginx": "1.22"})
+        self.script("cmake", "exit 1")
+        self.script("dpkg-deb", "exit 1")
+        self.assertIn("continuing without nginx", self.run_bash("./check", status=255))
+        self.script("dpkg-deb", 'mkdir "$3"')
+        for _ in range(2):
+            self.run_bash("./check", status=255)
+        self.assertEqual(sorted(path.name for path in (self.root / "build/unpacked").iterdir()), ["fail2ban", "nginx"])
+        self.assertEqual((self.log("apt-get").count("download nginx"), self.installs()), (2, []))
+
     def test_the_default_linters_of_debian_12_do_not_count(self):
         old = {"clang-format": "1:14.0-55.7~deb12u1", "clang-tidy": "1:14.0-55.7~deb12u1"}
         new = {"clang-tidy-16": "1:16.0.6-15~deb12u1", "clang-format-16": "1:16.0.6-15~deb12u1"}

@@ -1,5 +1,6 @@
-// node-redis in RESP3: publishes on the first agent, and subscribes and resumes on the second.
+// node-redis in RESP3: publishes on the first agent, and subscribes and resumes on the second. They share a key.
 const assert = require("node:assert/strict");
+const { setTimeout: sleep } = require("node:timers/promises");
 const { createClient } = require("redis");
 
 async function main() {
@@ -19,6 +20,11 @@ async function main() {
   b = await connect(process.argv[3]);
   const [{ messages }] = await b.xRead({ key: "bans", id }, { BLOCK: 0 });
   assert.deepEqual(messages.map((entry) => entry.message.ip), ["203.0.113.8"]);
+
+  await b.set("key", "value", { expiration: { type: "EX", value: 1000 } });
+  while ((await a.get("key")) === null) await sleep(20);
+  assert.deepEqual(await a.mGet(["key", "absent"]), ["value", null]);
+  assert.equal(await a.del("key"), 1);
   await Promise.all([a.close(), b.close()]);
 }
 

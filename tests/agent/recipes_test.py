@@ -1,0 +1,263 @@
+"""The recipes of docs/keys.md. ./check unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names."""
+import contextlib
+import http.client
+import ipaddress
+import os
+import random
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+import unittest
+from pathlib import Path
+
+from harness import PATIENCE, AgentTest, recipe, wait_for
+
+try:
+    import redis
+except ImportError:
+    redis = None
+
+UNPACKED = Path(os.environ.get("BRUIT_UNPACKED", Path(__file__).parents[2] / "build/unpacked"))
+NGINX = shutil.which("nginx", path=UNPACKED / "nginx/usr/sbin")
+FAIL2BAN = shutil.which("fail2ban-client", path=UNPACKED / "fail2ban/usr/bin")
+
+NGINX_CONFIGURATION = """
+daemon off; pid nginx.pid; error_log nginx.log notice; events {{}}
+http {{
+  access_log off;
+  client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+  include bans.conf;
+  server {{ listen 127.0.0.1:{port}; location / {{ empty_gif; }} }}
+}}
+"""
+FAIL2BAN_CONFIGURATION = """
+[Definition]
+loglevel = INFO
+logtarget = {home}/log
+syslogsocket = auto
+socket = {home}/socket
+pidfile = {home}/pid
+dbfile = {home}/database
+dbpurgeage = 1d
+allowipv6 = yes
+"""
+JAIL = """
+[{name}]
+enabled = true
+action = bruit
+backend = polling
+filter =
+logpath = {home}/{name}.failures
+failregex = failure from <ADDR>$
+datepattern = {{^LN-BEG}}EPOCH
+usedns = no
+ignoreself = false
+maxretry = 1
+findtime = 1h
+{settings}
+"""
+
+
+class Fail2ban:
+    """A server that has all its files in the test's directory, and the recipe as its only action."""
+
+    def __init__(self, test, agent, **jails):
+        self.test, self.home = test, test.directory / f"fail2ban-{agent.name}"
+        self.environment = dict(test.shell_environment(agent),
+                                PYTHONPATH=str(UNPACKED / "fail2ban/usr/lib/python3/dist-packages"))
+        (self.home / "action.d").mkdir(parents=True)
+        (self.home / "action.d/bruit.conf").write_text(recipe("keys.md", "bruit.conf"))
+        (self.home / "fail2ban.conf").write_text(FAIL2BAN_CONFIGURATION.format(home=self.home))
+        (self.home / "jail.conf").write_text("".join(JAIL.format(home=self.home, name=name, settings=settings)
+                                                     for name, settings in jails.items()))
+        for name in jails:
+            (self.home / f"{name}.failures").touch()
+        self.command = [sys.executable, FAIL2BAN, "-c", self.home, "-s", self.home / "socket", "-p", self.home / "pid"]
+        self.start()
+
+    def start(self):
+        def is_ready():
+            self.test.assertIsNone(self.process.poll(), output.read_text())
+            return "Server ready" in output.read_text()
+
+        output = self.home / "output"
+        output.write_text("")
+        self.process = self.test.spawn(*self.command, "-f", "start", log=output,
+                                       env=dict(self.environment, PYTHONUNBUFFERED="1"))
+        wait_for(is_ready, "fail2ban")
+
+    def stop(self):
+        self.client("stop")
+        self.process.wait(PATIENCE)
+
+    def client(self, *words):
+        return subprocess.check_output([*self.command, *words], env=self.environment, text=True, timeout=PATIENCE)
+
+    def log_failure(self, jail, address):
+        with open(self.home / f"{jail}.failures", "a") as log:
+            log.write(f"{int(time.time())} failure from {address}\n")
+
+    def log(self):
+        return (self.home / "log").read_text()
+
+
+@unittest.skipUnless(NGINX, "nginx is missing; ./check unpacks it on Debian")
+class Bans(AgentTest):
+    def setUp(self):
+        super().setUp()
+        self.a, self.b = self.cluster("ab")
+        self.port = self.reserve_port()
+        (self.directory / "nginx.conf").write_text(NGINX_CONFIGURATION.format(port=self.port))
+        (self.directory / "render-bans.py").write_text(recipe("keys.md", "render-bans.py"))
+        (self.directory / "bans.conf").write_text("deny 192.0.2.1;\n")
+        self.nginx = self.directory / "bin/nginx"
+        self.nginx.parent.mkdir()
+        private = shlex.join([NGINX, "-p", str(self.directory), "-c", "nginx.conf", "-e", "stderr"])
+        self.nginx.write_text(f'#!/bin/sh\nexec {private} "$@"\n')
+        self.nginx.chmod(0o755)
+        server = self.spawn(self.nginx)
+        self.addCleanup(server.wait, PATIENCE)
+        self.addCleanup(server.terminate)  # SIGKILL would leave its worker running.
+        wait_for(lambda: self.lines("nginx.pid"), "nginx")
+        self.run_recipe("keys.md", "bans", self.b)
+        self.assert_denies()
+
+    def assert_denies(self, *networks):
+        expected = sorted(f"deny {network};" for network in networks)
+        with contextlib.suppress(AssertionError):
+            wait_for(lambda: self.lines("bans.conf") == expected)
+        self.assertEqual(self.lines("bans.conf"), expected, self.lines("others.log")[-5:])
+        self.assert_nginx_accepts_the_file()
+
+    def assert_nginx_accepts_the_file(self):
+        ended = subprocess.run([self.nginx, "-t"], capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertEqual(ended.returncode, 0, ended.stderr)
+        self.assertNotIn("[warn]", ended.stderr)
+
+    def http_status(self):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)) as connection:
+            with contextlib.suppress(ConnectionError):  # A reload closes idle connections.
+                connection.request("GET", "/")
+                return connection.getresponse().status
+
+    def key(self, address, jail):
+        [key] = wait_for(lambda: self.a.call("KEYS", f"ban:{address}/*/{jail}"), f"the ban of {address}")
+        return key
+
+    def test_nginx_accepts_the_file_whatever_the_keys_contain(self):
+        bad = ["999.1.1.1", "1.2.3.4/99", "all", ";", "", "unix:", "1.2.3.4; allow all", "1.2.3.4\n}", "1.2.3.4\t5",
+               "1.2.3", "01.2.3.4", "255.255.255.255", "fe80::1%eth0", "fe80::1%x;}", "::1/129", ":::", "１.2.3.4",
+               b"\xff\0", "1" * 100000, "$(touch injected)"]
+        good = ["203.0.113.7", "203.0.113.7/32", " 203.0.113.7 ", "2001:DB8:0::1", "2001:db8::1", "198.51.100.9/24",
+                "10.0.0.0/255.0.0.0", "1:2:3:4:5:6:7::"]
+        self.a.call("MSET", "other", "192.0.2.2", b"ban:\t192.0.2.3\n;\xff\0", good[0],
+                    *(word for number, value in enumerate(bad + good) for word in (f"ban:{number}", value)))
+        self.assert_denies("203.0.113.7/32", "2001:db8::1/128", "198.51.100.0/24", "10.0.0.0/8", "1:2:3:4:5:6:7:0/128")
+        self.assertEqual(len({line for line in self.lines("others.log") if line.startswith("skipping")}), len(bad))
+        self.assertFalse((self.directory / "injected").exists())
+        self.a.call("DEL", *(key.encode("latin-1") for key in self.a.call("KEYS", "*")))
+        self.assert_denies()
+
+    def test_nginx_accepts_every_form_of_address(self):
+        generator = random.Random(1)
+
+        def address(size):
+            pairs = (generator.choice([b"\0\0", b"\xff\xff", generator.randbytes(2)]) for _ in range(size // 2))
+            return f"{ipaddress.ip_address(b''.join(pairs))}/{generator.choice([size * 8, generator.randrange(33)])}"
+
+        values = [address(size) for size in (4, 16) * 1000] + ["::ffff:255.255.255.255", "::ffff:1.2.3.4", "::"]
+        rendered = subprocess.run([sys.executable, self.directory / "render-bans.py"], check=True, capture_output=True,
+                                  text=True, input="".join(f"ban:\t{value}\n" for value in values)).stdout
+        self.assertGreater(rendered.count("\n"), 500)
+        (self.directory / "bans.conf").write_text(rendered)
+        self.assert_nginx_accepts_the_file()
+
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    def test_an_address_is_denied_while_any_host_bans_it(self):
+        first, second = Fail2ban(self, self.a, ssh="bantime = 1h"), Fail2ban(self, self.b, web="bantime = -1")
+        self.assertEqual(self.http_status(), 200)
+        first.log_failure("ssh", "127.0.0.1")
+        wait_for(lambda: self.http_status() == 403)
+        second.log_failure("web", "127.0.0.1")
+        self.assertTrue(3000 < self.a.call("TTL", self.key("127.0.0.1", "ssh")) <= 3600)
+        self.assertEqual(self.a.call("TTL", self.key("127.0.0.1", "web")), -1)
+        first.client("unban", "127.0.0.1")
+        first.client("set", "ssh", "banip", "2001:db8::7", "198.51.100.0/24")
+        self.assert_denies("127.0.0.1/32", "2001:db8::7/128", "198.51.100.0/24")
+        second.client("unban", "127.0.0.1")
+        self.assert_denies("2001:db8::7/128", "198.51.100.0/24")
+        wait_for(lambda: self.http_status() == 200)
+        for server in first, second:
+            self.assertEqual([server.log().count(text) for text in ("Ban 127", "Unban 127", "ERROR")], [1, 1, 0],
+                             server.log())
+
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    def test_a_restart_of_fail2ban_neither_lifts_nor_renews_a_ban(self):
+        server = Fail2ban(self, self.a, ssh="bantime = -1")
+        server.client("set", "ssh", "banip", "203.0.113.1", "203.0.113.2", "203.0.113.3")
+        self.assert_denies("203.0.113.1/32", "203.0.113.2/32", "203.0.113.3/32")
+        self.b.cli("del", self.key("203.0.113.1", "ssh"))
+        wait_for(lambda: self.a.call("DBSIZE") == 2)
+        server.stop()
+        self.assertEqual(self.a.call("DBSIZE"), 2)
+        server.start()
+        wait_for(lambda: server.log().count("Restore Ban") == 3)
+        server.client("unban", "203.0.113.2")
+        server.client("unban", "--all")
+        server.stop()
+        self.assertEqual(self.a.call("KEYS", "*"), [self.key("203.0.113.3", "ssh")])
+        self.assert_denies("203.0.113.3/32")
+
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    def test_a_ban_follows_an_increased_bantime_and_expires_without_its_host(self):
+        server = Fail2ban(self, self.a, brief="bantime = 3",
+                          ssh="bantime = 2\nbantime.increment = true\nbantime.multipliers = 1 1800")
+        server.log_failure("ssh", "203.0.113.1")
+        wait_for(lambda: "Unban 203.0.113.1" in server.log())
+        server.log_failure("ssh", "203.0.113.1")
+        wait_for(lambda: self.a.call("TTL", self.key("203.0.113.1", "ssh")) > 3000, "the longer ban")
+        watcher = self.b.client()
+        watcher.call("BRUIT", "WATCH", "ban:*/brief")
+        self.assertEqual([watcher.read(), watcher.read()], [["reset"], ["synced"]])
+        server.client("set", "brief", "banip", "203.0.113.2")
+        self.assertEqual(watcher.read()[2], "203.0.113.2")
+        server.process.kill()
+        self.a.stop()
+        self.assertEqual(watcher.read()[0], "del")
+        self.assert_denies("203.0.113.1/32")
+
+
+class Others(AgentTest):
+    @unittest.skipUnless(redis, "redis-py is missing")
+    def test_a_revoked_token_is_refused_everywhere_until_it_has_expired(self):
+        code = {}
+        exec(recipe("keys.md", "tokens"), code)
+        revoke, is_allowed = code["revoke"], code["is_allowed"]
+        agents = [*self.cluster("ab"), self.agent("loading", "--join", f"127.0.0.1:{self.reserve_port()}")]
+        a, b, loading = (redis.Redis(unix_socket_path=str(agent.socket)) for agent in agents)
+        for client in a, b, loading:
+            self.addCleanup(client.connection_pool.disconnect)
+        stolen, other = ({"jti": name, "exp": time.time() + 1000} for name in ("stolen", "other"))
+        wait_for(lambda: is_allowed(b, stolen))
+        revoke(a, stolen)
+        wait_for(lambda: not is_allowed(b, stolen))
+        self.assertAlmostEqual(time.time() + b.ttl("revoked:stolen"), stolen["exp"] + code["CLOCK_SKEW"], delta=30)
+        revoke(b, {"jti": "old", "exp": time.time() - code["CLOCK_SKEW"] + 2})
+        wait_for(lambda: b.keys() == [b"revoked:stolen"])
+        self.assertEqual([is_allowed(agent, other) for agent in (a, b, loading)], [True, True, False])
+        agents[1].stop()
+        self.assertFalse(is_allowed(b, other))
+
+    def test_a_file_follows_a_flag(self):
+        a, b = self.cluster("ab")
+        file = self.directory / "maintenance"
+        file.touch()
+        self.run_recipe("keys.md", "flag", b)
+        wait_for(lambda: not file.exists(), "the removal of a stale file")
+        for ending in ("set", "flag:maintenance", "off"), ("del", "flag:maintenance"):
+            a.cli("set", "flag:maintenance", "on", "--ttl", "2h")
+            wait_for(file.exists)
+            b.cli(*ending)
+            wait_for(lambda: not file.exists())
