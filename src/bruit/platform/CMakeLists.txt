@@ -10,6 +10,16 @@ if(NOT BRUIT_PLATFORM MATCHES "^(${native}|posix)$")
 endif()
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp ${BRUIT_PLATFORM}/*.cpp)
+# The compiler is asked, because a cross build need not set CMAKE_SYSTEM_PROCESSOR.
+include(CheckCXXSymbolExists)
+check_cxx_symbol_exists(__x86_64__ "cstddef" BRUIT_TARGETS_X86_64)
+if(BRUIT_PLATFORM STREQUAL "linux" AND BRUIT_TARGETS_X86_64)
+  file(GLOB sandbox CONFIGURE_DEPENDS linux/sandbox/*.cpp)
+  list(APPEND sources ${sandbox})
+elseif(BRUIT_PLATFORM STREQUAL "linux")
+  list(APPEND sources posix/sandbox.cpp)
+endif()
 add_library(bruit_platform OBJECT ${sources})
 target_include_directories(bruit_platform PRIVATE "${PROJECT_SOURCE_DIR}/src")
 bruit_unite(bruit_platform)
+bruit_unite(bruit_platform sandbox linux/sandbox)  # so that only the programs that use it link it

@@ -1,0 +1,190 @@
+#include "bruit/platform/linux/sandbox/clock_pages.h"
+
+#include <elf.h>
+#include <sys/mman.h>
+
+#include <cstring>
+#include <ctime>
+#include <new>
+
+#include "bruit/platform/linux/proc_file.h"
+
+// The functions of the vDSO, which are copied to offset 1024 of the first page. Label 1 takes a
+// clock id in edi, and returns seconds in rax and nanoseconds in rdx. 0x921 has a bit for each wall
+// clock, and call 24 is sched_yield.
+asm(R"(
+  .pushsection .rodata
+  .globl bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
+  .hidden bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
+bruit_vdso_clock_gettime:
+0:call 1f
+  mov %rax, (%rsi)
+  mov %rdx, 8(%rsi)
+  xor %eax, %eax
+  ret
+bruit_vdso_gettimeofday:
+  test %rsi, %rsi
+  jz 6f
+  movq $0, (%rsi)
+6:mov %rdi, %rsi
+  xor %edi, %edi
+  call 1f
+  test %rsi, %rsi
+  jz 4f
+  mov %rax, (%rsi)
+  mov %rdx, %rax
+  xor %edx, %edx
+  mov $1000, %ecx
+  div %rcx
+  mov %rax, 8(%rsi)
+4:xor %eax, %eax
+  ret
+bruit_vdso_time:
+  mov %rdi, %rsi
+  xor %edi, %edi
+  call 1f
+  test %rsi, %rsi
+  jz 5f
+  mov %rax, (%rsi)
+5:ret
+1:lea 0b + 4096 - 1024(%rip), %r8
+  decq 16(%r8)
+  jns 2f
+  mov $24, %eax
+  syscall
+2:addq $1000, (%r8)
+  mov (%r8), %rax
+  cmp $11, %edi
+  ja 3f
+  mov $0x921, %ecx
+  bt %edi, %ecx
+  jnc 3f
+  add 8(%r8), %rax
+3:xor %edx, %edx
+  mov $1000000000, %ecx
+  div %rcx
+  ret
+bruit_vdso_end:
+  .popsection
+)");
+extern "C" const char bruit_vdso_clock_gettime[], bruit_vdso_gettimeofday[], bruit_vdso_time[],
+    bruit_vdso_end[];
+
+namespace bruit::platform::sandbox {
+namespace {
+
+constexpr Word vdso_code_offset = 1024;
+// With less, a program that reads microseconds could see the same time twice, unlike in real time.
+constexpr Nanos clock_read_cost = std::chrono::microseconds(1);
+
+constexpr char vdso_names[] = "\0__vdso_clock_gettime\0__vdso_gettimeofday\0__vdso_time\0LINUX_2.6";
+
+// The smallest ELF image in which libc and Go find the functions. It has no getrandom, so programs
+// make that system call.
+struct VdsoImage {
+  Elf64_Ehdr header;
+  std::array<Elf64_Phdr, 2> segments;
+  std::array<Elf64_Dyn, 8> dynamic;
+  std::array<Elf64_Sym, 4> symbols;
+  std::array<Elf64_Word, 7> hash;
+  Elf64_Verdef version;  // Go crashes without one.
+  Elf64_Verdaux version_name;
+  std::array<Elf64_Versym, 4> symbol_versions;
+  std::array<char, sizeof vdso_names> strings;
+};
+static_assert(sizeof(VdsoImage) <= vdso_code_offset);
+
+Word offset_in_code(const char* label) {
+  return reinterpret_cast<Word>(label) - reinterpret_cast<Word>(bruit_vdso_clock_gettime);
+}
+
+Elf64_Word offset_of_name(std::string_view name) {
+  return static_cast<Elf64_Word>(std::string_view(vdso_names, sizeof vdso_names).find(name));
+}
+
+Elf64_Sym vdso_symbol(std::string_view name, const char* label) {
+  return {.st_name = offset_of_name(name),
+          .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_FUNC),
+          .st_other = 0,
+          .st_shndx = 1,
+          .st_value = vdso_code_offset + offset_in_code(label),
+          .st_size = 1};
+}
+
+void write_vdso(char* page) {
+  constexpr Word whole = ClockPages::page_size;
+  constexpr Word dynamic = offsetof(VdsoImage, dynamic);
+  constexpr Elf64_Word hash_of_version_name = 0x3ae75f6;
+  VdsoImage image{};
+  std::memcpy(image.header.e_ident, ELFMAG, SELFMAG);
+  image.header.e_ident[EI_CLASS] = ELFCLASS64;
+  image.header.e_ident[EI_DATA] = ELFDATA2LSB;
+  image.header.e_ident[EI_VERSION] = EV_CURRENT;
+  image.header.e_type = ET_DYN;
+  image.header.e_machine = EM_X86_64;
+  image.header.e_version = EV_CURRENT;
+  image.header.e_phoff = offsetof(VdsoImage, segments);
+  image.header.e_ehsize = sizeof(Elf64_Ehdr);
+  image.header.e_phentsize = sizeof(Elf64_Phdr);
+  image.header.e_phnum = 2;
+  image.segments = {{{PT_LOAD, PF_R | PF_X, 0, 0, 0, whole, whole, whole},
+                     {PT_DYNAMIC, PF_R, dynamic, dynamic, dynamic, sizeof image.dynamic,
+                      sizeof image.dynamic, alignof(Elf64_Dyn)}}};
+  image.dynamic = {{{DT_HASH, {offsetof(VdsoImage, hash)}},
+                    {DT_SYMTAB, {offsetof(VdsoImage, symbols)}},
+                    {DT_STRTAB, {offsetof(VdsoImage, strings)}},
+                    {DT_STRSZ, {sizeof vdso_names}},
+                    {DT_SYMENT, {sizeof(Elf64_Sym)}},
+                    {DT_VERDEF, {offsetof(VdsoImage, version)}},
+                    {DT_VERSYM, {offsetof(VdsoImage, symbol_versions)}},
+                    {DT_NULL, {0}}}};
+  image.symbols = {Elf64_Sym{}, vdso_symbol("__vdso_clock_gettime", bruit_vdso_clock_gettime),
+                   vdso_symbol("__vdso_gettimeofday", bruit_vdso_gettimeofday),
+                   vdso_symbol("__vdso_time", bruit_vdso_time)};
+  image.hash = {1, 4, 1, 0, 2, 3, 0};  // one bucket, which chains all symbols
+  image.version = {VER_DEF_CURRENT, 0, 2, 1, hash_of_version_name, sizeof(Elf64_Verdef), 0};
+  image.version_name = {offset_of_name("LINUX_2.6"), 0};
+  image.symbol_versions = {0, 2, 2, 2};
+  std::memcpy(image.strings.data(), vdso_names, sizeof vdso_names);
+  std::memcpy(page, &image, sizeof image);
+  std::memcpy(page + vdso_code_offset, bruit_vdso_clock_gettime, offset_in_code(bruit_vdso_end));
+}
+
+}  // namespace
+
+bool is_wall_clock(clockid_t id) {
+  return id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_REALTIME_ALARM ||
+         id == CLOCK_TAI;
+}
+
+ClockPages::ClockPages() : memory_(::memfd_create("bruit-clock", MFD_CLOEXEC)) {
+  if (!memory_.is_open() || ::ftruncate(memory_.get(), size) != 0) {
+    throw_error("cannot create the shared clock");
+  }
+  void* const pages = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory_.get(), 0);
+  if (pages == MAP_FAILED) throw_error("cannot map the shared clock");
+  pages_ = static_cast<char*>(pages);
+  write_vdso(pages_);
+  data_ = new (pages_ + page_size) Data{};
+}
+
+ClockPages::~ClockPages() { ::munmap(pages_, size); }
+
+std::string ClockPages::path() const {
+  return proc_directory(::getpid()) + "/fd/" + std::to_string(memory_.get());
+}
+
+Nanos ClockPages::read(clockid_t id) {
+  data_->monotonic += clock_read_cost;
+  return data_->monotonic + (is_wall_clock(id) ? data_->wall_offset : Nanos::zero());
+}
+
+Nanos ClockPages::after(Nanos timeout) const {
+  return timeout >= never - data_->monotonic ? never : data_->monotonic + timeout;
+}
+
+Nanos ClockPages::at(Nanos time, bool is_wall_time) const {
+  return time == never || !is_wall_time ? time : time - data_->wall_offset;
+}
+
+}  // namespace bruit::platform::sandbox

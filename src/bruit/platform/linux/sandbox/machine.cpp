@@ -1,0 +1,166 @@
+#include "bruit/platform/linux/sandbox/machine.h"
+
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <array>
+
+namespace bruit::platform::sandbox {
+namespace {
+
+// Virtual process ids lie above all real ones, which end at 2^22.
+constexpr pid_t virtual_pid_min = 5'000'000;
+constexpr std::uint64_t virtual_pid_range = 1'000'000'000;
+
+// Runtimes yield a few times while they wait for each other's threads, which must take no time.
+constexpr std::uint32_t free_polls = 100;
+// Each further poll takes this much longer than the previous one, up to the maximum.
+constexpr Nanos poll_cost_step = std::chrono::microseconds(50);
+constexpr Nanos poll_cost_max = std::chrono::milliseconds(10);
+constexpr std::uint32_t polls_of_a_busy_loop = 400;
+// How far a thread that only reads the clock may push it ahead of the caller's time.
+constexpr Nanos clock_lead_max = std::chrono::milliseconds(1);
+
+// Returns the final wait status of a thread that was killed or is ending.
+int reap_thread(pid_t tid) {
+  while (true) {
+    Tracee(tid).resume();
+    const std::optional<int> status = await_status(tid);
+    if (!status) return SIGKILL;
+    if (!WIFSTOPPED(*status)) return *status;
+  }
+}
+
+}  // namespace
+
+Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
+    : neighbourhood(shared),
+      random(options.seed),
+      now(options.now),
+      next_virtual_pid_(virtual_pid_min + static_cast<pid_t>(random() % virtual_pid_range)) {
+  clock.data().monotonic = options.now;
+  clock.data().wall_offset = options.wall_offset;
+  Launched child = launch(std::move(options.command), options.directory);
+  processes.push_back({.pid = child.pid, .virtual_pid = next_virtual_pid_++});
+  threads.push_back({.tracee = Tracee(child.pid), .process = &processes.back()});
+  streams.emplace(std::move(child), std::move(options.on_stdout), std::move(options.on_stderr));
+}
+
+// Parents end first. If the caller adopts orphans, their children are then reaped here too.
+Machine::~Machine() {
+  for (Process& process : processes) end_process(process);
+  for (const pid_t zombie : zombies_) ::waitpid(zombie, nullptr, WNOHANG);
+}
+
+Next Machine::hold(Thread& thread, Wait wait, Deadline deadline, long timeout_result) const {
+  thread.wait = wait;
+  thread.deadline = deadline;
+  thread.timeout_result = timeout_result;
+  thread.seen_changes = changes;
+  thread.seen_activity = activity;
+  thread.has_futex_changed = false;
+  if (wait != Wait::sleep) thread.short_sleeps = 0;
+  const bool rests = wait != Wait::turn && wait != Wait::poll;
+  if (rests && deadline.time > clock.data().monotonic) thread.empty_polls = 0;
+  return Next::wait;
+}
+
+Next Machine::yield(Thread& thread) {
+  const Nanos shown = clock.data().monotonic;
+  if (++thread.empty_polls <= free_polls) {
+    return shown - now > clock_lead_max ? hold(thread, Wait::poll, {shown})
+                                        : hold(thread, Wait::turn);
+  }
+  if (thread.empty_polls >= polls_of_a_busy_loop) {
+    note(Incident::Kind::polls, "polled in a busy loop");
+  }
+  const Nanos cost = std::min(poll_cost_max, poll_cost_step * (thread.empty_polls - free_polls));
+  return hold(thread, Wait::poll, {shown + cost});
+}
+
+void Machine::note(Incident::Kind kind, std::string what) {
+  Incident incident{kind, std::move(what)};
+  if (std::find(incidents.begin(), incidents.end(), incident) != incidents.end()) return;
+  incidents.push_back(std::move(incident));
+}
+
+bool Machine::write_random(const Tracee& tracee, Word address, std::size_t size) {
+  std::array<std::uint64_t, 512> words;
+  for (std::size_t done = 0; done < size; done += sizeof words) {
+    const std::size_t piece = std::min(size - done, sizeof words);
+    std::generate_n(words.begin(), (piece + 7) / 8, std::ref(random));
+    if (!tracee.write(address + done, words.data(), piece)) return false;
+  }
+  return true;
+}
+
+void Machine::note_signal(const Process* target) {
+  for (Thread& thread : threads) {
+    if (target == nullptr || thread.process == target) thread.may_have_signal = true;
+  }
+  ++changes;
+}
+
+Process* Machine::find_process(pid_t any_pid) {
+  const auto found = std::find_if(processes.begin(), processes.end(), [&](const Process& each) {
+    return !each.has_ended && (each.pid == any_pid || each.virtual_pid == any_pid);
+  });
+  return found == processes.end() ? nullptr : &*found;
+}
+
+void Machine::adopt(pid_t tid, Process& parent) {
+  await_status(tid);
+  Process* process = &parent;
+  const bool is_thread = ::syscall(SYS_tgkill, parent.pid, tid, 0) == 0;
+  if (!is_thread) {
+    processes.push_back({.pid = tid,
+                         .virtual_pid = next_virtual_pid_++,
+                         .parent = parent.pid,
+                         .clock_pages = parent.clock_pages,
+                         .is_redirected = parent.is_redirected});
+    process = &processes.back();
+  }
+  threads.push_back({.tracee = Tracee(tid), .process = process});
+}
+
+// The kernel reports the end of the main thread only after all other threads were reaped.
+void Machine::end_process(Process& process) {
+  if (std::exchange(process.has_ended, true)) return;
+  ::kill(process.pid, SIGKILL);
+  Tracee(process.pid).resume();
+  for (Thread& thread : threads) {
+    if (thread.vfork_child == process.pid) thread.vfork_child = 0;
+    if (thread.process == &process && !thread.has_ended) thread.tracee.resume();
+  }
+  for (Thread& thread : threads) {
+    if (thread.process != &process || std::exchange(thread.has_ended, true)) continue;
+    if (thread.tracee.tid() != process.pid) reap_thread(thread.tracee.tid());
+  }
+  const int final_status = reap_thread(process.pid);
+  ++changes;
+  if (process.parent == 0) {
+    if (!status) status = final_status;
+  } else if (const Process* parent = find_process(process.parent)) {
+    zombies_.push_back(process.pid);
+    note_signal(parent);
+  }
+}
+
+void Machine::sweep() {
+  threads.remove_if([](const Thread& thread) { return thread.has_ended; });
+  processes.remove_if([](const Process& process) { return process.has_ended; });
+}
+
+Next finish(Thread& thread, long result) {
+  thread.tracee.finish(result);
+  return Next::run;
+}
+
+Next repeat(Thread& thread) {
+  thread.tracee.repeat();
+  thread.is_repeating = true;
+  return Next::run;
+}
+
+}  // namespace bruit::platform::sandbox

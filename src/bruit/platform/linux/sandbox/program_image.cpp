@@ -1,0 +1,180 @@
+#include "bruit/platform/linux/sandbox/program_image.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+
+#include "bruit/platform/linux/sandbox/instructions.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+constexpr Word code_segment_64_bit = 0x33;
+// The stack starts at a multiple of this, so that its addresses, which some runtimes use as a seed,
+// do not depend on the size of the environment. Exec maps 128 KiB of stack beyond its strings.
+constexpr Word stack_alignment = 64 * 1024;
+
+// Makes system calls in a process that has not begun to run, from code at its entry point.
+class Injector {
+ public:
+  explicit Injector(const Tracee& tracee)
+      : tracee_(tracee),
+        start_(tracee.registers()),
+        code_(tracee.patch(start_.rip, syscall_then_breakpoint)) {}
+  ~Injector() {
+    tracee_.patch(start_.rip, code_);
+    tracee_.set_registers(start_);
+    for (const int signal : postponed_) ::kill(tracee_.tid(), signal);
+  }
+  Injector(const Injector&) = delete;
+  Injector& operator=(const Injector&) = delete;
+
+  Word call(long number, std::initializer_list<Word> arguments) {
+    Registers registers = start_;
+    registers.rax = number;
+    set_arguments(registers, arguments);
+    tracee_.set_registers(registers);
+    run_to_breakpoint();
+    const auto result = static_cast<long>(tracee_.registers().rax);
+    if (result < 0) throw_error("cannot map the virtual clock", static_cast<int>(-result));
+    return static_cast<Word>(result);
+  }
+
+ private:
+  static constexpr Word syscall_then_breakpoint = 0xcc050f;
+
+  void run_to_breakpoint() {
+    while (true) {
+      tracee_.resume();
+      const std::optional<int> status = await_status(tracee_.tid());
+      const bool has_failed = !status || !WIFSTOPPED(*status) || WSTOPSIG(*status) == SIGSEGV ||
+                              WSTOPSIG(*status) == SIGILL || event_of(*status) == PTRACE_EVENT_EXIT;
+      if (has_failed) throw std::runtime_error("cannot run code in a traced process");
+      if (event_of(*status) != 0) continue;
+      if (WSTOPSIG(*status) == SIGTRAP) return;
+      postponed_.push_back(WSTOPSIG(*status));
+    }
+  }
+
+  const Tracee& tracee_;
+  Registers start_;
+  Word code_;
+  std::vector<int> postponed_;  // signals
+};
+
+Word map_clock_pages(const ClockPages& clock, const Tracee& tracee) {
+  const std::string path = clock.path();
+  const Word buffer = tracee.registers().rsp - path.size() - 1;
+  if (!tracee.write(buffer, path.c_str(), path.size() + 1)) {
+    throw_error("cannot write to the memory of a traced process");
+  }
+  Injector injector(tracee);
+  const Word file = injector.call(SYS_open, {buffer, O_RDWR});
+  const Word address =
+      injector.call(SYS_mmap, {0, ClockPages::size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0});
+  injector.call(SYS_mprotect, {address, ClockPages::page_size, PROT_READ | PROT_EXEC});
+  injector.call(SYS_close, {file});
+  const std::string zeros(path.size(), '\0');  // the path holds the tracer's process id
+  tracee.write(buffer, zeros.data(), zeros.size());
+  return address;
+}
+
+// What exec leaves at the stack pointer: argc, then the arguments and the environment, each ended
+// by a null pointer, then the auxiliary vector.
+class StartVector {
+ public:
+  StartVector(const Tracee& tracee, Word address) {
+    const auto read_next = [&] {
+      return words_.emplace_back(tracee.get<Word>(address + sizeof(Word) * words_.size()));
+    };
+    read_next();
+    for (int ends = 0; ends < 2;) ends += read_next() == 0 ? 1 : 0;
+    auxiliary_ = words_.size();
+    while (read_next() != AT_NULL) read_next();
+    read_next();
+  }
+
+  // The value of an AT_* entry; a spare word if there is none.
+  Word& operator[](Word type) {
+    for (std::size_t index = auxiliary_; index < words_.size(); index += 2) {
+      if (words_[index] == type) return words_[index + 1];
+    }
+    return spare_ = 0;
+  }
+  std::size_t size() const { return sizeof(Word) * words_.size(); }
+  bool write(const Tracee& tracee, Word address) const {
+    return tracee.write(address, words_.data(), size());
+  }
+
+ private:
+  std::vector<Word> words_;
+  std::size_t auxiliary_ = 0;  // its index
+  Word spare_ = 0;
+};
+
+// A static program contains its own copy of libstdc++.
+void trap_instructions_of_executable(Machine& machine, const Tracee& tracee, StartVector& start) {
+  std::vector<Elf64_Phdr> segments(start[AT_PHNUM]);
+  tracee.read(start[AT_PHDR], segments.data(), segments.size() * sizeof(Elf64_Phdr));
+  const std::string path = tracee.proc_path("exe");
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  Elf64_Ehdr header{};
+  if (::read(file.get(), &header, sizeof header) != sizeof header) return;
+  const Word load_bias = start[AT_ENTRY] - header.e_entry;
+  for (const Elf64_Phdr& segment : segments) {
+    if (segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0) continue;
+    trap_random_instructions(machine, tracee, path,
+                             {.address = load_bias + segment.p_vaddr,
+                              .offset = segment.p_offset,
+                              .size = segment.p_filesz});
+  }
+}
+
+void forget_previous_image(Machine& machine, Process& process) {
+  process.files.clear();
+  process.timer_files.clear();
+  std::erase_if(process.timers, [](const auto& timer) { return timer.first >= 0; });
+  for (Thread& thread : machine.threads) {
+    if (thread.vfork_child == process.pid) thread.vfork_child = 0;
+  }
+  ++machine.changes;  // exec closes descriptors
+}
+
+}  // namespace
+
+void map_clock(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  tracee.resume_until_return();
+  await_status(tracee.tid());
+  if (tracee.registers().cs != code_segment_64_bit) {
+    throw std::runtime_error("is not a 64-bit program");
+  }
+  thread.process->clock_pages = map_clock_pages(machine.clock, tracee);
+}
+
+void prepare_image(Machine& machine, Thread& thread) {
+  constexpr std::size_t random_bytes = 16;
+  forget_previous_image(machine, *thread.process);
+  map_clock(machine, thread);
+  const Tracee& tracee = thread.tracee;
+  Registers registers = tracee.registers();
+  StartVector start(tracee, registers.rsp);
+  start[AT_SYSINFO_EHDR] = thread.process->clock_pages;
+  machine.write_random(tracee, start[AT_RANDOM], random_bytes);
+  trap_instructions_of_executable(machine, tracee, start);
+
+  const Word aligned = (registers.rsp - start.size()) / stack_alignment * stack_alignment;
+  if (start.write(tracee, aligned)) {
+    registers.rsp = aligned;
+    tracee.set_registers(registers);
+  } else {
+    start.write(tracee, registers.rsp);
+  }
+}
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,137 @@
+// The public interface of the sandbox, and its self-test.
+#include "bruit/platform/sandbox.h"
+
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/platform/linux/sandbox/machine.h"
+#include "bruit/platform/linux/sandbox/program_image.h"
+#include "bruit/platform/linux/sandbox/scheduler.h"
+#include "bruit/platform/linux/sandbox/timers.h"
+#include "bruit/platform/linux/sandbox/watchdog.h"
+
+namespace bruit::platform {
+
+struct Tracer::State {
+  explicit State(std::function<bool()> should_stop) : watchdog(std::move(should_stop)) {}
+
+  sandbox::Watchdog watchdog;
+  sandbox::Neighbourhood neighbourhood;
+  bool has_fixed_addresses = sandbox::can_fix_addresses();
+};
+
+struct Sandbox::State {
+  State(Tracer::State& tracer, Options options)
+      : machine(tracer.neighbourhood, std::move(options)), scheduler(machine, tracer.watchdog) {
+    sandbox::prepare_image(machine, machine.threads.front());
+  }
+
+  sandbox::Machine machine;
+  sandbox::Scheduler scheduler;
+};
+
+namespace {
+
+// Loads this executable into a sandbox, and lets it make one call instead of running its code.
+void test_interception() {
+  using sandbox::Word;
+  constexpr Word syscall_then_breakpoint = 0xcc050f;
+  constexpr long answer = 123'456'789;
+  sandbox::Neighbourhood alone;
+  Sandbox::Options options;
+  options.command = {"/proc/self/exe"};
+  options.directory = "/";
+  sandbox::Machine machine(alone, std::move(options));
+  sandbox::map_clock(machine, machine.threads.front());
+
+  sandbox::Tracee& tracee = machine.threads.front().tracee;
+  sandbox::Registers registers = tracee.registers();
+  tracee.patch(registers.rip, syscall_then_breakpoint);
+  registers.rax = SYS_getpid;
+  tracee.set_registers(registers);
+  tracee.resume();
+  if (sandbox::event_of(sandbox::await_status(tracee.tid()).value_or(0)) != PTRACE_EVENT_SECCOMP) {
+    throw std::runtime_error("seccomp does not report system calls to ptrace");
+  }
+  tracee.enter_call();
+  const bool has_run = tracee.substitute(SYS_gettid, {}) == tracee.tid();
+  tracee.finish(answer);
+  tracee.resume();
+  sandbox::await_status(tracee.tid());
+  if (!has_run || tracee.registers().rax != answer) {
+    throw std::runtime_error("ptrace cannot replace a system call");
+  }
+}
+
+}  // namespace
+
+std::optional<std::string> sandbox_obstacle() {
+  try {
+    test_interception();
+    return std::nullopt;
+  } catch (const std::runtime_error& error) {
+    return error.what();
+  }
+}
+
+Tracer::Tracer(std::function<bool()> should_stop)
+    : state_(std::make_unique<State>(std::move(should_stop))) {}
+
+Tracer::~Tracer() = default;
+
+bool Tracer::has_fixed_addresses() const { return state_->has_fixed_addresses; }
+
+Sandbox::Sandbox(Tracer& tracer, Options options)
+    : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
+
+Sandbox::~Sandbox() = default;
+
+void Sandbox::write_input(std::string_view bytes) { state_->machine.streams->queue_input(bytes); }
+
+void Sandbox::close_input() {
+  state_->machine.streams->close_input();
+  ++state_->machine.changes;
+  ++state_->machine.activity;
+}
+
+void Sandbox::run(Nanos now) { state_->scheduler.run(now); }
+
+std::optional<Sandbox::Nanos> Sandbox::next_timer() const {
+  const Nanos time = state_->scheduler.next_timer();
+  return time == sandbox::never ? std::nullopt : std::optional(time);
+}
+
+void Sandbox::set_wall_offset(Nanos offset) {
+  const Nanos previous = std::exchange(state_->machine.clock.data().wall_offset, offset);
+  sandbox::shift_wall_deadlines(state_->machine, previous - offset);
+}
+
+std::optional<int> Sandbox::status() const { return state_->machine.status; }
+
+bool Sandbox::has_closed_stdout() const { return state_->machine.streams->has_closed_stdout(); }
+
+bool Sandbox::has_closed_stdin() const { return state_->machine.streams->has_closed_stdin(); }
+
+std::size_t Sandbox::unread_input() const { return state_->machine.streams->unread_input(); }
+
+std::vector<pid_t> Sandbox::descendants() const {
+  std::vector<pid_t> pids;
+  for (const sandbox::Process& process : state_->machine.processes) {
+    if (process.parent != 0 && !process.has_ended) pids.push_back(process.pid);
+  }
+  return pids;
+}
+
+std::string Sandbox::outside_wait() const {
+  for (const sandbox::Thread& thread : state_->machine.threads) {
+    if (thread.outside != nullptr) return thread.outside;
+  }
+  return {};
+}
+
+const std::vector<Incident>& Sandbox::incidents() const { return state_->machine.incidents; }
+
+}  // namespace bruit::platform

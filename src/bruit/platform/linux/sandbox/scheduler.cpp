@@ -1,0 +1,247 @@
+#include "bruit/platform/linux/sandbox/scheduler.h"
+
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/instructions.h"
+#include "bruit/platform/linux/sandbox/program_image.h"
+#include "bruit/platform/linux/sandbox/timers.h"
+#include "bruit/platform/linux/sandbox/wakeups.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+// A thread yields after this many reads of the clock, or intercepted calls.
+constexpr std::int64_t clock_reads_per_turn = 200;
+constexpr std::uint32_t calls_per_turn = 1000;
+// Threads that keep waking each other continue after a pause, so that virtual time passes.
+constexpr std::uint32_t rounds_per_instant = 1000;
+constexpr Nanos pause_of_busy_threads = std::chrono::milliseconds(10);
+constexpr Nanos blocked_retry_max = std::chrono::milliseconds(100);
+// A program that has written this much may be waiting for room in the pipe.
+constexpr std::size_t nearly_full_pipe = 16 * 1024;
+
+// A program may use the CPU for three times the virtual time. A stop is charged on top of that.
+constexpr int allowance_per_virtual_time = 3;
+constexpr Nanos cost_of_stop = std::chrono::microseconds(5);
+constexpr Nanos debt_max = std::chrono::seconds(10);
+constexpr std::uint32_t interruptions_max = 30;
+
+std::string name_of_call(long number) {
+  switch (number) {
+    case SYS_open:
+    case SYS_openat:
+      return "open()";
+    case SYS_write:
+    case SYS_writev:
+      return "write()";
+    case SYS_connect:
+      return "connect()";
+    case SYS_futex:
+      return "futex()";
+    default:
+      return "system call " + std::to_string(number);
+  }
+}
+
+}  // namespace
+
+void Scheduler::run(Nanos now) {
+  debt_ = std::max(Nanos::zero(), debt_ - allowance_per_virtual_time * (now - machine_.now));
+  machine_.now = now;
+  Nanos& shown = machine_.clock.data().monotonic;
+  shown = std::max(shown, now);
+  postponed_until_ = never;
+  for (std::uint32_t round = 0; !machine_.status && !watchdog_.should_stop(); ++round) {
+    if (round == rounds_per_instant) {
+      postponed_until_ = now + pause_of_busy_threads;
+      break;
+    }
+    if (machine_.streams->feed()) {
+      ++machine_.changes;
+      ++machine_.activity;
+    }
+    if (run_round()) continue;
+    if (machine_.streams->drain() < nearly_full_pipe) return;
+    ++machine_.changes;
+  }
+  machine_.streams->drain();
+}
+
+Nanos Scheduler::next_timer() const {
+  if (postponed_until_ != never) return postponed_until_;
+  Nanos first = next_expiry(machine_);
+  for (const Thread& thread : machine_.threads)
+    first = std::min(first, wake_time(machine_, thread));
+  return first;
+}
+
+// The seed decides the order. Threads that may have a signal come first, oldest first, because the
+// kernel too prefers the main thread, and any thread that runs takes a signal of its process.
+std::vector<Thread*> Scheduler::candidates() {
+  std::vector<Thread*> threads;
+  for (Thread& thread : machine_.threads) {
+    if (may_wake(machine_, thread)) threads.push_back(&thread);
+  }
+  const auto others = std::stable_partition(
+      threads.begin(), threads.end(), [](const Thread* each) { return each->may_have_signal; });
+  for (auto left = threads.end() - others; left > 1; --left) {
+    const auto chosen = machine_.random() % static_cast<std::uint64_t>(left);
+    std::swap(others[left - 1], others[static_cast<std::ptrdiff_t>(chosen)]);
+  }
+  return threads;
+}
+
+bool Scheduler::run_round() {
+  fire_timers(machine_);
+  find_changed_futexes(machine_);
+  bool has_run = false;
+  for (Thread* thread : candidates()) {
+    if (thread->has_ended || machine_.status || !wake(machine_, *thread)) continue;
+    take_turn(*thread);
+    has_run = true;
+  }
+  machine_.sweep();
+  return has_run;
+}
+
+// A turn counts as activity unless the thread only found that it must go on waiting. Otherwise two
+// such threads would wake each other forever.
+void Scheduler::take_turn(Thread& thread) {
+  const bool is_retry = thread.is_repeating || thread.wait == Wait::blocked;
+  const Wait previous = std::exchange(thread.wait, Wait::turn);
+  thread.outside = nullptr;
+  thread.retry_at = never;
+  thread.may_have_signal = false;
+  const std::uint32_t calls = run_until_wait(thread);
+  const bool is_in_vain = is_retry && thread.wait == previous && calls <= 1;
+  // An interrupted write may have made progress.
+  if (thread.process->is_redirected && (!is_in_vain || previous == Wait::blocked)) {
+    thread.seen_changes = ++machine_.changes;
+  }
+  if (is_in_vain) return;
+  if (!is_polling(thread)) thread.seen_activity = ++machine_.activity;
+}
+
+std::uint32_t Scheduler::run_until_wait(Thread& thread) {
+  machine_.clock.data().reads_left = clock_reads_per_turn;
+  std::uint32_t calls = 0;
+  int signal = 0;
+  for (Next next = Next::run; next == Next::run;) {
+    thread.tracee.resume(std::exchange(signal, 0));
+    const Stop stop = watchdog_.await_stop(machine_, thread);
+    charge(cost_of_stop + stop.cpu_time);
+    if (stop.kind == Stop::Kind::ended) {
+      machine_.end_process(*thread.process);
+      break;
+    }
+    if (stop.kind != Stop::Kind::event) {
+      next = on_interruption(thread, stop.kind);
+    } else if (event_of(stop.status) != PTRACE_EVENT_SECCOMP) {
+      next = on_event(thread, stop.status, signal);
+    } else if (++calls <= calls_per_turn || thread.is_repeating) {
+      next = handle_call(machine_, thread);
+    } else {
+      thread.tracee.enter_call();
+      thread.tracee.repeat();
+      next = machine_.yield(thread);
+    }
+  }
+  return calls;
+}
+
+Next Scheduler::on_event(Thread& thread, int status, int& signal) {
+  switch (event_of(status)) {
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK:
+    case PTRACE_EVENT_VFORK:
+      return on_clone(thread, event_of(status));
+    case PTRACE_EVENT_EXEC:
+      thread.tracee = Tracee(thread.process->pid);
+      prepare_image(machine_, thread);
+      return Next::run;
+    case PTRACE_EVENT_EXIT:
+      return on_exit(thread);
+    case PTRACE_EVENT_STOP:
+      if (WSTOPSIG(status) != SIGTRAP) {
+        machine_.note(Incident::Kind::unhandled_call, "received a stop signal, which was ignored");
+      }
+      return Next::run;
+    default:
+      if (!emulate_instruction(machine_, thread.tracee, WSTOPSIG(status))) {
+        signal = WSTOPSIG(status);
+        return Next::run;
+      }
+      return --machine_.clock.data().reads_left >= 0 ? Next::run : machine_.yield(thread);
+  }
+}
+
+Next Scheduler::on_interruption(Thread& thread, Stop::Kind kind) {
+  if (kind == Stop::Kind::blocked) {
+    const auto number = static_cast<long>(thread.tracee.registers().orig_rax);
+    machine_.note(Incident::Kind::unhandled_call, "blocked in " + name_of_call(number));
+    thread.outside = "a system call that virtual time does not handle";
+    const Nanos pause =
+        std::min<Nanos>(blocked_retry_max, std::chrono::milliseconds(++thread.blocks));
+    return machine_.hold(thread, Wait::blocked, {machine_.now + pause});
+  }
+  if (!watchdog_.should_stop()) {
+    machine_.note(Incident::Kind::interrupted, "had to be interrupted while computing or spinning");
+  }
+  if (watchdog_.interruptions() > interruptions_max) {
+    throw std::runtime_error("spins: a thread keeps using the CPU without a system call");
+  }
+  return machine_.hold(thread, Wait::turn, {machine_.now + pause_of_busy_threads});
+}
+
+Next Scheduler::on_clone(Thread& thread, int event) {
+  const auto child = static_cast<pid_t>(thread.tracee.event_message());
+  machine_.adopt(child, *thread.process);
+  if (event != PTRACE_EVENT_VFORK) return Next::run;
+  thread.vfork_child = child;
+  return machine_.hold(thread, Wait::vfork);
+}
+
+// The kernel wakes the threads that join this one before it becomes a zombie.
+Next Scheduler::on_exit(Thread& thread) {
+  const bool has_siblings =
+      std::any_of(machine_.threads.begin(), machine_.threads.end(), [&](const Thread& other) {
+        return other.process == thread.process && &other != &thread && !other.has_ended;
+      });
+  if (thread.tracee.registers().orig_rax != SYS_exit || !has_siblings) {
+    // If the last thread merely exits, SIGKILL would replace its status.
+    if (thread.process->parent == 0) {
+      machine_.status = static_cast<int>(thread.tracee.event_message());
+    }
+    machine_.end_process(*thread.process);
+    return Next::wait;
+  }
+  thread.tracee.resume();
+  thread.has_ended = true;
+  if (thread.tracee.tid() != thread.process->pid) {
+    await_status(thread.tracee.tid());
+    return Next::wait;
+  }
+  // The end of the main thread is not reported while other threads exist.
+  const std::string stat = thread.tracee.proc_path("stat");
+  for (char state = 0; state != 'Z' && state != '?'; state = state_in(read_proc_file(stat))) {
+    std::this_thread::yield();
+  }
+  return Next::wait;
+}
+
+void Scheduler::charge(Nanos work) {
+  debt_ += work;
+  if (debt_ > debt_max) {
+    throw std::runtime_error("spins: it keeps using the CPU while virtual time hardly passes");
+  }
+}
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,40 @@
+// Scheduler: runs the threads of a sandbox, one at a time, each until it waits.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "bruit/platform/linux/sandbox/machine.h"
+#include "bruit/platform/linux/sandbox/watchdog.h"
+
+namespace bruit::platform::sandbox {
+
+class Scheduler {
+ public:
+  Scheduler(Machine& machine, Watchdog& watchdog) : machine_(machine), watchdog_(watchdog) {}
+
+  // See Sandbox::run() and Sandbox::next_timer().
+  void run(Nanos now);
+  Nanos next_timer() const;
+
+ private:
+  // Gives a turn to each thread that can run, and returns whether there was one.
+  bool run_round();
+  std::vector<Thread*> candidates();
+  void take_turn(Thread& thread);
+  // Returns how many intercepted calls the thread made before it waited.
+  std::uint32_t run_until_wait(Thread& thread);
+  Next on_event(Thread& thread, int status, int& signal);
+  Next on_interruption(Thread& thread, Stop::Kind kind);
+  Next on_clone(Thread& thread, int event);
+  Next on_exit(Thread& thread);
+  void charge(Nanos work);
+
+  Machine& machine_;
+  Watchdog& watchdog_;
+  // The real time that the program has used beyond its allowance. It bounds the duration of a test.
+  Nanos debt_{};
+  Nanos postponed_until_ = never;  // set if run() left threads that can run
+};
+
+}  // namespace bruit::platform::sandbox

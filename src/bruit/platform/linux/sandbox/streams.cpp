@@ -1,0 +1,75 @@
+#include "bruit/platform/linux/sandbox/streams.h"
+
+#include <sys/ioctl.h>
+
+#include <array>
+#include <utility>
+
+namespace bruit::platform::sandbox {
+namespace {
+
+// Closes the pipe at its end of file.
+std::size_t drain_pipe(Descriptor& pipe, const Streams::Receiver& receiver) {
+  std::array<char, 64 * 1024> buffer;
+  std::size_t total = 0;
+  while (pipe.is_open()) {
+    const ssize_t got = ::read(pipe.get(), buffer.data(), buffer.size());
+    if (got == 0) pipe.close();
+    if (got <= 0) break;
+    total += static_cast<std::size_t>(got);
+    if (receiver) receiver({buffer.data(), static_cast<std::size_t>(got)});
+    // A running writer could keep the pipe full forever.
+    if (total >= 16 * buffer.size()) break;
+  }
+  return total;
+}
+
+}  // namespace
+
+Streams::Streams(Launched pipes, Receiver on_stdout, Receiver on_stderr)
+    : pipes_(std::move(pipes)), on_stdout_(std::move(on_stdout)), on_stderr_(std::move(on_stderr)) {
+  ::fstat(pipes_.input.get(), &input_file_);
+}
+
+void Streams::queue_input(std::string_view bytes) {
+  if (pipes_.input.is_open()) queued_.append(bytes);
+}
+
+bool Streams::feed() {
+  if (queued_.empty()) return false;
+  const ssize_t written = ::write(pipes_.input.get(), &queued_[fed_], queued_.size() - fed_);
+  if (written < 0 && errno == EPIPE) {
+    has_closed_stdin_ = true;
+    close_input();
+  }
+  if (written <= 0) return false;
+  fed_ += static_cast<std::size_t>(written);
+  if (fed_ > queued_.size() / 2) queued_.erase(0, std::exchange(fed_, 0));
+  return true;
+}
+
+void Streams::close_input() {
+  pipes_.input.close();
+  queued_.clear();
+  fed_ = 0;
+}
+
+std::size_t Streams::bytes_in_pipe() const {
+  int bytes = 0;
+  return ::ioctl(pipes_.input.get(), FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
+}
+
+bool Streams::is_input_ready() const { return !pipes_.input.is_open() || bytes_in_pipe() > 0; }
+
+bool Streams::is_input(const struct stat& file) const {
+  return file.st_dev == input_file_.st_dev && file.st_ino == input_file_.st_ino;
+}
+
+std::size_t Streams::unread_input() const { return queued_.size() - fed_ + bytes_in_pipe(); }
+
+std::size_t Streams::drain() {
+  const std::size_t errors = drain_pipe(pipes_.errors, on_stderr_);
+  return errors + drain_pipe(pipes_.output, on_stdout_);
+}
+
+}  // namespace bruit::platform::sandbox

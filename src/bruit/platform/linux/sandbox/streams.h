@@ -1,0 +1,47 @@
+// Streams: the tracer's side of a program's stdin, stdout and stderr.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "bruit/platform/linux/sandbox/launch.h"
+
+namespace bruit::platform::sandbox {
+
+class Streams {
+ public:
+  using Receiver = std::function<void(std::string_view)>;
+
+  Streams(Launched pipes, Receiver on_stdout, Receiver on_stderr);
+
+  void queue_input(std::string_view bytes);
+  // Moves queued input into the pipe, and returns whether any fitted.
+  bool feed();
+  void close_input();
+  // Whether a read of stdin would return at once.
+  bool is_input_ready() const;
+  bool is_input(const struct stat& file) const;
+  std::size_t unread_input() const;
+  bool has_closed_stdin() const { return has_closed_stdin_; }
+
+  // Passes the contents of both output pipes to the receivers, and returns their size.
+  std::size_t drain();
+  bool has_closed_stdout() const { return !pipes_.output.is_open(); }
+
+ private:
+  std::size_t bytes_in_pipe() const;
+
+  Launched pipes_;
+  Receiver on_stdout_;
+  Receiver on_stderr_;
+  struct stat input_file_ {};
+  std::string queued_;
+  std::size_t fed_ = 0;  // the bytes of `queued_` that were written
+  bool has_closed_stdin_ = false;
+};
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,223 @@
+// System calls that read a clock, sleep, or set a timer.
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/timerfd.h>
+
+#include <algorithm>
+#include <ctime>
+
+#include "bruit/platform/linux/sandbox/calls.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+constexpr Nanos microsecond = std::chrono::microseconds(1);
+// A thread that repeats shorter sleeps is polling, as Go's monitor thread does.
+constexpr Nanos short_sleep_max = std::chrono::microseconds(500);
+constexpr int alarm_id = -1;  // in Process::timers
+
+Next return_time(Machine& machine, Thread& thread, long result) {
+  finish(thread, result);
+  return --machine.clock.data().reads_left >= 0 ? Next::run : machine.yield(thread);
+}
+
+Next on_clock_gettime(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  write_time(tracee, tracee.arg(1), machine.clock.read(tracee.int_arg(0)));
+  return return_time(machine, thread, 0);
+}
+
+Next on_gettimeofday(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  write_time(tracee, tracee.arg(0), machine.clock.read(CLOCK_REALTIME), microsecond);
+  tracee.put(tracee.arg(1), Word{0});
+  return return_time(machine, thread, 0);
+}
+
+Next on_time(Machine& machine, Thread& thread) {
+  const std::time_t seconds = machine.clock.read(CLOCK_REALTIME) / std::chrono::seconds(1);
+  thread.tracee.put(thread.tracee.arg(0), seconds);
+  return return_time(machine, thread, seconds);
+}
+
+Next on_sched_yield(Machine& machine, Thread& thread) {
+  finish(thread, 0);
+  return machine.yield(thread);
+}
+
+Next sleep_until(Machine& machine, Thread& thread, Deadline deadline) {
+  const Nanos shown = machine.clock.data().monotonic;
+  if (deadline.time <= shown) return on_sched_yield(machine, thread);
+  thread.short_sleeps = deadline.time - shown < short_sleep_max ? thread.short_sleeps + 1 : 0;
+  return machine.hold(thread, Wait::sleep, deadline);
+}
+
+Deadline deadline_of(const Machine& machine, Nanos time, clockid_t clock, bool is_absolute) {
+  if (!is_absolute) return {machine.clock.after(time)};
+  return {machine.clock.at(time, is_wall_clock(clock)), is_wall_clock(clock)};
+}
+
+Next on_nanosleep(Machine& machine, Thread& thread) {
+  const Nanos length = read_time(thread.tracee, thread.tracee.arg(0));
+  return sleep_until(machine, thread, {machine.clock.after(length)});
+}
+
+Next on_clock_nanosleep(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  return sleep_until(machine, thread,
+                     deadline_of(machine, read_time(tracee, tracee.arg(2)), tracee.int_arg(0),
+                                 (tracee.arg(1) & TIMER_ABSTIME) != 0));
+}
+
+Nanos time_left(const Machine& machine, const Timer& timer) {
+  if (timer.deadline.time == never) return Nanos::zero();
+  return std::max(timer.deadline.time - machine.clock.data().monotonic, microsecond);
+}
+
+// An itimerspec and an itimerval both hold the period, then the time until the first expiry.
+void write_setting(const Machine& machine, const Tracee& tracee, Word address, const Timer& timer,
+                   Nanos unit = Nanos(1)) {
+  if (address == 0) return;
+  write_time(tracee, address, timer.period, unit);
+  write_time(tracee, address + sizeof(std::timespec), time_left(machine, timer), unit);
+}
+
+void read_setting(const Machine& machine, const Tracee& tracee, Word address, Timer& timer,
+                  bool is_absolute, Nanos unit = Nanos(1)) {
+  timer.deadline = {};
+  timer.period = {};
+  if (address == 0) return;
+  const Nanos first = read_time(tracee, address + sizeof(std::timespec), unit);
+  if (first != Nanos::zero())
+    timer.deadline = deadline_of(machine, first, timer.clock, is_absolute);
+  timer.period = read_time(tracee, address, unit);
+}
+
+Timer alarm_timer() {
+  Timer timer;
+  timer.event.sigev_notify = SIGEV_SIGNAL;
+  timer.event.sigev_signo = SIGALRM;
+  return timer;
+}
+
+Timer& alarm_of(Process& process) {
+  return process.timers.try_emplace(alarm_id, alarm_timer()).first->second;
+}
+
+Next on_alarm(Machine& machine, Thread& thread) {
+  Timer& timer = alarm_of(*thread.process);
+  const auto left = std::chrono::ceil<std::chrono::seconds>(time_left(machine, timer));
+  const std::chrono::seconds length(static_cast<unsigned>(thread.tracee.arg(0)));
+  timer.deadline = {length.count() == 0 ? never : machine.clock.after(length)};
+  timer.period = {};
+  return finish(thread, left.count());
+}
+
+// Timers of CPU time never expire, because computing takes no time.
+Next on_setitimer(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  Timer unused;
+  Timer& timer = tracee.int_arg(0) == ITIMER_REAL ? alarm_of(*thread.process) : unused;
+  const Timer previous = timer;
+  read_setting(machine, tracee, tracee.arg(1), timer, false, microsecond);
+  write_setting(machine, tracee, tracee.arg(2), previous, microsecond);
+  return finish(thread, 0);
+}
+
+Next on_getitimer(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  if (tracee.int_arg(0) != ITIMER_REAL) return Next::run;
+  write_setting(machine, tracee, tracee.arg(1), alarm_of(*thread.process), microsecond);
+  return finish(thread, 0);
+}
+
+Next on_timer_create(Machine&, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  auto& timers = thread.process->timers;
+  int id = 0;
+  while (timers.contains(id)) ++id;
+  Timer& timer = timers[id] = alarm_timer();
+  timer.clock = tracee.int_arg(0);
+  timer.event.sigev_value.sival_int = id;
+  if (tracee.arg(1) != 0) timer.event = tracee.get<sigevent>(tracee.arg(1));
+  const bool counts_cpu_time = timer.clock < 0 || timer.clock == CLOCK_PROCESS_CPUTIME_ID ||
+                               timer.clock == CLOCK_THREAD_CPUTIME_ID;
+  if (counts_cpu_time) timer.event.sigev_notify = SIGEV_NONE;
+  tracee.put(tracee.arg(2), id);
+  return finish(thread, 0);
+}
+
+Next on_timer_delete(Machine&, Thread& thread) {
+  return finish(thread, thread.process->timers.erase(thread.tracee.int_arg(0)) > 0 ? 0 : -EINVAL);
+}
+
+Next on_timerfd_create(Machine&, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  // Both calls have the same flags.
+  const long descriptor = tracee.substitute(SYS_eventfd2, {0, tracee.arg(1)});
+  if (descriptor >= 0) {
+    thread.process->timer_files[static_cast<int>(descriptor)] = {.clock = tracee.int_arg(0)};
+  }
+  return finish(thread, descriptor);
+}
+
+// The timer_ and timerfd_ calls take the same arguments. Returns null for an unknown timer.
+Timer* timer_in_call(Machine& machine, const Thread& thread) {
+  const long call = thread.tracee.number();
+  const bool is_file = call == SYS_timerfd_settime || call == SYS_timerfd_gettime;
+  auto& timers = is_file ? thread.process->timer_files : thread.process->timers;
+  const auto found = timers.find(thread.tracee.int_arg(0));
+  if (found != timers.end()) return &found->second;
+  if (is_file) machine.note(Incident::Kind::unhandled_call, "used a copy of a timerfd");
+  return nullptr;
+}
+
+Next on_timer_settime(Machine& machine, Thread& thread) {
+  static_assert(TIMER_ABSTIME == TFD_TIMER_ABSTIME);
+  Timer* const timer = timer_in_call(machine, thread);
+  if (timer == nullptr) return finish(thread, -EINVAL);
+  Tracee& tracee = thread.tracee;
+  if (std::exchange(timer->is_readable, false)) {  // setting a timerfd discards its expirations
+    const Word buffer = thread.process->clock_pages + ClockPages::scratch_offset;
+    tracee.substitute(SYS_read, {tracee.arg(0), buffer, sizeof(Word)});
+  }
+  const Timer previous = *timer;
+  read_setting(machine, tracee, tracee.arg(2), *timer, (tracee.arg(1) & TIMER_ABSTIME) != 0);
+  write_setting(machine, tracee, tracee.arg(3), previous);
+  return finish(thread, 0);
+}
+
+Next on_timer_gettime(Machine& machine, Thread& thread) {
+  const Timer* const timer = timer_in_call(machine, thread);
+  if (timer == nullptr) return finish(thread, -EINVAL);
+  write_setting(machine, thread.tracee, thread.tracee.arg(1), *timer);
+  return finish(thread, 0);
+}
+
+Next on_timer_getoverrun(Machine& machine, Thread& thread) {
+  return finish(thread, timer_in_call(machine, thread) == nullptr ? -EINVAL : 0);
+}
+
+}  // namespace
+
+std::vector<CallRule> time_rules() {
+  return {{SYS_clock_gettime, on_clock_gettime},
+          {SYS_gettimeofday, on_gettimeofday},
+          {SYS_time, on_time},
+          {SYS_sched_yield, on_sched_yield},
+          {SYS_nanosleep, on_nanosleep},
+          {SYS_clock_nanosleep, on_clock_nanosleep},
+          {SYS_alarm, on_alarm},
+          {SYS_setitimer, on_setitimer},
+          {SYS_getitimer, on_getitimer},
+          {SYS_timer_create, on_timer_create},
+          {SYS_timer_delete, on_timer_delete},
+          {SYS_timer_settime, on_timer_settime},
+          {SYS_timer_gettime, on_timer_gettime},
+          {SYS_timer_getoverrun, on_timer_getoverrun},
+          {SYS_timerfd_create, on_timerfd_create},
+          {SYS_timerfd_settime, on_timer_settime},
+          {SYS_timerfd_gettime, on_timer_gettime}};
+}
+
+}  // namespace bruit::platform::sandbox

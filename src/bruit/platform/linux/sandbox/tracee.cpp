@@ -1,0 +1,140 @@
+#include "bruit/platform/linux/sandbox/tracee.h"
+
+#include <sys/ptrace.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+
+#include "bruit/platform/linux/proc_file.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+constexpr Word no_call = ~Word{0};
+constexpr Word syscall_instruction_size = 2;
+constexpr std::array argument_registers{&Registers::rdi, &Registers::rsi, &Registers::rdx,
+                                        &Registers::r10, &Registers::r8,  &Registers::r9};
+
+iovec remote_range(Word address, std::size_t size) {
+  return {reinterpret_cast<void*>(address), size};  // NOLINT(performance-no-int-to-ptr)
+}
+
+}  // namespace
+
+Word& argument(Registers& registers, int index) { return registers.*argument_registers.at(index); }
+
+void set_arguments(Registers& registers, std::initializer_list<Word> values) {
+  int index = 0;
+  for (const Word value : values) argument(registers, index++) = value;
+}
+
+std::optional<int> await_status(pid_t tid) {
+  int status = 0;
+  while (::waitpid(tid, &status, __WALL) < 0) {
+    if (errno != EINTR) return std::nullopt;
+  }
+  return status;
+}
+
+std::string Tracee::proc_path(const std::string& name) const {
+  return proc_directory(tid_) + "/" + name;
+}
+
+Word Tracee::proc_number(const std::string& name, const char* label, int base) const {
+  std::ifstream file(proc_path(name));
+  for (std::string line; std::getline(file, line);) {
+    if (line.starts_with(label)) return std::strtoull(&line[std::strlen(label)], nullptr, base);
+  }
+  return 0;
+}
+
+bool Tracee::read(Word address, void* data, std::size_t size) const {
+  const iovec here{data, size};
+  const iovec there = remote_range(address, size);
+  return ::process_vm_readv(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+bool Tracee::write(Word address, const void* data, std::size_t size) const {
+  const iovec here{const_cast<void*>(data), size};
+  const iovec there = remote_range(address, size);
+  return ::process_vm_writev(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+Word Tracee::patch(Word address, Word value) const {
+  const auto previous = static_cast<Word>(::ptrace(PTRACE_PEEKTEXT, tid_, address, nullptr));
+  ::ptrace(PTRACE_POKETEXT, tid_, address, value);
+  return previous;
+}
+
+Registers Tracee::registers() const {
+  Registers registers{};
+  ::ptrace(PTRACE_GETREGS, tid_, nullptr, &registers);
+  return registers;
+}
+
+void Tracee::set_registers(const Registers& registers) const {
+  ::ptrace(PTRACE_SETREGS, tid_, nullptr, &registers);
+}
+
+Word Tracee::event_message() const {
+  Word message = 0;
+  ::ptrace(PTRACE_GETEVENTMSG, tid_, nullptr, &message);
+  return message;
+}
+
+void Tracee::resume(int signal) const { ::ptrace(PTRACE_CONT, tid_, nullptr, long{signal}); }
+
+void Tracee::resume_until_return() const { ::ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr); }
+
+void Tracee::enter_call() {
+  call_ = registers();
+  has_entered_ = true;
+}
+
+Word Tracee::arg(int index) const { return call_.*argument_registers.at(index); }
+
+long Tracee::substitute(const Registers& call) {
+  set_registers(call);
+  resume_until_return();
+  await_status(tid_);
+  has_entered_ = false;
+  return ::ptrace(PTRACE_PEEKUSER, tid_, offsetof(Registers, rax), nullptr);
+}
+
+long Tracee::substitute(long number, std::initializer_list<Word> arguments) {
+  Registers call = call_;
+  call.orig_rax = number;
+  set_arguments(call, arguments);
+  return substitute(call);
+}
+
+void Tracee::finish(long result) const {
+  Registers after = call_;
+  after.orig_rax = no_call;
+  after.rax = result;
+  set_registers(after);
+}
+
+void Tracee::repeat() const {
+  Registers before = call_;
+  before.orig_rax = no_call;
+  before.rax = call_.orig_rax;
+  before.rip -= syscall_instruction_size;
+  set_registers(before);
+}
+
+// The kernel restarts only a call that has a number, and skips only one that has none. So the call
+// is skipped first, and gets its number back on the way out.
+void Tracee::interrupt(long restart_code) {
+  if (has_entered_) substitute(static_cast<long>(no_call), {});
+  Registers after = call_;
+  after.rax = restart_code;
+  set_registers(after);
+}
+
+}  // namespace bruit::platform::sandbox

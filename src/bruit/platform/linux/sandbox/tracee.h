@@ -1,0 +1,94 @@
+// Tracee: the memory, the registers and the current system call of a thread that ptrace has
+// stopped.
+//
+// Operations on a thread that was killed meanwhile have no effect. The scheduler notices its end.
+#pragma once
+
+#include <sys/types.h>
+#include <sys/user.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
+#include <string>
+
+namespace bruit::platform::sandbox {
+
+using Word = unsigned long long;  // the type of a register in user_regs_struct
+using Registers = user_regs_struct;
+
+// Results by which the kernel restarts a call after a signal. Programs never see them.
+inline constexpr long restart_if_asked = -512;      // ERESTARTSYS: if the handler has SA_RESTART
+inline constexpr long restart_if_unhandled = -514;  // ERESTARTNOHAND: if no handler runs
+inline constexpr long restart_last = -516;
+
+Word& argument(Registers& registers, int index);
+void set_arguments(Registers& registers, std::initializer_list<Word> values);
+
+// Waits for the next stop or the end of a thread. Returns nothing if it was reaped already.
+std::optional<int> await_status(pid_t tid);
+// The PTRACE_EVENT_* of a wait status, or 0.
+inline int event_of(int status) { return status >> 16; }
+
+class Tracee {
+ public:
+  explicit Tracee(pid_t tid) : tid_(tid) {}
+
+  pid_t tid() const { return tid_; }
+  // /proc/TID/`name`
+  std::string proc_path(const std::string& name) const;
+  // The number after `label` in that file; 0 if there is none.
+  Word proc_number(const std::string& name, const char* label, int base) const;
+
+  // These return false if the address is invalid.
+  bool read(Word address, void* data, std::size_t size) const;
+  bool write(Word address, const void* data, std::size_t size) const;
+  template <typename Value>
+  Value get(Word address) const {
+    Value value{};
+    read(address, &value, sizeof value);
+    return value;
+  }
+  // Does nothing at address 0.
+  template <typename Value>
+  void put(Word address, const Value& value) const {
+    if (address != 0) write(address, &value, sizeof value);
+  }
+  // Replaces eight bytes, even of read-only code, and returns the previous ones.
+  Word patch(Word address, Word value) const;
+
+  Registers registers() const;
+  void set_registers(const Registers& registers) const;
+  Word event_message() const;
+  // Lets the thread run, and delivers `signal` unless it is 0.
+  void resume(int signal = 0) const;
+  // The same, but it also stops when its current call returns.
+  void resume_until_return() const;
+
+  // Reads the call at which the filter has stopped the thread. The rest applies to that call.
+  void enter_call();
+  const Registers& call() const { return call_; }
+  long number() const { return static_cast<long>(call_.orig_rax); }
+  Word arg(int index) const;
+  // An argument of type int, whose upper half is undefined.
+  int int_arg(int index) const { return static_cast<int>(arg(index)); }
+
+  // Runs another call in its place, which must not block, and returns the result. One of the next
+  // three functions must follow.
+  long substitute(const Registers& call);
+  long substitute(long number, std::initializer_list<Word> arguments);
+  // The call returns `result` when the thread resumes.
+  void finish(long result) const;
+  // The thread makes the call again when it resumes.
+  void repeat() const;
+  // A pending signal ends or restarts the call, as `restart_code` tells the kernel.
+  void interrupt(long restart_code);
+
+ private:
+  pid_t tid_;
+  Registers call_{};
+  bool has_entered_ = false;  // The thread is stopped before its call, not after a substitute.
+};
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,192 @@
+#include "bruit/platform/linux/sandbox/wakeups.h"
+
+#include <sys/syscall.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <ctime>
+#include <span>
+
+#include "bruit/platform/linux/sandbox/calls.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+// A thread that polls with short sleeps oversleeps by this much while its sandbox is idle.
+constexpr Nanos idle_oversleep = std::chrono::milliseconds(10);
+
+// The threads belong to one process.
+void read_futex_words(std::span<Thread* const> waiters) {
+  std::vector<iovec> addresses;
+  addresses.reserve(waiters.size());
+  for (const Thread* waiter : waiters) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): an address in the other process
+    addresses.push_back({reinterpret_cast<void*>(waiter->tracee.arg(0)), sizeof(std::uint32_t)});
+  }
+  std::vector<std::uint32_t> words(waiters.size());
+  const iovec buffer{words.data(), words.size() * sizeof(std::uint32_t)};
+  const ssize_t bytes = ::process_vm_readv(waiters.front()->tracee.tid(), &buffer, 1,
+                                           addresses.data(), addresses.size(), 0);
+  const std::size_t count = bytes < 0 ? 0 : static_cast<std::size_t>(bytes) / sizeof(std::uint32_t);
+  for (std::size_t index = 0; index < count; ++index) {
+    Thread& waiter = *waiters[index];
+    waiter.has_futex_changed = words[index] != static_cast<std::uint32_t>(waiter.tracee.arg(2));
+  }
+  if (count == waiters.size()) return;
+  waiters[count]->has_futex_changed = true;  // its word was unmapped
+  if (count + 1 < waiters.size()) read_futex_words(waiters.subspan(count + 1));
+}
+
+constexpr Word signal_bit(int signal) { return Word{1} << (signal - 1); }
+
+// Whether a signal is pending that would run a handler in this thread, or end its process.
+bool has_signal(const Tracee& tracee) {
+  constexpr Word ignored_by_default =
+      signal_bit(SIGCHLD) | signal_bit(SIGCONT) | signal_bit(SIGURG) | signal_bit(SIGWINCH);
+  const auto set = [&](const char* label) { return tracee.proc_number("status", label, 16); };
+  const Word pending = set("SigPnd:") | set("ShdPnd:");
+  if (pending == 0) return false;
+  const Word blocked =
+      tracee.number() == SYS_rt_sigsuspend ? tracee.get<Word>(tracee.arg(0)) : set("SigBlk:");
+  return (pending & ~blocked & ~set("SigIgn:") & (set("SigCgt:") | ~ignored_by_default)) != 0;
+}
+
+void restore_fd_sets(Thread& thread) {
+  for (const auto& [address, bits] : thread.saved_fd_sets) {
+    thread.tracee.write(address, bits.data(), bits.size());
+  }
+}
+
+// As signal(7) lists them.
+bool obeys_sa_restart(const Thread& thread) {
+  switch (thread.tracee.number()) {
+    case SYS_futex:
+      return thread.deadline.time == never;
+    case SYS_read:
+    case SYS_readv:
+    case SYS_recvfrom:
+    case SYS_recvmsg:
+    case SYS_accept:
+    case SYS_accept4:
+    case SYS_wait4:
+    case SYS_waitid:
+    case SYS_flock:
+    case SYS_fcntl:
+      return true;
+    default:
+      return false;
+  }
+}
+
+// Programs continue an interrupted wait with the time that the kernel reports as left.
+void report_time_left(const Machine& machine, const Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const Nanos left = std::max(thread.deadline.time - machine.clock.data().monotonic, Nanos::zero());
+  const long call = tracee.number();
+  if (call == SYS_nanosleep) write_time(tracee, tracee.arg(1), left);
+  if (call == SYS_clock_nanosleep && (tracee.arg(1) & TIMER_ABSTIME) == 0) {
+    write_time(tracee, tracee.arg(3), left);
+  }
+  if (call == SYS_select) write_time(tracee, tracee.arg(4), left, std::chrono::microseconds(1));
+  if (call == SYS_pselect6) write_time(tracee, tracee.arg(4), left);
+}
+
+void interrupt_wait(const Machine& machine, Thread& thread) {
+  if (thread.wait == Wait::signal) return;  // the real call returns at once
+  if (obeys_sa_restart(thread)) return thread.tracee.interrupt(restart_if_asked);
+  restore_fd_sets(thread);
+  report_time_left(machine, thread);
+  thread.tracee.finish(-EINTR);
+}
+
+bool should_retry(const Machine& machine, const Thread& thread) {
+  return thread.seen_changes != machine.changes || thread.retry_at <= machine.now;
+}
+
+// Whether what the thread waits for may have happened.
+bool is_ready(const Machine& machine, const Thread& thread) {
+  switch (thread.wait) {
+    case Wait::turn:
+      return thread.deadline.time == never;
+    case Wait::poll:
+    case Wait::blocked:
+      return thread.seen_activity != machine.activity;
+    case Wait::futex:
+      return thread.has_futex_changed;
+    case Wait::input:
+      return machine.streams->is_input_ready();
+    case Wait::change:
+      return should_retry(machine, thread);
+    case Wait::vfork:
+      return thread.vfork_child == 0;
+    case Wait::sleep:
+    case Wait::signal:
+      break;
+  }
+  return false;
+}
+
+bool is_in_call(const Thread& thread) {
+  return thread.wait == Wait::sleep || thread.wait == Wait::futex || thread.wait == Wait::input ||
+         thread.wait == Wait::change || thread.wait == Wait::signal;
+}
+
+Nanos deadline_of(const Machine& machine, const Thread& thread) {
+  const bool may_oversleep =
+      thread.wait == Wait::sleep && is_polling(thread) && thread.seen_activity == machine.activity;
+  return may_oversleep ? thread.deadline.time + idle_oversleep : thread.deadline.time;
+}
+
+}  // namespace
+
+void find_changed_futexes(Machine& machine) {
+  constexpr std::size_t addresses_max = 1024;  // IOV_MAX
+  std::vector<Thread*> waiters;
+  for (Thread& thread : machine.threads) {
+    if (thread.wait != Wait::futex) continue;
+    if (!waiters.empty() &&
+        (waiters.back()->process != thread.process || waiters.size() == addresses_max)) {
+      read_futex_words(waiters);
+      waiters.clear();
+    }
+    waiters.push_back(&thread);
+  }
+  if (!waiters.empty()) read_futex_words(waiters);
+}
+
+bool may_wake(const Machine& machine, const Thread& thread) {
+  return (thread.may_have_signal && is_in_call(thread)) ||
+         deadline_of(machine, thread) <= machine.now || is_ready(machine, thread);
+}
+
+bool wake(Machine& machine, Thread& thread) {
+  const bool is_due = deadline_of(machine, thread) <= machine.now;
+  if (!is_in_call(thread)) return is_due || is_ready(machine, thread);
+  if (std::exchange(thread.may_have_signal, false) && has_signal(thread.tracee)) {
+    interrupt_wait(machine, thread);
+  } else if (is_ready(machine, thread)) {
+    if (thread.wait == Wait::futex) finish(thread, 0);
+    if (thread.wait == Wait::change) {
+      restore_fd_sets(thread);
+      repeat(thread);
+    }
+  } else if (is_due) {
+    if (thread.wait == Wait::change) report_time_left(machine, thread);
+    finish(thread, thread.timeout_result);
+  } else {
+    return false;
+  }
+  thread.saved_fd_sets.clear();
+  return true;
+}
+
+Nanos wake_time(const Machine& machine, const Thread& thread) {
+  const Nanos deadline = deadline_of(machine, thread);
+  return thread.wait == Wait::change ? std::min(deadline, thread.retry_at) : deadline;
+}
+
+bool is_polling(const Thread& thread) {
+  return thread.wait == Wait::poll || (thread.wait == Wait::sleep && thread.short_sleeps > 1);
+}
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,35 @@
+// The sandbox of every system other than Linux on x86-64: none can be created.
+#include "bruit/platform/sandbox.h"
+
+#include <stdexcept>
+
+namespace bruit::platform {
+
+struct Tracer::State {};
+struct Sandbox::State {
+  std::vector<Incident> incidents;
+};
+
+std::optional<std::string> sandbox_obstacle() { return "it needs Linux on x86-64"; }
+
+Tracer::Tracer(std::function<bool()>) { throw std::runtime_error(*sandbox_obstacle()); }
+Tracer::~Tracer() = default;
+bool Tracer::has_fixed_addresses() const { return false; }
+
+// These are unreachable, because a sandbox needs a tracer.
+Sandbox::Sandbox(Tracer&, Options) : state_(std::make_unique<State>()) {}
+Sandbox::~Sandbox() = default;
+void Sandbox::write_input(std::string_view) {}
+void Sandbox::close_input() {}
+void Sandbox::run(Nanos) {}
+std::optional<Sandbox::Nanos> Sandbox::next_timer() const { return std::nullopt; }
+void Sandbox::set_wall_offset(Nanos) {}
+std::optional<int> Sandbox::status() const { return std::nullopt; }
+bool Sandbox::has_closed_stdout() const { return false; }
+bool Sandbox::has_closed_stdin() const { return false; }
+std::size_t Sandbox::unread_input() const { return 0; }
+std::vector<pid_t> Sandbox::descendants() const { return {}; }
+std::string Sandbox::outside_wait() const { return {}; }
+const std::vector<Incident>& Sandbox::incidents() const { return state_->incidents; }
+
+}  // namespace bruit::platform
