@@ -19,6 +19,7 @@
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/test_flags.h"
+#include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -51,7 +52,10 @@ struct Outcome {
 
   bool passed() const { return run.verdict.missed.empty() && exit_code_of(run) == exit_valid; }
   const char* verdict() const {
-    if (exit_code_of(run) == exit_unknown) return run.early_end ? "interrupted" : "unknown";
+    if (run.early_end && run.early_end->kind == workbench::EarlyEnd::Kind::interrupt) {
+      return exit_code_of(run) == exit_unknown ? "interrupted" : "FAILED";
+    }
+    if (exit_code_of(run) == exit_unknown) return "unknown";
     return passed() ? "passed" : "FAILED";
   }
 };
@@ -221,6 +225,7 @@ struct ChallengeCommand {
                                  "applies only to the built-in nodes. To pass it to the program of "
                                  "--bin, put it after `--`");
     }
+    if (command->count("--virtual-time") > 0) require_virtual_time("--virtual-time");
     // A missing program is said before minutes are spent on the others.
     if (!simulate) {
       for (const auto* challenge : chosen) static_cast<void>(program_for(*challenge));
@@ -239,6 +244,9 @@ struct ChallengeCommand {
       workbench::say("{} ({}): {}, {} operations/s, seed {}\n", challenge->name, challenge->title,
                      workbench::count_of(options.nodes.size(), "node"), options.rate, options.seed);
       outcomes.push_back({challenge, run_one(*challenge, options)});
+      if (const auto& report = outcomes.back().run.timing.virtual_time) {
+        workbench::say("{}\n", report->describe());
+      }
       // Whatever stopped it would stop the others too.
       if (outcomes.back().run.early_end || interrupted) break;
     }
@@ -279,6 +287,7 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
       ->add_flag("--sim", state->simulate,
                  "Simulate a built-in strategy in virtual time instead of running programs")
       ->excludes(program);
+  state->flags.add_virtual_time_to(*command)->excludes("--sim");
   command->add_option("--strategy", state->strategy,
                       "Run the built-in nodes with this strategy instead of rounds");
   command->add_flag("--journal", state->journal,
@@ -294,7 +303,9 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   command->footer(
       "A challenge passes if the run is valid and below every limit. The message limit applies to "
       "both `servers` and `all`. See docs/challenges.md.\n"
-      "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted, 254 invalid arguments, 255 "
+      "Exit status: 0 all passed, 1 a challenge failed, 2 interrupted or unable to use virtual "
+      "time, "
+      "254 invalid arguments, 255 "
       "a test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });
 }

@@ -20,6 +20,7 @@
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/test_flags.h"
+#include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/junit.h"
@@ -139,6 +140,7 @@ struct TestCommand {
     workbench::SimulationOptions chosen = options();
     const workbench::TestOptions& test = chosen.test;
     look_for_idle_flags(test);
+    if (test.virtual_time) require_virtual_time("--virtual-time");
     note_large_store(test);
     std::vector<JunitCase> cases;
     workbench::Edn results;  // of the last one

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "bruit/platform/wait_state.h"
+#include "bruit/workbench/processes/node_process.h"
 
 namespace bruit::workbench::node_diagnosis_test {
 namespace {

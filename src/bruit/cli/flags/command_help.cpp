@@ -28,14 +28,14 @@ constexpr std::array<CommandGuide, 16> command_guides{{
      "bruit explain latest\n"},
     {"bruit test",
      "--workload --bin --node-count --time-limit --rate --concurrency --latency --nemesis --seed "
-     "--skip-waiting --strict --log-stderr",
+     "--virtual-time --skip-waiting --strict --log-stderr",
      "# Test an echo node for ten seconds\n"
      "bruit test -w echo --bin ./node.py --node-count 1 --time-limit 10\n"
      "# Test a broadcast node under network partitions\n"
      "bruit test -w broadcast --bin ./node.py --rate 10 --nemesis partition\n"
      "# Pass arguments to the node\n"
      "bruit test -w lin-kv --bin ./node -- --verbose\n"},
-    {"bruit challenge", "--bin --sim --seed --strict --log-stderr --json --junit",
+    {"bruit challenge", "--bin --virtual-time --sim --seed --strict --log-stderr --json --junit",
      "# Run challenge 3d with the built-in node\n"
      "bruit challenge 3d\n"
      "# Run challenge 5b with your node\n"

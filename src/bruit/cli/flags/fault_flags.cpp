@@ -112,6 +112,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   choose("churn", options.churn);
   choose("slow-link", options.slow_link);
   choose("clock-step", options.clock_step);
+  choose("clock-offset", options.clock_offset);
   choose("suspend", options.suspend);
   choose("restore", options.restore);
   choose("clone", options.clone);
@@ -124,10 +125,20 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
                     "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, "
-                    "suspend, restore, clone, revert, jitter, slow-host, start-noise, stall=TIME, "
-                    "stall-node=TIME, chaos or all",
+                    "clock-offset, suspend, restore, clone, revert, jitter, slow-host, "
+                    "start-noise, stall=TIME, stall-node=TIME, chaos or all",
                     text));
   }
+}
+
+// Steps of the wall clock need an open cluster of strategies, but not of programs.
+bool needs_members(workbench::FaultOptions faults, const workbench::Scenario& scenario) {
+  faults.clock_step = faults.clock_offset = false;
+  return faults.needs_open_cluster() ||
+         std::ranges::any_of(scenario.faults, [](const workbench::TimedFault& timed) {
+           return needs_open_cluster(timed.fault) &&
+                  !std::holds_alternative<workbench::StepClock>(timed.fault);
+         });
 }
 
 }  // namespace
@@ -141,7 +152,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "oneway: cut links in one direction\n"
          "latency-jump: raise the latency tenfold at times\n"
          "pause, kill: pause nodes, or restart them without their state\n"
-         "drift: skew clock rates by up to 1 % (strategies only)\n"
+         "drift: skew clock rates by up to 1 % (programs need --virtual-time)\n"
          "disk: fill or slow a disk (with --journal)\n"
          "chaos: inject partitions and all of the above\n"
          "slow-link: limit the bandwidth of a node's links\n"
@@ -151,6 +162,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "restore, clone: start from an old or copied disk\n"
          "revert: return a running process to a snapshot\n"
          "all: inject all of the above (rounds only)\n"
+         "clock-offset: set wall clocks ahead or behind by up to 70 minutes\n"
          "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
          "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
@@ -282,7 +294,10 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
   check_nodes(options, nodes);
-  if (nodes == Nodes::programs) options.faults.drift = options.faults.disk = false;  // of chaos
+  if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
+    options.faults.disk = false;
+    options.faults.drift = options.faults.drift && options.virtual_time;
+  }
 }
 
 void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes) const {
@@ -291,20 +306,25 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
   const auto asked = [this](const char* fault) {
     return std::find(faults_.begin(), faults_.end(), fault) != faults_.end();
   };
-  const bool clocks = asked("drift") || workbench::has_fault<workbench::SetClockRate>(scenario);
+  const bool clocks = asked("drift") || asked("clock-step") || asked("clock-offset") ||
+                      workbench::has_fault<workbench::SetClockRate, workbench::StepClock>(scenario);
   const bool disks = asked("disk") || workbench::has_fault<workbench::SetDisk>(scenario);
   const char* const flag = schedule_.empty() ? "--faults" : "--schedule";  // only one is given
-  if (nodes == Nodes::programs && (clocks || disks)) {
+  if (nodes == Nodes::programs && disks) {
     throw CLI::ValidationError(flag,
-                               fmt::format("faults of {} cannot be injected into a program. Remove "
-                                           "them, or test a built-in strategy without --bin",
-                                           clocks ? "clocks" : "disks"));
+                               "faults of disks cannot be injected into a program. Remove them, or "
+                               "test a built-in strategy without --bin");
   }
-  if (nodes == Nodes::programs && workbench::is_open_cluster(options)) {
+  if (nodes == Nodes::programs && needs_members(options.faults, scenario)) {
     throw CLI::ValidationError(flag,
                                "the members of a program's cluster are fixed. Remove churn, join, "
-                               "leave, remove, move, clock steps, suspend, snapshot, restore, "
-                               "clone and revert, or test --strategy rounds without --bin");
+                               "leave, remove, move, suspend, snapshot, restore, clone and revert, "
+                               "or test --strategy rounds without --bin");
+  }
+  if (nodes == Nodes::programs && clocks && !options.virtual_time) {
+    throw CLI::ValidationError(flag,
+                               "faults of clocks cannot be injected into a program in real time. "
+                               "Add --virtual-time, or remove them");
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
   if (nodes == Nodes::programs || options.journal_sync || options.random_options) return;

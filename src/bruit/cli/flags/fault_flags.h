@@ -27,7 +27,8 @@ class FaultFlags {
   // Only those that make sense for programs too.
   void add_network_to(CLI::App& app);
 
-  // Programs have clocks and disks that nobody can change; strategies have disks with --journal.
+  // Programs have clocks that can be changed only in virtual time, and no such disks. Strategies
+  // have disks with --journal.
   enum class Nodes : std::uint8_t { programs, strategies };
 
   // Puts what was given into `options`, which is otherwise complete. Reads the files of --schedule

@@ -23,7 +23,7 @@ bool has_faults_in_turn(const TestOptions& test) {
 std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultFlags::Nodes nodes) {
   const auto is = [flag](auto... names) { return ((flag == names) || ...); };
   if (nodes == FaultFlags::Nodes::strategies &&
-      is("--skip-waiting", "--log-stderr", "--topology")) {
+      is("--skip-waiting", "--virtual-time", "--log-stderr", "--topology")) {
     return "it applies only to programs. Add --bin, or remove the flag";
   }
   if (is("--topology") && test.workload != Workload::broadcast) {
@@ -56,7 +56,7 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
       (is("--network") || (is("--latency", "--latency-dist") && !may_change_latency))) {
     return "--latency-replay sets the delays and the network; give only one of them";
   }
-  if (is("--remove-after") && !workbench::is_open_cluster(test)) {
+  if (is("--remove-after") && (test.virtual_time || !workbench::is_open_cluster(test))) {
     return "the members are fixed. Add --faults churn";
   }
   if (is("--nemesis-shape") && !test.partition) {

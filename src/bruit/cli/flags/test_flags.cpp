@@ -289,6 +289,13 @@ void TestFlags::add_to(CLI::App& app) {
   app.add_flag("--skip-waiting", skip_waiting_,
                "Skip the time in which all nodes wait for messages. Time is not skipped while a "
                "node has a timer. Do not use this if the node reads the clock");
+  add_virtual_time_to(app)->excludes("--skip-waiting");
+}
+
+CLI::Option* TestFlags::add_virtual_time_to(CLI::App& app) {
+  return app.add_flag("--virtual-time", virtual_time_,
+                      "Run the node programs on a simulated clock, one thread at a time: fast and "
+                      "repeatable. Needs Linux on x86-64; see docs/virtual-time.md");
 }
 
 // Jepsen's flags for machines that are reached by ssh, which Maelstrom takes as well.
@@ -374,6 +381,7 @@ workbench::TestOptions TestFlags::options(workbench::TestOptions options) const 
   options.seed = seed_ ? *seed_ : random_seed();
   options.network = *workbench::parse_network_model(network_);
   options.skip_waiting = skip_waiting_;
+  options.virtual_time = virtual_time_;
   options.strict = strict_;
   options.log_stderr = log_stderr_;
   options.log_net_send = log_net_send_;

@@ -27,6 +27,9 @@ class TestFlags {
   // Only those that make sense on top of a challenge's preset.
   void add_presentation_to(CLI::App& app);
 
+  // --virtual-time, which add_to() includes.
+  CLI::Option* add_virtual_time_to(CLI::App& app);
+
   // Those of Maelstrom's that do nothing here.
   void add_ignored_to(CLI::App& app);
 
@@ -72,6 +75,7 @@ class TestFlags {
   std::vector<std::string> ignored_values_;
   std::vector<std::pair<std::string, const CLI::Option*>> ignored_;
   bool skip_waiting_ = false;
+  bool virtual_time_ = false;
   bool strict_ = false;
   bool log_stderr_ = false;
   bool log_net_send_ = false;

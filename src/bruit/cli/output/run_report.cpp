@@ -64,6 +64,7 @@ void print_verdict(const workbench::TestRun& run) {
   // EDN's mark of large numbers, which --seed does not take.
   if (seed.ends_with('N')) seed.pop_back();
   if (run.timing.skipping) say("{}\n", run.timing.skipping->describe());
+  if (run.timing.virtual_time) say("{}\n", run.timing.virtual_time->describe());
   say("seed {}; files in {}\n", seed, run.folder.string());
   if (run.report) say("report: {}\n", workbench::report::file_url(*run.report));
   say("\n");
@@ -82,7 +83,7 @@ void print_findings(std::string_view name, const workbench::TestRun& run) {
 int exit_code_of(const workbench::TestRun& run) {
   if (!run.store_error.empty()) return exit_crash;
   if (run.early_end) {
-    return run.early_end->kind == EarlyEnd::Kind::interrupt ? exit_unknown : exit_crash;
+    return run.early_end->kind == EarlyEnd::Kind::failure ? exit_crash : exit_unknown;
   }
   switch (run.headline.validity) {
     case Validity::valid:

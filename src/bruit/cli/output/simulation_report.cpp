@@ -125,6 +125,7 @@ json::value faults_json(const workbench::TestOptions& test) {
                       {"churn", faults.churn},
                       {"slow_link", faults.slow_link},
                       {"clock_step", faults.clock_step},
+                      {"clock_offset", faults.clock_offset},
                       {"suspend", faults.suspend},
                       {"restore", faults.restore},
                       {"clone", faults.clone},
@@ -215,7 +216,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 22> all{{
+  const std::array<std::pair<bool, std::string>, 23> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
@@ -229,6 +230,7 @@ std::string faults_text(const workbench::TestOptions& test) {
       {faults.churn, "churn"},
       {faults.slow_link, "slow links"},
       {faults.clock_step, "clock steps"},
+      {faults.clock_offset, "clock offsets"},
       {faults.suspend, "suspends"},
       {faults.restore, "restored backups"},
       {faults.clone, "cloned disks"},

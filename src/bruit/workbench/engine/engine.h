@@ -44,7 +44,8 @@ std::string_view to_string(Phase phase);
 
 // Why a test ended before its last read, for people.
 struct EarlyEnd {
-  enum class Kind : std::uint8_t { failure, interrupt };
+  // `abandoned`: the host cannot run a node that may be correct, so the test is inconclusive.
+  enum class Kind : std::uint8_t { failure, interrupt, abandoned };
   Kind kind{};
   std::string reason;
 };

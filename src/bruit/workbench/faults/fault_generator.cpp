@@ -31,6 +31,7 @@ constexpr std::uint64_t restore_stream = 44;
 constexpr std::uint64_t revert_stream = 45;
 constexpr std::uint64_t clone_stream = 46;
 constexpr std::uint64_t lifetime_stream = 47;
+constexpr std::uint64_t clock_offset_stream = 61;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -267,6 +268,7 @@ class Generator {
 
   void machine_faults() {
     const FaultOptions& faults = options_.faults;
+    if (faults.clock_offset) clock_offsets();
     if (faults.clock_step) clock_steps();
     if (faults.suspend) {
       strike(suspend_stream,
@@ -281,6 +283,15 @@ class Generator {
              [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RevertMemory{node}); });
     }
     if (faults.clone && count_ > 1) clones();
+  }
+
+  void clock_offsets() {
+    constexpr std::uint64_t doublings_max = 22;
+    Random random(options_.seed, clock_offset_stream);
+    for (std::uint32_t node = 0; node < count_; ++node) {
+      const std::chrono::milliseconds length(std::int64_t{1} << random.below(doublings_max + 1));
+      add({}, StepClock{node, random.chance(0.5) ? length : -length});
+    }
   }
 
   void clock_steps() {

@@ -23,6 +23,7 @@
 //                 Both come after U[0, 2 * interval) and last U[0, interval)
 //   clock-step    after each U[0, 2 * interval) a wall clock jumps by a second to 34 years, in
 //                 either direction. Every second step is undone within an interval
+//   clock-offset  every wall clock is ahead or behind by a millisecond to 70 minutes
 //   restore, revert  after U[0, 2 * interval) a node takes a snapshot, to which it returns after
 //                 U[0, interval)
 //   clone         after each U[0, 2 * interval) a node starts from the disk of another one

@@ -136,7 +136,8 @@ struct MoveNode {
 
 // The next six faults befall the machine of a member, and need an open cluster too.
 
-// The wall clock jumps. It dates what the journal stores, and gives a new member its rank.
+// The wall clock jumps. It dates what the journal stores, and gives a new member its rank. Programs
+// in virtual time have this fault too, and for them a step at time 0 is in force from their start.
 struct StepClock {
   static constexpr Duration step_max = std::chrono::hours(24 * 365 * 60);
   std::uint32_t node = 0;

@@ -1,10 +1,10 @@
 // Host: where the nodes live. The engine hands it packets for nodes; it hands the engine what nodes
 // send.
 //
-// Four hosts exist. Three are for virtual time: in_process_host.h (strategies as objects),
-// members/member_host.h (the members of an open cluster) and library_host.h (programs of the node
-// library). process_host.h has child processes on pipes, for real time. Network, nemesis, clients
-// and history do not know which one it is.
+// Five hosts exist. Four are for virtual time: in_process_host.h (strategies as objects),
+// members/member_host.h (the members of an open cluster), library_host.h (programs of the node
+// library) and sandbox_host.h (any program). process_host.h has child processes on pipes, for real
+// time. Network, nemesis, clients and history do not know which one it is.
 #pragma once
 
 #include <cstdint>

@@ -118,9 +118,10 @@ struct FaultOptions {
   bool restore = false;     // members restart from an earlier copy of their disk
   bool clone = false;       // a copy of a member's disk runs on another node
   bool revert = false;      // processes and their disks return to an earlier state
+  bool clock_offset = false;  // wall clocks differ from the start
 
   bool needs_open_cluster() const {
-    return churn || clock_step || suspend || restore || clone || revert;
+    return churn || clock_step || clock_offset || suspend || restore || clone || revert;
   }
   friend bool operator==(const FaultOptions&, const FaultOptions&) = default;
 };
@@ -194,6 +195,8 @@ struct TestOptions {
   // The cluster is open, and the seed determines the options and the lifetimes of its members. They
   // replace `remove_after`, `journal_sync` and the retention (hosts/members/cluster_options.h).
   bool random_options = false;
+  // Programs run in virtual time (platform/sandbox.h), which also allows faults of their clocks.
+  bool virtual_time = false;
 };
 
 std::string_view to_string(Workload workload);

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -146,23 +147,48 @@ Program Program::with_folder(const std::string& folder) const {
   return result;
 }
 
-ChildProcess::ChildProcess(const Program& program) {
+bool start_program(const Program& program,
+                   const std::function<int(std::vector<std::string>)>& execute) {
   std::vector<std::string> words{program.path()};
   words.insert(words.end(), program.arguments().begin(), program.arguments().end());
-  int error = start(program.path(), words);
-  if (error == ENOEXEC && is_text(program.path())) {
-    is_run_by_sh_ = true;
+  int error = execute(words);
+  const bool needs_sh = error == ENOEXEC && is_text(program.path());
+  if (needs_sh) {
     words.insert(words.begin(), shell);
-    error = start(shell, std::move(words));
+    error = execute(std::move(words));
   }
   if (error != 0) {
     throw std::system_error(
         error, std::generic_category(),
         fmt::format("cannot execute {}{}", program.path(), hint(program.path(), error)));
   }
+  return needs_sh;
 }
 
-int ChildProcess::start(const std::string& path, std::vector<std::string> words) {
+std::string describe_end(int status) {
+  if (WIFSIGNALED(status)) {
+    const int signal = WTERMSIG(status);
+    return fmt::format("was killed by signal {} ({})", signal, ::strsignal(signal));
+  }
+  return fmt::format("exited with status {}", WEXITSTATUS(status));
+}
+
+void allow_files_for_nodes(std::size_t count) {
+  constexpr std::size_t files_of_a_node = 5;  // three pipes, a log and a virtual clock
+  constexpr std::size_t other_files = 100;
+  const rlim_t wanted = count * files_of_a_node + other_files;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted) return;
+  limit.rlim_cur = std::min(wanted, limit.rlim_max);
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+ChildProcess::ChildProcess(const Program& program) {
+  is_run_by_sh_ = start_program(
+      program, [this](std::vector<std::string> words) { return start(std::move(words)); });
+}
+
+int ChildProcess::start(std::vector<std::string> words) {
   Pipe in;
   Pipe out;
   Pipe err;
@@ -170,14 +196,13 @@ int ChildProcess::start(const std::string& path, std::vector<std::string> words)
   std::vector<char*> arguments;
   for (auto& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
-  const std::string folder = "/tmp";  // as Maelstrom's nodes, whatever TMPDIR says
   const pid_t self = ::getpid();
 
   pid_ = ::fork();
   if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start a node");
   if (pid_ == 0) {
-    become(path.c_str(), arguments.data(), folder.c_str(), self, in.read_end(), out.write_end(),
-           err.write_end(), failure.write_end());
+    become(arguments.front(), arguments.data(), node_directory, self, in.read_end(),
+           out.write_end(), err.write_end(), failure.write_end());
   }
   ::setpgid(pid_, pid_);  // here too, so that kill() cannot come too early
   ::close(failure.release_write_end());
@@ -242,12 +267,7 @@ bool ChildProcess::is_computing() const {
 }
 
 std::string ChildProcess::how_it_ended() const {
-  if (!status_) return {};
-  if (WIFSIGNALED(*status_)) {
-    const int signal = WTERMSIG(*status_);
-    return fmt::format("was killed by signal {} ({})", signal, ::strsignal(signal));
-  }
-  return fmt::format("exited with status {}", WEXITSTATUS(*status_));
+  return status_ ? describe_end(*status_) : std::string();
 }
 
 std::optional<int> ChildProcess::exit_status() const {

@@ -6,7 +6,9 @@
 
 #include <sys/types.h>
 
+#include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +37,21 @@ class Program {
   std::string path_;
   std::vector<std::string> arguments_;
 };
+
+// Where nodes run, as Maelstrom's do, whatever TMPDIR says.
+inline constexpr const char* node_directory = "/tmp";
+
+// Calls `execute` with the program's command, and again with /bin/sh in front if the program is a
+// script without a #! line. `execute` returns 0 or the error of execv(). Returns whether sh runs
+// the program. Throws std::system_error with a message for people.
+bool start_program(const Program& program,
+                   const std::function<int(std::vector<std::string>)>& execute);
+
+// Describes a wait status: "exited with status 3", "was killed by signal 11 (Segmentation fault)".
+std::string describe_end(int status);
+
+// Raises the limit of open files so that this process can run so many nodes. Nodes inherit it.
+void allow_files_for_nodes(std::size_t count);
 
 class ChildProcess {
  public:
@@ -73,7 +90,7 @@ class ChildProcess {
 
  private:
   // 0, or the errno of execv.
-  int start(const std::string& path, std::vector<std::string> words);
+  int start(std::vector<std::string> words);
 
   pid_t pid_ = -1;
   bool is_run_by_sh_ = false;

@@ -5,7 +5,6 @@
 #include <optional>
 #include <variant>
 
-#include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 
@@ -19,10 +18,10 @@ struct HeldBack {
 };
 
 // Closes it. Nothing if no message comes: last words, "bye", do not mean that it had held one back.
-std::optional<HeldBack> take_held_back(NodeProcess& node, maelstrom::MessageReader& reader) {
+std::optional<HeldBack> take_held_back(NodeStreams& node, maelstrom::MessageReader& reader) {
   // Who waits for its stdin has done all that it will do. Of any other nobody knows whether the end
   // of its stdin made it print.
-  const bool rested = platform::wait_state(node.child().pid()) == platform::WaitState::input;
+  const bool rested = node.is_idle();
   const std::string text = node.output_without_stdin();
   const std::string line = text.substr(0, text.find('\n'));
   if (!std::holds_alternative<maelstrom::Message>(reader.read(line))) return std::nullopt;
@@ -31,7 +30,7 @@ std::optional<HeldBack> take_held_back(NodeProcess& node, maelstrom::MessageRead
 
 }  // namespace
 
-std::string last_words(NodeProcess& node) {
+std::string last_words(NodeStreams& node) {
   node.drain_stderr();
   const auto& lines = node.last_stderr();
   if (lines.empty()) return "\n  (it wrote nothing to stderr)";
@@ -42,7 +41,7 @@ std::string last_words(NodeProcess& node) {
   return text;
 }
 
-std::string explain_silence(NodeProcess& node, maelstrom::MessageReader& reader) {
+std::string explain_silence(NodeStreams& node, maelstrom::MessageReader& reader) {
   node.drain_stderr();
   for (const auto& line : node.last_stderr()) {
     if (std::holds_alternative<maelstrom::Message>(reader.read(line))) {
@@ -62,7 +61,7 @@ std::string explain_silence(NodeProcess& node, maelstrom::MessageReader& reader)
     if (lines > 0) return others;
     return fmt::format(
         "\n  it has not read its stdin: {} bytes are waiting{}", unread,
-        node.child().is_computing()
+        node.is_computing()
             ? ". It is using the CPU, so it may start slowly or the machine may be busy"
             : "");
   }
@@ -74,7 +73,7 @@ std::string explain_silence(NodeProcess& node, maelstrom::MessageReader& reader)
       held_back->message, held_back->or_is_slow);
 }
 
-std::string explain_late_silence(NodeProcess& node, maelstrom::MessageReader& reader) {
+std::string explain_late_silence(NodeStreams& node, maelstrom::MessageReader& reader) {
   node.drain_stderr();
   if (node.stdin_is_closed()) return "it has closed its stdin, so it cannot receive messages";
   if (!node.begun_line().empty()) {
@@ -84,7 +83,7 @@ std::string explain_late_silence(NodeProcess& node, maelstrom::MessageReader& re
   }
   // One that has too much to do looks the same as one that is stuck.
   const std::string_view state =
-      node.child().is_computing()
+      node.is_computing()
           ? "it is using the CPU. Check for an infinite loop, or lower --rate"
           : "it is blocked on something else. Check for a deadlock, a sleep, or a handler that "
             "waits for a reply without reading stdin";
@@ -97,9 +96,9 @@ std::string explain_late_silence(NodeProcess& node, maelstrom::MessageReader& re
         "message{}. It then printed: {}",
         held_back->or_is_slow, held_back->message);
   }
-  return node.child().is_computing() ? std::string(state)
-                                     : "it has read the requests but printed no reply. Check "
-                                       "whether nodes are waiting for each other";
+  return node.is_computing() ? std::string(state)
+                             : "it has read the requests but printed no reply. Check "
+                               "whether nodes are waiting for each other";
 }
 
 }  // namespace bruit::workbench

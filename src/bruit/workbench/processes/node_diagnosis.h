@@ -6,17 +6,17 @@
 #include <string>
 
 #include "bruit/maelstrom/codec.h"
-#include "bruit/workbench/processes/node_process.h"
+#include "bruit/workbench/processes/node_streams.h"
 
 namespace bruit::workbench {
 
-std::string last_words(NodeProcess& node);
+std::string last_words(NodeStreams& node);
 
 // May take a second, and may close the node's stdin. `reader` knows a message when it sees one.
-std::string explain_silence(NodeProcess& node, maelstrom::MessageReader& reader);
+std::string explain_silence(NodeStreams& node, maelstrom::MessageReader& reader);
 
 // The same of a node that has answered before and does not any more: half a sentence, without a
 // line break in front.
-std::string explain_late_silence(NodeProcess& node, maelstrom::MessageReader& reader);
+std::string explain_late_silence(NodeStreams& node, maelstrom::MessageReader& reader);
 
 }  // namespace bruit::workbench

@@ -7,15 +7,13 @@
 #include <cerrno>
 #include <utility>
 
+#include "bruit/platform/wait_state.h"
+
 namespace bruit::workbench {
 namespace {
 
 namespace asio = boost::asio;
 
-// As many as Maelstrom keeps for its crash message.
-constexpr std::size_t kept_stderr_lines = 32;
-// A longer line on stderr is cut there.
-constexpr std::size_t stderr_line_limit = 64 * 1024;
 // A process that ends closes its pipes a moment before the kernel says that it has ended.
 constexpr auto timeout_after_stdout = std::chrono::milliseconds(500);
 // A pipe holds no more than this many reads (1 MB); who finds more in it reads from a process that
@@ -23,21 +21,6 @@ constexpr auto timeout_after_stdout = std::chrono::milliseconds(500);
 constexpr int most_reads_of_a_pipe = 16;
 // How long a silent node may take to print what it has when its stdin is closed.
 constexpr auto timeout_for_last_output = std::chrono::seconds(1);
-
-// Calls `on_line` for every complete line of `pending` + `bytes`; what is left stays in `pending`.
-template <typename OnLine>
-void split_lines(std::string& pending, std::string_view bytes, OnLine on_line) {
-  for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
-    if (pending.empty()) {
-      on_line(bytes.substr(0, end));
-    } else {
-      pending.append(bytes.substr(0, end));
-      on_line(std::exchange(pending, {}));
-    }
-    bytes.remove_prefix(end + 1);
-  }
-  pending.append(bytes);
-}
 
 // Of a pipe, from either end.
 int bytes_in(int pipe) {
@@ -49,7 +32,10 @@ int bytes_in(int pipe) {
 
 NodeProcess::NodeProcess(asio::io_context& io, const Program& program, Buffers& buffers,
                          Callbacks callbacks)
-    : child_(program),
+    : NodeStreams({.on_stdout_line = callbacks.on_stdout_line,
+                   .on_endless_line = callbacks.on_endless_line,
+                   .on_stderr_line = callbacks.on_stderr_line}),
+      child_(program),
       in_(io, child_.release_stdin()),
       out_(io, child_.release_stdout()),
       err_(io, child_.release_stderr()),
@@ -124,12 +110,7 @@ NodeProcess::Read NodeProcess::read_stdout() {
   const ssize_t got = ::read(out_.native_handle(), buffers_.out.data(), buffers_.out.size());
   const Read outcome = outcome_of(got);
   if (outcome != Read::some) return outcome;
-  split_lines(out_pending_, {buffers_.out.data(), static_cast<std::size_t>(got)},
-              [this](std::string_view line) {
-                ++lines_;
-                callbacks_.on_stdout_line(line);
-              });
-  if (out_pending_.size() > stdout_line_limit) callbacks_.on_endless_line(out_pending_);
+  take_stdout({buffers_.out.data(), static_cast<std::size_t>(got)});
   return outcome;
 }
 
@@ -138,16 +119,8 @@ NodeProcess::Read NodeProcess::read_stderr() {
   const ssize_t got = ::read(err_.native_handle(), buffers_.err.data(), buffers_.err.size());
   const Read outcome = outcome_of(got);
   if (outcome != Read::some) return outcome;
-  split_lines(err_pending_, {buffers_.err.data(), static_cast<std::size_t>(got)},
-              [this](std::string_view line) { stderr_line(line); });
-  if (err_pending_.size() > stderr_line_limit) stderr_line(std::exchange(err_pending_, {}));
+  take_stderr({buffers_.err.data(), static_cast<std::size_t>(got)});
   return outcome;
-}
-
-void NodeProcess::stderr_line(std::string_view line) {
-  if (last_stderr_.size() == kept_stderr_lines) last_stderr_.pop_front();
-  last_stderr_.emplace_back(line);
-  callbacks_.on_stderr_line(line);
 }
 
 void NodeProcess::watch_stdout() {
@@ -192,13 +165,11 @@ void NodeProcess::drain_stdout() {
 void NodeProcess::drain_stderr() {
   for (int i = 0; i < most_reads_of_a_pipe && read_stderr() == Read::some; ++i) {
   }
-  if (!err_pending_.empty()) stderr_line(std::exchange(err_pending_, {}));
+  NodeStreams::drain_stderr();
 }
 
-void NodeProcess::end_stdout_line() {
-  if (out_pending_.empty()) return;
-  ++lines_;
-  callbacks_.on_stdout_line(std::exchange(out_pending_, {}));
+bool NodeProcess::is_idle() const {
+  return platform::wait_state(child_.pid()) == platform::WaitState::input;
 }
 
 std::size_t NodeProcess::unread_bytes() {

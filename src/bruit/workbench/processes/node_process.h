@@ -15,20 +15,17 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <string>
 #include <string_view>
 
 #include "bruit/workbench/processes/child_process.h"
+#include "bruit/workbench/processes/node_streams.h"
 
 namespace bruit::workbench {
 
-class NodeProcess {
+class NodeProcess final : public NodeStreams {
  public:
-  // Longest line on stdout, which is a message.
-  static constexpr std::size_t stdout_line_limit = 64 * 1024 * 1024;
-
   struct Callbacks {
     std::function<void(std::string_view)> on_stdout_line;
     // Called with the beginning of a line that is longer than the limit.
@@ -51,8 +48,6 @@ class NodeProcess {
   // Starts the program; throws std::system_error. Nothing is read before watch().
   NodeProcess(boost::asio::io_context& io, const Program& program, Buffers& buffers,
               Callbacks callbacks);
-  NodeProcess(const NodeProcess&) = delete;
-  NodeProcess& operator=(const NodeProcess&) = delete;
 
   ChildProcess& child() { return child_; }
   const ChildProcess& child() const { return child_; }
@@ -66,27 +61,18 @@ class NodeProcess {
 
   // All that is in the pipe right now. Of stderr also a line that was begun, as one.
   void drain_stdout();
-  void drain_stderr();
-  // The line that was begun and will not be continued.
-  void end_stdout_line();
+  void drain_stderr() override;
   // Everything that it had written to stderr is handled, the pipes are closed, and no callback
   // follows. What it had not read or not sent is lost.
   void close();
 
-  // For the reasons of a failure: the latest lines of stderr, the number of lines on stdout, the
-  // beginning of the next one, and the bytes of stdin that the node has not read, in its pipe or
-  // not.
-  const std::deque<std::string>& last_stderr() const { return last_stderr_; }
-  std::uint64_t line_count() const { return lines_; }
-  std::string_view begun_line() const { return out_pending_; }
-  std::size_t unread_bytes();
   // Whether it has printed something that no callback has seen, or has closed its stdout.
   bool has_unread_output();
-  // It was found out when something was written to it.
-  bool stdin_is_closed() const { return stdin_is_closed_; }
-  // Closes its stdin and returns the line, or what there is of it after a second, that it prints
-  // then.
-  std::string output_without_stdin();
+  std::size_t unread_bytes() override;
+  bool stdin_is_closed() const override { return stdin_is_closed_; }
+  bool is_computing() const override { return child_.is_computing(); }
+  bool is_idle() const override;
+  std::string output_without_stdin() override;
 
  private:
   enum class Read : std::uint8_t { some, nothing, end };
@@ -98,7 +84,6 @@ class NodeProcess {
   Read read_stdout();
   Read read_stderr();
   void stdout_closed();
-  void stderr_line(std::string_view line);
   void write();
   void drop_input();
 
@@ -109,12 +94,8 @@ class NodeProcess {
   boost::asio::steady_timer until_ended_;
   Buffers& buffers_;
   Callbacks callbacks_;
-  std::string out_pending_;  // the beginning of a line
-  std::string err_pending_;
   std::string input_;        // for its stdin
   std::size_t written_ = 0;  // so much of that, at its beginning, is in the pipe
-  std::deque<std::string> last_stderr_;
-  std::uint64_t lines_ = 0;
   bool waiting_to_write_ = false;
   bool stdin_is_closed_ = false;
   bool closed_ = false;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,31 +13,14 @@
 #include <utility>
 
 #include "bruit/platform/processes.h"
-#include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/processes/node_diagnosis.h"
+#include "bruit/workbench/processes/process_reports.h"
 
 namespace bruit::workbench {
 namespace {
 
 namespace asio = boost::asio;
 using platform::WaitState;
-
-// A node that leaves this much of its stdin unread is stuck.
-constexpr std::size_t unread_limit = 256 * 1024 * 1024;
-
-// Three pipes and a log; and what else the workbench has open, with room to spare.
-constexpr std::size_t files_of_a_node = 4;
-constexpr std::size_t other_files = 100;
-
-// The usual limit is some thousand, for programs that cannot count further; whoever can may have
-// more. Nodes inherit it.
-void allow_open_files(rlim_t count) {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= count) return;
-  limit.rlim_cur = std::min(count, limit.rlim_max);
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 WaitState wait_state_of(NodeProcess& process) {
   if (process.unread_bytes() > 0) return WaitState::busy;
@@ -80,16 +62,13 @@ ProcessHost::ProcessHost(asio::io_context& io, const Program& program, const Tes
       not_ours_(children_of_this_process()),
       child_signal_(io, SIGCHLD),
       io_(io),
-      program_(program),
-      log_folder_(log_folder),
-      node_folders_(std::filesystem::absolute(log_folder).parent_path() / "node-folders"),
+      files_(program, options, log_folder),
       lines_(options, context) {}
 
 void ProcessHost::start(const std::function<bool()>& go_on) {
-  allow_open_files(options_.nodes.size() * files_of_a_node + other_files);
+  allow_files_for_nodes(options_.nodes.size());
   for (std::uint32_t i = 0; i < options_.nodes.size(); ++i) {
     if (!go_on()) return;
-    logs_.emplace_back(log_folder_ / (options_.nodes[i] + ".log"));
     nodes_.push_back(launch(i));
   }
   for (const auto& node : nodes_) node->process.watch();
@@ -98,39 +77,22 @@ void ProcessHost::start(const std::function<bool()>& go_on) {
 
 ProcessHost::~ProcessHost() { stop(); }
 
-Program ProcessHost::program_of(std::uint32_t index) const {
-  if (!program_.wants_folder()) return program_;
-  const std::filesystem::path folder = node_folders_ / options_.nodes[index];
-  std::filesystem::create_directories(folder);
-  return program_.with_folder(folder.string());
-}
-
 std::unique_ptr<ProcessHost::Node> ProcessHost::launch(std::uint32_t index) {
   // The callbacks are for the node that they are part of, and so none comes before it is there.
   const auto self = std::make_shared<Node*>(nullptr);
+  const Program program = files_.prepare(index);
   auto node = std::make_unique<Node>(
-      index, io_, program_of(index), buffers_,
+      index, io_, program, buffers_,
       NodeProcess::Callbacks{
           .on_stdout_line = [this, self](std::string_view line) { on_line(**self, line); },
           .on_endless_line =
-              [this, self](std::string_view line) {
-                fail(**self, fmt::format("printed more than {} MB without a line break; expected "
-                                         "one message per line\n  it begins: {}",
-                                         NodeProcess::stdout_line_limit >> 20, excerpt(line)));
-              },
+              [this, self](std::string_view line) { fail(**self, endless_line_text(line)); },
           .on_stdout_closed = [this, self] { on_stdout_closed(**self); },
-          .on_stderr_line = [this, index](std::string_view line) { on_stderr_line(index, line); },
+          .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); },
           .after_input = [this] { callbacks_.after_input(); }});
   *self = node.get();
   if (node->process.child().is_run_by_sh()) {
-    if (options_.strict) {
-      throw std::runtime_error(fmt::format(
-          "cannot execute {} (a script needs a first line such as #!/usr/bin/env python3)",
-          program_.path()));
-    }
-    context_.lapse(index, Lapse::no_interpreter_line,
-                   fmt::format("{}, which /bin/sh runs, as under Maelstrom", program_.path()),
-                   callbacks_.now());
+    report_run_by_sh(context_, index, program.path(), options_.strict, callbacks_.now());
   }
   guardian_.watch(node->process.child().pid());
   return node;
@@ -183,8 +145,9 @@ void ProcessHost::stop() {
 void ProcessHost::deliver(std::uint32_t index, Packet&& packet, Time) {
   Node& node = *nodes_[index];
   if (node.killed) return;
-  if (const std::size_t waiting = node.process.unwritten_bytes(); waiting > unread_limit) {
-    fail(node, fmt::format("does not read its stdin: {} MB are waiting", waiting >> 20));
+  if (const std::size_t waiting = node.process.unwritten_bytes();
+      waiting > NodeStreams::unread_limit) {
+    fail(node, unread_stdin_text(waiting));
     return;
   }
   lines_.write(packet, index, node.process.input());
@@ -212,10 +175,7 @@ void ProcessHost::restart(std::uint32_t index, Time) {
   nodes_[index]->process.watch();
 }
 
-void ProcessHost::wipe_disk(std::uint32_t index, Time) {
-  std::error_code ignored;
-  std::filesystem::remove_all(node_folders_ / options_.nodes[index], ignored);
-}
+void ProcessHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(index); }
 
 void ProcessHost::pause(std::uint32_t index, Time) {
   nodes_[index]->frozen = true;
@@ -272,20 +232,13 @@ void ProcessHost::on_stdout_closed(Node& node) {
   if (node.process.child().has_ended()) {
     report_end(node);
   } else {
-    fail(node, "closed its stdout. A node must keep stdout open until its stdin ends");
+    fail(node, closed_stdout_text);
   }
 }
 
 void ProcessHost::on_line(Node& node, std::string_view line) {
   if (stopped_) return;
   if (const auto wrong = lines_.read(node.index, line, callbacks_.now())) fail(node, *wrong);
-}
-
-void ProcessHost::on_stderr_line(std::uint32_t index, std::string_view line) {
-  logs_[index].write_line(line);
-  if (options_.log_stderr) {
-    say("{}: {}\n", options_.nodes[index], line);
-  }
 }
 
 void ProcessHost::on_child_signal() {
@@ -306,8 +259,7 @@ void ProcessHost::report_end(Node& node) {
   // stdout, for example, is reported as the line that is not a message.
   node.process.drain_stdout();
   node.process.end_stdout_line();
-  end_test(node, fmt::format("{} during the test. A node must run until its stdin ends",
-                             node.process.child().how_it_ended()));
+  end_test(node, early_end_text(node.process.child().how_it_ended()));
 }
 
 std::string ProcessHost::last_words(std::uint32_t index) const {
@@ -331,11 +283,8 @@ std::vector<pid_t> ProcessHost::end_descendants() {
     const pid_t group = ::getpgid(process.pid);
     auto node = node_of.find(process.ancestor);
     if (node == node_of.end()) node = node_of.find(group);
-    context_.left_behind(
-        node == node_of.end() ? std::nullopt : std::optional(node->second),
-        fmt::format("process {}, `{}`; Maelstrom would not stop it (a wrapper script should `exec` "
-                    "the node)",
-                    process.pid, excerpt(process.command)));
+    context_.left_behind(node == node_of.end() ? std::nullopt : std::optional(node->second),
+                         left_behind_text(process.pid, process.command));
     if (!node_of.contains(group)) ::kill(process.pid, SIGKILL);
     ended.push_back(process.pid);
   }

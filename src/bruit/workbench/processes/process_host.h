@@ -24,7 +24,7 @@
 #include "bruit/workbench/processes/cluster_wait_state.h"
 #include "bruit/workbench/processes/descendants.h"
 #include "bruit/workbench/processes/guardian.h"
-#include "bruit/workbench/processes/node_log.h"
+#include "bruit/workbench/processes/node_files.h"
 #include "bruit/workbench/processes/node_process.h"
 
 namespace bruit::workbench {
@@ -85,10 +85,7 @@ class ProcessHost : public Host {
   struct Node;
 
   std::unique_ptr<Node> launch(std::uint32_t index);
-  // With a folder of its own, if it wants one.
-  Program program_of(std::uint32_t index) const;
   void on_line(Node& node, std::string_view line);
-  void on_stderr_line(std::uint32_t index, std::string_view line);
   void on_stdout_closed(Node& node);
   void on_child_signal();
   // What nodes have started and left to itself, and this process has adopted. Buries what has
@@ -112,10 +109,7 @@ class ProcessHost : public Host {
   Guardian guardian_;
   boost::asio::signal_set child_signal_;
   boost::asio::io_context& io_;
-  const Program program_;
-  std::filesystem::path log_folder_;
-  std::filesystem::path node_folders_;  // absolute, since nodes run elsewhere
-  std::vector<NodeLog> logs_;           // of stderr, by node
+  NodeFiles files_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::vector<std::unique_ptr<Node>> dead_;  // before a restart; handlers may still refer to them
   std::vector<std::uint32_t> unflushed_;

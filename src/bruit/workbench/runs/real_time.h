@@ -12,10 +12,11 @@
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/processes/child_process.h"
 #include "bruit/workbench/runs/skip_report.h"
+#include "bruit/workbench/runs/virtual_time_report.h"
 
 namespace bruit::workbench {
 
-// When a real-time run did what, on the wall clock; nothing if it did not come so far.
+// When a run of programs did what, on the wall clock; nothing if it did not come so far.
 struct RunTiming {
   using WallTime = std::chrono::system_clock::time_point;
   WallTime launched;                        // before the first process was started
@@ -23,6 +24,7 @@ struct RunTiming {
   std::optional<WallTime> last_operation;   // its completion
   WallTime ended;                           // all processes have gone
   std::optional<SkipReport> skipping;       // with TestOptions::skip_waiting
+  std::optional<VirtualTimeReport> virtual_time;  // with TestOptions::virtual_time
 };
 
 // Runs the engine to its end with node processes. SIGINT, SIGTERM and SIGHUP end the load early;

@@ -20,6 +20,7 @@
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/jepsen_log.h"
+#include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
@@ -113,7 +114,7 @@ class Conclusion {
     const auto violations =
         simulated ? texts_of(simulated->invariants) : std::vector<std::string>();
     run.words = checked.workload.words;
-    const bool interrupted = run.early_end && run.early_end->kind == EarlyEnd::Kind::interrupt;
+    const bool interrupted = run.early_end && run.early_end->kind != EarlyEnd::Kind::failure;
     run.results = compose_results(checked, extra, interrupted ? Ending::interrupt : Ending::own);
     run.headline = headline_of(checked, validity_of(run.results));
     run.verdict = make_verdict(run.headline.validity, {.options = options,
@@ -123,6 +124,9 @@ class Conclusion {
                                                        .findings = findings,
                                                        .violations = violations,
                                                        .outages = conduct_.outages()});
+    if (run.timing.virtual_time) {
+      std::ranges::move(run.timing.virtual_time->notes(), std::back_inserter(run.verdict.notes));
+    }
     if (const auto* challenge = find_in_series(recording_.challenge)) {
       run.verdict.missed = missed_limits(run.headline, challenge->limits);
     }
@@ -158,6 +162,7 @@ class Conclusion {
       const bool failed = early_end->kind == EarlyEnd::Kind::failure;
       extra.set("early-end", Edn::map({{"valid?", failed ? Edn(false) : Edn::keyword("unknown")},
                                        {"reason", early_end->reason}}));
+      if (early_end->kind == EarlyEnd::Kind::abandoned) extra.set("needs-real-time?", true);
     }
   }
 
@@ -180,8 +185,11 @@ class Conclusion {
     store_.mark_latest();
     if (trace) {
       const bool passed = run.headline.validity == Validity::valid && !run.early_end;
+      std::optional<std::uint64_t> hash;
+      if (simulated) hash = simulated->trace_hash;
+      if (run.timing.virtual_time) hash = run.timing.virtual_time->trace_hash;
       trace->finish(passed, simulated ? simulated->invariants.told : std::vector<Violation>(),
-                    simulated ? std::optional(simulated->trace_hash) : std::nullopt);
+                    hash);
     }
     if (recording_.report) run.report = report::write_report(run.folder);
   }
@@ -233,11 +241,20 @@ TestRun run_test(const TestOptions& options, const Program& program,
   logs.add(&conduct);
   FateLog fates(options.nodes.size());
   logs.add(&fates);
+  TraceHash hash;
+  if (options.virtual_time) logs.add(&hash);
   TestRun run;
-  run.timing =
-      run_processes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
+  const auto run_nodes = options.virtual_time ? run_sandboxes : run_processes;
+  run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
   EdnMap extra;
   extra.set("program", program.command());
+  extra.set("virtual-time?", options.virtual_time);
+  if (run.timing.virtual_time) {
+    run.timing.virtual_time->trace_hash = hash.value();
+    run.timing.virtual_time->add_to(extra);
+  } else {
+    extra.set("repeatable?", false);
+  }
   if (Edn times = conduct.answer_times(); times != Edn()) {
     extra.set("answer-times", std::move(times));
   }

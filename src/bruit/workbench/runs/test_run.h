@@ -44,7 +44,8 @@ struct Recording {
   std::string command_line{};
 };
 
-// Runs node processes in real time and writes everything below `store`. A test that ends early is
+// Runs node processes, in virtual time if the options say so, and writes everything below `store`.
+// A test that ends early is
 // checked and stored as far as it got; so does one whose `stop` (may be null) is true when it
 // begins. Throws std::exception with a message for people if the store cannot be made or the
 // program not be started. What cannot be written in the end is told by TestRun::store_error: the

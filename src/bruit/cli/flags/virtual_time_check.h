@@ -1,0 +1,19 @@
+// Refuses a flag that needs virtual time on a system where the sandbox does not work.
+#pragma once
+
+#include <CLI/Error.hpp>
+#include <string>
+
+#include "bruit/platform/sandbox.h"
+
+namespace bruit::cli {
+
+// Throws CLI::ValidationError, which names `flag` and the cause.
+inline void require_virtual_time(const std::string& flag) {
+  if (const auto obstacle = platform::sandbox_obstacle()) {
+    throw CLI::ValidationError(flag, "virtual time is unavailable here (" + *obstacle +
+                                         "). Remove the flag; see docs/virtual-time.md");
+  }
+}
+
+}  // namespace bruit::cli

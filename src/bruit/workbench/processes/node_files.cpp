@@ -1,0 +1,35 @@
+#include "bruit/workbench/processes/node_files.h"
+
+#include <system_error>
+#include <utility>
+
+#include "bruit/workbench/basics/say.h"
+
+namespace bruit::workbench {
+
+NodeFiles::NodeFiles(Program program, const TestOptions& options,
+                     const std::filesystem::path& log_folder)
+    : program_(std::move(program)),
+      options_(options),
+      log_folder_(log_folder),
+      node_folders_(std::filesystem::absolute(log_folder).parent_path() / "node-folders") {}
+
+Program NodeFiles::prepare(std::uint32_t node) {
+  logs_.try_emplace(node, log_folder_ / (options_.nodes[node] + ".log"));
+  if (!program_.wants_folder()) return program_;
+  const std::filesystem::path folder = node_folders_ / options_.nodes[node];
+  std::filesystem::create_directories(folder);
+  return program_.with_folder(folder.string());
+}
+
+void NodeFiles::log(std::uint32_t node, std::string_view line) {
+  logs_.at(node).write_line(line);
+  if (options_.log_stderr) say("{}: {}\n", options_.nodes[node], line);
+}
+
+void NodeFiles::remove_folder(std::uint32_t node) const {
+  std::error_code ignored;
+  std::filesystem::remove_all(node_folders_ / options_.nodes[node], ignored);
+}
+
+}  // namespace bruit::workbench

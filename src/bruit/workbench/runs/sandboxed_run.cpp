@@ -1,0 +1,117 @@
+#include "bruit/workbench/runs/sandboxed_run.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+#include <variant>
+
+#include "bruit/workbench/processes/sandbox_host.h"
+
+namespace bruit::workbench {
+namespace {
+
+class SandboxedRun {
+ public:
+  SandboxedRun(Engine& engine, const Program& program, const std::filesystem::path& log_folder,
+               const std::function<void(const Progress&)>& on_progress,
+               const std::atomic<bool>* stop)
+      : engine_(engine),
+        on_progress_(on_progress),
+        stop_(stop),
+        host_(program, engine.options(), log_folder, engine.host_context(),
+              {.should_stop = [this] { return is_interrupted() || engine_.early_end(); },
+               .give_up =
+                   [this](std::string reason) {
+                     engine_.end_early({EarlyEnd::Kind::abandoned, std::move(reason)});
+                   }}) {}
+
+  RunTiming run(const ConductLog& conduct) {
+    timing_.launched = std::chrono::system_clock::now();
+    offset_clocks();
+    host_.start();
+    engine_.start(host_, Time{});
+    while (!engine_.finished()) step();
+    if (on_progress_) on_progress_(engine_.progress(engine_.now()));
+    host_.report_descendants();
+    if (!engine_.early_end()) host_.report_silence(conduct.unanswered());
+    if (timing_.first_operation) timing_.last_operation = std::chrono::system_clock::now();
+    timing_.virtual_time = report();
+    return timing_;
+  }
+
+ private:
+  static constexpr auto watch_interval = std::chrono::milliseconds(100);
+
+  bool is_interrupted() const { return stop_ != nullptr && *stop_; }
+
+  // A step at time 0 is an offset, which the node has from its start.
+  void offset_clocks() {
+    for (const TimedFault& timed : engine_.scenario().faults) {
+      const auto* const step = std::get_if<StepClock>(&timed.fault);
+      if (step != nullptr && timed.at == Duration::zero()) host_.offset_clock(step->node, step->by);
+    }
+  }
+
+  void step() {
+    const auto due = engine_.next_due();
+    if (is_interrupted()) return engine_.end_early({EarlyEnd::Kind::interrupt, "a signal"});
+    if (!due) {
+      return engine_.end_early(
+          {EarlyEnd::Kind::failure, "no event is scheduled, but the test has not ended"});
+    }
+    engine_.run_next(host_.waits_for_outside() ? sleep_towards(*due) : *due);
+    if (!timing_.first_operation && engine_.phase() >= Phase::load) {
+      timing_.first_operation = std::chrono::system_clock::now();
+    }
+    if (on_progress_ && std::chrono::steady_clock::now() >= next_progress_) {
+      on_progress_(engine_.progress(engine_.now()));
+      next_progress_ = std::chrono::steady_clock::now() + watch_interval;
+    }
+  }
+
+  // Lets real time pass, and returns the virtual time that is reached.
+  Time sleep_towards(Time due) {
+    const Duration length = std::min<Duration>(due - engine_.now(), watch_interval);
+    std::this_thread::sleep_for(length);
+    waited_ += length;
+    return engine_.now() + length;
+  }
+
+  VirtualTimeReport report() const {
+    VirtualTimeReport result{.simulated = engine_.now() - Time{},
+                             .waited = waited_,
+                             .environment_hash = hash_of_environment()};
+    if (!host_.has_fixed_addresses()) {
+      result.obstacles.emplace_back("this system enforces address randomisation");
+    }
+    result.add(host_.incidents(), engine_.options().nodes);
+    if (engine_.early_end() && engine_.early_end()->kind != EarlyEnd::Kind::failure) {
+      result.obstacles.emplace_back("it was ended at a moment that depends on real time");
+    }
+    return result;
+  }
+
+  Engine& engine_;
+  const std::function<void(const Progress&)>& on_progress_;
+  const std::atomic<bool>* stop_;
+  SandboxHost host_;
+  RunTiming timing_;
+  Duration waited_{};
+  std::chrono::steady_clock::time_point next_progress_;
+};
+
+}  // namespace
+
+RunTiming run_sandboxes(Engine& engine, const ConductLog& conduct, const Program& program,
+                        const std::filesystem::path& log_folder,
+                        const std::function<void(const Progress&)>& on_progress,
+                        const std::atomic<bool>* stop) {
+  ::signal(SIGPIPE, SIG_IGN);  // a node may close its stdin
+  RunTiming timing = SandboxedRun(engine, program, log_folder, on_progress, stop).run(conduct);
+  timing.ended = std::chrono::system_clock::now();
+  return timing;
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,70 @@
+#include "bruit/workbench/runs/virtual_time_report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/trace/trace_hash.h"
+
+extern char** environ;  // POSIX declares it in no header
+
+namespace bruit::workbench {
+
+void VirtualTimeReport::add(std::span<const SandboxHost::NodeIncident> incidents,
+                            std::span<const std::string> node_names) {
+  std::vector<platform::Incident> told;
+  for (const auto& first : incidents) {
+    if (std::find(told.begin(), told.end(), first.incident) != told.end()) continue;
+    told.push_back(first.incident);
+    std::vector<std::string> names;
+    for (const auto& each : incidents) {
+      if (each.incident == first.incident) names.push_back(node_names[each.node]);
+    }
+    const bool is_harmless = first.incident.kind == platform::Incident::Kind::polls;
+    (is_harmless ? remarks : obstacles).push_back(enumerate(names) + " " + first.incident.what);
+  }
+}
+
+std::string VirtualTimeReport::describe() const {
+  const std::string in_real_time =
+      waited > core::Duration::zero()
+          ? fmt::format(", {:.1f} s of it in real time", seconds_of(waited))
+          : "";
+  return fmt::format("virtual time: {:.1f} s{}; {}; trace hash {:016x}, environment {:016x}",
+                     seconds_of(simulated), in_real_time,
+                     obstacles.empty() ? "repeatable" : "not repeatable", trace_hash,
+                     environment_hash);
+}
+
+std::vector<std::string> VirtualTimeReport::notes() const {
+  std::vector<std::string> all;
+  all.reserve(obstacles.size() + remarks.size());
+  for (const std::string& obstacle : obstacles) {
+    all.push_back(fmt::format("The run is not repeatable: {}.", obstacle));
+  }
+  for (const std::string& remark : remarks) {
+    all.push_back(fmt::format("Virtual time was slow: {}.", remark));
+  }
+  return all;
+}
+
+void VirtualTimeReport::add_to(EdnMap& results) const {
+  results.set("repeatable?", obstacles.empty());
+  results.set("not-repeatable-because", EdnVector{{obstacles.begin(), obstacles.end()}});
+  results.set("trace-hash", fmt::format("{:016x}", trace_hash));
+  results.set("environment-hash", fmt::format("{:016x}", environment_hash));
+  results.set("waited-in-real-time", seconds_of(waited));
+}
+
+std::uint64_t hash_of_environment() {
+  WordHash hash;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    hash.add(std::string_view(*variable));
+  }
+  return hash.value();
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,38 @@
+// What a run of programs in virtual time can promise: whether it is repeatable, and if not, why.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "bruit/core/time.h"
+#include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/processes/sandbox_host.h"
+
+namespace bruit::workbench {
+
+struct VirtualTimeReport {
+  core::Duration simulated{};
+  core::Duration waited{};  // the part of it that passed in real time
+  std::uint64_t trace_hash = 0;
+  std::uint64_t environment_hash = 0;
+  // Why the same command may give another history. Empty if the run is repeatable.
+  std::vector<std::string> obstacles{};
+  std::vector<std::string> remarks{};  // on incidents that leave it repeatable
+
+  // Adds one sentence for each kind of incident, which names the nodes.
+  void add(std::span<const SandboxHost::NodeIncident> incidents,
+           std::span<const std::string> node_names);
+
+  // One line, without a line break.
+  std::string describe() const;
+  // For the verdict.
+  std::vector<std::string> notes() const;
+  void add_to(EdnMap& results) const;
+};
+
+// Of this process's variables, in their order.
+std::uint64_t hash_of_environment();
+
+}  // namespace bruit::workbench
