@@ -29,10 +29,12 @@ echo             wrong-node -- shared-answer
 broadcast        keeps-to-itself
 broadcast        no-retry
 broadcast        any-confirmation
+broadcast        gives-up
 broadcast        saves-late --kinds kill -- {node}
 broadcast        simple-broadcast-3b
 unique-ids       same-ids
 unique-ids       clock-ids
+unique-ids       wall-clock-ids --kinds clock
 unique-ids       counts-anew --kinds kill
 unique-ids       wrong-node -- id-blocks
 g-set            keeps-to-itself -- set

@@ -110,7 +110,8 @@ TEST(HuntFindings, KindsAcceptTheWordsOfFaults) {
   EXPECT_EQ(parse_hunt_fault(" pause"), HuntFault::freeze);
   EXPECT_EQ(parse_hunt_fault("reorder"), HuntFault::order);
   EXPECT_EQ(parse_hunt_fault("partition"), HuntFault::cut);
-  EXPECT_EQ(parse_hunt_fault("drift"), std::nullopt);
+  EXPECT_EQ(parse_hunt_fault("drift"), HuntFault::drift);
+  EXPECT_EQ(parse_hunt_fault("churn"), std::nullopt);
 }
 
 TEST(HuntFindings, TheStoryFollowsTheOperationsThatTheVerdictNames) {

@@ -23,6 +23,7 @@
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/test_flags.h"
+#include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -66,19 +67,38 @@ constexpr std::uint64_t most_jobs = 1000;
 constexpr std::uint64_t nodes_most_allowed = 25;
 constexpr std::size_t story_lines = 60;
 
-std::vector<std::string> all_kinds() {
+// Most programs keep nothing on a disk, and would fail by any kill. Many may trust their clocks.
+std::vector<std::string> usual_kinds() {
   std::vector<std::string> names;
   for (const HuntFault fault : workbench::all_hunt_faults) {
+    if (fault == HuntFault::kill || is_clock_fault(fault)) continue;
     names.emplace_back(workbench::to_string(fault));
   }
   return names;
 }
 
-// Most programs keep nothing on a disk, and would fail by any kill.
-std::vector<std::string> usual_kinds() {
-  std::vector<std::string> names = all_kinds();
-  std::erase(names, workbench::to_string(HuntFault::kill));
-  return names;
+// "clock" stands for three kinds.
+std::vector<HuntFault> parse_kinds(const std::vector<std::string>& words) {
+  std::vector<HuntFault> faults;
+  for (const std::string& written : words) {
+    const std::string kind = workbench::ascii_lower(written);
+    if (kind == "none" && words.size() > 1) {
+      throw CLI::ValidationError("--kinds", "none excludes the others");
+    }
+    if (const auto fault = workbench::parse_hunt_fault(kind)) {
+      faults.push_back(*fault);
+    } else if (kind == "clock") {
+      faults.insert(faults.end(),
+                    {HuntFault::clock_offset, HuntFault::drift, HuntFault::clock_step});
+    } else if (kind != "none") {
+      throw CLI::ValidationError(
+          "--kinds",
+          fmt::format("{} is not a valid fault; expected loss, duplicate, hold, cut, pause, "
+                      "kill, slow, reorder, clock-offset, drift, clock-step, clock or none",
+                      kind));
+    }
+  }
+  return faults;
 }
 
 std::vector<std::string> single_challenges() {
@@ -140,10 +160,12 @@ struct HuntCommand {
   unsigned jobs = jobs_a_core * std::max(1U, std::thread::hardware_concurrency());
   std::vector<std::string> kinds = usual_kinds();
   std::uint32_t nodes_most = 3;
+  std::optional<std::uint32_t> exact_nodes;
   std::optional<std::uint64_t> seed;
   std::string models;
   bool strict = false;
   bool real_time = !platform::can_observe_waiting();
+  bool skip_waiting = false;
   std::chrono::nanoseconds shrinking_time = workbench::HuntLimits{}.shrinking_time;
   bool keep_going = false;
   std::string json_file;
@@ -152,12 +174,17 @@ struct HuntCommand {
 
   int run() const {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
-    const workbench::HuntPlan plan = make_plan();
+    workbench::HuntPlan plan = make_plan();
+    const std::optional<std::string> obstacle = choose_time(plan);
     HuntFolder folder(store);
     const std::unique_ptr<workbench::TestJobs> running = make_jobs(plan, folder.path());
     say("searching for {}, seed {}\n", core::format_duration(time), plan.seed);
     if (!hunts_strategy() && !platform::can_observe_waiting()) {
       say("note: tests run in real time, because skipping idle time needs Linux\n");
+    } else if (obstacle) {
+      say("note: virtual time is unavailable here ({}). Tests skip only the time in which no node "
+          "has a timer, and a failure may not repeat\n",
+          *obstacle);
     }
     if (app->count("--for") > 0 &&
         workbench::is_bare_number(app->get_option("--for")->results().back())) {
@@ -187,6 +214,21 @@ struct HuntCommand {
   // A program, or a strategy in virtual time.
   bool hunts_strategy() const { return program.empty(); }
 
+  // Uses virtual time if it can, and returns the obstacle if it cannot.
+  std::optional<std::string> choose_time(workbench::HuntPlan& plan) const {
+    const bool has_clock_faults = std::ranges::any_of(plan.faults, workbench::is_clock_fault);
+    if (hunts_strategy() || app->count("--real-time") > 0 || skip_waiting) {
+      if (!has_clock_faults) return std::nullopt;
+      throw CLI::ValidationError("--kinds",
+                                 "faults of clocks need a program in virtual time. Use --bin, "
+                                 "without --real-time or --skip-waiting");
+    }
+    if (has_clock_faults) require_virtual_time("--kinds");
+    std::optional<std::string> obstacle = platform::sandbox_obstacle();
+    plan.virtual_time = !obstacle;
+    return obstacle;
+  }
+
   std::unique_ptr<workbench::TestJobs> make_jobs(const workbench::HuntPlan& plan,
                                                  const fs::path& folder) const {
     if (hunts_strategy()) {
@@ -198,7 +240,8 @@ struct HuntCommand {
                                    "the built-in strategies support only broadcast. To test "
                                    "another workload, use --bin PROGRAM");
       }
-      for (const char* flag : {"--consistency-models", "--strict", "--real-time"}) {
+      for (const char* flag :
+           {"--consistency-models", "--strict", "--real-time", "--skip-waiting"}) {
         if (app->count(flag) == 0) continue;
         throw IdleFlag(flag, "it applies only to programs. Add --bin, or remove the flag");
       }
@@ -226,7 +269,7 @@ struct HuntCommand {
   workbench::HuntPlan make_plan() const {
     workbench::HuntPlan plan{.workload = *workbench::parse_workload(workload),
                              .faults = {},
-                             .nodes_most = nodes_most,
+                             .nodes_most = exact_nodes.value_or(nodes_most),
                              // Short enough to be read aloud and typed again.
                              .seed = seed ? *seed : std::random_device{}() % 1'000'000};
     if (!challenge.empty()) {
@@ -236,21 +279,8 @@ struct HuntCommand {
                                  fmt::format("challenge {} uses {}, not {}; omit -w", challenge,
                                              to_string(plan.workload), workload));
     }
-    for (const std::string& written : kinds) {
-      const std::string kind = workbench::ascii_lower(written);
-      if (kind == "none" && kinds.size() > 1) {
-        throw CLI::ValidationError("--kinds", "none excludes the others");
-      }
-      if (kind == "none") continue;
-      const auto fault = workbench::parse_hunt_fault(kind);
-      if (!fault) {
-        throw CLI::ValidationError("--kinds",
-                                   fmt::format("{} is not a valid fault; expected loss, duplicate, "
-                                               "hold, cut, pause, kill, slow, reorder or none",
-                                               kind));
-      }
-      plan.faults.push_back(*fault);
-    }
+    plan.faults = parse_kinds(kinds);
+    plan.has_fixed_node_count = exact_nodes.has_value();
     return plan;
   }
 
@@ -299,8 +329,7 @@ struct HuntCommand {
       say_to(out, "{}othing found in {}.\n{}", interrupted ? "Interrupted; n" : "N",
              workbench::count_of(result.progress.runs, "run"),
              what_was_tried(result.progress, plan));
-      const bool tried_any = result.progress.runs > result.progress.undecided;
-      return tried_any && !interrupted ? exit_valid : exit_unknown;
+      return result.is_mostly_undecided() || interrupted ? exit_unknown : exit_valid;
     }
     const HuntFind& find = *result.find;
     keep_only(find.outcome.folder, folder);
@@ -316,22 +345,21 @@ struct HuntCommand {
                                  ? workbench::report::loss_in_words(record)
                                  : "";
     say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
-    const std::string often = find.repeated == 0
-                                  ? "It was not rerun"
-                                  : fmt::format("It fails in {} of {}", find.failed_again,
-                                                workbench::count_of(find.repeated, "run"));
-    const char* why_not_always =
-        find.outcome.has_timers() && find.failed_again < find.repeated
-            ? ", because the nodes use timers and no two runs are identical"
-            : "";
-    say_to(out, "{}The smallest failing test has {}. {}{}:\n\n  {}\n\n",
+    if (!result.progress.why_real_time.empty()) say_to(out, "{}", describe_time(result.progress));
+    if (find.is_doubtful) {
+      say_to(out,
+             "The result is inconclusive: the failure is too rare to tell whether the nodes are "
+             "wrong, or needed more than {} to recover.\n",
+             core::format_duration(find.test.recovery));
+    }
+    say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
            describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
-           often, why_not_always, shell_line(words));
+           describe_repeatability(find), shell_line(words));
     say_to(out, "Messages of one failing run:\n\n{}\n",
            workbench::report::story_of(record, story_lines));
     say_to(out, "Explanation: {}\nReport: {}\n",
            shell_line({"bruit", "explain", find.outcome.folder.string()}), report.string());
-    return exit_invalid;
+    return find.is_doubtful ? exit_unknown : exit_invalid;
   }
 
   // Others that failed on the way are larger, or fail less often.
@@ -358,13 +386,17 @@ struct HuntCommand {
                    .outcome = JunitCase::Outcome::passed,
                    .why = {}};
     if (result.find) {
-      test.outcome = JunitCase::Outcome::failed;
+      test.outcome =
+          result.find->is_doubtful ? JunitCase::Outcome::unknown : JunitCase::Outcome::failed;
       test.why = result.find->outcome.why + "\n" +
                  describe_conditions(result.find->test, result.find->is_minimal) +
                  result.find->outcome.folder.string();
-    } else if (result.progress.runs <= result.progress.undecided) {
+    } else if (result.is_mostly_undecided()) {
       test.outcome = JunitCase::Outcome::unknown;
-      test.why = result.progress.runs == 0 ? "no test finished" : "every run was inconclusive";
+      const HuntProgress& progress = result.progress;
+      test.why = fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
+      if (progress.runs == progress.undecided) test.why = "every run was inconclusive";
+      if (progress.runs == 0) test.why = "no test finished";
     }
     write_text("--junit", junit_file, junit_xml("bruit hunt", {&test, 1}));
   }
@@ -397,13 +429,18 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
   command
       ->add_option("--kinds", state->kinds,
                    "Inject these faults, separated by commas: loss, duplicate, hold, cut, pause, "
-                   "kill, slow, reorder, or none. Default: all except kill, which needs nodes that "
-                   "store their state")
+                   "kill, slow, reorder, clock-offset, drift, clock-step, clock (the last three), "
+                   "or none. Default: all except kill and the faults of clocks")
       ->delimiter(',')
       ->type_name("KINDS");
   command->add_option("--node-count", state->nodes_most, "Use at most N nodes in a test")
       ->check(whole_number(1, nodes_most_allowed))
       ->capture_default_str();
+  command
+      ->add_option("--exact-node-count", state->exact_nodes,
+                   "Use exactly N nodes in every test, also while shrinking")
+      ->check(whole_number(1, nodes_most_allowed))
+      ->excludes("--node-count");
   command->add_option("--seed", state->seed, "Seed the generation of tests. Default: a random seed")
       ->check(whole_number());
   command
@@ -416,11 +453,16 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
                    "consistency model and faults")
       ->type_name("NAME")
       ->transform(CLI::IsMember(single_challenges(), CLI::ignore_case))
-      ->excludes("--kinds", "--node-count", "--consistency-models");
+      ->excludes("--kinds", "--node-count", "--exact-node-count", "--consistency-models");
   command->add_flag("--strict", state->strict,
                     "Treat protocol violations as failures instead of warnings");
   command->add_flag("--real-time", state->real_time,
-                    "Do not skip idle time. Use this if the node reads the clock");
+                    "Run every test in real time, without virtual time and without skipping");
+  command
+      ->add_flag("--skip-waiting", state->skip_waiting,
+                 "Run every test with real threads, and skip the time in which all nodes wait for "
+                 "messages. This is the default where virtual time is unavailable")
+      ->excludes("--real-time");
   command->add_flag("--keep-going", state->keep_going,
                     "Search for the whole time, then shrink the smallest failing test");
   command->add_option("--json", state->json_file, "Write the result as JSON (- for stdout)")

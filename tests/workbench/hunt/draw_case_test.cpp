@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::workbench::draw_case_test {
@@ -45,6 +46,23 @@ TEST(DrawCase, BeginsSmallAndReachesEveryFault) {
                                     Pause{},          Resume{},        Kill{},
                                     Restart{},        SetReordering{}, SetLatency{}};
   for (const Fault& fault : expected) EXPECT_THAT(kinds, testing::Contains(fault.index()));
+}
+
+TEST(DrawCase, HasFaultsOfClocksAndLongOutagesOnlyInVirtualTime) {
+  HuntPlan plan = every_fault(Workload::broadcast);
+  plan.virtual_time = true;
+  std::set<HuntTime> with_clock_fault;
+  std::set<HuntTime> with_long_outage;
+  for (std::uint64_t number = 0; number < 3000; ++number) {
+    const HuntCase test = draw_case(plan, number);
+    const Scenario read = parse_scenario(
+        schedule_of(test), {numbered_nodes(test.nodes), test.clients, test.time_limit});
+    EXPECT_EQ(read.faults, test.scenario.faults);
+    if (has_fault<StepClock, SetClockRate>(test.scenario)) with_clock_fault.insert(test.time);
+    if (test.time_limit > quiet_period) with_long_outage.insert(test.time);
+  }
+  EXPECT_THAT(with_clock_fault, testing::ElementsAre(HuntTime::virtual_time));
+  EXPECT_THAT(with_long_outage, testing::ElementsAre(HuntTime::virtual_time));
 }
 
 TEST(DrawCase, HasAsManyNodesAsAreAllowed) {

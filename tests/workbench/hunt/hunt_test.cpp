@@ -45,6 +45,7 @@ class InstantJobs final : public TestJobs {
                          .folder = {},
                          .never_began = never_begin,
                          .load = asked_in(test)}});
+    if (amend) amend(test, running_.back().outcome);
     ++started;
   }
   std::optional<Done> wait(std::chrono::milliseconds) override {
@@ -63,6 +64,7 @@ class InstantJobs final : public TestJobs {
   }
 
   std::function<std::set<std::string>(const HuntCase&)> mistakes;
+  std::function<void(const HuntCase&, TestOutcome&)> amend;
   std::size_t cores = 20;
   bool never_begin = false;
   std::uint64_t started = 0;
@@ -78,6 +80,12 @@ HuntPlan plan() {
           .faults = {all_hunt_faults.begin(), all_hunt_faults.end()},
           .nodes_most = 3,
           .seed = 1};
+}
+
+HuntPlan virtual_plan() {
+  HuntPlan result = plan();
+  result.virtual_time = true;
+  return result;
 }
 
 HuntLimits until(const InstantJobs& jobs, std::uint64_t runs) {
@@ -129,9 +137,13 @@ TEST(Hunt, EndsShrinkingInTimeThoughNoTestOfARoundHasEnded) {
 
 TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
-  const HuntResult result = hunt(plan(), until(jobs, 300), jobs);
+  const HuntResult result = hunt(virtual_plan(), until(jobs, 300), jobs);
   EXPECT_FALSE(result.find);
+  EXPECT_FALSE(result.is_mostly_undecided());
   EXPECT_GE(result.progress.runs, 280U);
+  EXPECT_EQ(result.progress.with_real_threads, result.progress.runs / real_threads_every);
+  EXPECT_EQ(result.progress.in_virtual_time + result.progress.with_real_threads,
+            result.progress.runs);
   EXPECT_GT(result.progress.without_faults, 0U);
   for (const std::uint64_t count : result.progress.with_fault) EXPECT_GT(count, 0U);
 }
@@ -164,10 +176,13 @@ TEST(Hunt, SaysHowOftenAProgramFailsThatDoesNotAlways) {
 }
 
 // Time to recover changes nothing about a register, so what was seen once was seen.
-TEST(Hunt, TellsOfAFailureThatNeverCameAgainUnlessTheNodesMayHaveBeenSlow) {
-  const auto hunt_with = [](Workload workload) {
+TEST(Hunt, ReportsAFailureThatNeverCameAgain) {
+  const auto hunt_with = [](Workload workload, bool rules_out_slowness = false) {
     std::uint64_t runs = 0;
     InstantJobs jobs([&](const HuntCase&) { return ++runs == 7 ? Kind::failed : Kind::passed; });
+    jobs.amend = [&](const HuntCase&, TestOutcome& outcome) {
+      outcome.rules_out_slowness = rules_out_slowness;
+    };
     HuntPlan rare = plan();
     rare.workload = workload;
     return hunt(rare, until(jobs, 300), jobs);
@@ -175,9 +190,89 @@ TEST(Hunt, TellsOfAFailureThatNeverCameAgainUnlessTheNodesMayHaveBeenSlow) {
   const HuntResult of_register = hunt_with(Workload::lin_kv);
   ASSERT_TRUE(of_register.find);
   EXPECT_EQ(of_register.find->failed_again, 0U);
-  const HuntResult of_broadcast = hunt_with(Workload::broadcast);
-  EXPECT_FALSE(of_broadcast.find);
-  EXPECT_EQ(of_broadcast.progress.failed, 1U);
+  EXPECT_FALSE(of_register.find->is_doubtful);
+  const HuntResult of_lost_value = hunt_with(Workload::broadcast);
+  ASSERT_TRUE(of_lost_value.find);
+  EXPECT_TRUE(of_lost_value.find->is_doubtful) << "the nodes may have been slow";
+  const HuntResult of_crash = hunt_with(Workload::broadcast, true);
+  ASSERT_TRUE(of_crash.find);
+  EXPECT_FALSE(of_crash.find->is_doubtful);
+}
+
+Kind needs_ten_seconds(const HuntCase& test) {
+  return test.recovery < quiet_period ? Kind::failed : Kind::passed;
+}
+
+TEST(Hunt, ExcusesNodesThatFailExactlyWhenTheRecoveryIsShort) {
+  for (const HuntPlan& each : {plan(), virtual_plan()}) {
+    InstantJobs jobs(needs_ten_seconds);
+    const HuntResult result = hunt(each, until(jobs, 2000), jobs);
+    EXPECT_FALSE(result.find);
+    EXPECT_EQ(result.progress.failed, 1U);
+  }
+}
+
+TEST(Hunt, ReportsACrashThatNeedsAShortRecovery) {
+  InstantJobs jobs(needs_ten_seconds);
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.rules_out_slowness = true; };
+  const HuntResult result = hunt(virtual_plan(), until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_LT(result.find->test.recovery, quiet_period);
+  EXPECT_EQ(result.find->failed_again, 10U);
+}
+
+TEST(Hunt, IsInconclusiveIfMostTestsAre) {
+  std::uint64_t runs = 0;
+  InstantJobs jobs(
+      [&](const HuntCase&) { return ++runs % 3 == 0 ? Kind::passed : Kind::undecided; });
+  EXPECT_TRUE(hunt(plan(), until(jobs, 100), jobs).is_mostly_undecided());
+}
+
+TEST(Hunt, KeepsRealThreadsForAFailureThatNeedsThem) {
+  InstantJobs jobs([](const HuntCase& test) {
+    return test.time == HuntTime::real_threads ? Kind::failed : Kind::passed;
+  });
+  const HuntResult result = hunt(virtual_plan(), until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->test.time, HuntTime::real_threads);
+  EXPECT_EQ(result.find->failed_again, 10U);
+}
+
+TEST(Hunt, MovesAFailureWithRealThreadsToVirtualTimeIfItOccursThereToo) {
+  const std::uint64_t seed = draw_case(virtual_plan(), real_threads_every - 1).seed;
+  InstantJobs jobs(
+      [&](const HuntCase& test) { return test.seed == seed ? Kind::failed : Kind::passed; });
+  const HuntResult result = hunt(virtual_plan(), until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->test.time, HuntTime::virtual_time);
+}
+
+TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
+  HuntPlan without_clocks = virtual_plan();
+  std::erase_if(without_clocks.faults, is_clock_fault);
+  const std::uint64_t seed = draw_case(without_clocks, 0).seed;
+  InstantJobs jobs([&](const HuntCase& test) {
+    if (test.time == HuntTime::virtual_time) return Kind::undecided;
+    return test.seed == seed ? Kind::failed : Kind::passed;
+  });
+  jobs.amend = [](const HuntCase& test, TestOutcome& outcome) {
+    if (test.time == HuntTime::virtual_time) outcome.why_real_time = "node n0 spins";
+  };
+  const HuntResult result = hunt(without_clocks, until(jobs, 100), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->test.time, HuntTime::usual);
+  EXPECT_EQ(result.progress.why_real_time, "node n0 spins");
+}
+
+TEST(Hunt, ShrinksTheTimesOfATestInVirtualTime) {
+  using std::chrono::seconds;
+  InstantJobs jobs([](const HuntCase& test) {
+    return has<CutLinks>(test) && test.time_limit >= seconds(17) ? Kind::failed : Kind::passed;
+  });
+  const HuntResult result = hunt(virtual_plan(), until(jobs, 5000), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->test.time_limit, seconds(17));
+  EXPECT_EQ(result.find->test.recovery, seconds(34)) << "enough for an exponential backoff";
 }
 
 TEST(Hunt, TakesALargerTestIfTheSmallestFailsTooSeldom) {

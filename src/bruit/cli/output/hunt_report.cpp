@@ -118,6 +118,8 @@ void add(const workbench::HuntFind& find, const HuntProgress& progress,
   whole["repeated"] = find.repeated;
   whole["failed_again"] = find.failed_again;
   whole["has_timers"] = find.outcome.has_timers();
+  whole["repeatable"] = find.outcome.is_repeatable && find.failed_again == find.repeated;
+  whole["doubtful"] = find.is_doubtful;
   whole["run"] = find.outcome.folder.string();
 }
 
@@ -139,9 +141,10 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
     if (scope == HuntCondition::Scope::maelstrom) beyond_challenges.push_back(what);
   }
   if (all.empty()) return "The failure needs only one node and no fault.\n";
-  std::string text = fmt::format("The failure {} {}.\n",
-                                 test.has_fixed_cluster || !is_minimal ? "occurs with" : "needs",
-                                 enumerate_all(all, "and"));
+  const bool is_given = test.has_fixed_cluster || test.has_fixed_node_count;
+  std::string text =
+      fmt::format("The failure {} {}.\n", is_given || !is_minimal ? "occurs with" : "needs",
+                  enumerate_all(all, "and"));
   if (!beyond_maelstrom.empty()) {
     text += fmt::format("Maelstrom cannot produce {}.\n", enumerate_all(beyond_maelstrom, "or"));
   }
@@ -155,6 +158,34 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
                     "The node may still pass its challenge. To search only under the conditions of "
                     "that challenge, use --challenge {}.\n",
                     enumerate_all(challenges, "or"));
+}
+
+std::string describe_repeatability(const workbench::HuntFind& find) {
+  if (find.repeated == 0) return "It was not rerun";
+  std::string text = fmt::format("It fails in {} of {}", find.failed_again,
+                                 workbench::count_of(find.repeated, "run"));
+  if (find.failed_again == find.repeated) return text;
+  if (!find.outcome.why_not_repeatable.empty()) {
+    text += fmt::format(". Its runs differ, because {}", find.outcome.why_not_repeatable);
+  } else if (find.outcome.is_repeatable) {
+    text += ". Its runs differ, so the nodes depend on something outside the test, such as a file";
+  } else if (find.test.time == workbench::HuntTime::real_threads) {
+    text += ", because its threads run in parallel and no two runs are identical";
+  } else if (find.outcome.has_timers()) {
+    text += ", because the nodes use timers and no two runs are identical";
+  }
+  return find.failed_again > 0 ? text : text + ". The run that failed is kept";
+}
+
+std::string describe_time(const HuntProgress& progress) {
+  if (!progress.why_real_time.empty()) {
+    return fmt::format("The search left virtual time, because {}.\n",
+                       workbench::fit_to_show(progress.why_real_time));
+  }
+  if (progress.in_virtual_time == 0) return {};
+  return fmt::format("{} ran in virtual time, and {} with real threads, which can race.\n",
+                     workbench::count_of(progress.in_virtual_time, "test"),
+                     progress.with_real_threads);
 }
 
 std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
@@ -171,10 +202,13 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
     if (count > 0) text += fmt::format(", {} with {}", count, shown_name(to_string(fault)));
   }
-  text += ".\n" + what_faults_met(progress, plan);
+  text += ".\n" + describe_time(progress) + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);
+  }
+  if (progress.runs <= 2 * progress.undecided) {
+    text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
   }
   if (progress.failed > 0) {
     text += fmt::format(
@@ -207,6 +241,8 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"seed", plan.seed},
                             {"runs", progress.runs},
                             {"undecided", progress.undecided},
+                            {"in_virtual_time", progress.in_virtual_time},
+                            {"with_real_threads", progress.with_real_threads},
                             {"without_faults", progress.without_faults},
                             {"with_fault", std::move(faults)},
                             {"messages", std::move(messages)},

@@ -21,6 +21,13 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
 std::string what_was_tried(const workbench::HuntProgress& progress,
                            const workbench::HuntPlan& plan);
 
+// How often the test of a finding fails, and why not always: one or two sentences, without the full
+// stop of the last.
+std::string describe_repeatability(const workbench::HuntFind& find);
+
+// How the tests of the search ran, if some ran in virtual time. Each line ends with a line feed.
+std::string describe_time(const workbench::HuntProgress& progress);
+
 // Everything that --json writes.
 boost::json::object hunt_json(const workbench::HuntResult& result, const workbench::HuntPlan& plan);
 

@@ -46,6 +46,8 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
             [&](const HoldMessage&) { return beyond("one message held back"); },
             [&](const Pause&) { return beyond("a paused node"); },
             [&](const Kill&) { return beyond("a node that crashes and restarts"); },
+            [&](const SetClockRate&) { return beyond("a clock that drifts"); },
+            [&](const StepClock&) { return beyond("a wall clock that is wrong or jumps"); },
             [&](const SetLatency&) { return beyond("one link that is slower than the others"); },
             [&](const SetReordering& late) {
               // Maelstrom has both with --latency-dist.
@@ -82,6 +84,12 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
     if (!condition) continue;
     if (std::find(conditions.begin(), conditions.end(), *condition) != conditions.end()) continue;
     conditions.push_back(*std::move(condition));
+  }
+  if (test.time_limit > quiet_period && !test.scenario.faults.empty()) {
+    conditions.push_back({"a test of " + core::format_duration(test.time_limit),
+                          scope_among_challenges(test.workload, [&](const TestOptions& each) {
+                            return each.time_limit >= test.time_limit;
+                          })});
   }
   return conditions;
 }

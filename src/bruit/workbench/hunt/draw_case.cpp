@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_generator.h"
@@ -37,6 +38,9 @@ constexpr std::array large_loads{Load{10, seconds(3)}, Load{50, seconds(2)}, Loa
 // left for when it is back.
 constexpr Load load_with_kill{5, seconds(3)};
 constexpr std::uint32_t clients_with_kill = 4;
+// An outage that outlasts a node's patience is affordable only in virtual time.
+constexpr double long_outage_share = 0.2;  // of the cuts
+constexpr double long_outage_operations = 15;
 // Times of schedules are read by people.
 constexpr Duration time_step = milliseconds(10);
 
@@ -48,7 +52,9 @@ class Drawing {
   HuntCase run() {
     test_.workload = plan_.workload;
     test_.seed = random_.below(1'000'000);
-    test_.nodes = draw_nodes();
+    test_.time = choose_time();
+    test_.nodes = plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes();
+    test_.has_fixed_node_count = plan_.has_fixed_node_count;
     test_.clients = test_.nodes * draw_clients();
     // What nobody else touches does not break.
     if (has_keys(plan_.workload)) test_.keys = pick<std::uint32_t>({1, 2, test_.keys});
@@ -69,6 +75,12 @@ class Drawing {
   template <typename Item>
   Item pick(std::initializer_list<Item> items) {
     return pick(std::span<const Item>(items.begin(), items.size()));
+  }
+
+  HuntTime choose_time() const {
+    if (!plan_.virtual_time) return HuntTime::usual;
+    const bool is_real = number_ % real_threads_every == real_threads_every - 1;
+    return is_real ? HuntTime::real_threads : HuntTime::virtual_time;
   }
 
   void use_cluster_of(const TestOptions& challenge) {
@@ -117,6 +129,7 @@ class Drawing {
 
   void add_fault() {
     const HuntFault kind = pick(std::span<const HuntFault>(plan_.faults));
+    if (is_clock_fault(kind)) return disturb_clock(kind);
     if (kind == HuntFault::freeze) return freeze();
     if (kind == HuntFault::kill) return kill();
     if (kind == HuntFault::slow) return add({}, slow_host);
@@ -167,9 +180,32 @@ class Drawing {
     others.erase(others.begin() + node);
     if (random_.chance(0.25)) others = {pick(std::span<const std::uint32_t>(others))};
     const Links links{.sources = {node}, .destinations = others, .both_ways = random_.chance(0.75)};
+    const bool may_be_long = test_.time == HuntTime::virtual_time && number_ >= more_faults_after;
+    if (may_be_long && random_.chance(long_outage_share)) return long_outage(links);
     const Duration at = draw_time();
     add(at, CutLinks{links});
     if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), MendLinks{links});
+  }
+
+  void long_outage(const Links& links) {
+    test_.time_limit = pick<Duration>({seconds(30), seconds(30), seconds(75)});
+    test_.rate = long_outage_operations / seconds_of(test_.time_limit);
+    add({}, CutLinks{links});
+  }
+
+  // A step back repeats times that the node has seen, which breaks more than a step forward.
+  void disturb_clock(HuntFault kind) {
+    if (test_.time != HuntTime::virtual_time) return;
+    const std::uint32_t node = draw_node();
+    const int sign = pick<int>({-1, -1, 1});
+    if (kind == HuntFault::drift) {
+      return add({}, SetClockRate{node, sign * pick<std::int64_t>({1'000, 100'000, 400'000})});
+    }
+    const Duration length = pick<Duration>({milliseconds(10), milliseconds(100), milliseconds(500),
+                                            seconds(2), seconds(60), std::chrono::hours(24)});
+    const bool is_offset = kind == HuntFault::clock_offset;
+    add(is_offset ? Duration::zero() : std::max(draw_time(), time_step),
+        StepClock{node, sign * length});
   }
 
   // A new partition replaces the previous one.
@@ -209,7 +245,8 @@ class Drawing {
 };
 
 constexpr std::array<std::string_view, all_hunt_faults.size()> hunt_fault_names{
-    "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order"};
+    "loss", "double", "hold",         "cut",   "freeze",    "kill",
+    "slow", "order",  "clock-offset", "drift", "clock-step"};
 
 }  // namespace
 

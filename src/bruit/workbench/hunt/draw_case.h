@@ -21,13 +21,33 @@
 namespace bruit::workbench {
 
 // As the explorer calls them, where it has them.
-enum class HuntFault : std::uint8_t { loss, doubled, hold, cut, freeze, kill, slow, order };
+enum class HuntFault : std::uint8_t {
+  loss,
+  doubled,
+  hold,
+  cut,
+  freeze,
+  kill,
+  slow,
+  order,
+  clock_offset,
+  drift,
+  clock_step
+};
 
-inline constexpr std::array all_hunt_faults{HuntFault::loss, HuntFault::doubled, HuntFault::hold,
-                                            HuntFault::cut,  HuntFault::freeze,  HuntFault::kill,
-                                            HuntFault::slow, HuntFault::order};
+inline constexpr std::array all_hunt_faults{
+    HuntFault::loss,         HuntFault::doubled, HuntFault::hold,      HuntFault::cut,
+    HuntFault::freeze,       HuntFault::kill,    HuntFault::slow,      HuntFault::order,
+    HuntFault::clock_offset, HuntFault::drift,   HuntFault::clock_step};
 
-// "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order".
+// These need programs in virtual time.
+constexpr bool is_clock_fault(HuntFault fault) { return fault >= HuntFault::clock_offset; }
+
+// In virtual time, one test in so many runs with real threads instead.
+inline constexpr std::uint64_t real_threads_every = 25;
+
+// "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order", "clock-offset", "drift",
+// "clock-step".
 std::string_view to_string(HuntFault fault);
 // Also accepts the synonyms of fault_words.h, and "partition" for "cut".
 std::optional<HuntFault> parse_hunt_fault(std::string_view name);
@@ -40,6 +60,9 @@ struct HuntPlan {
   // If set, every test has the nodes, clients and latency of these options, and a cut is one of
   // Maelstrom's partitions.
   std::optional<TestOptions> challenge{};
+  bool has_fixed_node_count = false;  // every test has `nodes_most` nodes
+  // Programs run in virtual time, where some tests have an outage of up to a minute.
+  bool virtual_time = false;
 };
 
 // Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The

@@ -18,6 +18,9 @@ namespace {
 
 // How long nothing is said while nothing ends.
 constexpr std::chrono::milliseconds breath{100};
+constexpr auto no_end = std::chrono::steady_clock::time_point::max();
+// Tests in virtual time run few at once, but so fast that a round of shrinking can have more.
+constexpr std::size_t virtual_tests_per_round = 20;
 
 struct Failure {
   HuntCase test;
@@ -33,7 +36,12 @@ struct Failure {
 };
 
 // The kind of a drawn fault; nothing for one that only ends others.
-std::optional<HuntFault> kind_of(const Fault& fault) {
+std::optional<HuntFault> kind_of(const TimedFault& timed) {
+  const Fault& fault = timed.fault;
+  if (std::holds_alternative<SetClockRate>(fault)) return HuntFault::drift;
+  if (std::holds_alternative<StepClock>(fault)) {
+    return timed.at == Duration::zero() ? HuntFault::clock_offset : HuntFault::clock_step;
+  }
   if (std::holds_alternative<LoseMessage>(fault)) return HuntFault::loss;
   if (std::holds_alternative<DoubleMessage>(fault)) return HuntFault::doubled;
   if (std::holds_alternative<HoldMessage>(fault)) return HuntFault::hold;
@@ -50,23 +58,77 @@ std::optional<HuntFault> kind_of(const Fault& fault) {
 
 class Hunt {
  public:
-  Hunt(const HuntPlan& plan, const HuntLimits& limits, TestJobs& jobs,
+  Hunt(HuntPlan plan, const HuntLimits& limits, TestJobs& jobs,
        const std::function<void(const HuntProgress&)>& on_progress)
-      : plan_(plan), limits_(limits), jobs_(jobs), on_progress_(on_progress) {}
+      : plan_(std::move(plan)), limits_(limits), jobs_(jobs), on_progress_(on_progress) {}
 
   HuntResult run() {
-    for (const Duration recovery : {limits_.recovery, quiet_period}) {
-      std::optional<Failure> found = search(recovery);
-      if (!found) break;
-      HuntFind find = surest(shrink(*found));
-      const bool had_its_time = recovery == quiet_period || !has_final_reads(plan_.workload);
-      if (find.failed_again > 0 || had_its_time || stopped()) return {progress_, std::move(find)};
+    while (std::optional<Failure> found = search()) {
+      if (std::optional<HuntFind> find = examine(*std::move(found))) return {progress_, find};
+      is_hurried_ = false;
       progress_.smallest.reset();
     }
-    return {progress_, std::nullopt};
+    return {progress_, doubtful_};
   }
 
  private:
+  // Returns nothing if the search must go on with the full time to recover.
+  std::optional<HuntFind> examine(Failure found) {
+    if (found.test.time == HuntTime::real_threads) try_in_virtual_time(found);
+    // A rerun in real time takes so long that it waits until shrinking has given cause for doubt.
+    const bool is_virtual = found.test.time == HuntTime::virtual_time;
+    if (is_virtual && !survives_full_recovery(found)) return std::nullopt;
+    HuntFind find = surest(shrink(found));
+    if (find.failed_again > 0 || stopped()) return find;
+    if (!is_virtual && !survives_full_recovery(found)) return std::nullopt;
+    return count_as_found(std::move(found));
+  }
+
+  // A failure that also occurs in virtual time can be repeated exactly.
+  void try_in_virtual_time(Failure& found) {
+    if (!plan_.virtual_time) return;
+    begin(HuntProgress::Phase::count);
+    HuntCase test = found.test;
+    test.time = HuntTime::virtual_time;
+    mistakes_ = found.outcome.mistakes;
+    if (Tally tally = rerun(test, 1); tally.outcome) {
+      found = {std::move(test), *std::move(tally.outcome), found.found_after};
+    }
+  }
+
+  // Returns false if too short a recovery may be all that is wrong. Otherwise `found` may become a
+  // run that leaves no such doubt.
+  bool survives_full_recovery(Failure& found) {
+    HuntCase patient = found.test;
+    patient.recovery = full_recovery(patient);
+    if (found.outcome.rules_out_slowness || found.test.recovery >= patient.recovery ||
+        !has_final_reads(plan_.workload)) {
+      return true;
+    }
+    begin(HuntProgress::Phase::count);
+    mistakes_.clear();
+    Tally full = rerun(patient, 1);
+    if (!full.outcome) full = rerun(patient, limits_.repetitions);
+    if (full.outcome) {
+      found = {std::move(patient), *std::move(full.outcome), found.found_after};
+      return true;
+    }
+    const Tally control = rerun(found.test, limits_.tries);
+    if (control.outcome && control.outcome->rules_out_slowness) {
+      found.outcome = *control.outcome;
+      return true;
+    }
+    if (2 * control.failed <= limits_.tries) {
+      doubtful_ = {.test = found.test,
+                   .outcome = found.outcome,
+                   .found_after = found.found_after,
+                   .repeated = control.runs,
+                   .failed_again = control.failed,
+                   .is_doubtful = true};
+    }
+    return false;
+  }
+
   bool stopped() const { return limits_.stop && limits_.stop(); }
   void begin(HuntProgress::Phase phase) {
     note_time();
@@ -84,7 +146,7 @@ class Hunt {
   void count_faults(const HuntCase& test) {
     std::array<bool, all_hunt_faults.size()> has{};
     for (const TimedFault& timed : test.scenario.faults) {
-      if (const auto kind = kind_of(timed.fault)) has[static_cast<std::size_t>(*kind)] = true;
+      if (const auto kind = kind_of(timed)) has[static_cast<std::size_t>(*kind)] = true;
     }
     for (std::size_t i = 0; i < has.size(); ++i) progress_.with_fault[i] += has[i] ? 1 : 0;
     if (std::none_of(has.begin(), has.end(), [](bool any) { return any; })) {
@@ -96,7 +158,44 @@ class Hunt {
   struct Search {
     std::map<std::uint64_t, HuntCase> running;
     std::optional<Failure> smallest;
+    // It is a failure once another test has begun. Until then the command may just be wrong.
+    std::optional<Failure> broken_start;
+
+    std::size_t virtual_tests() const {
+      return static_cast<std::size_t>(std::count_if(
+          running.begin(), running.end(),
+          [](const auto& entry) { return entry.second.time == HuntTime::virtual_time; }));
+    }
   };
+
+  // Faults of clocks cannot be injected in real time.
+  bool leaves_virtual_time(const TestOutcome& outcome) const {
+    return plan_.virtual_time && !outcome.why_real_time.empty() &&
+           outcome.kind != TestOutcome::Kind::failed &&
+           std::none_of(plan_.faults.begin(), plan_.faults.end(), is_clock_fault);
+  }
+
+  // The time that virtual time has wasted does not count against the search.
+  void repeat_in_real_time(Search& search, HuntCase test) {
+    plan_.virtual_time = false;
+    jobs_.cancel();
+    search.running.clear();
+    note_time();
+    progress_.spent[static_cast<std::size_t>(HuntProgress::Phase::search)] = {};
+    tell();
+    test.time = HuntTime::usual;
+    jobs_.start(test, drawn_);
+    search.running.emplace(drawn_++, std::move(test));
+  }
+
+  // Tests with real threads are few and do not repeat, so they always get the full time. So do all
+  // tests if failures pile up, because only one of them is examined.
+  HuntCase next_test() {
+    HuntCase test = draw_case(plan_, drawn_++);
+    const bool is_short = is_hurried_ && test.time != HuntTime::real_threads;
+    test.recovery = is_short ? limits_.recovery : full_recovery(test);
+    return test;
+  }
 
   // Waits for a test to end, a moment long.
   void take_one(Search& search) {
@@ -104,8 +203,14 @@ class Hunt {
     auto done = jobs_.wait(breath);
     if (!done) return;
     auto test = search.running.extract(done->ticket);
+    if (leaves_virtual_time(done->outcome)) {
+      progress_.why_real_time = done->outcome.why_real_time;
+      return repeat_in_real_time(search, std::move(test.mapped()));
+    }
     ++progress_.runs;
     count_faults(test.mapped());
+    if (test.mapped().time == HuntTime::virtual_time) ++progress_.in_virtual_time;
+    if (test.mapped().time == HuntTime::real_threads) ++progress_.with_real_threads;
     add(progress_.fates, done->outcome.fates);
     for (const auto& [kind, example] : done->outcome.warnings) {
       HuntWarning& warning = progress_.warnings[kind];
@@ -116,6 +221,12 @@ class Hunt {
       if (done->outcome.never_began) ++progress_.never_began;
       if (progress_.why_undecided.empty()) progress_.why_undecided = done->outcome.why;
     }
+    if (done->outcome.broke_at_start && !search.broken_start) {
+      search.broken_start = {test.mapped(), done->outcome, progress_.runs};
+    }
+    if (!search.smallest && progress_.never_began < progress_.runs) {
+      search.smallest = search.broken_start;
+    }
     if (done->outcome.kind != TestOutcome::Kind::failed) return;
     ++progress_.failed;
     const HuntSize size = size_of(test.mapped());
@@ -124,11 +235,19 @@ class Hunt {
     search.smallest = {std::move(test.mapped()), std::move(done->outcome), progress_.runs};
   }
 
+  void fill(Search& search) {
+    while (search.running.size() < jobs_.width()) {
+      const std::uint64_t ticket = drawn_;
+      jobs_.start(search.running.emplace(ticket, next_test()).first->second, ticket);
+    }
+  }
+
   // The smallest test that failed, of those that had ended.
-  std::optional<Failure> search(Duration recovery) {
+  std::optional<Failure> search() {
     begin(HuntProgress::Phase::search);
     Search search;
-    auto& [running, smallest] = search;
+    auto& running = search.running;
+    const auto& smallest = search.smallest;
     const auto is_hopeless = [this] {
       return progress_.runs >= limits_.hopeless && progress_.never_began == progress_.runs;
     };
@@ -136,21 +255,24 @@ class Hunt {
       return stopped() || (smallest && !limits_.keep_going) || is_hopeless() ||
              limits_.search_is_over();
     };
-    while (!is_over()) {
-      while (running.size() < jobs_.width()) {
-        HuntCase test = draw_case(plan_, drawn_);
-        test.recovery = recovery;
-        jobs_.start(test, drawn_);
-        running.emplace(drawn_++, std::move(test));
-      }
-      take_one(search);
-    }
-    if (progress_.runs == progress_.undecided && !is_hopeless()) {
-      const auto end = std::chrono::steady_clock::now() + limits_.last_tests;
-      while (!running.empty() && !smallest && !stopped() &&
-             std::chrono::steady_clock::now() < end) {
+    // Leaving virtual time starts the search anew, even while it waits for its last tests.
+    do {
+      while (!is_over()) {
+        fill(search);
         take_one(search);
       }
+      if (is_hopeless()) break;
+      const bool has_verdict = progress_.runs > progress_.undecided;
+      const auto end = std::chrono::steady_clock::now() + limits_.last_tests;
+      while ((has_verdict ? search.virtual_tests() : running.size()) > 0 && !smallest &&
+             !stopped() && is_over() && std::chrono::steady_clock::now() < end) {
+        take_one(search);
+      }
+    } while (!is_over());
+    // A test in virtual time ends quickly unless its nodes are stuck, which must not go unnoticed.
+    if (!smallest && !stopped() && !is_hopeless()) {
+      progress_.runs += search.virtual_tests();
+      progress_.undecided += search.virtual_tests();
     }
     jobs_.cancel();
     return smallest;
@@ -172,7 +294,7 @@ class Hunt {
   }
   // By the mistake that is hunted: another one has a smallest test of its own.
   bool has_failed(const TestOutcome& outcome) const {
-    if (outcome.kind != TestOutcome::Kind::failed) return false;
+    if (outcome.kind != TestOutcome::Kind::failed && !outcome.broke_at_start) return false;
     return mistakes_.empty() ||
            std::any_of(outcome.mistakes.begin(), outcome.mistakes.end(),
                        [this](const std::string& mistake) { return mistakes_.contains(mistake); });
@@ -212,14 +334,25 @@ class Hunt {
     return tallies;
   }
 
+  Tally rerun(const HuntCase& test, std::uint32_t times) {
+    return run_all({&test, 1}, times, times, no_end).front();
+  }
+
   // For a test that stays large: it may be one that seldom fails.
-  std::vector<HuntCase> other_tests(Duration recovery) {
+  std::vector<HuntCase> other_tests(const HuntCase& like) {
+    HuntPlan plan = plan_;
+    plan.virtual_time = like.time == HuntTime::virtual_time;
     std::vector<HuntCase> tests;
-    while (tests.size() < jobs_.width()) {
-      tests.push_back(draw_case(plan_, drawn_++));
-      tests.back().recovery = recovery;
+    while (tests.size() < round_size(like)) {
+      HuntCase& test = tests.emplace_back(draw_case(plan, drawn_++));
+      test.time = like.time;
+      test.recovery = like.recovery < quiet_period ? like.recovery : full_recovery(test);
     }
     return tests;
+  }
+
+  std::size_t round_size(const HuntCase& test) const {
+    return test.time == HuntTime::virtual_time ? virtual_tests_per_round : jobs_.width();
   }
 
   // What failed each time that it was tried: the smallest first, and of equals the tidiest.
@@ -231,19 +364,20 @@ class Hunt {
     std::vector<Failure> failed{found};
     HuntCase best = found.listed();
     HuntCase guess = around_faults(best);  // tried beside what the queue has
+    const std::uint32_t tries = found.outcome.is_repeatable ? 1 : limits_.tries;
     ShrinkQueue queue;
     queue.restart_from(best);
     for (std::uint32_t round = 0; round < limits_.shrinking_rounds && !stopped(); ++round) {
       if (std::chrono::steady_clock::now() >= end) break;
-      std::vector<HuntCase> tests = queue.take(jobs_.width());
+      std::vector<HuntCase> tests = queue.take(round_size(best));
       if (guess != best) tests.push_back(std::exchange(guess, best));
       is_exhausted_ = tests.empty();
       if (tests.empty() && size_of(best).operations <= few_operations) break;
-      if (tests.empty()) tests = other_tests(best.recovery);
+      if (tests.empty()) tests = other_tests(best);
       sort_by(tests, weight_of);
-      std::vector<Tally> tallies = run_all(tests, 1, limits_.tries, end);
+      std::vector<Tally> tallies = run_all(tests, 1, tries, end);
       // What there was no time to try again is counted afterwards, like any other.
-      const std::uint32_t enough = std::chrono::steady_clock::now() < end ? limits_.tries : 1;
+      const std::uint32_t enough = std::chrono::steady_clock::now() < end ? tries : 1;
       const std::size_t before = failed.size();
       std::vector<HuntCase> promising;  // as far as they were tried
       for (std::size_t i = tests.size(); i-- > 0;) {
@@ -292,12 +426,16 @@ class Hunt {
   }
 
   HuntFind count(Failure found) {
-    const Duration before = std::exchange(found.test.recovery, quiet_period);
-    constexpr auto no_end = std::chrono::steady_clock::time_point::max();
-    Tally tally =
-        run_all({&found.test, 1}, limits_.repetitions, limits_.repetitions, no_end).front();
+    const Duration before = std::exchange(found.test.recovery, full_recovery(found.test));
+    HuntFind find = count_as_found(std::move(found));
+    if (find.failed_again == 0) find.test.recovery = before;  // as it was seen to fail
+    return find;
+  }
+
+  HuntFind count_as_found(Failure found) {
+    Tally tally = rerun(found.test, limits_.repetitions);
     note_time();
-    if (tally.failed == 0 && stopped()) found.test.recovery = before;  // as it was seen to fail
+    progress_.smallest = size_of(found.test);
     if (tally.outcome) found.outcome = *std::move(tally.outcome);
     return {.test = std::move(found.test),
             .outcome = std::move(found.outcome),
@@ -306,12 +444,14 @@ class Hunt {
             .failed_again = tally.failed};
   }
 
-  const HuntPlan& plan_;
+  HuntPlan plan_;
   const HuntLimits& limits_;
   TestJobs& jobs_;
   const std::function<void(const HuntProgress&)>& on_progress_;
   HuntProgress progress_;
   std::chrono::steady_clock::time_point noted_ = std::chrono::steady_clock::now();
+  bool is_hurried_ = !limits_.keep_going;  // tests get the short time to recover
+  std::optional<HuntFind> doubtful_;
   bool is_exhausted_ = false;       // shrinking has tried every smaller test
   std::uint64_t drawn_ = 0;         // tests
   std::set<std::string> mistakes_;  // of the test that is made smaller; empty: not told apart

@@ -10,8 +10,9 @@
 // is the outcome. Whoever runs it again does so on a calm machine, so only the search crowds it.
 //
 // Nodes get less time to recover than Maelstrom gives them, since most need little. When they are
-// counted, they get all of it. If a test that judges the last reads then never fails, the nodes are
-// slow and not wrong, and the search goes on with all the time.
+// counted, they get all of it. A failure is put down to the short time only if the test then always
+// passes, and keeps failing with the short time. The search goes on with all the time in that case.
+// Every other failure is reported, even if it never occurs again.
 #pragma once
 
 #include <array>
@@ -67,6 +68,10 @@ struct HuntProgress {
   std::array<std::chrono::steady_clock::duration, 3> spent{};  // by phase
   std::uint64_t runs = 0;                                      // that have ended
   std::uint64_t failed = 0;  // of the search; without a find: only with less time to recover
+  // Of the search: the tests in virtual time, and those beside them with real threads.
+  std::uint64_t in_virtual_time = 0;
+  std::uint64_t with_real_threads = 0;
+  std::string why_real_time;  // set if the search has left virtual time
   std::uint64_t undecided = 0;
   std::uint64_t never_began = 0;  // of these: nodes did not get as far as the first operation
   std::string why_undecided;      // the first of them that gave a reason
@@ -84,11 +89,16 @@ struct HuntFind {
   std::uint32_t repeated = 0;
   std::uint32_t failed_again = 0;
   bool is_minimal = false;  // shrinking ended by itself, and this is the smallest test it found
+  // It failed once, with a short time to recover, so the nodes may have been merely slow.
+  bool is_doubtful = false;
 };
 
 struct HuntResult {
   HuntProgress progress;
   std::optional<HuntFind> find;  // nothing: no test failed
+
+  // Whether finding nothing says little, because at most half of the tests had a verdict.
+  bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
 };
 
 // `on_progress` may be empty. Throws what TestJobs::wait() does.

@@ -65,6 +65,10 @@ HuntSize size_of(const HuntCase& test) {
 
 std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }
 
+Duration full_recovery(const HuntCase& test) {
+  return test.time_limit <= quiet_period ? quiet_period : 2 * test.time_limit;
+}
+
 TestOptions options_of(const HuntCase& test) {
   TestOptions options;
   options.workload = test.workload;
@@ -76,6 +80,7 @@ TestOptions options_of(const HuntCase& test) {
   options.key_count = test.keys;
   options.recovery = test.recovery;
   options.seed = test.seed;
+  options.virtual_time = test.time == HuntTime::virtual_time;
   if (test.has_schedule()) {
     options.scenario = std::make_shared<const Scenario>(test.scenario);
   }
@@ -108,6 +113,7 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   if (!test.scenario.operations && test.keys != TestOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});
   }
+  if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
   return flags;
 }
 

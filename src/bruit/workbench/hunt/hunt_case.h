@@ -12,6 +12,13 @@
 
 namespace bruit::workbench {
 
+// How the nodes of a test run.
+enum class HuntTime : std::uint8_t {
+  usual,         // as TestJobs runs them by default
+  virtual_time,  // programs, with --virtual-time
+  real_threads,  // programs, in real time and without skipping, so that their threads can race
+};
+
 struct HuntCase {
   Workload workload = Workload::broadcast;
   std::uint32_t nodes = 1;
@@ -25,6 +32,8 @@ struct HuntCase {
   Scenario scenario{};  // if it lists no operations, `seed`, `rate` and `keys` draw them
   // The node count and the latency are those of a challenge, so shrinking must keep them.
   bool has_fixed_cluster = false;
+  bool has_fixed_node_count = false;  // the user chose it, so shrinking must keep it
+  HuntTime time = HuntTime::usual;
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }
@@ -49,6 +58,11 @@ bool is_end(const Fault& fault);
 
 // The lighter a case, the easier it is to follow.
 std::size_t weight_of(const HuntCase& test);
+
+// The recovery time after which a node that still lacks a value is wrong, and not merely slow. It
+// is Maelstrom's, except after a long outage, from which an exponential backoff needs as long
+// again.
+Duration full_recovery(const HuntCase& test);
 
 TestOptions options_of(const HuntCase& test);
 

@@ -46,6 +46,7 @@ class Smaller {
     if (from_.has_fixed_cluster && (test.nodes != from_.nodes || test.latency != from_.latency)) {
       return;
     }
+    if (from_.has_fixed_node_count && test.nodes != from_.nodes) return;
     if (test != from_ && std::find(cases_.begin(), cases_.end(), test) == cases_.end()) {
       cases_.push_back(std::move(test));
     }
@@ -185,7 +186,23 @@ class Smaller {
     for (const auto change : tidyings) add_changed(change);
     add_changed(keep_fewest_clients);
     add_changed([](HuntCase& test) { test.latency = {}; });
-    if (operations_.size() <= few_operations) add_changed(slow_down);
+    if (operations_.size() > few_operations) return;
+    if (from_.time == HuntTime::virtual_time) return simpler_times();
+    add_changed(slow_down);
+  }
+
+  // Only a repeatable test can be brought to the edge of its failure. Every change makes a time
+  // smaller, so shrinking ends.
+  void simpler_times() {
+    using std::chrono::milliseconds;
+    for (const milliseconds unit : {milliseconds(1000), milliseconds(100), milliseconds(10)}) {
+      add_changed([unit](HuntCase& test) { round_times(test.scenario, unit); });
+    }
+    for (const int parts : {2, 4, 8}) {
+      add_changed([parts](HuntCase& test) { shorten(test, test.time_limit / parts); });
+    }
+    add_changed([](HuntCase& test) { shorten(test, std::chrono::seconds(1)); });
+    add_changed(halve_longest_gap);
   }
   static constexpr std::array tidyings{strike_first_messages, drop_idle_clients,
                                        round_to_milliseconds, begin_at_once, end_early};

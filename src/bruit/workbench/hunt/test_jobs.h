@@ -38,6 +38,15 @@ struct TestOutcome {
   std::vector<TimedOperation> load{};
   // The protocol violations that --strict would fail: one example for each kind.
   std::map<std::string, std::string> warnings{};
+  // More time to recover could not have prevented the failure, as with a crash or too high a sum.
+  bool rules_out_slowness = false;
+  // With `never_began`: a node crashed or broke the rules. The other fields are set as for a
+  // failure.
+  bool broke_at_start = false;
+  bool is_repeatable = false;        // it ran in virtual time, without an incident
+  std::string why_not_repeatable{};  // of a test in virtual time
+  // Why virtual time does not suit the program; empty if it does.
+  std::string why_real_time{};
 };
 
 class TestJobs {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <vector>
 
 #include "bruit/workbench/faults/smaller_scenario.h"
 
@@ -55,6 +56,27 @@ void begin_at_once(HuntCase& test) {
 
 void end_early(HuntCase& test) {
   test.time_limit = std::min(test.time_limit, shortest_time_limit(test.scenario));
+}
+
+void shorten(HuntCase& test, Duration by) {
+  const Duration wanted = std::chrono::floor<std::chrono::seconds>(test.time_limit - by);
+  test.time_limit = std::min(test.time_limit, std::max(wanted, shortest_time_limit(test.scenario)));
+}
+
+void halve_longest_gap(HuntCase& test) {
+  constexpr auto unit = std::chrono::milliseconds(100);
+  std::vector<Duration> times{Duration::zero()};
+  for_each_time(test.scenario, [&](Duration& at) { times.push_back(at); });
+  std::sort(times.begin(), times.end());
+  Duration longest{};
+  Duration end{};
+  for (std::size_t i = 1; i < times.size(); ++i) {
+    if (times[i] - times[i - 1] <= longest) continue;
+    longest = times[i] - times[i - 1];
+    end = times[i];
+  }
+  const Duration saved = longest / 2 / unit * unit;
+  for_each_time(test.scenario, [&](Duration& at) { at -= at >= end ? saved : Duration::zero(); });
 }
 
 void slow_down(HuntCase& test) {

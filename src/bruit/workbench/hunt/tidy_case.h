@@ -20,6 +20,11 @@ void begin_at_once(HuntCase& test);
 void end_early(HuntCase& test);
 // Every time is rounded down.
 void round_to_milliseconds(HuntCase& test);
+// The load ends so much earlier, at a whole second, but not before the last thing has happened.
+void shorten(HuntCase& test, Duration by);
+// Everything after the longest interval without an event comes earlier by half of it, if that is at
+// least a tenth of a second.
+void halve_longest_gap(HuntCase& test);
 // A short test with a short latency takes ten times as long for everything. A race that hangs on a
 // millisecond would not show on a slower machine.
 void slow_down(HuntCase& test);

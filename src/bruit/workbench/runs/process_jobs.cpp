@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Between two looks at the processes.
-constexpr std::chrono::milliseconds look_interval{10};
+constexpr std::chrono::milliseconds look_interval{3};
 // Of a small test. Guess: three nodes in Python start in that time.
 constexpr std::chrono::milliseconds usual_computing{100};
 
@@ -47,6 +47,17 @@ ProcessJobs::ProcessJobs(ProcessJobOptions options)
 }
 
 ProcessJobs::~ProcessJobs() { cancel(); }
+
+// A test in virtual time keeps one core busy and cannot move to another. With two tests per core,
+// a core is rarely idle, and more would only delay each other.
+std::size_t ProcessJobs::width() const {
+  if (!is_virtual_) return pace_.width();
+  const auto real = std::count_if(running_.begin(), running_.end(), [](const auto& entry) {
+    return entry.second.test.time != HuntTime::virtual_time;
+  });
+  return std::min(options_.width, static_cast<std::size_t>(real) +
+                                      2 * std::max(1U, std::thread::hardware_concurrency()));
+}
 
 // A test that never waits keeps a core busy. While one does wait, others can have it.
 std::size_t ProcessJobs::undisturbed_width() const {
@@ -84,6 +95,7 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
   for (const auto& more : {flags_of(test), options_.flags}) {
     words.insert(words.end(), more.begin(), more.end());
   }
+  if (test.time != HuntTime::usual) std::erase(words, "--skip-waiting");
   if (test.has_schedule()) {
     words.insert(words.end(), {"--schedule", schedule.string()});
   }
@@ -96,6 +108,7 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
 }
 
 void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
+  is_virtual_ = test.time == HuntTime::virtual_time;
   const fs::path folder = options_.folder / std::to_string(started_++);
   fs::create_directories(folder);
   const fs::path schedule = folder / "schedule.txt";
@@ -111,6 +124,13 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
                                test.time_limit + test.recovery + timeout,
                                {}});
   guardian_.watch(running_.at(ticket).process.pid());
+}
+
+// CPU time decides, so that a busy machine does not.
+bool ProcessJobs::is_slower_than_real_time(const Job& job) {
+  return job.test.time == HuntTime::virtual_time &&
+         JobPace::Clock::now() - job.began > job.planned &&
+         platform::cpu_time_of(job.process.pid()).value_or(Duration::zero()) > job.planned;
 }
 
 bool ProcessJobs::is_job(pid_t process) const {
@@ -132,13 +152,22 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       std::string ignored;
       drain(job.process.standard_output(), ignored);
       drain(job.process.standard_error(), job.said);
+      if (!ended && is_slower_than_real_time(job)) {
+        const std::string why = "the nodes are so busy that a test took longer than in real time";
+        Done done{ticket, {.why = why, .folder = {}, .why_real_time = why}};
+        end_job(ticket);
+        return done;
+      }
       if (!ended) continue;
       const auto now = JobPace::Clock::now();
       Done done{ticket, outcome_of(job)};
-      const auto waited = std::chrono::duration_cast<JobPace::Clock::duration>(
-          options_.skips_waiting ? done.outcome.waited_for_timers : job.planned);
-      last_waited_ = waited;
-      pace_.ended(job.began, now, now - job.began - waited);
+      const bool waits_throughout = job.test.time == HuntTime::real_threads ||
+                                    (job.test.time == HuntTime::usual && !options_.skips_waiting);
+      last_waited_ = std::chrono::duration_cast<JobPace::Clock::duration>(
+          waits_throughout ? job.planned : done.outcome.waited_for_timers);
+      if (job.test.time != HuntTime::virtual_time) {
+        pace_.ended(job.began, now, now - job.began - last_waited_);
+      }
       end_job(ticket);
       return done;
     }
@@ -165,7 +194,7 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
   if (left_results) outcome = outcome_in(run, job.test);
   has_run_ = has_run_ || left_results;
   // What is left there takes room and nothing else.
-  if (outcome.kind != TestOutcome::Kind::failed) fs::remove_all(job.folder, error);
+  if (outcome.folder.empty()) fs::remove_all(job.folder, error);
   return outcome;
 }
 

@@ -34,7 +34,7 @@ class ProcessJobs final : public TestJobs {
   ProcessJobs(const ProcessJobs&) = delete;
   ProcessJobs& operator=(const ProcessJobs&) = delete;
 
-  std::size_t width() const override { return pace_.width(); }
+  std::size_t width() const override;
   std::size_t undisturbed_width() const override;
   void start(const HuntCase& test, std::uint64_t ticket) override;
   std::optional<Done> wait(std::chrono::milliseconds timeout) override;
@@ -53,6 +53,7 @@ class ProcessJobs final : public TestJobs {
     std::string said;  // on stderr
   };
   TestOutcome outcome_of(Job& job);
+  static bool is_slower_than_real_time(const Job& job);
   bool is_job(pid_t process) const;
   void end_job(std::uint64_t ticket);
 
@@ -64,6 +65,7 @@ class ProcessJobs final : public TestJobs {
   std::map<std::uint64_t, Job> running_;  // by ticket
   std::uint64_t started_ = 0;
   JobPace::Clock::duration last_waited_{};  // the test that ended last, for time to pass
+  bool is_virtual_ = false;                 // the test that was started last
   bool has_run_ = false;                    // some test, and left results
 };
 

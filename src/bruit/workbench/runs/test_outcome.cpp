@@ -162,6 +162,52 @@ std::string reason_in(const Edn& results) {
   return text == nullptr ? "the history is invalid" : *text;
 }
 
+std::string text_at(const Edn* found) {
+  const auto* const text = found == nullptr ? nullptr : found->get_if<std::string>();
+  return text == nullptr ? std::string() : *text;
+}
+
+double seconds_at(const Edn* found) {
+  const auto* const number = found == nullptr ? nullptr : found->get_if<double>();
+  return number == nullptr ? 0 : *number;
+}
+
+// A counter that only grows cannot return to a lower sum.
+bool is_sum_too_high(const Edn& results) {
+  const auto intervals = items_at(results, "workload", "acceptable");
+  const auto* const last = intervals.empty() ? nullptr : items_of(intervals.back());
+  if (last == nullptr || last->empty()) return false;
+  const auto reads = items_at(results, "workload", "final-reads");
+  return std::any_of(reads.begin(), reads.end(),
+                     [&](const Edn& sum) { return count_at(&sum) > count_at(&last->back()); });
+}
+
+// Slow nodes only lack something at the final reads.
+bool rules_out_slowness(const Edn& results, Workload workload,
+                        const std::set<std::string>& mistakes) {
+  if (workload == Workload::g_counter && is_sum_too_high(results)) return true;
+  const std::set<std::string> of_slow_nodes{"wrong history", "unseen", "lost-write", "unavailable"};
+  return !std::includes(of_slow_nodes.begin(), of_slow_nodes.end(), mistakes.begin(),
+                        mistakes.end());
+}
+
+void read_virtual_time(const Edn& results, TestOutcome& outcome) {
+  constexpr double wait_worth_leaving = 0.2;  // seconds
+  const Edn* const repeatable = results.at("repeatable?");
+  outcome.is_repeatable = repeatable != nullptr && *repeatable == Edn(true);
+  if (const Edn* const because = results.at("not-repeatable-because")) {
+    const auto* const reasons = items_of(*because);
+    if (reasons != nullptr && !reasons->empty())
+      outcome.why_not_repeatable = text_at(&reasons->back());
+  }
+  if (results.at("needs-real-time?") != nullptr) {
+    outcome.why = text_at(results.at("early-end", "reason"));
+    outcome.why_real_time = outcome.why.substr(0, outcome.why.find(". "));
+  } else if (seconds_at(results.at("waited-in-real-time")) > wait_worth_leaving) {
+    outcome.why_real_time = outcome.why_not_repeatable;
+  }
+}
+
 }  // namespace
 
 TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
@@ -176,7 +222,9 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   // Only a hunt within a challenge asks for availability.
   const bool unavailable =
       is_invalid(results, "availability") && count_at(results.at("stats", "count")) > 0;
-  const bool failed = is_wrong || broke_off || breached || unavailable;
+  // The history of an abandoned test lacks its end, so its checkers prove nothing.
+  const bool is_abandoned = results.at("needs-real-time?") != nullptr;
+  const bool failed = !is_abandoned && (is_wrong || broke_off || breached || unavailable);
   const Edn* const valid = results.at("valid?");
   const bool is_valid =
       (valid != nullptr && *valid == Edn(true)) || (!failed && only_lacks_luck(results));
@@ -188,13 +236,16 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   // Nodes that did not get as far as the first operation may just be slow to start, so many at
   // once.
   outcome.never_began = broke_off && count_at(results.at("stats", "count")) == 0;
-  const Edn* const waited = results.at("waited-for-timers");
-  const auto* const seconds = waited == nullptr ? nullptr : waited->get_if<double>();
-  if (seconds != nullptr) outcome.waited_for_timers = std::chrono::duration<double>(*seconds);
-  if (!failed || outcome.never_began) return outcome;
-  outcome.kind = TestOutcome::Kind::failed;
+  outcome.waited_for_timers =
+      std::chrono::duration<double>(seconds_at(results.at("waited-for-timers")));
+  read_virtual_time(results, outcome);
+  const bool timed_out = outcome.why.find("did not reply to `") != std::string::npos;
+  outcome.broke_at_start = outcome.never_began && (!timed_out || outcome.is_repeatable);
+  if (!failed || (outcome.never_began && !outcome.broke_at_start)) return outcome;
+  if (!outcome.never_began) outcome.kind = TestOutcome::Kind::failed;
   outcome.folder = run;
   outcome.mistakes = all_mistakes_in(results, is_wrong);
+  outcome.rules_out_slowness = rules_out_slowness(results, test.workload, outcome.mistakes);
   if (!test.scenario.operations) outcome.load = load_in(run, test);
   return outcome;
 }
