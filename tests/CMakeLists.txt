@@ -139,6 +139,7 @@ gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
 
 add_subdirectory(model)
 add_subdirectory(released)
+add_subdirectory(virtual_time)
 if(TARGET bruit-agent)
   add_subdirectory(agent)
 endif()

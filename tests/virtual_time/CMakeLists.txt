@@ -1,0 +1,11 @@
+# Programs in virtual time. Each test is skipped, with the reason, where the sandbox does not work.
+find_program(BRUIT_VIRTUAL_TIME_PYTHON NAMES python3 HINTS /usr/bin DOC "The Python of the tests of virtual time")
+if(NOT BRUIT_VIRTUAL_TIME_PYTHON)
+  return()
+endif()
+foreach(suite languages limits faults hunt)
+  add_test(NAME virtual_time.${suite} COMMAND "${BRUIT_VIRTUAL_TIME_PYTHON}" -m unittest -v ${suite}_test
+           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  set_tests_properties(virtual_time.${suite} PROPERTIES LABELS slow TIMEOUT 900 PROCESSORS 2 COST 20
+                       ENVIRONMENT "BRUIT=$<TARGET_FILE:bruit>;CXX=${CMAKE_CXX_COMPILER};PYTHONDONTWRITEBYTECODE=1")
+endforeach()

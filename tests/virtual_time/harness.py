@@ -1,0 +1,94 @@
+"""Runs the program that BRUIT names in a temporary directory. Tests are skipped where virtual time is unavailable."""
+import ctypes
+import functools
+import json
+import os
+import struct
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from languages import NODES
+
+BRUIT = os.environ["BRUIT"]
+WRONG_NODES = NODES.parent.parent / "wrong_nodes"
+ASLR = "this system enforces address randomisation"
+SYS_PTRACE, SYS_PERSONALITY = 101, 135
+
+
+def python(script, *arguments):
+    """The arguments of bruit that run a script without the shim of a version manager."""
+    return ["--bin", sys.executable, "--", str(script), *map(str, arguments)]
+
+
+def refusing(call):
+    """A preexec_fn under which the system call fails with EPERM, as in a container."""
+    def install():
+        instructions = [(0x20, 0, 0, 0), (0x15, 0, 1, call), (0x06, 0, 0, 0x50001), (0x06, 0, 0, 0x7fff0000)]
+        code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *each) for each in instructions))
+        prctl = ctypes.CDLL(None).prctl
+        no_new_privileges, set_seccomp, filter_mode = 38, 22, 2
+        assert prctl(no_new_privileges, *map(ctypes.c_ulong, (1, 0, 0, 0))) == 0
+        program = struct.pack("HP", len(instructions), ctypes.addressof(code))
+        assert prctl(set_seccomp, ctypes.c_ulong(filter_mode), program) == 0
+    return install
+
+
+@functools.cache
+def obstacle():
+    with tempfile.TemporaryDirectory() as store:
+        ended = subprocess.run([BRUIT, "challenge", "1", "--virtual-time", "--no-report", "--store", store],
+                               capture_output=True, text=True)
+    return ended.stderr if "virtual time is unavailable" in ended.stderr else None
+
+
+class Run:
+    def __init__(self, ended):
+        self.status = ended.returncode
+        self.said = ended.stderr
+        self.results = json.loads(ended.stdout) if ended.stdout else None
+
+    @property
+    def obstacles(self):
+        """Why the run is not repeatable, apart from the machine."""
+        return [reason for reason in self.results["not-repeatable-because"] if reason != ASLR]
+
+
+class Case(unittest.TestCase):
+    needs_virtual_time = True
+
+    def setUp(self):
+        if self.needs_virtual_time and obstacle():
+            self.skipTest(obstacle())
+        temporary = tempfile.TemporaryDirectory(prefix="bruit-virtual-")
+        self.addCleanup(temporary.cleanup)
+        self.directory = Path(temporary.name)
+
+    def bruit(self, command, *arguments, status=0, **options):
+        run = Run(subprocess.run([BRUIT, command, "--json", "-", *map(str, arguments)], cwd=self.directory,
+                                 capture_output=True, text=True, timeout=300, **options))
+        self.assertIn(run.status, status if isinstance(status, tuple) else (status,), run.said)
+        return run
+
+    def virtual(self, *arguments, **options):
+        return self.bruit("test", "--virtual-time", *arguments, **options)
+
+    def awkward(self, *arguments, flags=(), seed=1, **options):
+        """Tests one node of nodes/awkward.py."""
+        return self.virtual("-w", "echo", "--node-count", 1, "--time-limit", 8, "--seed", seed, *flags,
+                            *python(NODES / "awkward.py", *arguments), **options)
+
+    def log(self, node="n0"):
+        """The lines that the node of the last test wrote to stderr."""
+        return (self.directory / "store/latest/node-logs" / f"{node}.log").read_text().splitlines()
+
+    def schedule(self, *lines):
+        path = self.directory / "schedule.txt"
+        path.write_text("\n".join(["scenario 3", *lines, ""]))
+        return ["--schedule", path]
+
+    def skip_unless_repeatable(self, results):
+        if ASLR in results["not-repeatable-because"]:
+            self.skipTest(ASLR)

@@ -1,0 +1,79 @@
+"""`bruit hunt` with programs in virtual time, and with failures that do not repeat."""
+import os
+import shlex
+from pathlib import Path
+
+from harness import Case, NODES, WRONG_NODES, python
+
+
+def printed_command(run):
+    return shlex.split(next(line for line in run.said.splitlines() if line.startswith("  bruit test ")))[1:]
+
+
+class Findings(Case):
+    def find(self, *arguments):
+        """Returns a hunt whose printed command fails with the same verdict."""
+        run = self.bruit("hunt", "--for", "4min", "--shrink-for", "1min", *arguments, status=1)
+        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (10, 10))
+        self.assertIn("--virtual-time", printed_command(run))
+        self.assertIn(run.results["why"].splitlines()[0], self.bruit(*printed_command(run), status=1).said)
+        return run
+
+    def test_a_retry_timer_that_gives_up_after_20_seconds(self):
+        run = self.find("--kinds", "cut", "--exact-node-count", 2, "--seed", 1, *python(WRONG_NODES / "gives-up"))
+        self.assertEqual((run.results["operations"], run.results["faults"]), (1, 1))
+        command = printed_command(run)
+        self.assertIn(command[command.index("--time-limit") + 1], ("19", "20", "21"), "shrinking shortens the outage")
+
+    def test_ids_from_the_wall_clock(self):
+        run = self.find("-w", "unique-ids", "--kinds", "clock-step", "--node-count", 1, "--seed", 1,
+                        *python(WRONG_NODES / "wall-clock-ids"))
+        self.assertIn("a wall clock that is wrong or jumps", run.said)
+
+    def test_the_number_of_nodes_can_be_fixed(self):
+        run = self.find("--kinds", "none", "--exact-node-count", 4, "--shrink-for", "3s", "--seed", 1,
+                        *python(WRONG_NODES / "keeps-to-itself"))
+        self.assertEqual(run.results["nodes"], 4)
+
+
+class Coverage(Case):
+    def test_the_default_faults_leave_clocks_alone(self):
+        run = self.bruit("hunt", "-w", "unique-ids", "--for", "3s", "--seed", 1,
+                         *python(WRONG_NODES / "wall-clock-ids"))
+        self.assertEqual([run.results["with_fault"][kind] for kind in ("clock-offset", "drift", "clock-step")], [0] * 3)
+        self.assertRegex(run.said, r"\d+ tests? ran in virtual time, and \d+ with real threads")
+
+    def test_a_node_that_spins_is_hunted_in_real_time(self):
+        run = self.bruit("hunt", "-w", "echo", "--kinds", "none", "--jobs", 1, "--shrink-for", "0s", "--for", "1ms",
+                         "--seed", 3, *python(NODES / "busy_thread.py"))
+        self.assertIn("The search left virtual time, because node n0 spins", run.said)
+
+
+class RareFailures(Case):
+    needs_virtual_time = False
+
+    def hunt(self, factor, status):
+        """Hunts a counter that multiplies one addition of the whole search by `factor`."""
+        run = self.bruit("hunt", "-w", "g-counter", "--node-count", 1, "--kinds", "none", "--for", "3s", "--shrink-for",
+                         "1s", "--jobs", 2, "--seed", 1, *python(WRONG_NODES / "miscounts-once", factor), status=status,
+                         env={**os.environ, "ONCE": str(self.directory / "once")})
+        self.assertEqual(run.results["failed_again"], 0)
+        self.assertIn("The run that failed is kept", run.said)
+        self.assertNotIn("only with a shorter recovery", run.said)
+        self.assertIn(":valid? false", (Path(run.results["run"]) / "results.edn").read_text())
+        return run
+
+    def test_too_high_a_sum_is_a_failure_even_if_it_never_repeats(self):
+        self.assertFalse(self.hunt(2, status=1).results["doubtful"])
+
+    def test_a_crash_before_the_first_operation_is_a_failure_if_other_tests_begin(self):
+        wrapper = self.directory / "crashes-once"
+        wrapper.write_text(f'#!/bin/sh\nmkdir "{self.directory}/once" && exit 3\nexec "$@"\n')
+        wrapper.chmod(0o755)
+        _, interpreter, _, *arguments = python(NODES / "awkward.py", "show_randomness")
+        run = self.bruit("hunt", "-w", "echo", "--shrink-for", "1s", "--seed", 1, "--bin", wrapper, "--", interpreter,
+                         *arguments, status=1)
+        self.assertIn("exited with status 3", run.results["why"])
+
+    def test_too_low_a_sum_that_never_repeats_is_inconclusive(self):
+        self.assertIn("The result is inconclusive", self.hunt(0, status=2).said)

@@ -1,0 +1,36 @@
+"""Builds the gossip nodes of nodes/, for the tests and for bench/virtual_time.py."""
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Optional
+
+NODES = Path(__file__).resolve().parent / "nodes"
+# The program that each language needs.
+TOOLS = {"Go": "go", "Rust": "rustc", "C++": os.environ.get("CXX", "c++"), "Python threads": sys.executable,
+         "Python asyncio": sys.executable, "Node.js": "node", "Ruby": "ruby", "Java": "javac"}
+
+
+def build(language: str, directory: Path) -> Optional[list[str]]:
+    """Returns the arguments of bruit that select the node, or None if its language is not installed."""
+    tool = shutil.which(TOOLS[language])
+    if tool is None:
+        return None
+    if language.startswith("Python"):
+        return ["--bin", tool, "--", str(NODES / "gossip.py"), language.split()[1]]
+    if language in ("Node.js", "Ruby"):
+        return ["--bin", str(NODES / ("gossip.js" if language == "Node.js" else "gossip.rb"))]
+    if language == "Java":
+        subprocess.run([tool, "-d", directory, NODES / "Gossip.java"], check=True)
+        return ["--bin", str(Path(tool).resolve().with_name("java")), "--", "-cp", str(directory), "Gossip"]
+    source = NODES / {"Go": "gossip.go", "Rust": "gossip.rs", "C++": "gossip.cpp"}[language]
+    return ["--bin", str(compile_program(tool, source, directory))]
+
+
+def compile_program(tool: str, source: Path, directory: Path) -> Path:
+    program = directory / source.name.replace(".", "-")
+    flags = {".go": ["build"], ".rs": ["--edition", "2021", "-O"], ".cpp": ["-std=c++17", "-pthread"]}[source.suffix]
+    environment = {"GOCACHE": str(directory / "go-cache"), **os.environ, "CGO_ENABLED": "0"}
+    subprocess.run([tool, *flags, "-o", program, source], check=True, env=environment)
+    return program
