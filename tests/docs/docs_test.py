@@ -22,6 +22,7 @@ A comment before a block says more, with commas between:
     <!-- test: from PATH -->     no commands: each paragraph of the block stands in that file, but for white space and comments
     <!-- test: exit 1 -->        how the last command of the block ends; 0 unless it says so
     <!-- test: not here, WHY --> is not run
+    <!-- test: needs virtual time -->  is not run where that is unavailable. Other blocks run without --virtual-time there
 
 The commands of a page run in a folder of its own, one after the other, with BIN in the PATH and as build/release/bin, and with
 examples/. Some pages run at once: most of what takes long is waiting.
@@ -117,6 +118,9 @@ class Tester:
     def __init__(self, source, binaries, slow):
         self.source, self.slow = source, slow
         self.environment = dict(os.environ, PATH=f"{binaries}:{os.environ['PATH']}", COLUMNS="120", TERM="dumb", SOURCE=str(source))
+        with tempfile.TemporaryDirectory() as store:
+            probe = subprocess.run([binaries / "bruit", "challenge", "1", "--virtual-time", "--store", store], capture_output=True, text=True, check=False)
+        self.has_virtual_time = "virtual time is unavailable" not in probe.stderr
         self.commands = self.outputs = self.followed = 0
         self.failures = []
         self.printed = {}  # page -> [(line of the command, lines that it shows, lines printed)]
@@ -170,6 +174,9 @@ class Tester:
             return
         if block.marked("not here") is not None:
             return
+        if block.marked("needs virtual time") is not None and not self.has_virtual_time:
+            print(f"{block.page}:{block.line}: skipped, because virtual time is unavailable", flush=True)
+            return
         if block.kind not in ("console", "sh"):
             for offset, text in enumerate(block.lines):
                 if OURS.match(text):
@@ -185,6 +192,8 @@ class Tester:
 
     def command(self, page, line, command, expected, wanted, folder):
         started = time.monotonic()
+        if not self.has_virtual_time:
+            command = command.replace(" --virtual-time", "")
         try:
             ended = subprocess.run(["bash", "-c", command], cwd=folder, env=self.environment, stdin=subprocess.DEVNULL,
                                    capture_output=True, text=True, timeout=TIMEOUT)
