@@ -63,6 +63,8 @@ class Clients(AgentTest):
         self.assertEqual((b.delete("k"), list(b.scan_iter())), (1, [b"j"]))
         wait_for(lambda: a.get("k") is None)
         self.assertEqual(subprocess.check_output(["redis-cli", "-s", self.a.socket, "--scan"]), b"j\n")
+        self.assertIn(b"1 strings with 1 bytes",
+                      subprocess.check_output(["redis-cli", "-s", self.a.socket, "--bigkeys"]))
         with self.assertRaisesRegex(redis.ResponseError, "cannot be atomic"):
             a.lock("lock").acquire()
 

@@ -24,7 +24,8 @@ class Requests(AgentTest):
     def test_bad_and_stalled_requests_close_only_their_connection(self):
         agent = self.agent("a", "--client-timeout", "1s")
         good = agent.client()
-        for data, reply in [(b"*1\r\n$99999999\r\n", b"at most"), (b"*9999999\r\n", b"at most"), (b"*x\r\n", b"invalid"),
+        for data, reply in [(b"*1\r\n$99999999\r\n", b"at most"), (b"*9999999\r\n", b"at most"),
+                            (b"*x\r\n", b"invalid"),
                             (b"*1\r\n:1\r\n", b"expected '$'"), (b'ECHO "a\n', b"unbalanced"), (b"*2\r\n$4\r\nEC", b""),
                             (b"XREAD BLOCK 0 STREAMS t $\r\n" + b"PING\r\n" * 44_000, b""),
                             (b"POST / HTTP/1.1\r\n\r\nPUBLISH t x\r\n", b""),
