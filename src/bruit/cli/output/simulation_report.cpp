@@ -216,7 +216,7 @@ std::string latency_text(const workbench::TestOptions& test) {
 std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 23> all{{
+  const std::array<std::pair<bool, std::string>, 24> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
