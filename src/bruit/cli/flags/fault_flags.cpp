@@ -152,7 +152,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "oneway: cut links in one direction\n"
          "latency-jump: raise the latency tenfold at times\n"
          "pause, kill: pause nodes, or restart them without their state\n"
-         "drift: skew clock rates by up to 1 % (programs need --virtual-time)\n"
+         "drift: skew clock rates by up to 1 %\n"
          "disk: fill or slow a disk (with --journal)\n"
          "chaos: inject partitions and all of the above\n"
          "slow-link: limit the bandwidth of a node's links\n"
@@ -162,7 +162,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "restore, clone: start from an old or copied disk\n"
          "revert: return a running process to a snapshot\n"
          "all: inject all of the above (rounds only)\n"
-         "clock-offset: set wall clocks ahead or behind by up to 70 minutes\n"
+         "clock-offset: start with wrong wall clocks\n"
          "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
          "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
