@@ -56,6 +56,14 @@ class Emulation(Case):
         self.assertEqual(self.awkward("write_much").obstacles, [])
         self.assertEqual(len(self.log()), 21)
 
+    def test_a_blocking_write_to_a_pipe_of_the_node_completes(self):
+        self.awkward("write_to_a_slow_reader")
+        self.assertEqual(self.log(), ["300000", "300000"])
+
+    def test_times_shows_virtual_time(self):
+        self.awkward("show_elapsed_time")
+        self.assertEqual(self.log(), ["2.0"])
+
     def test_nodes_inherit_the_environment_and_its_hash_is_recorded(self):
         hashes = []
         for value in ("a", "a", "b"):

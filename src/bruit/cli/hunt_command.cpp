@@ -166,6 +166,7 @@ struct HuntCommand {
   bool strict = false;
   bool real_time = !platform::can_observe_waiting();
   bool skip_waiting = false;
+  bool needs_virtual_time = false;
   std::chrono::nanoseconds shrinking_time = workbench::HuntLimits{}.shrinking_time;
   bool keep_going = false;
   std::string json_file;
@@ -224,6 +225,7 @@ struct HuntCommand {
                                  "without --real-time or --skip-waiting");
     }
     if (has_clock_faults) require_virtual_time("--kinds");
+    if (needs_virtual_time) require_virtual_time("--virtual-time");
     std::optional<std::string> obstacle = platform::sandbox_obstacle();
     plan.virtual_time = !obstacle;
     return obstacle;
@@ -463,6 +465,10 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
                  "Run every test with real threads, and skip the time in which all nodes wait for "
                  "messages. This is the default where virtual time is unavailable")
       ->excludes("--real-time");
+  command
+      ->add_flag("--virtual-time", state->needs_virtual_time,
+                 "Insist on virtual time, which is the default")
+      ->excludes("--real-time", "--skip-waiting");
   command->add_flag("--keep-going", state->keep_going,
                     "Search for the whole time, then shrink the smallest failing test");
   command->add_option("--json", state->json_file, "Write the result as JSON (- for stdout)")

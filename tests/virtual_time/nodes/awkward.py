@@ -133,7 +133,14 @@ def wait_in_many_ways():
 
 def show_randomness():
     with open("/dev/urandom", "rb", buffering=0) as device:
-        log(os.urandom(8).hex(), device.read(8).hex(), hash("text"), os.getpid(), time.time_ns())
+        log(os.urandom(8).hex(), device.read(8).hex(), hash("text"), os.getpid(), os.getppid(),
+            time.time_ns())
+
+
+def show_elapsed_time():
+    began = os.times().elapsed
+    time.sleep(2)
+    log(f"{os.times().elapsed - began:.1f}")
 
 
 def race():
@@ -156,6 +163,13 @@ def race():
 
 def write_much():
     log("x" * 50_000, *(["\n" + "y" * 50_000] * 20))
+
+
+def write_to_a_slow_reader():
+    reader = subprocess.Popen("sleep 0.2; wc -c >&2", shell=True, stdin=subprocess.PIPE)
+    written = os.write(reader.stdin.fileno(), b"x" * 300_000)
+    reader.communicate()
+    log(written)
 
 
 def show_environment(variable):

@@ -11,11 +11,13 @@
 
 // The functions of the vDSO, which are copied to offset 1024 of the first page. Label 1 takes a
 // clock id in edi, and returns seconds in rax and nanoseconds in rdx. 0x921 has a bit for each wall
-// clock, and call 24 is sched_yield.
+// clock, and call 24 is sched_yield. bruit_vdso_finish_write is for ClockPages::finish_write().
 asm(R"(
   .pushsection .rodata
   .globl bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
   .hidden bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
+  .globl bruit_vdso_finish_write
+  .hidden bruit_vdso_finish_write
 bruit_vdso_clock_gettime:
 0:call 1f
   mov %rax, (%rsi)
@@ -64,11 +66,26 @@ bruit_vdso_time:
   mov $1000000000, %ecx
   div %rcx
   ret
+bruit_vdso_finish_write:
+  push %rsi
+  push %rdx
+7:add %rax, %rsi
+  sub %rax, %rdx
+  jz 8f
+  mov $1, %eax
+  syscall
+  test %rax, %rax
+  jg 7b
+8:mov (%rsp), %rax
+  sub %rdx, %rax
+  pop %rdx
+  pop %rsi
+  ret $128
 bruit_vdso_end:
   .popsection
 )");
 extern "C" const char bruit_vdso_clock_gettime[], bruit_vdso_gettimeofday[], bruit_vdso_time[],
-    bruit_vdso_end[];
+    bruit_vdso_finish_write[], bruit_vdso_end[];
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -172,6 +189,10 @@ ClockPages::~ClockPages() { ::munmap(pages_, size); }
 
 std::string ClockPages::path() const {
   return proc_directory(::getpid()) + "/fd/" + std::to_string(memory_.get());
+}
+
+Word ClockPages::finish_write() {
+  return vdso_code_offset + offset_in_code(bruit_vdso_finish_write);
 }
 
 Nanos ClockPages::read(clockid_t id) {

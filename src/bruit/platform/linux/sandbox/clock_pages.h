@@ -43,6 +43,9 @@ class ClockPages {
 
   // The path by which a child of this process opens the pages.
   std::string path() const;
+  // The offset of code that writes what a short write() has left, and returns the total. It takes
+  // the registers after that call, and a return address below the 128 bytes of the red zone.
+  static Word finish_write();
   Data& data() const { return *data_; }
 
   // Reads a clock as the vDSO does: each read takes a microsecond.

@@ -24,6 +24,7 @@ constexpr Word cpu_mask = 0b11;
 Next on_getpid(Machine&, Thread& thread) { return finish(thread, thread.process->virtual_pid); }
 
 Next on_getppid(Machine& machine, Thread& thread) {
+  if (thread.process->parent == 0) return finish(thread, thread.process->virtual_pid - 1);
   const Process* const parent = machine.find_process(thread.process->parent);
   return parent == nullptr ? Next::run : finish(thread, parent->virtual_pid);
 }

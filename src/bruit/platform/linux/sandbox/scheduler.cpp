@@ -51,6 +51,19 @@ std::string name_of_call(long number) {
   }
 }
 
+// The tracer's interruption cuts a write short, which a program without signals does not expect.
+void continue_short_write(const Thread& thread) {
+  constexpr Word red_zone = 128;
+  const Word pages = thread.process->clock_pages;
+  Registers registers = thread.tracee.registers();
+  const bool is_short = registers.orig_rax == SYS_write && registers.rax < registers.rdx;
+  if (!is_short || registers.rip - pages < ClockPages::page_size) return;
+  registers.rsp -= red_zone + sizeof(Word);
+  if (!thread.tracee.write(registers.rsp, &registers.rip, sizeof(Word))) return;
+  registers.rip = pages + ClockPages::finish_write();
+  thread.tracee.set_registers(registers);
+}
+
 }  // namespace
 
 void Scheduler::run(Nanos now) {
@@ -187,6 +200,7 @@ Next Scheduler::on_interruption(Thread& thread, Stop::Kind kind) {
   if (kind == Stop::Kind::blocked) {
     const auto number = static_cast<long>(thread.tracee.registers().orig_rax);
     machine_.note(Incident::Kind::unhandled_call, "blocked in " + name_of_call(number));
+    continue_short_write(thread);
     thread.outside = "a system call that virtual time does not handle";
     const Nanos pause =
         std::min<Nanos>(blocked_retry_max, std::chrono::milliseconds(++thread.blocks));

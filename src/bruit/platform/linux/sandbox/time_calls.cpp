@@ -2,6 +2,7 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/times.h>
 
 #include <algorithm>
 #include <ctime>
@@ -38,6 +39,12 @@ Next on_time(Machine& machine, Thread& thread) {
   const std::time_t seconds = machine.clock.read(CLOCK_REALTIME) / std::chrono::seconds(1);
   thread.tracee.put(thread.tracee.arg(0), seconds);
   return return_time(machine, thread, seconds);
+}
+
+Next on_times(Machine& machine, Thread& thread) {
+  constexpr std::chrono::milliseconds tick(10);
+  thread.tracee.put(thread.tracee.arg(0), tms{});
+  return return_time(machine, thread, machine.clock.read(CLOCK_MONOTONIC) / tick);
 }
 
 Next on_sched_yield(Machine& machine, Thread& thread) {
@@ -204,6 +211,7 @@ std::vector<CallRule> time_rules() {
   return {{SYS_clock_gettime, on_clock_gettime},
           {SYS_gettimeofday, on_gettimeofday},
           {SYS_time, on_time},
+          {SYS_times, on_times},
           {SYS_sched_yield, on_sched_yield},
           {SYS_nanosleep, on_nanosleep},
           {SYS_clock_nanosleep, on_clock_nanosleep},
