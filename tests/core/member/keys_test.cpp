@@ -323,6 +323,26 @@ TEST_F(MemberKeys, WhenAllLeaveTheLastOneHasEveryKey) {
   EXPECT_EQ(get("a", "a") + get("a", "b") + get("a", "c"), "111");
 }
 
+TEST_F(MemberKeys, AMessageAboutKeysMakesAProcessSeniorToAnUnconnectedClone) {
+  cluster.start_durable("a");
+  const auto seniority = [&] {
+    std::uint64_t claimed = 0;
+    cluster.call("a", [&](Member& at, Member::Output& output) {
+      const roster::Update request{.is_request = true,
+                                   .records = {*at.node().roster().find(at.self())}};
+      at.receive(at.self(), request, cluster.now, output);
+      const Message& reply = output.outbox.sends.at(output.outbox.sends.size() - 1).message;
+      claimed = std::get<roster::Update>(reply).records.at(0).seniority;
+    });
+    return claimed;
+  };
+  const std::uint64_t alone = seniority();
+  cluster.call("a", [&](Member& at, auto& output) {
+    at.receive(cluster.new_id(), keys::Updates{}, cluster.now, output);
+  });
+  EXPECT_GT(seniority(), alone);
+}
+
 TEST_F(MemberKeys, AForcedLeaveCompletesThePendingWritesAsUnknown) {
   start_three(cluster);
   set("b", "k", "1");

@@ -160,8 +160,8 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
     census_.receive(from, *update, output.outbox, output.censuses);
     return;
   }
-  if (keys_.receive(from, message, now)) return;
   node_.receive(from, message, now, outbox_);
+  if (keys_.receive(from, message, now)) return;
   absorb(now, output);
 }
 

@@ -122,6 +122,7 @@ void Node::receive(NodeId from, const Message& message, Time now, Outbox& outbox
     return;
   }
   connected_at_ = connected_at_.value_or(now);
+  if (std::visit([]<typename Kind>(const Kind&) { return is_key_message<Kind>; }, message)) return;
   if (update != nullptr) {
     merge(from, *update, now, outbox);
     return;
