@@ -130,7 +130,8 @@ def measure_commands(servers: Servers, count: int) -> None:
     for title, requests, options, command in (("GET, one at a time", 20_000, "-c 1", ["GET"]),
                                               ("GET, 16 clients, pipelines of 32", 500_000, "-c 16 -P 32", ["GET"]),
                                               ("SET, one at a time", 1000, "-c 1", ["SET", VALUE]),
-                                              ("SET, 16 clients, pipelines of 32", 30_000, "-c 16 -P 32", ["SET", VALUE])):
+                                              ("SET, 16 clients, pipelines of 32", 30_000, "-c 16 -P 32",
+                                               ["SET", VALUE])):
         runs = [[server.rate(requests, options, keys, *command) for server, keys in rows.values()] for _ in range(3)]
         print(f"{title}, per second: " + "; ".join(
             f"{name} {statistics.median(rates):,.0f}" for name, rates in zip(rows, zip(*runs))))
@@ -148,7 +149,8 @@ def measure_syncs(servers: Servers, count: int) -> None:
         wait_for(lambda: b.client.dbsize() == count)
         complete = time.monotonic() - start
         b.client.set(key(0), VALUE)
-    print(f"a new member is complete after {complete:.1f} s and has that on disk after {time.monotonic() - start:.1f} s; "
+    print(f"a new member is complete after {complete:.1f} s "
+          f"and has that on disk after {time.monotonic() - start:.1f} s; "
           f"{a.peer_bytes() / 1e6:.0f} MB; the slowest PING of its peer took {1000 * max(delays):.0f} ms")
     print(f"journal: {b.journal_bytes() / count:.0f} bytes per key")
 

@@ -42,6 +42,7 @@ class Keys : public testing::Test {
   std::vector<std::string> finish() {
     checker_.finish(now, report_);
     std::vector<std::string> texts;
+    texts.reserve(report_.findings.size());
     for (const auto& finding : report_.findings) texts.push_back(finding.what);
     return texts;
   }

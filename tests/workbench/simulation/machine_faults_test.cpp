@@ -292,7 +292,7 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
 TEST(MachineFaults, KeysOnJournalsNeedNoExceptionButOldStateAfterACrash) {
   SimulationOptions options = three_members();
   options.test.keys = true;
-  const Replay replay("2s kill n1\n3s clock n0 step 1000h\n9s restart n1\n12s leave n2", options);
+  const Replay replay("2s kill n1\n3s clock n0 step +1000h\n9s restart n1\n12s leave n2", options);
   EXPECT_GT(replay.nodes_with<member_event::KeyCompleted>().size(), 50U);
   EXPECT_EQ(replay.excused(Exception::key_destroyed) + replay.excused(Exception::key_given_up) +
                 replay.excused(Exception::key_renumbered),

@@ -39,7 +39,7 @@ int subscribe(const std::string& socket, const SubscribeOptions& options);
 int set_key(const std::string& socket, int database, const std::string& key,
             const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl);
 int get_key(const std::string& socket, int database, const std::string& key);
-int delete_keys(const std::string& socket, int database, std::vector<std::string> keys);
+int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys);
 int list_keys(const std::string& socket, int database, const std::string& pattern, bool json);
 
 struct WatchOptions {

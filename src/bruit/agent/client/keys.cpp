@@ -62,15 +62,15 @@ int set_key(const std::string& socket, int database, const std::string& key,
   return send_write(connection, words);
 }
 
-int delete_keys(const std::string& socket, int database, std::vector<std::string> keys) {
+int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys) {
   constexpr std::size_t keys_per_request = 1000;
   Connection connection = connect_to_database(socket, database);
   std::vector<std::string> words{"DEL"};
-  for (std::string& key : keys) {
+  for (const std::string& key : keys) {
     if (key.ends_with('*') && connection.call({"EXISTS", key}).text == "0") {
       report(fmt::format("no key is named \"{}\": del takes keys, not patterns", escaped(key)));
     }
-    words.push_back(std::move(key));
+    words.push_back(key);
     if (words.size() <= keys_per_request && &key != &keys.back()) continue;
     if (const int status = send_write(connection, words); status != 0) return status;
     words.resize(1);
