@@ -328,8 +328,8 @@ TEST_F(MemberKeys, AMessageAboutKeysMakesAProcessSeniorToAnUnconnectedClone) {
   const auto seniority = [&] {
     std::uint64_t claimed = 0;
     cluster.call("a", [&](Member& at, Member::Output& output) {
-      const roster::Update request{.is_request = true,
-                                   .records = {*at.node().roster().find(at.self())}};
+      roster::Update request{.is_request = true, .records = {*at.node().roster().find(at.self())}};
+      ++request.records[0].run;
       at.receive(at.self(), request, cluster.now, output);
       const Message& reply = output.outbox.sends.at(output.outbox.sends.size() - 1).message;
       claimed = std::get<roster::Update>(reply).records.at(0).seniority;
