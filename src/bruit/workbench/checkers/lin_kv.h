@@ -24,7 +24,9 @@ struct KeyResult {
   // The operations that were checked, and for each the position of its invocation in History::ops
   // (which is also RegisterOperation::invoked).
   std::vector<RegisterOperation> operations;
-  std::vector<Edn> values;  // of the numbers in the operations; that of 0 is nil
+  // Of the numbers in the operations. That of 0 is the initial value, where nil means empty. A
+  // mutex has :unlocked and :locked, and its operations are swaps between them.
+  std::vector<Edn> values;
   LinearizabilityResult result;
 };
 

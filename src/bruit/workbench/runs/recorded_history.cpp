@@ -205,7 +205,8 @@ void add_unverifiable_sends(const Edn& result, Coverage& coverage) {
 // Of a workload whose values are elements or lists of them.
 Judgement judge_elements(Workload workload, const std::string& path, const JudgeOptions& options) {
   ReadSummary summary;
-  const History history = read_history_file(path, &summary);
+  const auto kept = std::make_shared<const History>(read_history_file(path, &summary));
+  const History& history = *kept;
   if (std::all_of(history.ops.begin(), history.ops.end(),
                   [](const Op& op) { return op.process.is_nemesis(); })) {
     refuse_empty(path, summary, options);
@@ -233,7 +234,13 @@ Judgement judge_elements(Workload workload, const std::string& path, const Judge
   return {.results = merged(to_edn(stats), to_edn(availability), std::move(checked.map), coverage,
                             options),
           .words = words + describe_problems(coverage),
-          .notes = notes_on(coverage, summary, has_problems)};
+          .notes = notes_on(coverage, summary, has_problems),
+          .history = kept,
+          .registers =
+              workload == Workload::lin_kv
+                  ? std::optional(check_lin_kv(history, options.complete ? NilReads::are_checked
+                                                                         : NilReads::fit_any_state))
+                  : std::nullopt};
 }
 
 Workload choose_workload(const std::string& path, const JudgeOptions& options) {
@@ -259,6 +266,7 @@ Judgement judge_history_file(const std::string& path, const JudgeOptions& option
   }
   Judgement judgement = has_transactions(workload) ? judge_txn(workload, path, options)
                                                    : judge_elements(workload, path, options);
+  judgement.workload = to_string(workload);
   if (options.workload.empty()) {
     judgement.notes.insert(
         judgement.notes.begin(),

@@ -5,11 +5,15 @@
 // operation. What is wrong is also told in words.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/checkers/bank_totals.h"
+#include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/history/history.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
@@ -32,6 +36,12 @@ struct Judgement {
   std::string words;  // empty if there is nothing to say
   // What the reader should know even if the history is valid, one sentence each.
   std::vector<std::string> notes{};
+  std::string workload{};  // the name of the workload whose checker ran
+
+  // The evidence for pictures. Positions in it refer to `history`, which is null for transactions.
+  std::shared_ptr<const History> history{};
+  std::optional<LinKvResult> registers{};  // of lin-kv and mutex
+  std::vector<BankTotals> banks{};         // one for each key
 };
 
 // Throws std::invalid_argument for options that do not fit, and HistoryError (history_io.h) for a
