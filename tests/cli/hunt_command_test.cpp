@@ -70,7 +70,7 @@ TEST(HuntCommand, EndsSoonIfNoNodeEverStarts) {
   const Finished hunted = hunt.finish();
   EXPECT_EQ(hunted.code, 2);
   EXPECT_LT(hunted.took, std::chrono::minutes(2));
-  EXPECT_THAT(hunted.out, HasSubstr("No test reached its first operation. For example: node "));
+  EXPECT_THAT(hunted.out, HasSubstr("before any operation completed. For example: node "));
 }
 
 }  // namespace

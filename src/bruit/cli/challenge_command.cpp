@@ -273,7 +273,12 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   command
       ->add_option("challenge", state->name,
                    "Run this challenge; `all` is 3a to 3e, and `series` is every challenge")
-      ->check([](const std::string& word) {
+      ->check([command](const std::string& word) {
+        const CLI::Option* const bin = command->get_option("--bin");
+        if (bin->count() > 0 && word.find_first_of("./") != std::string::npos) {
+          return fmt::format("name the challenge first: bruit challenge NAME --bin {} {}",
+                             bin->results().back(), word);
+        }
         return word.find('/') == std::string::npos ? std::string() : missing_bin(word);
       })
       ->check(CLI::IsMember(workbench::series_names()))

@@ -26,7 +26,6 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
-#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/verdict/verdict.h"
@@ -154,7 +153,7 @@ struct ExplainCommand {
     const bool needs_check = !workbench::stored_verdict(record.results) ||
                              has_transactions(workload) || workload == workbench::Workload::kafka;
     const std::string words = needs_check ? check_again(record, folder) : "";
-    print(folder, verdict_text(record), words + report::stale_reply_reason(record));
+    print(folder, verdict_text(record), words);
     return exit_valid;
   }
 

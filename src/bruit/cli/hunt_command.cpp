@@ -43,7 +43,6 @@
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/report.h"
-#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
@@ -105,18 +104,6 @@ std::vector<std::string> single_challenges() {
   std::vector<std::string> names = workbench::series_names();
   std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
   return names;
-}
-
-// A stale reply that explains the failure replaces the verdict's guess, which follows its first
-// line.
-void add_stale_reason(workbench::TestOutcome& outcome) {
-  const workbench::report::RunRecord record = workbench::report::read_run(outcome.folder);
-  const std::string reason = workbench::report::stale_reply_reason(record);
-  if (reason.empty()) return;
-  if (workbench::report::find_stale_cause(record) != nullptr) {
-    outcome.why = outcome.why.substr(0, outcome.why.find('\n'));
-  }
-  outcome.why += "\n" + std::string(workbench::trim(reason));
 }
 
 // store/hunt/<time>. It goes again, with the folders above that were made for it, unless it is to
@@ -197,11 +184,8 @@ struct HuntCommand {
           shim->string());
     }
     const auto began = steady_clock::now();
-    HuntResult result = search(plan, *running);
-    if (result.find) {
-      folder.keep();
-      add_stale_reason(result.find->outcome);
-    }
+    const HuntResult result = search(plan, *running);
+    if (result.find) folder.keep();
     const std::chrono::duration<double> took = steady_clock::now() - began;
     const int code = tell(result, plan, *running, folder.path(), out);
     if (!json_file.empty()) {
@@ -262,7 +246,7 @@ struct HuntCommand {
         workbench::ProcessJobOptions{.bruit = platform::executable_path(),
                                      .flags = common_flags(plan),
                                      .program = checked.path(),
-                                     .arguments = arguments,
+                                     .arguments = checked.arguments(),
                                      .folder = folder,
                                      .width = jobs,
                                      .skips_waiting = !real_time});
@@ -328,10 +312,13 @@ struct HuntCommand {
            const workbench::TestJobs& running, const fs::path& folder, std::FILE* out) const {
     if (!result.find) {
       const bool interrupted = heed_interrupts();
-      say_to(out, "{}othing found in {}.\n{}", interrupted ? "Interrupted; n" : "N",
-             workbench::count_of(result.progress.runs, "run"),
+      const std::string_view outcome = interrupted ? "Interrupted; nothing found in"
+                                       : result.is_inconclusive()
+                                           ? "The search is inconclusive after"
+                                           : "Nothing found in";
+      say_to(out, "{} {}.\n{}", outcome, workbench::count_of(result.progress.runs, "run"),
              what_was_tried(result.progress, plan));
-      return result.is_mostly_undecided() || interrupted ? exit_unknown : exit_valid;
+      return result.is_inconclusive() || interrupted ? exit_unknown : exit_valid;
     }
     const HuntFind& find = *result.find;
     keep_only(find.outcome.folder, folder);
@@ -353,6 +340,10 @@ struct HuntCommand {
              "The result is inconclusive: the failure is too rare to tell whether the nodes are "
              "wrong, or needed more than {} to recover.\n",
              core::format_duration(find.test.recovery));
+    }
+    if (result.progress.is_shrinking_cut_short && shrinking_time > std::chrono::seconds(0)) {
+      say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
+             heed_interrupts() ? "" : " To give it more time, raise --shrink-for.");
     }
     say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
            describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
@@ -393,10 +384,11 @@ struct HuntCommand {
       test.why = result.find->outcome.why + "\n" +
                  describe_conditions(result.find->test, result.find->is_minimal) +
                  result.find->outcome.folder.string();
-    } else if (result.is_mostly_undecided()) {
+    } else if (result.is_inconclusive()) {
       test.outcome = JunitCase::Outcome::unknown;
       const HuntProgress& progress = result.progress;
       test.why = fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
+      if (!progress.why_unchecked.empty()) test.why = progress.why_unchecked;
       if (progress.runs == progress.undecided) test.why = "every run was inconclusive";
       if (progress.runs == 0) test.why = "no test finished";
     }

@@ -196,8 +196,11 @@ class Cluster::State final : public workbench::EventLog {
   }
   std::uint32_t number_of(std::string_view node) const {
     if (const auto number = find_node(node)) return *number;
-    throw std::invalid_argument(fmt::format("there is no node {}; expected {} to {}", node,
-                                            node_ids().front(), node_ids().back()));
+    throw std::invalid_argument(
+        fmt::format("there is no node {}; expected {}", node, name_range()));
+  }
+  std::string name_range() const {
+    return node_ids().front() + (node_ids().size() > 1 ? " to " + node_ids().back() : "");
   }
   // Where links can be cut, services stand behind the nodes.
   std::uint32_t place_of(std::string_view name) const {
@@ -207,8 +210,8 @@ class Cluster::State final : public workbench::EventLog {
     }
     if (const auto number = find_node(name)) return *number;
     throw std::invalid_argument(fmt::format(
-        "there is no node or service {}; expected {} to {}, lin-kv, seq-kv, lww-kv or lin-tso",
-        name, node_ids().front(), node_ids().back()));
+        "there is no node or service {}; expected {}, lin-kv, seq-kv, lww-kv or lin-tso", name,
+        name_range()));
   }
 
   // --- EventLog ---

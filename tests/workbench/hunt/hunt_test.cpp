@@ -264,6 +264,27 @@ TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
   EXPECT_EQ(result.progress.why_real_time, "node n0 spins");
 }
 
+HuntResult hunt_a_spinning_node(std::uint64_t runs, bool falls_silent) {
+  HuntPlan without_clocks = virtual_plan();
+  std::erase_if(without_clocks.faults, is_clock_fault);
+  InstantJobs jobs([](const HuntCase& test) {
+    return test.time == HuntTime::virtual_time ? Kind::undecided : Kind::passed;
+  });
+  jobs.amend = [&](const HuntCase& test, TestOutcome& outcome) {
+    if (test.time == HuntTime::virtual_time) outcome.why_real_time = "node n0 spins";
+    if (falls_silent) outcome.warnings["fell-silent"] = "n0 fell silent";
+  };
+  HuntLimits limits = until(jobs, runs);
+  limits.verdicts_in_real_time_min = 50;
+  return hunt(without_clocks, limits, jobs);
+}
+
+TEST(Hunt, ASpinningNodeNeedsSeveralCleanRunsInRealTime) {
+  EXPECT_FALSE(hunt_a_spinning_node(100, false).is_inconclusive());
+  EXPECT_TRUE(hunt_a_spinning_node(2, false).is_inconclusive());
+  EXPECT_EQ(hunt_a_spinning_node(100, true).progress.why_unchecked, "in real time, n0 fell silent");
+}
+
 TEST(Hunt, ShrinksTheTimesOfATestInVirtualTime) {
   using std::chrono::seconds;
   InstantJobs jobs([](const HuntCase& test) {

@@ -13,8 +13,6 @@
 namespace bruit::workbench::report::stale_replies_test {
 namespace {
 
-using testing::HasSubstr;
-
 // A counter run in which n0 has added 5 and written it to seq-kv.
 class StaleReplies : public testing::Test {
  protected:
@@ -57,30 +55,35 @@ class StaleReplies : public testing::Test {
       "\n";
 };
 
-TEST_F(StaleReplies, AnOldValueIsMarkedAndGivenAsTheReason) {
+TEST_F(StaleReplies, AnOldValueIsMarked) {
   read_key(R"("type":"read_ok","value":0)");
-  const RunRecord record = finish_with_read(0);
-  EXPECT_THAT(story_of(record, 40), testing::ContainsRegex("read_ok value=0 +STALE"));
-  EXPECT_THAT(stale_reply_reason(record), HasSubstr("n1 used a stale reply of seq-kv"));
-  EXPECT_THAT(stale_reply_reason(record), HasSubstr("n0's write of 5"));
+  EXPECT_THAT(story_of(finish_with_read(0), 40), testing::ContainsRegex("read_ok value=0 +STALE"));
 }
 
 TEST_F(StaleReplies, AMissingKeyIsStaleToo) {
   read_key(R"("type":"error","code":20)");
-  EXPECT_THAT(stale_reply_reason(finish_with_read(0)), HasSubstr("returned key-does-not-exist"));
+  EXPECT_THAT(story_of(finish_with_read(0), 40), testing::ContainsRegex("code=20 +STALE"));
 }
 
-TEST_F(StaleReplies, AreNotTheReasonIfAFreshReplyFollowed) {
-  read_key(R"("type":"read_ok","value":0)");
+TEST_F(StaleReplies, ASwapThatChangesNothingMayBeStaleAndIsNoWrite) {
+  call("n1", R"("type":"cas","key":"n0","from":0,"to":0)", R"("type":"cas_ok")");
   read_key(R"("type":"read_ok","value":5)");
   const RunRecord record = finish_with_read(0);
+  EXPECT_THAT(story_of(record, 40), testing::ContainsRegex("cas_ok +STALE"));
   EXPECT_EQ(record.stale_replies.size(), 1U);
-  EXPECT_EQ(stale_reply_reason(record), "");
 }
 
-TEST_F(StaleReplies, AreNotTheReasonOfACorrectRead) {
-  read_key(R"("type":"read_ok","value":0)");
-  EXPECT_EQ(stale_reply_reason(finish_with_read(5)), "");
+TEST_F(StaleReplies, AFailedSwapIsStaleOnlyIfItExpectedTheLatestValue) {
+  call("n1", R"("type":"cas","key":"n0","from":4,"to":6)", R"("type":"error","code":22)");
+  EXPECT_THAT(finish_with_read(5).stale_replies, testing::IsEmpty());
+  call("n1", R"("type":"cas","key":"n0","from":5,"to":6)", R"("type":"error","code":22)");
+  EXPECT_EQ(finish_with_read(5).stale_replies.size(), 1U);
+}
+
+TEST_F(StaleReplies, TheOrderOfFieldsDoesNotMatter) {
+  call("n0", R"("type":"write","key":"n0","value":{"a":1,"b":2})", R"("type":"write_ok")");
+  read_key(R"("type":"read_ok","value":{"b":2,"a":1})");
+  EXPECT_THAT(finish_with_read(5).stale_replies, testing::IsEmpty());
 }
 
 }  // namespace

@@ -113,6 +113,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   choose("slow-link", options.slow_link);
   choose("clock-step", options.clock_step);
   choose("clock-offset", options.clock_offset);
+  if (name == "clock") options.drift = options.clock_step = options.clock_offset = known = true;
   choose("suspend", options.suspend);
   choose("restore", options.restore);
   choose("clone", options.clone);
@@ -125,7 +126,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected oneway, loss=P, duplicate=P, reorder, "
                     "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, "
-                    "clock-offset, suspend, restore, clone, revert, jitter, slow-host, "
+                    "clock-offset, clock, suspend, restore, clone, revert, jitter, slow-host, "
                     "start-noise, stall=TIME, stall-node=TIME, chaos or all",
                     text));
   }
@@ -163,6 +164,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "revert: return a running process to a snapshot\n"
          "all: inject all of the above (rounds only)\n"
          "clock-offset: start with wrong wall clocks\n"
+         "clock: inject drift, clock-step and clock-offset\n"
          "jitter, slow-host: add up to 2 ms, or 2 to 5 ms, to each message\n"
          "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
@@ -199,8 +201,8 @@ void check_open_cluster(const workbench::SimulationOptions& options) {
         "--strategy", "this strategy needs a fixed list of members. Use --strategy rounds");
   }
   if (options.host) {
-    throw CLI::ValidationError(
-        "--through-codec", "the node program needs a fixed list of members. Remove this flag");
+    throw CLI::ValidationError("--through-codec",
+                               "the node program needs a fixed list of members. Remove this flag");
   }
   constexpr auto remove_after_max = std::chrono::hours(24 * 7);
   if (options.test.remove_after > remove_after_max) {
@@ -306,7 +308,8 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
   const auto asked = [this](const char* fault) {
     return std::find(faults_.begin(), faults_.end(), fault) != faults_.end();
   };
-  const bool clocks = asked("drift") || asked("clock-step") || asked("clock-offset") ||
+  const bool clocks = asked("clock") || asked("drift") || asked("clock-step") ||
+                      asked("clock-offset") ||
                       workbench::has_fault<workbench::SetClockRate, workbench::StepClock>(scenario);
   const bool disks = asked("disk") || workbench::has_fault<workbench::SetDisk>(scenario);
   const char* const flag = schedule_.empty() ? "--faults" : "--schedule";  // only one is given

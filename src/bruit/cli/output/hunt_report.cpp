@@ -119,6 +119,7 @@ void add(const workbench::HuntFind& find, const HuntProgress& progress,
   whole["failed_again"] = find.failed_again;
   whole["has_timers"] = find.outcome.has_timers();
   whole["repeatable"] = find.outcome.is_repeatable && find.failed_again == find.repeated;
+  whole["shrinking_cut_short"] = progress.is_shrinking_cut_short;
   whole["doubtful"] = find.is_doubtful;
   whole["run"] = find.outcome.folder.string();
 }
@@ -195,7 +196,8 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
   }
   const std::string why = progress.why_undecided.substr(0, progress.why_undecided.find('\n'));
   if (progress.never_began == progress.runs) {
-    return fmt::format("No test reached its first operation. For example: {}\n", why);
+    return fmt::format("Every test ended before any operation completed. For example: {}\n",
+                       progress.why_undecided);
   }
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   for (const HuntFault fault : workbench::all_hunt_faults) {
@@ -209,6 +211,10 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
   }
   if (progress.runs <= 2 * progress.undecided) {
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
+  }
+  if (!progress.why_unchecked.empty()) {
+    text += fmt::format("A node may be stuck in a loop: {}.\n",
+                        workbench::fit_to_show(progress.why_unchecked));
   }
   if (progress.failed > 0) {
     text += fmt::format(
@@ -248,6 +254,7 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"messages", std::move(messages)},
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
+  whole["inconclusive"] = result.find ? result.find->is_doubtful : result.is_inconclusive();
   boost::json::object warnings;
   for (const auto& entry : progress.warnings) {
     warnings[entry.first] =

@@ -172,7 +172,7 @@ struct Wording {
   std::string_view after;
 };
 
-constexpr std::array<Wording, 30> wordings{{
+constexpr std::array<Wording, 36> wordings{{
     {"duplicate", "returned a value more than once in", "read(s); the first: "},
     {"phantom", "returned a value that was never broadcast in", "read(s); the first: "},
     {"vanished", "no longer returned", "value(s) that earlier reads had returned; the first: "},
@@ -189,7 +189,7 @@ constexpr std::array<Wording, 30> wordings{{
     {"untidy-init-ok", "sent", "init_ok(s) with unexpected fields; the first: "},
     {"field-left-out", "sent services", "request(s) without a required field; the first: "},
     {"no-interpreter-line", "ran",
-     "script(s) without a first line such as #!/usr/bin/env python3: "},
+     "a script without a first line such as #!/usr/bin/env python3: "},
     {"fell-silent", "kept running, but left the last", "request(s) without a reply: "},
     {"acknowledgement-held-back", "delayed", "acknowledgement(s): "},
     {"read-held-back", "delayed", "read(s): "},
@@ -203,6 +203,15 @@ constexpr std::array<Wording, 30> wordings{{
     {"poll-below", "returned", "message(s) below the requested offset; the first: "},
     {"unread-tail", "did not return the end of",
      "log(s) within ten seconds of final polls; the first: "},
+    {"mostly-refused", "failed", "operation(s) without a fault, so the verdict covers little: "},
+    {"final-read-refused", "failed", "final read(s), so the final state was not checked: "},
+    {"own-write-ignored", "ignored an earlier write on the same node in", "read(s); the first: "},
+    {"not-replicated", "showed no replication in",
+     "read(s) of keys that another node had written; the first: "},
+    {"commits-not-shared", "never listed an offset that was committed on another node, and missed",
+     "such offset(s); the first: "},
+    {"shared-state", "returned data that no message could have brought in",
+     "sampled read(s); the first: "},
     {"late-answer", "sent", "response(s) after the client had timed out; the first: "},
     {"no-answer", "left", "request(s) without a reply; the first: "},
     {"no-answer-while-down", "had been killed or paused by an injected fault while",
@@ -214,10 +223,11 @@ constexpr std::array<Wording, 30> wordings{{
 
 const Wording& wording(Conduct conduct) { return wordings[static_cast<std::size_t>(conduct)]; }
 
-// "3 reads", "1 read" of "read(s)", "process(es)".
+// "3 reads", "1 read" of "read(s)", "process(es)". A text without "(s)" gets no count.
 std::string counted(std::uint64_t count, std::string_view noun) {
-  std::string text = fmt::format("{} ", count);
   const std::size_t open = noun.find('(');
+  if (open == std::string_view::npos) return std::string(noun);
+  std::string text = fmt::format("{} ", count);
   const std::size_t close = noun.find(')');
   text.append(noun.substr(0, open));
   if (count != 1) text.append(noun.substr(open + 1, close - open - 1));

@@ -51,6 +51,13 @@ enum class Conduct : std::uint8_t {
   offset_invented,    // a committed offset that nobody had committed
   poll_below,         // a message below the offset that was asked for
   unread_tail,        // a log that a client could not poll to its end in ten seconds of quiet
+  // Breaches in a valid run of programs: work that the node has skipped (engine/skipped_work.h).
+  mostly_refused,      // most operations of one kind failed, although no fault was active
+  final_read_refused,  // it replied to earlier reads, but to the final ones with errors
+  own_write_ignored,   // transactions did not read what the same node had written
+  not_replicated,      // transactions never read what another node had written
+  commits_not_shared,  // it never listed an offset that was committed on another node
+  shared_state,        // it returned data that no message could have brought
   // Remarks.
   late_answer,           // to a client that no longer waits for it
   no_answer,             // none within the client's timeout

@@ -54,6 +54,7 @@ class ConductLog final : public EventLog {
   std::vector<std::uint64_t> unanswered() const;
   // What the test itself did to nodes and disks.
   Outages outages() const { return outages_of(faults_, started_at_.value_or(Time{})); }
+  const FaultStretches& faults() const { return faults_; }
   // Everything so far.
   Findings findings() const;
   // {:broadcast {0.5 0.12, 0.95 .., 0.99 .., 1 ..}, :read {..}}, milliseconds; nil before the first

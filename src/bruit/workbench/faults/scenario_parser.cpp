@@ -345,7 +345,8 @@ class ScenarioParser {
     expect(words.size() == 3 && words[1] == "by", "remove NODE by NODE");
     const RemoveMember fault{.node = node(words[2]), .removed = node(words[0])};
     if (fault.node == fault.removed) {
-      fail(fmt::format("{0} cannot remove itself; name another node, or use `leave {0}`", words[0]));
+      fail(
+          fmt::format("{0} cannot remove itself; name another node, or use `leave {0}`", words[0]));
     }
     return fault;
   }
@@ -428,8 +429,8 @@ class ScenarioParser {
   std::uint32_t node(std::string_view name) const {
     const auto found = numbers_.find(name);
     if (found == numbers_.end()) {
-      fail(fmt::format("\"{}\" is not a node; expected {} to {}", name, bounds_.nodes.front(),
-                       bounds_.nodes.back()));
+      fail(fmt::format("\"{}\" is not a node; expected {}{}", name, bounds_.nodes.front(),
+                       bounds_.nodes.size() > 1 ? " to " + bounds_.nodes.back() : ""));
     }
     return found->second;
   }

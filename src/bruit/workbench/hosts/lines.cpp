@@ -15,7 +15,10 @@
 namespace bruit::workbench {
 
 Lines::Lines(const TestOptions& options, HostContext& context)
-    : options_(options), context_(context) {
+    : options_(options),
+      context_(context),
+      inputs_(options.nodes.size()),
+      swaps_(options.nodes.size()) {
   for (std::uint32_t i = 0; i < options_.nodes.size(); ++i) index_of_[options_.nodes[i]] = i;
 }
 
@@ -49,6 +52,7 @@ void Lines::write(const Packet& packet, std::uint32_t node, std::string& out) {
   if (packet.source.is_client()) {
     clients_seen_ = std::max(clients_seen_, packet.source.index() + 1);
   }
+  const std::size_t begin = out.size();
   out += R"({"id":)";
   const fmt::format_int id(packet.id);
   out.append(id.data(), id.size());
@@ -65,6 +69,7 @@ void Lines::write(const Packet& packet, std::uint32_t node, std::string& out) {
                           has_value ? context_.text_of(request->element) : std::string_view{});
   }
   out += "}\n";
+  inputs_[node].on_delivered(packet, std::string_view(out).substr(begin));
 }
 
 namespace {
@@ -99,7 +104,27 @@ std::string describe(const maelstrom::ParseError& error, std::string_view line) 
   return error.text;
 }
 
+std::optional<std::int64_t> replied_msg_id(const maelstrom::Message& message) {
+  const auto* const id = message.body.if_contains("in_reply_to");
+  return id != nullptr && id->is_int64() ? std::optional(id->get_int64()) : std::nullopt;
+}
+
 }  // namespace
+
+// Such a reply has the src and the dest of its request.
+std::string Lines::find_swap(std::uint32_t node, Endpoint source,
+                             const maelstrom::Message& message) {
+  const auto id = replied_msg_id(message);
+  if (!id || message.dest != options_.nodes[node]) return {};
+  const auto request = inputs_[node].find_request(source, *id);
+  if (!request) return {};
+  std::string swap = fmt::format(
+      "src and dest are swapped in a reply, which must go from \"{}\" to \"{}\". The node was "
+      "handling {}",
+      message.dest, message.src, *request);
+  if (swaps_[node].empty()) swaps_[node] = swap;
+  return swap;
+}
 
 std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line, Time now) {
   auto parsed = reader_.read(line);
@@ -123,6 +148,7 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   auto& message = std::get<maelstrom::Message>(parsed);
   const auto source = find(message.src);
   const bool under_its_name = source == Endpoint::node(node);
+  const std::string swap = source && !under_its_name ? find_swap(node, *source, message) : "";
   if (!source || (options_.strict && !under_its_name)) {
     return fmt::format(
         "sent a message from \"{}\"{}; expected its own name \"{}\" as src\n  the line: {}",
@@ -147,10 +173,13 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   }
   if (!under_its_name) {
     context_.lapse(node, Lapse::borrowed_name,
-                   fmt::format("as \"{}\", where \"{}\" was expected: {}", excerpt(message.src),
-                               options_.nodes[node], excerpt(line)),
+                   !swap.empty()
+                       ? fmt::format("{} and printed {}", swap, excerpt(line))
+                       : fmt::format("as \"{}\", where \"{}\" was expected: {}",
+                                     excerpt(message.src), options_.nodes[node], excerpt(line)),
                    now);
   }
+  if (const auto id = replied_msg_id(message)) inputs_[node].on_replied(*destination, *id);
   context_.send(*source, *destination, json_body(std::move(message.body)), now);
   return std::nullopt;
 }

@@ -10,9 +10,11 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "bruit/maelstrom/codec.h"
 #include "bruit/workbench/hosts/host.h"
+#include "bruit/workbench/hosts/recent_input.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
@@ -31,15 +33,32 @@ class Lines {
 
   maelstrom::MessageReader& reader() { return reader_; }
 
+  // The node has handled all of its input.
+  void on_idle(std::uint32_t node) { inputs_[node].on_idle(); }
+  // A new process of the node starts.
+  void on_launch(std::uint32_t node) { inputs_[node] = {}; }
+  // For the report of a crash: what the node was handling (recent_input.h).
+  std::string describe_input(std::uint32_t node, std::size_t unread_bytes) const {
+    return inputs_[node].describe(unread_bytes);
+  }
+  // For the report of any failure: the node's first reply with src and dest swapped, after a line
+  // break. Empty if there was none.
+  std::string describe_swap(std::uint32_t node) const {
+    return swaps_[node].empty() ? "" : "\n  " + swaps_[node];
+  }
+
  private:
   void append_name(Endpoint endpoint, std::string& out) const;
   std::optional<Endpoint> find(std::string_view name) const;
+  std::string find_swap(std::uint32_t node, Endpoint source, const maelstrom::Message& message);
 
   const TestOptions& options_;
   HostContext& context_;
   std::unordered_map<std::string, std::uint32_t> index_of_;
   maelstrom::MessageReader reader_{maelstrom::Strictness::as_maelstrom};
-  std::uint32_t clients_seen_ = 0;  // numbers below it have sent something
+  std::vector<RecentInput> inputs_;  // by node
+  std::vector<std::string> swaps_;   // by node
+  std::uint32_t clients_seen_ = 0;   // numbers below it have sent something
 };
 
 }  // namespace bruit::workbench

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/shrink_queue.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
@@ -160,6 +161,8 @@ class Hunt {
     std::optional<Failure> smallest;
     // It is a failure once another test has begun. Until then the command may just be wrong.
     std::optional<Failure> broken_start;
+    // The ticket of the test that virtual time could not run, while it runs in real time.
+    std::optional<std::uint64_t> repeated;
 
     std::size_t virtual_tests() const {
       return static_cast<std::size_t>(std::count_if(
@@ -184,8 +187,41 @@ class Hunt {
     progress_.spent[static_cast<std::size_t>(HuntProgress::Phase::search)] = {};
     tell();
     test.time = HuntTime::usual;
+    search.repeated = drawn_;
     jobs_.start(test, drawn_);
     search.running.emplace(drawn_++, std::move(test));
+  }
+
+  // In real time, a node that loops forever only stops replying, which Maelstrom accepts.
+  void check_real_time_run(Search& search, const TestJobs::Done& done) {
+    if (search.repeated == done.ticket) search.repeated.reset();
+    if (done.outcome.kind == TestOutcome::Kind::passed) ++verdicts_in_real_time_;
+    const auto silence = done.outcome.warnings.find("fell-silent");
+    if (silence != done.outcome.warnings.end() && progress_.why_unchecked.empty()) {
+      progress_.why_unchecked = "in real time, " + silence->second;
+    }
+  }
+
+  bool lacks_real_time_verdicts() const {
+    return !progress_.why_real_time.empty() &&
+           verdicts_in_real_time_ < limits_.verdicts_in_real_time_min;
+  }
+
+  // A test in virtual time ends quickly unless its nodes are stuck, which must not go unnoticed.
+  void count_unfinished(const Search& search) {
+    const std::size_t unfinished = search.virtual_tests() + (search.repeated ? 1 : 0);
+    progress_.runs += unfinished;
+    progress_.undecided += unfinished;
+    if (unfinished > 0 && progress_.why_undecided.empty()) {
+      progress_.why_undecided = "the test was still running when the search ended";
+    }
+    if (!progress_.why_unchecked.empty()) return;
+    if (search.repeated) {
+      progress_.why_unchecked = "the test that left virtual time did not finish in real time";
+    } else if (lacks_real_time_verdicts()) {
+      progress_.why_unchecked = "only " + count_of(verdicts_in_real_time_, "test") +
+                                " passed in real time. Use a longer --for";
+    }
   }
 
   // Tests with real threads are few and do not repeat, so they always get the full time. So do all
@@ -208,6 +244,7 @@ class Hunt {
       return repeat_in_real_time(search, std::move(test.mapped()));
     }
     ++progress_.runs;
+    if (!progress_.why_real_time.empty()) check_real_time_run(search, *done);
     count_faults(test.mapped());
     if (test.mapped().time == HuntTime::virtual_time) ++progress_.in_virtual_time;
     if (test.mapped().time == HuntTime::real_threads) ++progress_.with_real_threads;
@@ -264,16 +301,16 @@ class Hunt {
       if (is_hopeless()) break;
       const bool has_verdict = progress_.runs > progress_.undecided;
       const auto end = std::chrono::steady_clock::now() + limits_.last_tests;
-      while ((has_verdict ? search.virtual_tests() : running.size()) > 0 && !smallest &&
-             !stopped() && is_over() && std::chrono::steady_clock::now() < end) {
+      const auto awaits_test = [&] {
+        const bool needs_all = !has_verdict || search.repeated || lacks_real_time_verdicts();
+        return (needs_all ? running.size() : search.virtual_tests()) > 0;
+      };
+      while (awaits_test() && !smallest && !stopped() && is_over() &&
+             std::chrono::steady_clock::now() < end) {
         take_one(search);
       }
     } while (!is_over());
-    // A test in virtual time ends quickly unless its nodes are stuck, which must not go unnoticed.
-    if (!smallest && !stopped() && !is_hopeless()) {
-      progress_.runs += search.virtual_tests();
-      progress_.undecided += search.virtual_tests();
-    }
+    if (!smallest && !stopped() && !is_hopeless()) count_unfinished(search);
     jobs_.cancel();
     return smallest;
   }
@@ -394,6 +431,7 @@ class Hunt {
       queue.restart_from(best);
       guess = without_each(best, from, promising);
     }
+    progress_.is_shrinking_cut_short = !is_exhausted_;
     std::reverse(failed.begin(), failed.end());
     sort_by(failed, [](const Failure& failure) { return weight_of(failure.test); });
     return failed;
@@ -452,8 +490,9 @@ class Hunt {
   std::chrono::steady_clock::time_point noted_ = std::chrono::steady_clock::now();
   bool is_hurried_ = !limits_.keep_going;  // tests get the short time to recover
   std::optional<HuntFind> doubtful_;
-  bool is_exhausted_ = false;       // shrinking has tried every smaller test
-  std::uint64_t drawn_ = 0;         // tests
+  bool is_exhausted_ = false;                // shrinking has tried every smaller test
+  std::uint64_t verdicts_in_real_time_ = 0;  // since the search left virtual time
+  std::uint64_t drawn_ = 0;                  // tests
   std::set<std::string> mistakes_;  // of the test that is made smaller; empty: not told apart
 };
 

@@ -35,6 +35,8 @@ struct HuntLimits {
   // When the search is over and nothing could be told yet, the tests that still run may end, for at
   // most so long. Guess: on a busy machine slow nodes need that for one.
   std::chrono::milliseconds last_tests = std::chrono::seconds(30);
+  // Tests that must have a verdict, once virtual time could not run a node. That node may be stuck.
+  std::uint32_t verdicts_in_real_time_min = 5;
   // If so many tests, the first ones, never began, no other will. Guess: on a machine with much to
   // do some nodes are late, and then there are fewer tests at once.
   std::uint32_t hopeless = 30;
@@ -72,6 +74,9 @@ struct HuntProgress {
   std::uint64_t in_virtual_time = 0;
   std::uint64_t with_real_threads = 0;
   std::string why_real_time;  // set if the search has left virtual time
+  // Set if nothing else showed that the program works, after virtual time could not run it.
+  std::string why_unchecked;
+  bool is_shrinking_cut_short = false;  // by a limit or an interrupt
   std::uint64_t undecided = 0;
   std::uint64_t never_began = 0;  // of these: nodes did not get as far as the first operation
   std::string why_undecided;      // the first of them that gave a reason
@@ -99,6 +104,7 @@ struct HuntResult {
 
   // Whether finding nothing says little, because at most half of the tests had a verdict.
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
+  bool is_inconclusive() const { return is_mostly_undecided() || !progress.why_unchecked.empty(); }
 };
 
 // `on_progress` may be empty. Throws what TestJobs::wait() does.

@@ -21,6 +21,7 @@
 #include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/processes/descendants.h"
+#include "bruit/workbench/processes/interpreter.h"
 
 namespace bruit::workbench {
 namespace {
@@ -111,13 +112,21 @@ std::string Program::command() const {
 
 Program::Program(const std::filesystem::path& path, std::vector<std::string> arguments)
     : arguments_(std::move(arguments)) {
+  if (const auto words = interpreter_command(path.string(), arguments_)) {
+    path_ = words->front();
+    arguments_.assign(words->begin() + 1, words->end());
+    return;
+  }
   std::error_code error;
   const auto canonical = std::filesystem::canonical(path, error);
   if (error) {
+    const std::string advice = bin_advice(path.string(), arguments_);
     const bool has_arguments = path.string().find(' ') != std::string::npos;
     throw std::invalid_argument(fmt::format("--bin {}: {}; expected the path of a program{}",
                                             path.string(), error.message(),
-                                            has_arguments ? ", and its arguments after --" : ""));
+                                            !advice.empty() ? ". " + advice
+                                            : has_arguments ? ", and its arguments after --"
+                                                            : ""));
   }
   if (!std::filesystem::is_regular_file(canonical)) {
     throw std::invalid_argument(

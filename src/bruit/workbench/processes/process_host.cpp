@@ -91,6 +91,7 @@ std::unique_ptr<ProcessHost::Node> ProcessHost::launch(std::uint32_t index) {
           .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); },
           .after_input = [this] { callbacks_.after_input(); }});
   *self = node.get();
+  lines_.on_launch(index);
   if (node->process.child().is_run_by_sh()) {
     report_run_by_sh(context_, index, program.path(), options_.strict, callbacks_.now());
   }
@@ -201,6 +202,7 @@ ClusterWaitState ProcessHost::wait_state() {
     if (node->killed || node->frozen || node->waits) continue;
     const WaitState state = wait_state_of(node->process);
     node->waits = state == WaitState::input;
+    if (node->waits) lines_.on_idle(node->index);
     cluster.add({.node = node->index, .state = state});
   }
   if (cluster.overall != WaitState::input) return cluster;
@@ -259,11 +261,12 @@ void ProcessHost::report_end(Node& node) {
   // stdout, for example, is reported as the line that is not a message.
   node.process.drain_stdout();
   node.process.end_stdout_line();
-  end_test(node, early_end_text(node.process.child().how_it_ended()));
+  end_test(node, early_end_text(node.process.child().how_it_ended()) +
+                     lines_.describe_input(node.index, node.process.unread_bytes()));
 }
 
 std::string ProcessHost::last_words(std::uint32_t index) const {
-  return workbench::last_words(nodes_[index]->process);
+  return lines_.describe_swap(index) + workbench::last_words(nodes_[index]->process);
 }
 
 std::string ProcessHost::explain_silence(std::uint32_t index) {
@@ -301,8 +304,8 @@ void ProcessHost::fail(Node& node, std::string_view what) {
 // The node's first failure counts; whatever follows in the same moment is its consequence.
 void ProcessHost::end_test(Node& node, std::string_view why) {
   if (stopped_) return;
-  callbacks_.fail(fmt::format("node {} {}{}", options_.nodes[node.index], why,
-                              workbench::last_words(node.process)));
+  callbacks_.fail(
+      fmt::format("node {} {}{}", options_.nodes[node.index], why, last_words(node.index)));
 }
 
 }  // namespace bruit::workbench

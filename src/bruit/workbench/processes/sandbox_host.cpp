@@ -89,6 +89,7 @@ void SandboxHost::launch(std::uint32_t index) {
           .on_endless_line =
               [this](std::string_view line) { note_failure(endless_line_text(line)); },
           .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); }});
+  lines_.on_launch(index);
   node.is_paused = false;
   node.has_input = false;
   node.busy_until = now_ + random_duration(node.random, launch_delay_max);
@@ -151,21 +152,24 @@ void SandboxHost::run(std::uint32_t index) {
   collect_incidents(index);
   if (const auto status = process.sandbox().status()) {
     process.end_stdout_line();
-    failure_ = failure_.empty() ? early_end_text(describe_end(*status))
+    failure_ = failure_.empty() ? early_end_text(describe_end(*status)) +
+                                      lines_.describe_input(index, process.unread_bytes())
                                 : failure_ + "\n  then it " + describe_end(*status);
   } else if (process.sandbox().has_closed_stdout()) {
     note_failure(std::string(closed_stdout_text));
   } else if (const std::size_t unread = process.unread_bytes(); unread > process.unread_limit) {
     note_failure(unread_stdin_text(unread));
+  } else if (unread == 0) {
+    lines_.on_idle(index);
   }
   const std::string& name = options_.nodes[index];
   if (!failure_.empty()) {
     context_.fail(fmt::format("node {} {}{}", name, failure_, last_words(index)));
   } else if (!obstacle.empty()) {
-    callbacks_.give_up(
-        fmt::format("node {} {}. Virtual time cannot run it. Check for an infinite loop, or test "
-                    "in real time{}",
-                    name, obstacle, last_words(index)));
+    callbacks_.give_up(fmt::format(
+        "node {} {}. Virtual time cannot run it. Check for an infinite loop, or test "
+        "in real time{}",
+        name, obstacle, lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
   }
 }
 
@@ -232,7 +236,7 @@ void SandboxHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(in
 
 std::string SandboxHost::last_words(std::uint32_t index) const {
   const auto& process = nodes_[index].process;
-  return process ? workbench::last_words(*process) : std::string();
+  return process ? lines_.describe_swap(index) + workbench::last_words(*process) : std::string();
 }
 
 std::string SandboxHost::explain_silence(std::uint32_t index) {

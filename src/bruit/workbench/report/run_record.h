@@ -75,17 +75,6 @@ struct Note {
   std::string text;
 };
 
-// A reply of seq-kv that ignores an acknowledged write (stale_replies.h). Messages are positions in
-// RunRecord::messages; the key and the values are excerpts of JSON.
-struct StaleReply {
-  std::size_t message = 0;
-  std::size_t acknowledgement = 0;             // of the write
-  std::optional<std::size_t> superseded_by{};  // the next reply to the same node for the same key
-  std::string key;
-  std::string returned;  // a value or the name of an error
-  std::string latest;    // the value of the write
-};
-
 struct RunRecord {
   std::string folder;  // where it lies, for people
   std::string workload;
@@ -123,7 +112,7 @@ struct RunRecord {
   std::vector<Note> faults;  // lines of a schedule: "kill n2"
   std::optional<Duration> faults_over;
   std::vector<Note> violations;
-  std::vector<StaleReply> stale_replies;  // in the order of sending
+  std::vector<std::size_t> stale_replies;  // of seq-kv: ascending positions in `messages`
 
   // Those of the cluster. Services hold nothing for clients to read, and have no client.
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(nodes.size()) - services; }

@@ -13,6 +13,7 @@
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/report/explanation.h"
 #include "bruit/workbench/report/failure_times.h"
@@ -163,6 +164,41 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
   return told;
 }
 
+// No message to `node` is known to have carried the value.
+std::string why_never_sent(const RunRecord& record, const Explanation& told, std::uint32_t node) {
+  const std::string& value = record.history.elements.text(told.element);
+  const std::string& name = record.nodes[node];
+  const auto route = [&](const Message& message) {
+    return fmt::format("from {} to {} {}", record.nodes[message.from], record.nodes[message.to],
+                       at_time(message.sent));
+  };
+  for (const std::size_t carrier : told.carried_by) {
+    const Message& message = record.messages[carrier];
+    const bool never_got_it = std::ranges::find(told.without, message.to) != told.without.end();
+    if (message.fate != Message::Fate::lost || !never_got_it) continue;
+    return fmt::format("The message with value {} {} was lost, and no node passed the value to {}.",
+                       value, route(message), name);
+  }
+  // The value may be in a field that body_values.h does not know.
+  const auto addition = std::ranges::find(record.history.ops, OpValue(told.element), &Op::value);
+  const Duration since = addition == record.history.ops.end() ? Duration::zero() : addition->time;
+  const auto is_later = [&](const Message& each) {
+    return each.between_nodes() && each.sent >= since;
+  };
+  if (!told.carried_by.empty() || std::ranges::none_of(record.messages, is_later)) {
+    return fmt::format("No node sent {} a message with value {}.", name, value);
+  }
+  const auto lost = std::ranges::find_if(record.messages, [&](const Message& each) {
+    return is_later(each) && each.fate == Message::Fate::lost;
+  });
+  if (lost == record.messages.end()) {
+    return fmt::format("{} lacks value {}, which bruit recognised in no message between nodes.",
+                       name, value);
+  }
+  return fmt::format("{} lacks value {}. A message {} was lost, and may have carried it.", name,
+                     value, route(*lost));
+}
+
 }  // namespace
 
 std::string story_of(const RunRecord& record, std::size_t lines_most) {
@@ -224,7 +260,7 @@ std::string loss_in_words(const RunRecord& record) {
     if (message.fate != Message::Fate::received) ++lost;
   }
   const std::string& name = record.nodes[node];
-  if (sent == 0) return fmt::format("No node sent {} a message with value {}.", name, value);
+  if (sent == 0) return why_never_sent(record, told, node);
   if (lost < sent) return fmt::format("{} received value {}, but does not return it.", name, value);
   return sent == 1
              ? fmt::format(

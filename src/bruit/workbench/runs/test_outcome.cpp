@@ -12,6 +12,7 @@
 
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/processes/log_traceback.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/verdict/reasons.h"
 #include "bruit/workbench/workloads/workloads.h"
@@ -141,9 +142,9 @@ MessageFates fates_in(const Edn& results) {
   return fates;
 }
 
-// Of results that are invalid: what is wrong, and then who and when.
+// Of results that are not valid: what is wrong, and then who and when.
 constexpr std::size_t most_sentences = 4;
-std::string reason_in(const Edn& results) {
+std::string reason_in(const Edn& results, const std::string& otherwise) {
   std::string reason;
   const auto add = [&](std::string_view list) {
     const auto sentences = items_at(results, "verdict", list);
@@ -156,10 +157,16 @@ std::string reason_in(const Edn& results) {
   add("why");
   // With --strict the warnings are what is wrong.
   if (is_invalid(results, "warnings")) add("warnings");
+  for (const Edn& note : items_at(results, "verdict", "notes")) {
+    const auto* const text = note.get_if<std::string>();
+    if (text != nullptr && text->starts_with(traceback_note_start) && !reason.empty()) {
+      reason += "\n" + *text;
+    }
+  }
   if (!reason.empty()) return reason;
   const Edn* const broke = results.at("early-end", "reason");
   const auto* const text = broke == nullptr ? nullptr : broke->get_if<std::string>();
-  return text == nullptr ? "the history is invalid" : *text;
+  return text == nullptr ? otherwise : *text;
 }
 
 std::string text_at(const Edn* found) {
@@ -229,7 +236,9 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   const bool is_valid =
       (valid != nullptr && *valid == Edn(true)) || (!failed && only_lacks_luck(results));
   TestOutcome outcome{.kind = is_valid ? TestOutcome::Kind::passed : TestOutcome::Kind::undecided,
-                      .why = failed ? reason_in(results) : std::string(),
+                      .why = failed     ? reason_in(results, "the history is invalid")
+                             : is_valid ? std::string()
+                                        : reason_in(results, "too few operations completed"),
                       .folder = {},
                       .fates = fates_in(results),
                       .warnings = warnings_in(results)};

@@ -1,6 +1,7 @@
 #include "bruit/workbench/runs/test_run.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -14,10 +15,12 @@
 #include "bruit/workbench/checkers/invariants.h"
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/engine/skipped_work.h"
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/history/store.h"
+#include "bruit/workbench/processes/log_traceback.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
@@ -26,6 +29,7 @@
 #include "bruit/workbench/trace/packet_printer.h"
 #include "bruit/workbench/trace/trace_hash.h"
 #include "bruit/workbench/trace/trace_writer.h"
+#include "bruit/workbench/verdict/stale_cause.h"
 
 namespace bruit::workbench {
 namespace {
@@ -66,6 +70,16 @@ struct Simulated {
   std::uint64_t trace_hash = 0;
 };
 
+// What is observed only in tests of programs.
+struct ProgramObservers {
+  ProgramObservers(const TestOptions& options, EventLogs& logs) : skipped_work(options, logs) {
+    logs.add(&stale);
+  }
+
+  SkippedWork skipped_work;
+  StaleReplyLog stale;
+};
+
 // Which of the lost values no strategy could have saved.
 void find_dead(std::optional<SetFullResult>& values, const Invariants& checker) {
   if (!values) return;
@@ -85,8 +99,12 @@ std::vector<std::string> texts_of(const InvariantReport& report) {
 class Conclusion {
  public:
   Conclusion(const Engine& engine, const ConductLog& conduct, const Store& store,
-             const Recording& recording)
-      : engine_(engine), conduct_(conduct), store_(store), recording_(recording) {}
+             const Recording& recording, const ProgramObservers* programs = nullptr)
+      : engine_(engine),
+        conduct_(conduct),
+        store_(store),
+        recording_(recording),
+        programs_(programs) {}
 
   // Judges first and writes then, so that a full disk takes no verdict. If the trace has filled it,
   // that goes, and the results are kept.
@@ -109,7 +127,11 @@ class Conclusion {
     CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
                                             options.availability, options.consistency_models);
     if (simulated) find_dead(checked.workload.set_full, simulated->checker);
-    const std::vector<Finding> findings = findings_of(engine_, conduct_);
+    std::vector<Finding> findings = findings_of(engine_, conduct_);
+    if (programs_ != nullptr && !run.early_end && checked.stats.validity() == Validity::valid &&
+        validity_of(checked.workload.map) == Validity::valid) {
+      findings = programs_->skipped_work.added_to(findings, engine_, conduct_);
+    }
     add_findings(extra, findings);
     const auto violations =
         simulated ? texts_of(simulated->invariants) : std::vector<std::string>();
@@ -124,6 +146,7 @@ class Conclusion {
                                                        .findings = findings,
                                                        .violations = violations,
                                                        .outages = conduct_.outages()});
+    if (programs_ != nullptr) add_causes(run, checked);
     if (run.timing.virtual_time) {
       std::ranges::move(run.timing.virtual_time->notes(), std::back_inserter(run.verdict.notes));
     }
@@ -139,6 +162,21 @@ class Conclusion {
       verdict.get_if<EdnMap>()->set("died", std::move(died));
     }
     run.results.get_if<EdnMap>()->set("verdict", std::move(verdict));
+  }
+
+  void add_causes(TestRun& run, const CheckerResults& checked) const {
+    const TestOptions& options = engine_.options();
+    std::vector<std::string> stale = stale_cause_of(engine_, checked, programs_->stale.replies());
+    if (run.early_end) {
+      // The reason already quotes the node's log.
+      if (stale.empty()) return;
+      run.early_end->reason = fmt::format("{}\n{}", fmt::join(stale, "\n"), run.early_end->reason);
+      run.verdict.reasons = {run.early_end->reason};
+      return;
+    }
+    lead_with_stale_cause(std::move(stale), options.workload, run.verdict.reasons);
+    std::string note = traceback_note(store_.folder() / "node-logs", options.nodes);
+    if (!note.empty()) run.verdict.notes.push_back(std::move(note));
   }
 
   // What the results say beside what the checkers found.
@@ -198,6 +236,7 @@ class Conclusion {
   const ConductLog& conduct_;
   const Store& store_;
   const Recording& recording_;
+  const ProgramObservers* programs_;  // null for strategies
 };
 
 // {"gossip" {:sent 24 :cut 2}, ..}
@@ -241,6 +280,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   logs.add(&conduct);
   FateLog fates(options.nodes.size());
   logs.add(&fates);
+  ProgramObservers observers(options, logs);
   TraceHash hash;
   if (options.virtual_time) logs.add(&hash);
   TestRun run;
@@ -260,7 +300,8 @@ TestRun run_test(const TestOptions& options, const Program& program,
   }
   if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
   if (run.timing.skipping) run.timing.skipping->add_to(extra);
-  Conclusion(engine, conduct, store, recording).draw(run, std::move(extra), std::nullopt, trace);
+  Conclusion(engine, conduct, store, recording, &observers)
+      .draw(run, std::move(extra), std::nullopt, trace);
   return run;
 }
 

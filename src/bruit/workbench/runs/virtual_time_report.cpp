@@ -30,7 +30,7 @@ void VirtualTimeReport::add(std::span<const SandboxHost::NodeIncident> incidents
 
 std::string VirtualTimeReport::describe() const {
   const std::string in_real_time =
-      waited > core::Duration::zero()
+      waited >= std::chrono::milliseconds(100)
           ? fmt::format(", {:.1f} s of it in real time", seconds_of(waited))
           : "";
   return fmt::format("virtual time: {:.1f} s{}; {}; trace hash {:016x}, environment {:016x}",

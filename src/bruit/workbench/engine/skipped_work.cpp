@@ -1,0 +1,47 @@
+#include "bruit/workbench/engine/skipped_work.h"
+
+#include <algorithm>
+
+#include "bruit/workbench/checkers/ignored_writes.h"
+#include "bruit/workbench/checkers/refused_operations.h"
+#include "bruit/workbench/checkers/shared_state.h"
+
+namespace bruit::workbench {
+
+SkippedWork::SkippedWork(const TestOptions& options, EventLogs& logs)
+    : flow_(cluster_of(options).nodes), commits_(cluster_of(options).nodes) {
+  logs.add(&flow_);
+  if (options.workload == Workload::kafka) logs.add(&commits_);
+}
+
+std::vector<Finding> SkippedWork::added_to(const std::vector<Finding>& known, const Engine& engine,
+                                           const ConductLog& conduct) const {
+  Findings findings;
+  for (const Finding& finding : known) findings.add(finding);
+  const TestOptions& options = engine.options();
+  const std::vector<ClientCall> calls = client_calls_of(engine.history(), cluster_of(options));
+  const Outages outages = conduct.outages();
+
+  // A partition cannot affect nodes that never use the links which it cuts.
+  const bool meets_faults =
+      flow_.has_peer_messages() || flow_.has_loss() || !outages.of_nodes.empty();
+  const auto may_be_due_to_fault = [&](const ClientCall& call) {
+    return meets_faults && were_apart(conduct.faults(), engine.started_at() + call.invocation->time,
+                                      engine.started_at() + call.completion->time);
+  };
+  find_refused_operations(options.workload, calls, may_be_due_to_fault, findings);
+  commits_.add_to(findings);
+
+  // A message under another name hides its sender.
+  const bool are_senders_known = std::ranges::none_of(
+      known, [](const Finding& finding) { return finding.conduct == Conduct::borrowed_name; });
+  if (are_senders_known) {
+    if (has_transactions(options.workload)) {
+      find_ignored_writes(options, calls, flow_, outages.of_nodes, findings);
+    }
+    find_shared_state(options, engine.history(), calls, flow_, findings);
+  }
+  return findings.sorted();
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,31 @@
+// SkippedWork: the work that node programs can omit and still get a valid verdict from Maelstrom.
+// docs/challenges.md lists it by challenge.
+#pragma once
+
+#include <vector>
+
+#include "bruit/workbench/checkers/commit_sharing.h"
+#include "bruit/workbench/checkers/conduct_log.h"
+#include "bruit/workbench/checkers/message_flow.h"
+#include "bruit/workbench/engine/engine.h"
+
+namespace bruit::workbench {
+
+class SkippedWork {
+ public:
+  // Adds its observers to `logs`, which must receive no event after this object is destroyed.
+  SkippedWork(const TestOptions& options, EventLogs& logs);
+  SkippedWork(const SkippedWork&) = delete;
+  SkippedWork& operator=(const SkippedWork&) = delete;
+
+  // Returns `known`, the other findings of a finished run with a valid history, and those about
+  // skipped work. Sorted by kind and node.
+  std::vector<Finding> added_to(const std::vector<Finding>& known, const Engine& engine,
+                                const ConductLog& conduct) const;
+
+ private:
+  MessageFlow flow_;
+  CommitSharing commits_;
+};
+
+}  // namespace bruit::workbench
