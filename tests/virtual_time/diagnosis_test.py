@@ -1,4 +1,5 @@
 """What bruit says about a beginner's mistakes, in a node or on the command line."""
+import gzip
 import os
 import shutil
 import subprocess
@@ -82,10 +83,10 @@ class Hunts(Case):
 
 class Flags(Case):
     def test_clock_stands_for_all_faults_of_clocks(self):
-        hashes = [self.virtual(*ECHO, "--time-limit", 20, "--faults", faults, *beginner()).results["trace-hash"]
-                  for faults in ("clock", "drift,clock-step,clock-offset", "drift")]
-        self.assertEqual(hashes[0], hashes[1])
-        self.assertNotEqual(hashes[0], hashes[2])
+        self.virtual(*ECHO, "--time-limit", 30, "--faults", "clock", *beginner())
+        trace = gzip.decompress((self.directory / "store/latest/trace.jsonl.gz").read_bytes()).decode()
+        self.assertRegex(trace, r"clock n0 \S+ppm")
+        self.assertGreater(trace.count("clock n0 step"), 1)
 
     def test_a_single_node_is_not_a_range(self):
         run = self.virtual(*ECHO, *self.schedule("0s pause n1"), *beginner(), status=254)

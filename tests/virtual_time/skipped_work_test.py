@@ -10,7 +10,7 @@ class Lazy(Case):
         """The warnings of a run, by kind."""
         run = self.virtual("--node-count", nodes, "--time-limit", seconds, "--seed", 1, "--no-report", "--no-trace", *flags,
                            *python(NODES / "lazy.py", *habit), status=status)
-        return {each["kind"]: each["what"] for each in run.results.get("warnings", {}).get("list", []) if each["breach?"]}
+        return {each["kind"]: each["what"] for each in run.results.get("warnings", {}).get("list", []) if each["breach"]}
 
 
 class Transactions(Lazy):
@@ -57,8 +57,10 @@ class Refusals(Lazy):
         self.assertIn("mostly-refused", self.warnings(flags, "ignoring", "add", nodes=1, seconds=20))
 
     def test_a_node_that_refuses_its_final_read(self):
-        found = self.warnings(["-w", "g-counter", "--rate", 20], "shy")
-        self.assertRegex(found["final-read-refused"], "^n1 failed 1 final read")
+        for workload, arguments in (("g-counter", []), ("g-set", ["set"])):
+            with self.subTest(workload):
+                found = self.warnings(["-w", workload, "--rate", 20], "shy", *arguments)
+                self.assertRegex(found["final-read-refused"], "^n1 failed 1 final read")
 
     def test_failed_swaps_are_normal(self):
         self.assertEqual(self.warnings(["-w", "lin-kv", "--rate", 200], "alone", nodes=1), {})

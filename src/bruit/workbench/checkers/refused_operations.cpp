@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 
@@ -54,13 +55,20 @@ std::string refusal_kind_of(const Op& invocation) {
 }
 
 // A node that refused all of its reads is reported by refused_reads.h.
-void find_refused_final_reads(std::span<const ClientCall> calls, Findings& findings) {
+void find_refused_final_reads(Workload workload, std::span<const ClientCall> calls,
+                              Findings& findings) {
+  // The final reads of g-set are not marked, but they are the last to start, all at once.
+  Duration last_start{};
+  for (const ClientCall& call : calls) last_start = std::max(last_start, call.invocation->time);
   std::map<std::uint32_t, RefusalTally> final_reads;  // by node
   std::map<std::uint32_t, bool> has_answered;
   for (const ClientCall& call : calls) {
     if (call.completion->f != "read") continue;
     if (call.is_ok()) has_answered[call.node] = true;
-    if (call.invocation->final) final_reads[call.node].add(*call.completion);
+    if (workload == Workload::g_set ? call.invocation->time == last_start
+                                    : call.invocation->final) {
+      final_reads[call.node].add(*call.completion);
+    }
   }
   for (const auto& [node, tally] : final_reads) {
     if (tally.ok > 0 || tally.failed == tally.timeouts || !has_answered[node]) continue;
@@ -76,7 +84,7 @@ void find_refused_final_reads(std::span<const ClientCall> calls, Findings& findi
 void find_refused_operations(Workload workload, std::span<const ClientCall> calls,
                              const std::function<bool(const ClientCall&)>& may_be_due_to_fault,
                              Findings& findings) {
-  find_refused_final_reads(calls, findings);
+  find_refused_final_reads(workload, calls, findings);
   std::map<std::string, RefusalTally> of_cluster;  // by kind
   std::map<std::pair<std::uint32_t, std::string>, RefusalTally> of_nodes;
   for (const ClientCall& call : calls) {

@@ -78,12 +78,14 @@ std::optional<SeqKvReply> StaleReplyDetector::on_reply(std::uint32_t node,
   }
   const bool is_swapped = type == "\"cas_ok\"";
   if (!is_swapped && type != "\"write_ok\"") return std::nullopt;
-  if (is_swapped && request.from == request.to && latest != nullptr) {
-    return reply(Kind::swapped, differs(request.from),
-                 "cas_ok for a cas from " + request.from + " to " + request.to, request.from);
+  // A swap from an older value changes nothing, or else the last write had changed nothing.
+  SeqKvReply result =
+      reply(is_swapped ? Kind::swapped : Kind::written, is_swapped && differs(request.from),
+            "cas_ok for a cas from " + request.from + " to " + request.to, request.from);
+  if (!is_swapped || request.from != request.to || latest == nullptr) {
+    latest_[request.key] = {request.to, node, now};
   }
-  latest_[request.key] = {request.to, node, now};
-  return reply(is_swapped ? Kind::swapped : Kind::written, false, "", "");
+  return result;
 }
 
 void StaleReplyLog::on_sent(const Packet& packet) {

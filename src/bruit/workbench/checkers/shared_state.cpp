@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -90,7 +90,8 @@ class SharedStateFinder {
       if (number == nullptr) continue;
       auto& [low, high] = own_range[call.node];
       if (call.invocation->f == "add") {
-        (*number < 0 ? low : high) += *number;
+        if (call.is_ok() || *number < 0) low += *number;
+        if (call.is_ok() || *number > 0) high += *number;
         if (*number > 0) last_increment[call.node] = &call;
         needs_every_addition = needs_every_addition && call.is_ok();
       }
@@ -109,18 +110,20 @@ class SharedStateFinder {
 
   // The values of lin-kv repeat, so a read does not identify its write.
   void examine_registers() {
-    std::set<std::pair<std::uint32_t, std::string>> own;  // by node
+    std::map<std::pair<std::uint32_t, std::string>, const Op*> first_own;  // by node and value
     for (const ClientCall& call : calls_) {
       const auto parts = parts_of(call.invocation->edn());  // [key value], or [key [from to]]
-      if (call.invocation->f == "read") continue;
+      if (call.invocation->f == "read" || call.completion->type == OpType::fail) continue;
       const Edn& value = call.invocation->f == "cas" ? parts_of(parts[1])[1] : parts[1];
-      own.emplace(call.node, datum_name(parts[0], value));
+      const Op*& first = first_own[{call.node, datum_name(parts[0], value)}];
+      if (first == nullptr || call.invocation < first) first = call.invocation;
     }
     for (const ClientCall& call : calls_) {
       const auto parts = parts_of(call.completion->edn());
       if (call.invocation->f != "read" || !call.is_ok() || parts[1].is_nil()) continue;
       const std::string name = datum_name(parts[0], parts[1]);
-      if (!own.contains({call.node, name})) expect_any_message(call, name);
+      const Op* const own = first_own[{call.node, name}];
+      if (own == nullptr || own > call.completion) expect_any_message(call, name);
     }
   }
 

@@ -16,6 +16,7 @@ std::optional<std::int64_t> delivered_msg_id(const Payload& payload) {
   }
   const auto* const body = std::get_if<JsonBody>(&payload);
   const auto* const id = body && body->fields ? body->fields->if_contains("msg_id") : nullptr;
+  if (id != nullptr && id->is_uint64()) return static_cast<std::int64_t>(id->get_uint64());
   return id != nullptr && id->is_int64() ? std::optional(id->get_int64()) : std::nullopt;
 }
 

@@ -244,17 +244,21 @@ class StaleCauseFinder {
       if (reply.is_overwritten && hides_lost(reply)) return blame_overwrite(reply);
     }
     const std::set<ElementId> elements(lost.begin(), lost.end());
+    std::map<std::uint32_t, const ClientCall*> last_reads;  // by node
     for (const ClientCall& call : calls_) {
       const auto* const element = std::get_if<ElementId>(&call.invocation->value);
       if (element != nullptr && elements.contains(*element)) {
         if (auto blame = of_abandoned(call)) return blame;
       }
-      const auto* const list = std::get_if<ElementList>(&call.completion->value);
-      if (!call.invocation->final || list == nullptr) continue;
+      if (std::holds_alternative<ElementList>(call.completion->value))
+        last_reads[call.node] = &call;
+    }
+    for (const auto& [node, read] : last_reads) {
+      const auto& list = std::get<ElementList>(read->completion->value);
       const auto is_lost = [&](ElementId each) { return elements.contains(each); };
-      if (std::cmp_equal(std::count_if(list->begin(), list->end(), is_lost), lost.size())) continue;
+      if (std::cmp_equal(std::count_if(list.begin(), list.end(), is_lost), lost.size())) continue;
       for (const ReceivedStaleReply& reply : replies_) {
-        if (is_current_at_end(reply, call) && hides_lost(reply)) return blame_call(reply, call);
+        if (is_current_at_end(reply, *read) && hides_lost(reply)) return blame_call(reply, *read);
       }
     }
     return std::nullopt;
