@@ -29,7 +29,8 @@ class HandledMessage(Case):
                                     ("echo", ["--skip-waiting"], 1), ("echo", ["--strict"], 255)):
             with self.subTest(kind=kind, flags=flags):
                 run = self.bruit("test", *ECHO, *flags, *beginner("swaps-" + kind), status=status)
-                self.assertRegex(run.said, rf'src and dest are swapped.* from "n0" to "c\d+".*handling \{{"id".*"type":"{kind}"')
+                self.assertRegex(run.said, r'src and dest are swapped.* from "n0" to "c\d+"')
+                self.assertRegex(run.said, rf'handling \{{"id".*"type":"{kind}"')
 
 
 class Interpreters(Case):
@@ -52,7 +53,8 @@ class Interpreters(Case):
                                 (["test", "--bin", "echo"], r"write --bin /\S+/echo"),
                                 (["test", "--bin", self.python], f"write --bin {self.python} SCRIPT"),
                                 (["test", "--bin", self.python, "typo.py"], "the script typo.py does not exist"),
-                                (["challenge", "--bin", self.python, "my_echo.py"], f"NAME --bin {self.python} my_echo.py")):
+                                (["challenge", "--bin", self.python, "my_echo.py"],
+                                 f"NAME --bin {self.python} my_echo.py")):
             with self.subTest(command=command):
                 self.assertRegex(self.bruit(*command, env=self.environment, status=(254, 255)).said, advice)
 

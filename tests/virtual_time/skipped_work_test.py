@@ -2,15 +2,17 @@
 from harness import Case, python
 from languages import NODES
 
-TRANSACTIONS = ["-w", "txn-rw-register", "--consistency-models", "read-uncommitted", "--concurrency", "2n", "--rate", 100]
+TRANSACTIONS = ["-w", "txn-rw-register", "--consistency-models", "read-uncommitted", "--concurrency", "2n",
+                "--rate", 100]
 
 
 class Lazy(Case):
     def warnings(self, flags, *habit, nodes=2, seconds=4, status=0):
         """The warnings of a run, by kind."""
-        run = self.virtual("--node-count", nodes, "--time-limit", seconds, "--seed", 1, "--no-report", "--no-trace", *flags,
-                           *python(NODES / "lazy.py", *habit), status=status)
-        return {each["kind"]: each["what"] for each in run.results.get("warnings", {}).get("list", []) if each["breach"]}
+        run = self.virtual("--node-count", nodes, "--time-limit", seconds, "--seed", 1, "--no-report", "--no-trace",
+                           *flags, *python(NODES / "lazy.py", *habit), status=status)
+        findings = run.results.get("warnings", {}).get("list", [])
+        return {each["kind"]: each["what"] for each in findings if each["breach"]}
 
 
 class Transactions(Lazy):
@@ -85,7 +87,8 @@ class SharedState(Lazy):
 class Commits(Lazy):
     def commits(self, habit):
         """n0 polls and commits, and then n1 is asked for the committed offset 25 times."""
-        operations = ["client 0 send 0", "client 0 send 0", "client 0 assign 0", "client 0 poll"] + ["client 1 assign 0"] * 25
+        operations = ["client 0 send 0", "client 0 send 0", "client 0 assign 0", "client 0 poll"]
+        operations += ["client 1 assign 0"] * 25
         schedule = self.schedule(*(f"{100 * step}ms {operation}" for step, operation in enumerate(operations)))
         return self.warnings(["-w", "kafka", *schedule], habit)
 

@@ -15,8 +15,9 @@ def node(habit, workload=""):
 class StaleCause(Case):
     def reasons(self, workload, habit, *flags):
         """Of the first seed that fails."""
-        run = self.virtual("-w", workload, "--node-count", 3, "--time-limit", 3, "--rate", 30, "--seed", 1, "--test-count", 12,
-                           *(flags or ["--no-report", "--no-trace"]), *node(habit, workload), status=(1, 255))
+        run = self.virtual("-w", workload, "--node-count", 3, "--time-limit", 3, "--rate", 30, "--seed", 1,
+                           "--test-count", 12, *(flags or ["--no-report", "--no-trace"]), *node(habit, workload),
+                           status=(1, 255))
         return run.results["verdict"]["why"]
 
     def expect_blamed(self, habit, workloads, remedy):
@@ -54,10 +55,11 @@ class StaleCause(Case):
 
     def test_explain_and_the_report_give_the_same_reason(self):
         first = self.reasons("g-counter", "plain", "--name", "stale")[0]
-        explained = subprocess.run([BRUIT, "explain", "latest"], cwd=self.directory, capture_output=True, text=True).stdout
-        self.assertEqual(explained.splitlines()[1].strip(), first)
+        explained = subprocess.run([BRUIT, "explain", "latest"], cwd=self.directory, capture_output=True, text=True)
+        self.assertEqual(explained.stdout.splitlines()[1].strip(), first)
         self.assertIn(first, (self.directory / "store/latest/report.html").read_text())
 
     def test_a_hunt_opens_with_it(self):
-        run = self.bruit("hunt", "--challenge", 4, "--jobs", 2, "--shrink-for", "0s", "--seed", 1, *node("confirms"), status=1)
+        run = self.bruit("hunt", "--challenge", 4, "--jobs", 2, "--shrink-for", "0s", "--seed", 1, *node("confirms"),
+                         status=1)
         self.assertRegex(run.said, rf"Found a failure after \d+ runs?: {CAUSE}")

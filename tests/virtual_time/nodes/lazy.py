@@ -9,8 +9,8 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "wrong_nodes"))
-from right_node import Alone, Caller, Shared, Spreading
-from wrong_node import Store, written
+from right_node import Alone, Caller, Shared, Spreading  # noqa: E402
+from wrong_node import Store, written  # noqa: E402
 
 
 class Replicating(Caller, Store):

@@ -18,7 +18,7 @@ import uuid
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "wrong_nodes"))
-from right_node import Alone, Caller
+from right_node import Alone, Caller  # noqa: E402
 
 HABIT = sys.argv[1]
 FIELDS = ("values", "sum", "registers", "logs", "next", "committed", "state", "count")

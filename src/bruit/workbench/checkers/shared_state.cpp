@@ -19,6 +19,13 @@ std::string datum_name(const Edn& key, const Edn& value) {
   return fmt::format("value {} of key {}", to_string(value), to_string(key));
 }
 
+void add_polled_names(const EdnMap& logs, std::vector<std::string>& names) {
+  for (const EdnEntry& log : logs.entries) {
+    for (const Edn& pair : parts_of(log.value))
+      names.push_back(datum_name(log.key, parts_of(pair)[1]));
+  }
+}
+
 // The data that an invocation writes, or that a completion reads. Each is written only once.
 std::vector<std::string> data_named_by(const Op& op, const ElementTable& elements) {
   std::vector<std::string> names;
@@ -32,12 +39,7 @@ std::vector<std::string> data_named_by(const Op& op, const ElementTable& element
   for (const Edn& step : parts_of(op.edn())) {
     const auto parts = parts_of(step);
     if (op.f == "poll") {  // [:poll {key [[offset value] ..]}]
-      if (is_invocation) continue;
-      for (const EdnEntry& log : parts[1].get_if<EdnMap>()->entries) {
-        for (const Edn& pair : parts_of(log.value)) {
-          names.push_back(datum_name(log.key, parts_of(pair)[1]));
-        }
-      }
+      if (!is_invocation) add_polled_names(*parts[1].get_if<EdnMap>(), names);
     } else if (is_invocation && !is_read_step(step)) {
       names.push_back(datum_name(parts[1], parts[2]));
     } else if (!is_invocation && is_read_step(step)) {
@@ -101,10 +103,7 @@ class SharedStateFinder {
         if (*number < low || *number > high) expect_any_message(call, sum);
         continue;
       }
-      const auto unheard = std::ranges::find_if(last_increment, [&](const ClientCall* addition) {
-        return addition != nullptr && addition->node != call.node && lacks_chain(*addition, call);
-      });
-      if (unheard != last_increment.end()) expect_chain(**unheard, call, "an addition in " + sum);
+      expect_chains(last_increment, call, "an addition in " + sum);
     }
   }
 
@@ -139,6 +138,15 @@ class SharedStateFinder {
     add(read, datum,
         fmt::format("{} was given it {} and no messages led from {} to {} in between", writer,
                     at_time(write.invocation->time), writer, options_.nodes[read.node]));
+  }
+
+  // Reports at most one of the `writes`, which may be null.
+  void expect_chains(std::span<const ClientCall* const> writes, const ClientCall& read,
+                     const std::string& datum) {
+    const auto unheard = std::ranges::find_if(writes, [&](const ClientCall* write) {
+      return write != nullptr && write->node != read.node && lacks_chain(*write, read);
+    });
+    if (unheard != writes.end()) expect_chain(**unheard, read, datum);
   }
 
   void expect_any_message(const ClientCall& read, const std::string& datum) {
