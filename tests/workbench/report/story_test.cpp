@@ -32,6 +32,27 @@ TEST(Story, CountsFromTheLoadAsSchedulesAndVerdictsDo) {
             "    601 ms  n1 -> n0        rumor value=17                            LOST\n");
 }
 
+TEST(Story, NamesTheForwardThatWasLostOnTheWayToANode) {
+  std::istringstream trace(
+      R"({"at":0,"event":"start","workload":"broadcast","nodes":["n0","n1","n2"],"options":{"concurrency":3}}
+{"at":0,"event":"load"}
+{"at":1,"event":"operation","type":"invoke","process":2,"f":"broadcast","value":0}
+{"at":1,"event":"sent","id":1,"from":"c6","to":"n2","body":{"type":"broadcast","message":0}}
+{"at":1,"event":"received","id":1,"from":"c6","to":"n2"}
+{"at":2,"event":"sent","id":2,"from":"n2","to":"n1","body":{"type":"rumor","value":0}}
+{"at":2,"event":"lost","id":2,"from":"n2","to":"n1"}
+{"at":3,"event":"operation","type":"ok","process":2,"f":"broadcast","value":0}
+{"at":900,"event":"operation","type":"invoke","process":0,"f":"read"}
+{"at":901,"event":"operation","type":"ok","process":0,"f":"read","value":[]}
+{"event":"end","passed":false}
+)");
+  RunRecord record;
+  read_trace(trace, "trace.jsonl", {}, record);
+  EXPECT_EQ(loss_in_words(record),
+            "The message with value 0 from n2 to n1 at 0.002 s was lost, and no node passed the "
+            "value to n0.");
+}
+
 std::string line(int at, const std::string& text) {
   return fmt::format("{:>7} ms  {}\n", at, text);
 }

@@ -1,10 +1,10 @@
-// Marks the stale replies of seq-kv (checkers/seq_kv_log.h) among the messages of a trace.
+// Marks the stale replies of seq-kv (checkers/programs/seq_kv_log.h) among the messages of a trace.
 #pragma once
 
 #include <boost/json/object.hpp>
 #include <cstddef>
 
-#include "bruit/workbench/checkers/seq_kv_log.h"
+#include "bruit/workbench/checkers/programs/seq_kv_log.h"
 #include "bruit/workbench/report/run_record.h"
 
 namespace bruit::workbench::report {

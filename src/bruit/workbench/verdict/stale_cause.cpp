@@ -11,8 +11,8 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/checkers/client_calls.h"
 #include "bruit/workbench/checkers/counter.h"
+#include "bruit/workbench/checkers/programs/client_calls.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/seq_kv_log.h"
+#include "bruit/workbench/checkers/programs/seq_kv_log.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/engine/results.h"
 

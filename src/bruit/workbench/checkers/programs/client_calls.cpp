@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/client_calls.h"
+#include "bruit/workbench/checkers/programs/client_calls.h"
 
 #include <algorithm>
 

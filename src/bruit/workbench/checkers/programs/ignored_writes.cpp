@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/ignored_writes.h"
+#include "bruit/workbench/checkers/programs/ignored_writes.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/seq_kv_log.h"
+#include "bruit/workbench/checkers/programs/seq_kv_log.h"
 
 #include <algorithm>
 #include <boost/json/array.hpp>

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/commit_sharing.h"
+#include "bruit/workbench/checkers/programs/commit_sharing.h"
 
 #include <fmt/format.h>
 

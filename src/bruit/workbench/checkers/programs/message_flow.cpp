@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/message_flow.h"
+#include "bruit/workbench/checkers/programs/message_flow.h"
 
 #include <algorithm>
 

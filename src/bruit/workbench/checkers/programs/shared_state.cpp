@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/shared_state.h"
+#include "bruit/workbench/checkers/programs/shared_state.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/refused_operations.h"
+#include "bruit/workbench/checkers/programs/refused_operations.h"
 
 #include <fmt/format.h>
 

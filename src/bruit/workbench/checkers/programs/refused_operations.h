@@ -5,8 +5,8 @@
 #include <functional>
 #include <span>
 
-#include "bruit/workbench/checkers/client_calls.h"
 #include "bruit/workbench/checkers/conduct.h"
+#include "bruit/workbench/checkers/programs/client_calls.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {

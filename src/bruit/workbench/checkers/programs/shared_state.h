@@ -4,9 +4,9 @@
 
 #include <span>
 
-#include "bruit/workbench/checkers/client_calls.h"
 #include "bruit/workbench/checkers/conduct.h"
-#include "bruit/workbench/checkers/message_flow.h"
+#include "bruit/workbench/checkers/programs/client_calls.h"
+#include "bruit/workbench/checkers/programs/message_flow.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
