@@ -45,7 +45,8 @@ class Coverage(Case):
 
     def test_a_node_that_spins_is_hunted_in_real_time(self):
         run = self.bruit("hunt", "-w", "echo", "--kinds", "none", "--jobs", 1, "--shrink-for", "0s", "--for", "1ms",
-                         "--seed", 3, *python(NODES / "busy_thread.py"))
+                         "--seed", 3, *python(NODES / "busy_thread.py"), status=2)
+        self.assertIn("only 1 test passed in real time", run.said)
         self.assertIn("The search left virtual time, because node n0 spins", run.said)
 
 

@@ -58,15 +58,13 @@ std::vector<std::string> bin_words(const std::string& bin,
   return words;
 }
 
-// Returns whether any argument names a file.
-bool make_files_absolute(std::vector<std::string>& words) {
-  bool has_file = false;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    if (!is_existing_file(words[i])) continue;
-    words[i] = std::filesystem::absolute(words[i]).lexically_normal().string();
-    has_file = true;
-  }
-  return has_file;
+// The script is the first argument that names a file. Later ones are its own, and may be no paths.
+// Returns whether there is a script.
+bool make_script_absolute(std::vector<std::string>& words) {
+  const auto script = std::find_if(words.begin() + 1, words.end(), is_existing_file);
+  if (script == words.end()) return false;
+  *script = std::filesystem::absolute(*script).lexically_normal().string();
+  return true;
 }
 
 }  // namespace
@@ -75,7 +73,7 @@ std::optional<std::vector<std::string>> interpreter_command(
     const std::string& bin, const std::vector<std::string>& arguments) {
   std::vector<std::string> words = bin_words(bin, arguments);
   if (words.size() < 2 || !is_interpreter_name(words.front())) return std::nullopt;
-  if (!make_files_absolute(words)) {
+  if (!make_script_absolute(words)) {
     // An existing file may be the user's own program, which happens to be called `node`.
     if (is_existing_file(bin) || words[1].starts_with('-')) return std::nullopt;
     throw std::invalid_argument(
@@ -105,7 +103,7 @@ std::string bin_advice(const std::string& bin, const std::vector<std::string>& a
     return fmt::format("Build the node with `{} build`, and give the path of the executable",
                        words[0]);
   }
-  make_files_absolute(words);
+  make_script_absolute(words);
   return fmt::format("End the command with --bin {} -- {}", program,
                      fmt::join(words.begin() + 1, words.end(), " "));
 }
