@@ -6,6 +6,7 @@ import sys
 import tempfile
 
 from browser import frame, open_browser, open_report, set_dark, set_viewport
+from register_histories import stale_read_among_crashes, write_history
 
 bruit, folder = sys.argv[1:]
 partition = ["test", "--strategy", "rounds", "--node-count", "7", "--rate", "30", "--time-limit", "20",
@@ -35,6 +36,13 @@ with tempfile.TemporaryDirectory() as store:
         scroll_to(driver, "spacetime-section")
         driver.save_screenshot(os.path.join(folder, "report-messages.png"))
 
+        history = write_history(os.path.join(store, "history.edn"), stale_read_among_crashes())
+        subprocess.run([bruit, "report", history], check=True, capture_output=True)
+        set_viewport(driver, 1040, 760)
+        open_report(driver, os.path.join(store, "history.html"))
+        driver.find_element("id", "register").screenshot(os.path.join(folder, "report-violation.png"))
+        set_viewport(driver, 1280, 760)
+
         set_dark(driver, True)
         open_report(driver, page_of(store, *partition, "--store", store))
         driver.execute_script("document.querySelector('#slowest button:nth-of-type(4)').click()")
@@ -45,6 +53,6 @@ with tempfile.TemporaryDirectory() as store:
 
 # Where pngquant is installed, a third of the size.
 if shutil.which("pngquant"):
-    for name in ("report-light", "report-messages", "report-journey"):
+    for name in ("report-light", "report-messages", "report-journey", "report-violation"):
         path = os.path.join(folder, name + ".png")
         subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)

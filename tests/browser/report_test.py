@@ -26,6 +26,7 @@ RUNS = {
                   "--latency", "50", "--nemesis", "partition", "--nemesis-interval", "3", "--seed", "3"],
     "lossy": ["test", "--strategy", "flood", "--node-count", "5", "--rate", "20", "--time-limit", "10",
               "--latency", "50", "--nemesis", "partition", "--nemesis-interval", "3", "--seed", "3"],
+    "instant": ["test", "--strategy", "flood", "--node-count", "5", "--rate", "10", "--time-limit", "5", "--seed", "3"],
     "large": ["challenge", "3d", "--sim", "--seed", "4"],
     "cycle": ["test", "-w", "txn-list-append", "--bin", os.path.join(WRONG_NODES, "stale-read"),
               "--node-count", "1", "--concurrency", "4n", "--rate", "100", "--time-limit", "3", "--seed", "1"],
@@ -193,6 +194,34 @@ class ReportTest(unittest.TestCase):
         ActionChains(self.driver).click().perform()
         wait_for(self.driver, "document.getElementById('message').textContent !== ''")
         self.assertIn("Values:", self.text("#message"))
+
+    def widths_of_the_messages_of_a_value(self):
+        self.driver.execute_script("bruit.chooseValue(bruit.data.values[3])")
+        frame(self.driver)
+        return self.js("""bruit.view.value.carriers.map(
+            (i) => bruit.spaceTime.position(i, 1).x - bruit.spaceTime.position(i, 0).x)""")
+
+    def test_orders_messages_by_events_if_there_is_no_latency(self):
+        self.open("instant")
+        self.assertIn("by order of events", self.text("#spacetime-status"))
+        self.assertTrue(10 < self.stats()["inView"] < 100)
+        self.assertGreater(min(self.widths_of_the_messages_of_a_value()), 5)
+        # A node forwards a value only after the message that brought it has arrived.
+        self.assertTrue(self.js("""bruit.view.value.arrivals.every(({ node, message }) =>
+            bruit.view.value.carriers.filter((i) => bruit.data.messages.from[i] === node)
+              .every((i) => bruit.view.axis.sent[i] > bruit.view.axis.ended[message]))"""))
+        self.hover_over_message(self.js("bruit.view.value.arrivals.at(-1).message"))
+        wait_for(self.driver, "!document.getElementById('tooltip').hidden")
+        self.driver.find_element(By.CSS_SELECTOR, "#axis option[value='time']").click()
+        self.assertEqual(max(self.widths_of_the_messages_of_a_value()), 0)
+
+    def test_keeps_the_time_axis_if_there_is_latency_and_offers_the_other(self):
+        self.open("partition")
+        everything = self.stats()["inView"]
+        self.assertNotIn("by order of events", self.text("#spacetime-status"))
+        self.driver.find_element(By.CSS_SELECTOR, "#axis option[value='events']").click()
+        self.assertEqual(self.stats()["inView"], everything)
+        self.assertIn("by order of events", self.text("#spacetime-status"))
 
     def test_can_be_used_from_the_keyboard(self):
         self.open("partition")

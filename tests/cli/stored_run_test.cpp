@@ -70,13 +70,13 @@ TEST_F(StoredRun, UnreadableResultsDoNotPreventACheck) {
   EXPECT_THAT(finished.err, HasSubstr("The stored results are ignored"));
 }
 
-TEST_F(StoredRun, AResultsFileBeyondTheLimitIsRefused) {
+TEST_F(StoredRun, AResultsFileBeyondTheLimitIsIgnored) {
   write_lost_update();
   write("results.edn", "{}");
   std::filesystem::resize_file(folder_.path() / "results.edn", (256U << 20U) + 1);
   const Finished finished = run("explain");
-  EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("results.edn: the file exceeds the size limit of 256 MiB"));
+  EXPECT_EQ(finished.code, 0);
+  EXPECT_THAT(finished.out, HasSubstr("results.edn: the file exceeds the size limit of 256 MiB"));
 }
 
 }  // namespace

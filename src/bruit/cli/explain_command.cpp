@@ -18,12 +18,14 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
+#include "bruit/cli/examined_run.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/run_folder.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/stale_replies.h"
@@ -50,13 +52,12 @@ constexpr report::Bounds bounds{.messages = 20'000'000,
 struct ExplainCommand {
   RunArgument run;
   std::string value;
-  std::optional<std::string> models;
   bool as_json = false;
 
-  static report::RunRecord read(const fs::path& folder) {
+  ExaminedRun read(const fs::path& folder) const {
     // What is wrong with the files is for who gave them to mend.
     try {
-      return report::read_run(folder, bounds);
+      return examine_run(folder, run, bounds);
     } catch (const report::RunError& error) {
       throw CLI::ValidationError("RUN", error.what());
     } catch (const workbench::TraceError& error) {
@@ -111,50 +112,57 @@ struct ExplainCommand {
   }
 
   // The verdict that the run stored. Maelstrom stores only :valid?, without reasons.
-  static std::string verdict_text(const report::RunRecord& record) {
+  static std::string verdict_text(const ExaminedRun& examined) {
+    const report::RunRecord& record = examined.record;
+    std::string both = report::describe_disagreement(record.results, examined.diagnosis.results);
+    if (!both.empty()) both += '\n';
     if (const auto verdict = workbench::stored_verdict(record.results)) {
       const bool is_unknown = verdict->validity == workbench::Validity::unknown;
-      return fmt::format("{} {}.\n{}", is_unknown ? "Validity is" : "The test is", verdict->line(),
-                         verdict->details());
+      return fmt::format("{} {}.\n{}{}", is_unknown ? "Validity is" : "The test is",
+                         verdict->line(), verdict->details(), both);
     }
-    const workbench::Edn* const valid = record.results.at("valid?");
-    if (valid == nullptr) return record.passed == false ? "The test failed.\n" : "";
-    if (*valid == workbench::Edn(true)) return "The stored verdict is valid.\n";
-    std::vector<std::string> failed;
-    for (const auto& [name, section] : record.results.get_if<workbench::EdnMap>()->entries) {
-      const workbench::Edn* const part = section.at("valid?");
-      if (part != nullptr && *part != workbench::Edn(true)) failed.push_back(to_string(name));
+    if (!both.empty()) return both;
+    if (record.results.at("valid?") == nullptr) {
+      return record.passed == false ? "The test failed.\n" : "";
     }
-    return fmt::format("The stored verdict is {}{}.\n",
-                       *valid == workbench::Edn(false) ? "INVALID" : "unknown",
-                       failed.empty() ? "" : ", because of " + workbench::enumerate(failed));
+    return fmt::format("The stored verdict is {}.\n", report::describe_validity(record.results));
   }
 
-  // Checks the history of the run again, with the run's own settings.
-  std::string check_again(const report::RunRecord& record, const fs::path& folder) const {
-    const RunCheck check =
-        plan_check(folder, record.results, {.workload = record.workload, .models = models});
-    const auto judgement = workbench::judge_history_file(check.history.string(), check.options);
-    std::string text = check.note.empty() ? "" : check.note + "\n";
-    text += judgement.words.empty() ? "The checkers found no anomaly in the history.\n"
-                                    : judgement.words;
-    for (const std::string& note : judgement.notes) text += fmt::format("note: {}\n", note);
+  // The reasons and the notes of a check, as `bruit check` prints them.
+  static std::string check_text(const report::Diagnosis& diagnosis) {
+    std::string text = diagnosis.words;
+    if (text.empty() && !diagnosis.results.is_nil()) {
+      text =
+          workbench::validity_of(diagnosis.results) == workbench::Validity::valid
+              ? "The checkers found no anomaly in the history.\n"
+              : fmt::format("The verdict is {}.\n", report::describe_validity(diagnosis.results));
+    }
+    for (const std::string& note : diagnosis.notes) text += fmt::format("note: {}\n", note);
     return text;
   }
 
   // Runs whose values are not followed from node to node.
-  int explain_as_a_whole(const report::RunRecord& record, const fs::path& folder,
-                         workbench::Workload workload) const {
+  int explain_as_a_whole(const ExaminedRun& examined, const fs::path& folder) const {
+    const report::RunRecord& record = examined.record;
     if (!value.empty()) {
       throw CLI::ValidationError(
-          "VALUE",
-          fmt::format("runs of {} are explained as a whole; omit the value", to_string(workload)));
+          "VALUE", fmt::format("runs of {} are explained as a whole; omit the value",
+                               record.workload.empty() ? "this workload" : record.workload));
     }
+    std::string words = check_text(examined.diagnosis);
     // Of transactions and logs there is more to say than the verdict's few lines.
-    const bool needs_check = !workbench::stored_verdict(record.results) ||
-                             has_transactions(workload) || workload == workbench::Workload::kafka;
-    const std::string words = needs_check ? check_again(record, folder) : "";
-    print(folder, verdict_text(record), words + report::stale_reply_reason(record));
+    const auto workload = workbench::parse_workload(record.workload);
+    const bool has_more =
+        workload && (has_transactions(*workload) || workload == workbench::Workload::kafka);
+    if (words.empty() && has_more && workbench::stored_verdict(record.results)) {
+      workbench::Judgement judgement = check_history_or_run(folder, run.check);
+      words = check_text({.results = std::move(judgement.results),
+                          .words = std::move(judgement.words),
+                          .notes = std::move(judgement.notes)});
+    } else if (words.empty() && record.results.is_nil()) {
+      words = "A trace has no reasons. Explain the directory of the run, or its history.\n";
+    }
+    print(folder, verdict_text(examined), words + report::stale_reply_reason(record));
     return exit_valid;
   }
 
@@ -181,17 +189,15 @@ struct ExplainCommand {
       value = std::exchange(run.run, RunArgument().run);
     }
     const fs::path folder = run.folder();
-    report::RunRecord record = read(folder);
-    if (record.workload.empty() && !record.history.ops.empty() && fs::is_directory(folder) &&
-        broadcast_values(record).empty()) {
-      record.workload = plan_check(folder, record.results, {}).options.workload;
-    }
-    const auto workload = workbench::parse_workload(record.workload);
-    if (workload && *workload != workbench::Workload::broadcast) {
-      return explain_as_a_whole(record, folder, *workload);
-    }
+    const ExaminedRun examined = read(folder);
+    const report::RunRecord& record = examined.record;
+    const auto values = broadcast_values(record);
+    const bool is_broadcast =
+        record.workload.empty() ? record.has_trace || record.history.ops.empty() || !values.empty()
+                                : record.workload == "broadcast";
+    if (!is_broadcast) return explain_as_a_whole(examined, folder);
     if (record.history.ops.empty()) {
-      const std::string verdict = verdict_text(record);
+      const std::string verdict = verdict_text(examined);
       if (verdict.empty()) {
         throw CLI::ValidationError(
             "RUN", "the run has no client operations, so there is nothing to explain");
@@ -199,7 +205,6 @@ struct ExplainCommand {
       print(folder, verdict, {});
       return exit_valid;
     }
-    const auto values = broadcast_values(record);
     std::vector<ElementId> chosen;
     if (value.empty()) {
       chosen = report::worst_values(record, worst_shown);
@@ -220,14 +225,11 @@ struct ExplainCommand {
                      record.messages.size(), record.message_count);
     }
     if (as_json) {
-      print_json(record, chosen);
+      print_json(examined, chosen);
       return exit_valid;
     }
     if (value.empty()) {
-      std::string verdict = verdict_text(record);
-      if (!record.has_trace && !workbench::stored_verdict(record.results)) {
-        verdict += check_again(record, folder);
-      }
+      const std::string verdict = verdict_text(examined) + check_text(examined.diagnosis);
       fmt::print("{}{}", verdict, verdict.empty() ? "" : "\n");
     }
     if (values.empty()) {
@@ -248,12 +250,15 @@ struct ExplainCommand {
     return exit_valid;
   }
 
-  void print_json(const report::RunRecord& record, const std::vector<ElementId>& chosen) const {
+  void print_json(const ExaminedRun& examined, const std::vector<ElementId>& chosen) const {
+    const report::RunRecord& record = examined.record;
     boost::json::array explanations;
     for (const ElementId element : chosen) {
       explanations.push_back(report::to_json(record, report::explain(record, element)));
     }
     const boost::json::object whole{{"run", record.folder},
+                                    {"verdict", verdict_text(examined)},
+                                    {"words", check_text(examined.diagnosis)},
                                     {"complete", !record.has_trace || record.complete},
                                     {"values", std::move(explanations)}};
     fmt::print("{}\n", boost::json::serialize(whole));
@@ -271,14 +276,11 @@ void add_explain_command(CLI::App& app, int& exit_code) {
       ->add_option("value", state->value,
                    "Explain this broadcast value. Default: the three worst values")
       ->type_name("VALUE");
-  command->add_option("--consistency-models", state->models,
-                      "Check transactions against these models, separated by commas. Default: the "
-                      "run's models");
   command->add_flag("--json", state->as_json, "Print JSON, with times in milliseconds");
   command->footer(
       "For workloads other than broadcast, it explains the run as a whole.\n"
-      "It reads the run's trace, or history.edn if there is no trace, as in Maelstrom's runs. RUN "
-      "may also be a trace written by `bruit sim --trace`.\n"
+      "It gives the reasons of `bruit check` for a history, for a run of Jepsen or Maelstrom, and "
+      "for any run if a flag selects another check.\n"
       "Exit status: 0 explained, 254 bad arguments, no such run or value, or unreadable files.");
   command->callback([state, &exit_code] { exit_code = state->run_command(); });
 }

@@ -143,6 +143,39 @@ TEST(RegisterLinearizability, AgreesWithTryingEveryOrder) {
   EXPECT_GT(invalid, 2'000);
 }
 
+bool is_linearization(const std::vector<std::size_t>& order,
+                      const std::vector<RegisterOperation>& history) {
+  std::vector<bool> used(history.size());
+  std::uint32_t value = 0;
+  std::size_t latest_invocation = 0;
+  for (const std::size_t number : order) {
+    const RegisterOperation& operation = history[number];
+    if (used[number] || operation.completed < latest_invocation) return false;
+    if (operation.kind != Kind::write && operation.expected != value) return false;
+    if (operation.kind != Kind::read) value = operation.written;
+    used[number] = true;
+    latest_invocation = std::max(latest_invocation, operation.invoked);
+  }
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (!used[i] && history[i].completed != never) return false;
+  }
+  return true;
+}
+
+TEST(RegisterLinearizability, BothSearchesReturnAValidOrder) {
+  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+    Random random(seed, 7);
+    const auto history = random_history({2 + random.below(5), 25, 4, 0.15, 0.03}, random);
+    const auto order = find_linearization(history);
+    ASSERT_EQ(order.has_value(), verdict(history) == Validity::valid) << "seed " << seed;
+    if (!order) continue;
+    ASSERT_TRUE(is_linearization(*order, history)) << "seed " << seed;
+    // Without room for configurations, only the depth-first search can succeed.
+    const auto other = find_linearization(history, {.configurations = 0});
+    ASSERT_TRUE(other && is_linearization(*other, history)) << "seed " << seed;
+  }
+}
+
 TEST(RegisterLinearizability, TellsTheFirstOperationThatFitsInNowhere) {
   for (std::uint64_t seed = 0; seed < 5'000; ++seed) {
     Random random(seed, 2);

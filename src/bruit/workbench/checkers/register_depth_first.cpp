@@ -8,13 +8,16 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/checkers/register_trail.h"
+
 namespace bruit::workbench {
 namespace {
 
 class DepthFirstSearch {
  public:
-  DepthFirstSearch(std::span<const RegisterOperation> operations, std::uint64_t work_max)
-      : operations_(operations), work_max_(work_max) {
+  DepthFirstSearch(std::span<const RegisterOperation> operations, std::uint64_t work_max,
+                   std::vector<std::size_t>* order)
+      : operations_(operations), work_max_(work_max), order_(order) {
     index_operations();
   }
 
@@ -27,7 +30,10 @@ class DepthFirstSearch {
       State state = std::move(stack.back());
       stack.pop_back();
       linearize_matching_reads(state);
-      if (state.next == definite_.size()) return result;
+      if (state.next == definite_.size()) {
+        if (order_ != nullptr) *order_ = trail_.operations_until(state.step);
+        return result;
+      }
       if (!visit(state)) continue;
       // The stack is last in, first out, so the most promising successors are pushed last.
       push_indefinite(state, stack);
@@ -56,6 +62,7 @@ class DepthFirstSearch {
     bool is_unobserved = false;
     Numbers ahead{};  // linearized ranks above `next`, ascending
     Numbers used{};   // linearized operations with an unknown outcome, ascending
+    RegisterTrail::Step step = RegisterTrail::start;
   };
 
   const RegisterOperation& at_rank(std::uint32_t rank) const {
@@ -105,7 +112,12 @@ class DepthFirstSearch {
     }
   }
 
-  static void linearize(State& state, std::uint32_t rank) {
+  void record(State& state, std::uint32_t operation) {
+    if (order_ != nullptr) state.step = trail_.append(state.step, operation);
+  }
+
+  void linearize(State& state, std::uint32_t rank) {
+    record(state, definite_[rank]);
     state.is_unobserved = false;
     insert(state.ahead, rank);
     auto end = state.ahead.begin();
@@ -197,11 +209,14 @@ class DepthFirstSearch {
       successor.value = operations_[std::get<2>(choice)].written;
       successor.is_unobserved = true;
       insert(successor.used, std::get<2>(choice));
+      record(successor, std::get<2>(choice));
     }
   }
 
   std::span<const RegisterOperation> operations_;
   std::uint64_t work_max_;
+  std::vector<std::size_t>* order_;  // null if only the verdict is wanted
+  RegisterTrail trail_;
   std::uint64_t work_ = 0;
   Numbers definite_;                 // operations that completed, in the order of completion
   std::vector<Numbers> indefinite_;  // groups of equal operations, in the order of invocation
@@ -214,8 +229,8 @@ class DepthFirstSearch {
 }  // namespace
 
 LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
-                                         std::uint64_t work_max) {
-  return DepthFirstSearch(operations, work_max).run();
+                                         std::uint64_t work_max, std::vector<std::size_t>* order) {
+  return DepthFirstSearch(operations, work_max, order).run();
 }
 
 }  // namespace bruit::workbench

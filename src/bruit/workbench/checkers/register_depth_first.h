@@ -7,16 +7,20 @@
 // histories with many timeouts, and slow on invalid ones.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "bruit/workbench/checkers/register_linearizability.h"
 
 namespace bruit::workbench {
 
 // The verdict is unknown if the search needs more than `work_max` steps. A step compares or stores
-// about four bytes. A counterexample has no prefixes.
+// about four bytes. A counterexample has no prefixes. If the verdict is valid and `order` is not
+// null, it receives a linearization, as find_linearization() returns one.
 LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
-                                         std::uint64_t work_max);
+                                         std::uint64_t work_max,
+                                         std::vector<std::size_t>* order = nullptr);
 
 }  // namespace bruit::workbench

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "bruit/workbench/checkers/register_depth_first.h"
+#include "bruit/workbench/checkers/register_trail.h"
 
 namespace bruit::workbench {
 namespace {
@@ -61,6 +62,7 @@ struct Configuration {
   std::uint32_t last_count = 0;
   // The operation before was a write, and nothing has found its value.
   bool nobody_saw_it = false;
+  RegisterTrail::Step step = RegisterTrail::start;  // used only by Search::find_order()
   Slots done;
   Slots hidden;  // open writes that may count as overwritten at once; none of them is done
   // The operations that were linearized last, for people: a ring.
@@ -177,7 +179,38 @@ class Search {
     return std::move(result_);
   }
 
+  // Runs the search and returns one of the orders that it found.
+  std::optional<std::vector<std::size_t>> find_order() {
+    trail_.emplace();
+    if (run().validity != Validity::valid) return std::nullopt;
+    // A hidden write takes effect just before the latest write, which hid it.
+    std::vector<std::size_t> order;
+    std::ptrdiff_t latest_write = 0;
+    for (const std::size_t entry : trail_->operations_until(configurations_.front().step)) {
+      if ((entry & hidden_mark) != 0) {
+        order.insert(order.begin() + latest_write++, entry ^ hidden_mark);
+        continue;
+      }
+      if (operations_[entry].kind == Kind::write) latest_write = std::ssize(order);
+      order.push_back(entry);
+    }
+    return order;
+  }
+
  private:
+  // Marks a hidden write in the trail, where it appears at its completion.
+  static constexpr std::uint32_t hidden_mark = 1U << 31U;
+  static constexpr std::size_t trail_max = 20'000'000;  // steps of eight bytes
+
+  void record(Configuration& configuration, std::uint32_t entry) {
+    if (trail_) configuration.step = trail_->append(configuration.step, entry);
+  }
+
+  void linearize(Configuration& configuration, std::uint32_t number) {
+    configuration.linearize(number, slot_of_[number]);
+    record(configuration, number);
+  }
+
   bool stop(LinearizabilityResult::Limit limit, std::uint32_t operation) {
     result_.validity = Validity::unknown;
     result_.limit = limit;
@@ -198,7 +231,7 @@ class Search {
       open_reads_.push_back(number);
       open_.reads.set(slot);
       for (auto& configuration : configurations_) {
-        if (configuration.value == operation.expected) configuration.linearize(number, slot);
+        if (configuration.value == operation.expected) linearize(configuration, number);
       }
     } else if (operation.completed == RegisterOperation::never) {
       open_.for_ever.set(slot);
@@ -236,6 +269,7 @@ class Search {
     const auto keep_or_explore = [&](Configuration next) {
       if (!next.done.has(slot)) explored.insert(next);
       if (!next.done.has(slot) && !next.hidden.has(slot)) return;
+      if (!next.done.has(slot)) record(next, number | hidden_mark);
       next.done.clear(slot);
       next.hidden.clear(slot);
       next.nobody_saw_it = false;  // what is invoked from now on could not have come before it
@@ -252,7 +286,8 @@ class Search {
         });
         if (unused != equal.end()) try_change(from, *unused, keep_or_explore);
       }
-      if (explored.size() + kept.size() > limits_.configurations) {
+      if (explored.size() + kept.size() > limits_.configurations ||
+          (trail_ && trail_->size() > trail_max)) {
         return stop(LinearizabilityResult::Limit::configurations, number);
       }
       if (comparisons_ + explored.comparisons() + kept.comparisons() > limits_.comparisons) {
@@ -266,7 +301,7 @@ class Search {
         std::max(result_.configurations_most, explored.size() + kept.size());
     if (kept.size() == 0) {
       result_.validity = Validity::invalid;
-      if (!watched_) explain_failure_of(number);
+      if (!watched_ && !trail_) explain_failure_of(number);
       return false;
     }
     comparisons_ += explored.comparisons() + kept.comparisons();
@@ -290,10 +325,10 @@ class Search {
     next.value = operation.written;
     next.nobody_saw_it = is_write;
     if (is_write) next.hidden = open_.writes.without(next.done);
-    next.linearize(number, slot);
+    linearize(next, number);
     for (const auto read : open_reads_) {
       if (operations_[read].expected == next.value && !next.done.has(slot_of_[read])) {
-        next.linearize(read, slot_of_[read]);
+        linearize(next, read);
         next.nobody_saw_it = false;
       }
     }
@@ -363,16 +398,20 @@ class Search {
   std::optional<std::uint32_t> watched_;
   bool is_watching_ = false;
   std::set<std::uint32_t> values_;
+  std::optional<RegisterTrail> trail_;
 };
+
+// Most histories need only a small part of the limit.
+LinearizabilityLimits limits_of_first_try(LinearizabilityLimits limits) {
+  limits.comparisons = std::min<std::uint64_t>(limits.comparisons, 5'000'000);
+  return limits;
+}
 
 }  // namespace
 
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits) {
-  // Most histories need only a small part of the limit.
-  LinearizabilityLimits first_try = limits;
-  first_try.comparisons = std::min<std::uint64_t>(limits.comparisons, 5'000'000);
-  LinearizabilityResult result = Search(operations, first_try).run();
+  LinearizabilityResult result = Search(operations, limits_of_first_try(limits)).run();
   if (result.validity == Validity::valid) return result;
   // The explanation of a failure runs further searches, which deserve the full limit.
   if (result.validity == Validity::invalid) return Search(operations, limits).run();
@@ -388,6 +427,17 @@ LinearizabilityResult check_register(std::span<const RegisterOperation> operatio
   const bool only_depth_first_knows =
       result.validity == Validity::unknown && depth_first.validity == Validity::invalid;
   return only_depth_first_knows ? depth_first : result;
+}
+
+std::optional<std::vector<std::size_t>> find_linearization(
+    std::span<const RegisterOperation> operations, const LinearizabilityLimits& limits) {
+  if (auto order = Search(operations, limits_of_first_try(limits)).find_order()) return order;
+  std::vector<std::size_t> order;
+  const Validity validity =
+      search_depth_first(operations, limits.depth_first_work, &order).validity;
+  if (validity == Validity::valid) return order;
+  if (validity == Validity::invalid) return std::nullopt;
+  return Search(operations, limits).find_order();
 }
 
 }  // namespace bruit::workbench

@@ -93,4 +93,10 @@ struct LinearizabilityResult {
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits = {});
 
+// A linearization: positions in `operations`, in an order that respects real time and in which each
+// operation finds what it expects. It has every operation that completes, and those others that it
+// needs. Nothing if there is none, or if both searches reach their limits.
+std::optional<std::vector<std::size_t>> find_linearization(
+    std::span<const RegisterOperation> operations, const LinearizabilityLimits& limits = {});
+
 }  // namespace bruit::workbench

@@ -58,6 +58,18 @@ class JsonObject {
     }
     out += ']';
   }
+  // An array of objects, each of which `write` fills from one item.
+  template <typename Range, typename Write>
+  void objects(std::string_view name, const Range& items, Write write) {
+    std::string& out = member(name);
+    out += '[';
+    for (const auto& item : items) {
+      if (out.back() != '[') out += ',';
+      JsonObject entry(out);
+      write(entry, item);
+    }
+    out += ']';
+  }
 
  private:
   std::string& out_;

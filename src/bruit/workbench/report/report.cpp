@@ -45,9 +45,10 @@ std::string page_script() {
   std::string script;
   for (const auto part :
        {embedded::data_js, embedded::format_js, embedded::theme_js, embedded::spread_js,
-        embedded::summary_js, embedded::why_js, embedded::charts_js, embedded::view_js,
-        embedded::timeline_js, embedded::operations_js, embedded::spacetime_js,
-        embedded::journey_js, embedded::main_js}) {
+        embedded::summary_js, embedded::why_js, embedded::register_layout_js,
+        embedded::register_drawing_js, embedded::register_js, embedded::bank_js,
+        embedded::charts_js, embedded::axis_js, embedded::view_js, embedded::timeline_js,
+        embedded::operations_js, embedded::spacetime_js, embedded::journey_js, embedded::main_js}) {
     script += part();
   }
   return script;
@@ -55,8 +56,8 @@ std::string page_script() {
 
 }  // namespace
 
-std::string make_report(const RunRecord& record) {
-  const std::string data = report_data(record);
+std::string make_report(const RunRecord& record, const Diagnosis& diagnosis) {
+  const std::string data = report_data(record, diagnosis);
   std::string bodies = record.bodies;
   escape_for_script(bodies);
   const std::string title = title_of(record);
@@ -93,26 +94,22 @@ std::string make_report(const RunRecord& record) {
   return page;
 }
 
-namespace {
-
-// seed-7.html of seed-7.jsonl.gz; of a name without these endings name.html.
-fs::path beside_trace(const fs::path& trace) {
-  std::string name = trace.string();
-  for (const std::string_view ending : {".gz", ".jsonl"}) {
-    if (name.ends_with(ending)) name.resize(name.size() - ending.size());
+fs::path report_path(const fs::path& run) {
+  if (std::error_code ignored; fs::is_directory(run, ignored)) return run / "report.html";
+  fs::path name = run;
+  if (name.extension() == ".gz") name.replace_extension();
+  for (const char* ending : {".jsonl", ".json", ".edn", ".txt"}) {
+    if (name.extension() == ending) return name.replace_extension(".html");
   }
-  return name + ".html";
+  return name += ".html";
 }
-
-}  // namespace
 
 fs::path write_report(const fs::path& given) {
   std::error_code ignored;  // what is wrong with the folder is said by those who read it
   const fs::path folder = fs::weakly_canonical(given, ignored);  // `latest` will point elsewhere
   const RunRecord record = read_run(folder);
-  const std::string page = make_report(record);
-  const fs::path path =
-      fs::is_directory(folder, ignored) ? folder / "report.html" : beside_trace(folder);
+  const std::string page = make_report(record, diagnose(record));
+  const fs::path path = report_path(folder);
   write_whole_file(path, page);
   return path;
 }

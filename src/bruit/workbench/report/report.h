@@ -7,12 +7,17 @@
 #include <filesystem>
 #include <string>
 
+#include "bruit/workbench/report/diagnosis.h"
 #include "bruit/workbench/report/run_record.h"
 
 namespace bruit::workbench::report {
 
-// The page. Linear in the record.
-std::string make_report(const RunRecord& record);
+// The page. Linear in the record, apart from the searches for the orders of failed registers.
+std::string make_report(const RunRecord& record, const Diagnosis& diagnosis = {});
+
+// Where the page of a run belongs: report.html in its directory, or x.html next to a trace or a
+// history such as x.jsonl.gz or x.edn.
+std::filesystem::path report_path(const std::filesystem::path& run);
 
 // Reads the run in a folder and writes its report.html; of a trace alone, x.jsonl.gz, x.html beside
 // it. Returns where that is. Throws what read_run() throws, and StoreError if the file cannot be

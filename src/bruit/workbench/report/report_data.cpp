@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <unordered_map>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "bruit/workbench/checkers/set_full.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/report/diagnosis_data.h"
 #include "bruit/workbench/report/fault_bands.h"
 #include "bruit/workbench/report/json_object.h"
 
@@ -105,18 +107,11 @@ void write_operations(JsonObject& page, const std::vector<Operation>& operations
 }
 
 void write_messages(JsonObject& page, const RunRecord& record) {
-  {
-    std::string& out = page.member("types");
-    out += '[';
-    for (const MessageType& type : record.types) {
-      if (out.back() != '[') out += ',';
-      JsonObject entry(out);
-      entry.text("name", type.name);
-      entry.number("between_nodes", static_cast<std::int64_t>(type.between_nodes));
-      entry.number("with_clients", static_cast<std::int64_t>(type.with_clients));
-    }
-    out += ']';
-  }
+  page.objects("types", record.types, [](JsonObject& entry, const MessageType& type) {
+    entry.text("name", type.name);
+    entry.number("between_nodes", static_cast<std::int64_t>(type.between_nodes));
+    entry.number("with_clients", static_cast<std::int64_t>(type.with_clients));
+  });
   page.number("message_count", static_cast<std::int64_t>(record.message_count));
   page.column("between_nodes_by_second", record.between_nodes_by_second,
               [](std::uint64_t count) { return count; });
@@ -133,6 +128,8 @@ void write_messages(JsonObject& page, const RunRecord& record) {
   columns.column("took", record.messages, [](const Message& message) {
     return microseconds_of(message.ended) - microseconds_of(message.sent);
   });
+  columns.column("sent_meanwhile", record.messages,
+                 [](const Message& message) { return message.sent_meanwhile; });
   columns.column("id", record.messages, [steps = Steps()](const Message& message) mutable {
     return steps(static_cast<std::int64_t>(message.id));
   });
@@ -144,7 +141,10 @@ void write_messages(JsonObject& page, const RunRecord& record) {
 
 // Whether values are added and listed, as in broadcast and g-set. Counters and registers are read
 // as well, but what they return is no list.
-bool is_of_sets(const History& history) {
+bool is_of_sets(const RunRecord& record) {
+  if (!record.workload.empty() && record.workload != "broadcast" && record.workload != "g-set")
+    return false;
+  const History& history = record.history;
   return std::all_of(history.ops.begin(), history.ops.end(), [](const Op& op) {
     const bool read = op.f == "read" && op.type == OpType::ok && !op.process.is_nemesis();
     return !read || std::holds_alternative<ElementList>(op.value) ||
@@ -156,7 +156,7 @@ bool is_of_sets(const History& history) {
 void write_values(JsonObject& page, const RunRecord& record,
                   const std::vector<std::int64_t>& operation_of_position) {
   const auto outcomes =
-      is_of_sets(record.history) ? element_outcomes(record.history) : std::vector<ElementOutcome>();
+      is_of_sets(record) ? element_outcomes(record.history) : std::vector<ElementOutcome>();
   const std::size_t count = record.history.elements.size();
   const auto operation_at = [&](const std::optional<std::size_t>& position) {
     return position ? operation_of_position[*position] : nothing;
@@ -263,14 +263,7 @@ void write_values(JsonObject& page, const RunRecord& record,
 
 void write_notes(JsonObject& page, const RunRecord& record) {
   const auto list = [&](std::string_view name, const auto& items, auto write) {
-    std::string& out = page.member(name);
-    out += '[';
-    for (std::size_t i = 0; i < std::min(items.size(), bands_most); ++i) {
-      if (i > 0) out += ',';
-      JsonObject entry(out);
-      write(entry, items[i]);
-    }
-    out += ']';
+    page.objects(name, std::span(items).first(std::min(items.size(), bands_most)), write);
   };
   const auto bands = fault_bands(record);
   page.number("fault_count", static_cast<std::int64_t>(bands.size()));
@@ -321,7 +314,7 @@ void escape_for_script(std::string& text) {
   text = std::move(escaped);
 }
 
-std::string report_data(const RunRecord& record) {
+std::string report_data(const RunRecord& record, const Diagnosis& diagnosis) {
   std::string out;
   out.reserve(record.messages.size() * 32 + record.arrivals.size() * 16 + (1 << 16));
   {
@@ -334,8 +327,12 @@ std::string report_data(const RunRecord& record) {
     page.member("options") += to_script_json(to_edn(record.options));
     page.member("results") += to_script_json(record.results);
     if (!record.why.empty()) page.text("why", record.why);
+    if (!record.results_error.empty()) page.text("results_error", record.results_error);
+    write_diagnosis(page, diagnosis, record);
     write_limits(page, record);
     page.flag("has_trace", record.has_trace);
+    page.flag("has_times", std::ranges::any_of(record.history.ops,
+                                               [](const Op& op) { return op.time != Duration{}; }));
     page.flag("complete", record.complete);
     if (record.passed) page.flag("passed", *record.passed);
     page.number("left_out", static_cast<std::int64_t>(record.left_out));

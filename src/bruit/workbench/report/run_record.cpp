@@ -144,10 +144,9 @@ class Recorder {
   void on(trace::Received& received) {
     const auto found = under_way_.find(received.id);
     if (found == under_way_.end()) return;
-    Message& message = record_.messages[found->second];
+    const Message& message = record_.messages[found->second];
     if (message.fate == Message::Fate::received) return;  // a duplicate
-    message.ended = now_;
-    message.fate = Message::Fate::received;
+    end_message(found->second, Message::Fate::received);
     if (message.to == a_client) return;
     for (const ElementId element : record_.carried_by(found->second)) {
       arrive(element, message.to, found->second, Arrival::Source::message);
@@ -157,10 +156,15 @@ class Recorder {
   void on(trace::Lost& lost) {
     const auto found = under_way_.find(lost.id);
     if (found == under_way_.end()) return;
-    Message& message = record_.messages[found->second];
-    if (message.fate != Message::Fate::under_way) return;
+    if (record_.messages[found->second].fate != Message::Fate::under_way) return;
+    end_message(found->second, Message::Fate::lost);
+  }
+
+  void end_message(std::uint32_t index, Message::Fate fate) {
+    Message& message = record_.messages[index];
     message.ended = now_;
-    message.fate = Message::Fate::lost;
+    message.sent_meanwhile = static_cast<std::uint32_t>(record_.messages.size()) - index - 1;
+    message.fate = fate;
   }
 
   void on(trace::Visible& visible) {
@@ -315,8 +319,8 @@ std::optional<std::string> read_text(const fs::path& path) {
 }
 
 // Maelstrom's own files: the operations, and what its nemesis did.
-void read_history(const fs::path& path, RunRecord& record) {
-  record.history = read_history_file(path.string());
+void adopt_history(History history, RunRecord& record) {
+  record.history = std::move(history);
   for (const Op& op : record.history.ops) {
     if (!op.process.is_nemesis()) continue;
     const auto* value = std::get_if<Edn>(&op.value);
@@ -344,6 +348,22 @@ void find_dead(RunRecord& record) {
   if (died == nullptr) return;
   for (const Edn& value : died->items) {
     if (const auto id = record.history.elements.find(to_string(value))) record.died.insert(*id);
+  }
+}
+
+// Reads all files of a run's directory but the history.
+void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord& record) {
+  try {
+    record.results = read_stored_results(run);
+  } catch (const HistoryError& error) {
+    // Jepsen may print exceptions that are not EDN.
+    record.results_error = error.what();
+  }
+  record.why = read_text(run / "why.txt").value_or("");
+  for (const char* name : {"trace.jsonl.gz", "trace.jsonl"}) {
+    if (std::error_code ignored; !fs::exists(run / name, ignored)) continue;
+    read_trace_file(run / name, bounds, record);
+    return;
   }
 }
 
@@ -379,31 +399,36 @@ RunRecord read_run(const fs::path& run, const Bounds& bounds) {
     read_trace_file(run, bounds, record);
     const bool has_events = !record.nodes.empty() || !record.history.ops.empty() ||
                             !record.faults.empty() || record.complete;
-    if (!has_events) throw RunError(run.string() + ": is empty; expected a trace");
+    if (!has_events) throw RunError(run.string() + ": is empty; expected a trace or a history");
     return record;
   }
   if (!fs::is_directory(run, ignored)) {
     throw RunError(run.string() +
                    ": no such directory; expected the directory of a run, store/<workload>/<time>");
   }
-  try {
-    record.results = read_stored_results(run);
-  } catch (const HistoryError& error) {
-    throw RunError(error.what());
+  read_results_and_trace(run, bounds, record);
+  if (!record.has_trace) {
+    const auto history = find_history(run);
+    if (!history) {
+      throw RunError(run.string() +
+                     ": has neither trace.jsonl nor history.edn; expected the directory of a run");
+    }
+    adopt_history(read_history_file(history->string()), record);
+    if (const auto workload = read_run_settings(run, record.results).workload) {
+      record.workload = to_string(*workload);
+    }
   }
-  record.why = read_text(run / "why.txt").value_or("");
-  for (const char* name : {"trace.jsonl.gz", "trace.jsonl"}) {
-    if (!fs::exists(run / name, ignored)) continue;
-    read_trace_file(run / name, bounds, record);
-    find_dead(record);
-    return record;
+  find_dead(record);
+  return record;
+}
+
+RunRecord read_run_with_history(const fs::path& run, History history, const Bounds& bounds) {
+  RunRecord record;
+  record.folder = run.string();
+  if (std::error_code ignored; fs::is_directory(run, ignored)) {
+    read_results_and_trace(run, bounds, record);
   }
-  const auto history = find_history(run);
-  if (!history) {
-    throw RunError(run.string() +
-                   ": has neither trace.jsonl nor history.edn; expected the directory of a run");
-  }
-  read_history(*history, record);
+  if (!record.has_trace) adopt_history(std::move(history), record);
   find_dead(record);
   return record;
 }

@@ -40,6 +40,8 @@ struct Message {
 
   Duration sent{};
   Duration ended{};  // when it was received or lost
+  // The messages that were sent between this one and its end. Orders events of the same time.
+  std::uint32_t sent_meanwhile = 0;
   std::uint64_t id = 0;
   std::uint32_t from = a_client;
   std::uint32_t to = a_client;
@@ -92,8 +94,9 @@ struct RunRecord {
   std::vector<std::string> nodes;  // and after them the services that they asked: "lin-kv"
   std::uint32_t services = 0;      // how many of these
   boost::json::object options;
-  Edn results;      // nil if the run has none
-  std::string why;  // what is wrong with transactions or a log, in words
+  Edn results;                // nil if the run has none
+  std::string results_error;  // why results.edn is unreadable; empty if it is readable or absent
+  std::string why;            // what is wrong with transactions or a log, in words
   History history;
   std::unordered_set<ElementId> died;  // with the only node that had them, as the results say
 
@@ -143,10 +146,15 @@ class RunError : public std::runtime_error {
 };
 
 // Reads results.edn and the trace of a run's folder, or history.edn where there is no trace (the
-// runs of Maelstrom itself have none). Either may be missing, not both. Instead of a folder it may
-// be a trace alone, as `bruit sim --trace` writes it. Throws RunError, TraceError or HistoryError.
-// Linear in the files; memory is bounded but for the history.
+// runs of Maelstrom itself have none). The results may be missing or unreadable. Instead of a
+// folder it may be a trace alone, as `bruit sim --trace` writes it. Throws RunError, TraceError or
+// HistoryError. Linear in the files; memory is bounded but for the history.
 RunRecord read_run(const std::filesystem::path& run, const Bounds& bounds = {});
+
+// The same for a run whose history the caller has read. `run` is its directory or a history file.
+// A trace in the directory takes precedence over `history`.
+RunRecord read_run_with_history(const std::filesystem::path& run, History history,
+                                const Bounds& bounds = {});
 
 // The part of it that the trace tells. `file` is what errors call it.
 void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, RunRecord& record);

@@ -4,7 +4,10 @@
 bruit.charts = (() => {
   const { data, format, theme } = bruit;
   const { element, byId } = bruit.dom;
-  const seconds = (us) => us / 1e6;
+  // Some tools record the time since 1970, or since the machine started.
+  const first = data.operations.invoked[0] ?? 0;
+  const origin = !data.has_trace && first > Math.max(60e6, data.end - first) ? first : 0;
+  const seconds = (us) => (us - origin) / 1e6;
   const runSeconds = Math.max(1, Math.ceil(seconds(data.end)));
   const outcomeNames = ['ok', 'fail', 'info', 'unfinished'];
 
@@ -82,7 +85,7 @@ bruit.charts = (() => {
     title: { display: true, text: title, font: { size: 11.5 } },
     ...more,
   });
-  const timeAxis = () => axis('seconds since the load began', { type: 'linear', min: 0, max: runSeconds });
+  const timeAxis = () => axis(`seconds since ${origin === 0 ? 'the load began' : 'the first operation'}`, { type: 'linear', min: 0, max: runSeconds });
   const all = [];
   const chart = (id, type, datasets, scales, { shaded = true, lines = [], tooltip = {}, about }) => {
     const canvas = byId(id);
@@ -183,11 +186,11 @@ bruit.charts = (() => {
     }
   };
   const rates = (bins) => bins.map((count, bin) => ({ x: centre(bin), y: count / binSeconds }));
-  const countSeconds = (chosen, time) => {
-    const counts = new Array(runSeconds).fill(0);
+  const countInBins = (chosen, time) => {
+    const counts = binned([]);
     for (let i = 0; i < data.operations.count; ++i) {
       const second = Math.floor(seconds(time(i)));
-      if (chosen(i) && second >= 0 && second < runSeconds) ++counts[second];
+      if (chosen(i) && second >= 0 && second < runSeconds) ++counts[Math.floor(second / binSeconds)];
     }
     return counts;
   };
@@ -197,11 +200,11 @@ bruit.charts = (() => {
     const datasets = [];
     operations.kinds.forEach((kind, f) => {
       for (const outcome of [0, 1, 2]) {
-        const counts = countSeconds((i) => operations.f[i] === f && operations.outcome[i] === outcome, (i) => operations.invoked[i] + operations.took[i]);
+        const counts = countInBins((i) => operations.f[i] === f && operations.outcome[i] === outcome, (i) => operations.invoked[i] + operations.took[i]);
         if (counts.every((count) => count === 0)) continue;
         datasets.push({
           label: `${kind} ${outcomeNames[outcome]}`, tone: outcome === 0 ? kindTones[f % 4] : styles[outcome].tone, pointStyle: styles[outcome].pointStyle,
-          pointRadius: 0, borderWidth: 1.75, stepped: 'middle', borderDash: outcome === 0 ? [] : [4, 3], data: rates(binned(counts)),
+          pointRadius: 0, borderWidth: 1.75, stepped: 'middle', borderDash: outcome === 0 ? [] : [4, 3], data: rates(counts),
         });
       }
     });
@@ -216,7 +219,7 @@ bruit.charts = (() => {
   };
 
   const costChart = () => {
-    const invoked = binned(countSeconds(() => true, (i) => data.operations.invoked[i]));
+    const invoked = countInBins(() => true, (i) => data.operations.invoked[i]);
     const sent = binned(data.between_nodes_by_second);
     const points = [];
     known(invoked).forEach((count, bin) => {
@@ -254,6 +257,8 @@ bruit.charts = (() => {
   };
 
   return () => {
+    byId('time-section').hidden = !data.hasTimes;
+    if (!data.hasTimes) return;
     Chart.defaults.font.family = getComputedStyle(document.body).fontFamily;
     legend();
     latencyChart();

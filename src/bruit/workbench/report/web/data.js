@@ -20,13 +20,13 @@ bruit.data = (() => {
     count: m.sent.length,
     sent: summed(m.sent),
     took: Float64Array.from(m.took),
+    sentMeanwhile: m.sent_meanwhile,  // messages between this one and its end
     id: summed(m.id),
     from: Int32Array.from(m.from),  // -1: a client
     to: Int32Array.from(m.to),
     type: Int32Array.from(m.type),
     fate: Uint8Array.from(m.fate),  // 0 under way, 1 received, 2 lost
   };
-  messages.mostTook = messages.took.reduce((most, took) => Math.max(most, took), 0);
 
   // Bodies stay one text until one of them is looked at.
   const bodies = document.getElementById('bodies').textContent;
@@ -111,8 +111,17 @@ bruit.data = (() => {
     value.fate = endedEarly && !value.died ? 'not yet on all nodes' : 'lost';
   }
 
+  // The results of a check replace those of the run. Of another tool's results only Maelstrom's counts
+  // of messages have a known form.
+  const isForeign = !raw.has_trace && !raw.results?.verdict;
+  const kept = isForeign ? { net: raw.results?.net, valid: raw.results?.valid } : raw.results;
+  const results = raw.results || raw.check.results ? { ...kept, ...raw.check.results } : null;
+
   return {
     ...raw,
+    results,
+    storedResults: raw.results,
+    hasTimes: raw.has_trace || raw.has_times,
     knownSeconds,
     endedEarly,
     messages,

@@ -16,7 +16,13 @@ bruit.format = (() => {
   // A moment, in seconds with as many decimals as milliseconds need.
   const moment = (us) => `${(us / 1e6).toFixed(3)} s`;
   const ratio = (number) => (number === null || number === undefined ? '–' : number.toFixed(2));
-  return { count, trimmed, duration, moment, ratio };
+  // 1, 2 or 5 times a power of ten: the step that divides `span` into at most `parts` parts.
+  const roundStep = (span, parts) => {
+    const rough = span / parts;
+    const power = 10 ** Math.floor(Math.log10(rough));
+    return [1, 2, 5, 10].map((n) => n * power).find((step) => step >= rough);
+  };
+  return { count, trimmed, duration, moment, ratio, roundStep };
 })();
 
 bruit.dom = (() => {
@@ -30,7 +36,34 @@ bruit.dom = (() => {
     made.append(...children.filter((child) => child !== null && child !== undefined));
     return made;
   };
+  const svg = (name, attributes, ...children) => {
+    const made = document.createElementNS('http://www.w3.org/2000/svg', name);
+    for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
+    made.append(...children);
+    return made;
+  };
   const byId = (id) => document.getElementById(id);
+
+  // Buttons of which one is pressed, at first the first. `choose` receives its number.
+  const chooser = (texts, choose) => {
+    const buttons = texts.map((text, i) => element('button', {
+      type: 'button', 'aria-pressed': String(i === 0),
+      onclick: () => {
+        buttons.forEach((button, other) => button.setAttribute('aria-pressed', String(other === i)));
+        choose(i);
+      },
+    }, text));
+    return buttons;
+  };
+
+  // `redraw` may change the height of the box, so it runs after the observer has returned.
+  const onWidthChange = (box, redraw) => {
+    let width = box.clientWidth;
+    new ResizeObserver(() => {
+      if (box.clientWidth !== width) requestAnimationFrame(redraw);
+      width = box.clientWidth;
+    }).observe(box);
+  };
 
   const watched = new ResizeObserver((entries) => entries.forEach(({ target: box }) => {
     const scrolls = box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight;
@@ -53,7 +86,7 @@ bruit.dom = (() => {
     });
     return element('table', {}, element('thead', {}, head), element('tbody', {}, ...body));
   };
-  return { element, byId, reachable, scroller, table };
+  return { element, svg, byId, chooser, onWidthChange, reachable, scroller, table };
 })();
 
 bruit.quantile = (sorted, point) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * point))];

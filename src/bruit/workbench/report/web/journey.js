@@ -78,13 +78,16 @@
       return;
     }
     showJourney(value);
-    const times = value.arrivals.map((arrival) => arrival.at);
-    if (value.broadcast >= 0 && value.broadcast < operations.count) times.push(operations.invoked[value.broadcast]);
-    if (value.stableLatency > 0 && value.lastAbsent >= 0 && value.lastAbsent < operations.count) times.push(operations.invoked[value.lastAbsent]);
-    if (times.length > 0) {
-      const from = Math.min(...times);
-      const to = Math.max(...times);
-      const room = Math.max(0.12 * (to - from), 1000);
+    const positions = value.arrivals.map(bruit.spaceTime.arrivalPosition);
+    const addInvocation = (i) => {
+      if (i >= 0 && i < operations.count) positions.push(view.axis.first(operations.invoked[i]));
+    };
+    addInvocation(value.broadcast);
+    if (value.stableLatency > 0) addInvocation(value.lastAbsent);
+    if (positions.length > 0) {
+      const from = Math.min(...positions);
+      const to = Math.max(...positions);
+      const room = Math.max(0.12 * (to - from), view.axis.name === 'time' ? 1000 : 2);
       view.show(from - room, to + room);
     }
     view.changed();

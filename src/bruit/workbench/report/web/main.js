@@ -68,25 +68,43 @@
     const to = byId('time-to');
     const showTyped = () => {
       const times = [Number(from.value) * 1e6, Number(to.value) * 1e6];
-      if (times[0] < times[1]) view.show(...times);
+      if (times[0] < times[1]) view.showTimes(...times);
     };
     from.addEventListener('change', showTyped);
     to.addEventListener('change', showTyped);
     view.onDraw(() => {
-      if (document.activeElement !== from) from.value = format.trimmed(view.from / 1e6, 3);
-      if (document.activeElement !== to) to.value = format.trimmed(view.to / 1e6, 3);
+      if (document.activeElement !== from) from.value = format.trimmed(view.axis.time(view.from) / 1e6, 3);
+      if (document.activeElement !== to) to.value = format.trimmed(view.axis.time(view.to) / 1e6, 3);
     });
     bruit.theme.onChange(view.changed);
     addEventListener('beforeprint', view.drawNow);
   };
 
+  // Without latency, a time axis draws all messages of one operation as a single vertical line.
+  const axisChooser = () => {
+    byId('axis').addEventListener('change', (event) => view.useAxis(event.target.value));
+    if (data.options?.latency_ms !== 0) return;
+    byId('axis').value = 'events';
+    view.useAxis('events');
+    // The first messages of the load, as many as a reader can follow.
+    const { sent, ended, first, firstSentAfter } = view.axis;
+    const shown = [];
+    for (let i = firstSentAfter(first(0)); i < sent.length && shown.length < 40; ++i) {
+      if (spaceTime.passes(i)) shown.push(i);
+    }
+    if (shown.length > 0) view.show(sent[shown[0]] - 4, ended[shown.at(-1)] + 2);
+  };
+
   bruit.summary();
+  bruit.registers();
+  bruit.banks();
   bruit.why();
   bruit.charts();
   if (data.messages.count > 0) {
     typeChips();
     valueChooser();
     controls();
+    axisChooser();
     if (data.operations.count > 0) bruit.operationsTimeline();
     else byId('operations').remove();
     spaceTime.start();

@@ -29,7 +29,9 @@ bruit.operationsTimeline = () => {
   const top = 20;
   const height = Math.round(top + rows * pitch + 8);
   const row = (i) => top + ((operations.process[i] % workers) % rows + 0.5) * pitch;
-  const end = (i) => (operations.took[i] < 0 ? data.end : operations.invoked[i] + operations.took[i]);
+  // Positions on the axis.
+  const begin = (i) => view.axis.first(operations.invoked[i]);
+  const end = (i) => Math.max(begin(i), view.axis.last(operations.took[i] < 0 ? data.end : operations.invoked[i] + operations.took[i]));
   const longest = operations.took.reduce((most, took) => Math.max(most, took), 0);
 
   const firstAfter = (at) => {
@@ -63,9 +65,9 @@ bruit.operationsTimeline = () => {
     line.clipped(() => {
       line.bands(top, height - 6);
       const shapes = new Map();
-      for (let i = firstAfter(view.from - longest - 1); i < operations.count && operations.invoked[i] <= view.to; ++i) {
+      for (let i = firstAfter(view.axis.time(view.from - 1) - longest); i < operations.count && begin(i) <= view.to; ++i) {
         if (end(i) < view.from) continue;
-        const x = line.x(operations.invoked[i]);
+        const x = line.x(begin(i));
         const key = colour(i);
         if (!shapes.has(key)) shapes.set(key, new Path2D());
         shapes.get(key).rect(x, row(i) - pitch * 0.36, Math.max(1.5, line.x(end(i)) - x), Math.max(1, pitch * 0.72));
@@ -81,7 +83,7 @@ bruit.operationsTimeline = () => {
           if (i < 0 || i >= operations.count) continue;
           context.strokeStyle = theme.journey;
           context.lineWidth = 2;
-          context.strokeRect(line.x(operations.invoked[i]) - 3, row(i) - 4, Math.max(6, line.x(end(i)) - line.x(operations.invoked[i]) + 6), 8);
+          context.strokeRect(line.x(begin(i)) - 3, row(i) - 4, Math.max(6, line.x(end(i)) - line.x(begin(i)) + 6), 8);
         }
       }
     });
@@ -100,9 +102,9 @@ bruit.operationsTimeline = () => {
   const pick = (line, { x, y }) => {
     let best = null;
     let distance = 7;
-    const from = line.time(x - 8);
-    for (let i = firstAfter(from - longest); i < operations.count && operations.invoked[i] <= line.time(x + 8); ++i) {
-      const left = line.x(operations.invoked[i]);
+    const from = view.axis.time(line.position(x - 8) - 1);
+    for (let i = firstAfter(from - longest); i < operations.count && begin(i) <= line.position(x + 8); ++i) {
+      const left = line.x(begin(i));
       const away = Math.max(left - x, x - line.x(end(i)), 0) + Math.abs(row(i) - y);
       if (away < distance) {
         distance = away;

@@ -8,6 +8,7 @@ bruit.spaceTime = (() => {
   const { messages } = data;
   const { element, byId } = bruit.dom;
   const strokesMost = 6000;
+  const arrowsMax = 150;
   const clientsRow = -1;
   const lost = 2;
 
@@ -24,16 +25,6 @@ bruit.spaceTime = (() => {
   const place = new Map(order.map((type, i) => [type.index, i]));
   const colour = (type) => theme.series[Math.min(place.get(type), theme.series.length - 1)];
 
-  const firstSentAfter = (at) => {
-    let low = 0;
-    let high = messages.count;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (messages.sent[middle] < at) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
   const passes = (i) => {
     const from = messages.from[i];
     const to = messages.to[i];
@@ -48,9 +39,10 @@ bruit.spaceTime = (() => {
 
   const collect = () => {
     const found = [];
-    const end = firstSentAfter(view.to);
-    for (let i = firstSentAfter(view.from - messages.mostTook); i < end; ++i) {
-      if (messages.sent[i] + messages.took[i] >= view.from && passes(i)) found.push(i);
+    const { axis } = view;
+    const end = axis.firstSentAfter(view.to);
+    for (let i = axis.firstSentAfter(view.from - axis.longest); i < end; ++i) {
+      if (axis.ended[i] >= view.from && passes(i)) found.push(i);
     }
     return found;
   };
@@ -99,6 +91,15 @@ bruit.spaceTime = (() => {
     if (view.withClients || view.value !== null) context.fillText('clients', 12, clientsY);
   };
 
+  const addArrowhead = (shape, line, i) => {
+    const tip = { x: line.x(view.axis.ended[i]), y: y(messages.to[i]) };
+    const angle = Math.atan2(tip.y - y(messages.from[i]), tip.x - line.x(view.axis.sent[i]));
+    for (const side of [-0.4, 0.4]) {
+      shape.moveTo(tip.x, tip.y);
+      shape.lineTo(tip.x - 7 * Math.cos(angle + side), tip.y - 7 * Math.sin(angle + side));
+    }
+  };
+
   const strokes = (line, list, colourOf, alpha, width) => {
     const { context } = line;
     const shapes = new Map();
@@ -106,8 +107,9 @@ bruit.spaceTime = (() => {
       const key = messages.fate[i] === lost ? 'lost' : colourOf(i);
       if (!shapes.has(key)) shapes.set(key, new Path2D());
       const shape = shapes.get(key);
-      shape.moveTo(line.x(messages.sent[i]), y(messages.from[i]));
-      shape.lineTo(line.x(messages.sent[i] + messages.took[i]), y(messages.to[i]));
+      shape.moveTo(line.x(view.axis.sent[i]), y(messages.from[i]));
+      shape.lineTo(line.x(view.axis.ended[i]), y(messages.to[i]));
+      if (list.length <= arrowsMax && messages.fate[i] === 1) addArrowhead(shape, line, i);
     }
     context.globalAlpha = alpha;
     context.lineWidth = width;
@@ -123,7 +125,7 @@ bruit.spaceTime = (() => {
     context.beginPath();
     for (const i of list) {
       if (messages.fate[i] !== lost) continue;
-      const x = line.x(messages.sent[i] + messages.took[i]);
+      const x = line.x(view.axis.ended[i]);
       const at = y(messages.to[i]);
       context.moveTo(x - 3, at - 3);
       context.lineTo(x + 3, at + 3);
@@ -147,8 +149,8 @@ bruit.spaceTime = (() => {
       most = Math.max(most, ++bins[node * columns + column]);
     };
     for (const i of list) {
-      add(sent, messages.from[i], messages.sent[i]);
-      if (messages.fate[i] === 1) add(received, messages.to[i], messages.sent[i] + messages.took[i]);
+      add(sent, messages.from[i], view.axis.sent[i]);
+      if (messages.fate[i] === 1) add(received, messages.to[i], view.axis.ended[i]);
     }
     const { context } = line;
     const room = Math.max(1, pitch * 0.46);
@@ -171,6 +173,12 @@ bruit.spaceTime = (() => {
     bars(received, 1, theme.series[1]);
   };
 
+  // Many events may have the time of an arrival, so its message gives the position where possible.
+  const arrivalPosition = ({ at, message, source }) => {
+    if (view.axis.name === 'time' || message < 0) return view.axis.last(at);
+    return source === 2 ? view.axis.sent[message] : view.axis.ended[message];
+  };
+
   const drawJourney = (line, value) => {
     const { context } = line;
     const carriers = value.carriers.filter((i) => passes(i) || (view.hiddenTypes.size === 0 && view.node === null));
@@ -180,11 +188,12 @@ bruit.spaceTime = (() => {
     stats.highlighted = carriers.length;
 
     // From when on a node has it.
+    const arrivals = value.arrivals.map((arrival) => ({ node: arrival.node, at: arrivalPosition(arrival) }));
     context.strokeStyle = theme.journey;
     context.lineWidth = Math.min(3, Math.max(1, pitch / 4));
     context.globalAlpha = 0.45;
     context.beginPath();
-    for (const { at, node } of value.arrivals) {
+    for (const { at, node } of arrivals) {
       context.moveTo(Math.max(line.gutter, line.x(at)), y(node));
       context.lineTo(line.width, y(node));
     }
@@ -192,7 +201,7 @@ bruit.spaceTime = (() => {
     context.globalAlpha = 1;
     context.fillStyle = theme.journey;
     context.beginPath();
-    for (const { at, node } of value.arrivals) {
+    for (const { at, node } of arrivals) {
       const x = line.x(at);
       context.moveTo(x + 4, y(node));
       context.arc(x, y(node), Math.min(4, Math.max(1.5, pitch / 3)), 0, 2 * Math.PI);
@@ -219,12 +228,13 @@ bruit.spaceTime = (() => {
       context.fillText(text, left, top - 3);
     };
     context.textAlign = 'left';
-    if (value.acknowledged !== null) mark(value.acknowledged, 'acknowledged');
+    if (value.acknowledged !== null) mark(view.axis.last(value.acknowledged), 'acknowledged');
     if (value.lastAbsent >= 0 && value.lastAbsent < data.operations.count && value.stableLatency > 0) {
       const read = value.lastAbsent;
-      mark(data.operations.invoked[read], 'last read without it');
+      const invoked = view.axis.first(data.operations.invoked[read]);
+      mark(invoked, 'last read without it');
       const node = data.nodeOf(data.operations.process[read]);
-      const x = line.x(data.operations.invoked[read]);
+      const x = line.x(invoked);
       context.strokeStyle = theme.journey;
       context.fillStyle = theme.panel;
       context.lineWidth = 2;
@@ -240,7 +250,7 @@ bruit.spaceTime = (() => {
   };
 
   const status = (list) => {
-    const parts = [`${format.moment(view.from)} to ${format.moment(view.to)}: ${format.count(list.length)} message${list.length === 1 ? '' : 's'} in view`];
+    const parts = [`${format.moment(view.axis.time(view.from))} to ${format.moment(view.axis.time(view.to))}${view.axis.name === 'events' ? ', by order of events' : ''}: ${format.count(list.length)} message${list.length === 1 ? '' : 's'} in view`];
     if (stats.mode === 'density') parts.push(`too many to show individually, so bars show the messages that a node sends (above its line) and receives (below); zoom in to see single messages (${format.count(strokesMost)} at most)`);
     byId('spacetime-status').textContent = parts.join(': ').concat('.');
   };
@@ -270,8 +280,8 @@ bruit.spaceTime = (() => {
     let best = null;
     let nearest = 64;
     for (const i of candidates) {
-      const x1 = line.x(messages.sent[i]);
-      const x2 = line.x(messages.sent[i] + messages.took[i]);
+      const x1 = line.x(view.axis.sent[i]);
+      const x2 = line.x(view.axis.ended[i]);
       if (point.x < x1 - 8 || point.x > x2 + 8) continue;
       const y1 = y(messages.from[i]);
       const y2 = y(messages.to[i]);
@@ -305,9 +315,9 @@ bruit.spaceTime = (() => {
     byId('spacetime').setAttribute('data-height', String(height));
     const line = bruit.timeline({ canvas: byId('spacetime'), height, draw, pick, describe, choose: (i) => bruit.chooseMessage(i) });
     bruit.spaceTime.position = (i, along = 0.5) => ({
-      x: line.x(messages.sent[i] + along * messages.took[i]),
+      x: line.x(view.axis.sent[i] + along * (view.axis.ended[i] - view.axis.sent[i])),
       y: y(messages.from[i]) + along * (y(messages.to[i]) - y(messages.from[i])),
     });
   };
-  return { start, stats, describe, order, colour, passes, nameAtLine, drawn: () => drawn };
+  return { start, stats, describe, order, colour, passes, arrivalPosition, nameAtLine, drawn: () => drawn };
 })();

@@ -22,11 +22,12 @@ bruit.summary = (() => {
 
   const header = () => {
     const count = data.nodeCount;
-    const what = data.challenge ? `Challenge ${data.challenge}` : (data.workload || 'broadcast');
+    const what = data.challenge ? `Challenge ${data.challenge}` : (data.workload || (data.has_trace ? 'broadcast' : 'history'));
     byId('title').textContent = count > 0 ? `${what}: ${count} node${count === 1 ? '' : 's'}` : what;
     const o = data.options ?? {};
     const program = (results.program ?? '').split(' ')[0].split('/').at(-1);
     const parts = [results.name, program].filter(Boolean);
+    if (!data.has_trace && parts.length === 0) parts.push(data.folder.split('/').slice(-3).join('/'));
     if (o.rate !== undefined) parts.push(`${o.rate} operations/s for ${format.trimmed(o.time_limit_ms / 1000, 3)} s`);
     if (o.latency_ms !== undefined) parts.push(o.latency_ms > 0 ? `latency ${format.duration(o.latency_ms * 1000)} (${o.latency_distribution})` : 'no latency');
     if (o.concurrency !== undefined) parts.push(`${o.concurrency} clients`);
@@ -34,15 +35,20 @@ bruit.summary = (() => {
     const seed = results.seed ?? o.seed;
     if (seed !== undefined) parts.push(`seed ${seed}`);
     byId('subtitle').textContent = parts.join(' · ');
-    byId('footer').textContent = data.results ?
+    byId('footer').textContent = data.storedResults && data.has_trace ?
         `results.edn, history.edn, trace.jsonl.gz and the node logs are in ${data.folder}.` :
-        `Generated from ${data.folder} only.`;
+        `Generated from ${data.folder}.`;
 
     const missed = limits().some((limit) => limit.missed);
     const [text, kind] = verdicts[String(results.valid)] ?? verdictOfTrace();
     const verdict = byId('verdict');
     verdict.textContent = missed && kind === 'good' ? 'Valid, limits missed' : text;
     verdict.classList.add(missed && kind === 'good' ? 'bad' : kind);
+    if (data.check.disagreement) {
+      const [stored] = verdicts[String(data.storedResults.valid)] ?? verdicts.unknown;
+      verdict.textContent = `${text}, but stored as ${stored.toLowerCase()}`;
+      if (kind === 'good') verdict.classList.replace('good', 'unknown');
+    }
   };
 
   // Why, in the words that the terminal had (verdict.h in the workbench).
@@ -55,9 +61,14 @@ bruit.summary = (() => {
     ];
     const remarks = [...given('warnings').map((text) => `Warning: ${text}`), ...given('notes').map((text) => `Note: ${text}`)];
     const isBad = byId('verdict').classList.contains('bad');
-    for (const [kind, list] of [[isBad ? 'bad' : '', why], ['', remarks]]) {
-      if (list.length > 0) byId('notices').append(element('ul', { class: `notice reasons ${kind}` }, ...list.map((text) => element('li', {}, text))));
-    }
+    const { words, notes, disagreement } = data.check;
+    const list = (kind, texts) => (texts.length === 0 ? '' : element('ul', { class: `notice reasons ${kind}` }, ...texts.map((text) => element('li', {}, text))));
+    const stored = data.check.results ? why.map((text) => `Stored with the run: ${text}`) : why;
+    byId('reasons').append(
+      words ? reachable(element('p', { class: `notice words ${isBad ? 'bad' : ''}` }, words.trimEnd())) : '',
+      disagreement ? element('p', { class: 'notice' }, disagreement) : '',
+      list(isBad ? 'bad' : '', stored));
+    byId('notices').append(list('', [...remarks, ...notes.map((text) => `Note: ${text}`)]));
   };
 
   const notices = () => {
@@ -67,7 +78,8 @@ bruit.summary = (() => {
       list.push(`The trace reached its limit after ${data.knownSeconds} s: ${format.count(data.left_out)} later events `
         + 'are not in it, and charts of messages end there.');
     }
-    if (!data.has_trace) list.push('This run has no trace, so its messages cannot be shown.');
+    if (data.results_error && !data.check.results) list.push(`The stored results are ignored: ${data.results_error}`);
+    if (!data.has_trace && data.storedResults) list.push('This run has no trace, so its messages cannot be shown.');
     if (data.message_count > data.messages.count) {
       const until = data.messages.count > 0 ? format.moment(data.messages.sent[data.messages.count - 1]) : '0 s';
       const counted = data.left_out > 0 ? at('net', 'all', 'msg-count') : undefined;
@@ -105,7 +117,7 @@ bruit.summary = (() => {
   const lostTitle = data.endedEarly ? 'Values not yet on all nodes' : 'Lost values';
   // Of a run that ended early also those that nobody had read yet.
   const lostValues = () => ['lost', ...(data.endedEarly ? ['never-read'] : [])]
-    .flatMap((kind) => at('workload', kind) ?? []);
+    .map((kind) => at('workload', kind)).filter(Array.isArray).flat();
   const lostFigure = () => {
     const all = at('workload', 'attempt-count') ?? 0;
     const stable = at('workload', 'stable-count') ?? 0;
@@ -119,12 +131,12 @@ bruit.summary = (() => {
   const figures = () => {
     const cards = [];
     for (const { label, value, limit, unit, missed } of limits()) {
-      if (value === undefined || value === null) continue;
+      if (typeof value !== 'number') continue;
       const text = unit === 'ms' ? format.count(value) : value.toFixed(2);
       const note = limit === undefined ? undefined : `${missed ? '✗ must be' : '✓'} below ${format.count(limit)}${unit ? ` ${unit}` : ''}`;
       cards.push(figure(label, text, unit, note, limit === undefined ? '' : missed ? 'bad' : 'good'));
     }
-    if (at('workload', 'lost-count') !== undefined) cards.push(lostFigure());
+    if (at('workload', 'lost-count') !== undefined && at('workload', 'stable-count') !== undefined) cards.push(lostFigure());
     const stats = at('stats') ?? {};
     if (stats.count !== undefined) {
       const others = [['fail-count', 'failed'], ['info-count', 'unknown']].filter(([key]) => stats[key] > 0);
@@ -137,6 +149,7 @@ bruit.summary = (() => {
           broken === 0 ? 'good' : 'bad'));
     }
     byId('figures').append(...cards);
+    byId('figures-section').hidden = cards.length === 0;
   };
 
   const box = (title, content, wide) => reachable(element('div', { class: wide ? 'table-box wide' : 'table-box' }, element('h3', {}, title), content));
@@ -144,7 +157,7 @@ bruit.summary = (() => {
 
   const operationsTable = () => {
     const { operations } = data;
-    if (operations.count === 0) return null;
+    if (operations.count === 0 || !data.hasTimes) return null;
     const rows = operations.kinds.map((kind, f) => {
       const took = [];
       const outcomes = [0, 0, 0, 0];
@@ -161,7 +174,7 @@ bruit.summary = (() => {
   };
 
   const spreadTable = () => {
-    if (data.values.length === 0) return null;
+    if (data.values.length === 0 || !data.hasTimes) return null;
     const stable = bruit.spread.stable();
     const propagation = bruit.spread.propagation();
     const row = (name, sorted) => [name, format.count(sorted.length), ...points.map(([, point]) => (sorted.length ? format.duration(bruit.quantile(sorted, point)) : '–'))];
@@ -173,6 +186,7 @@ bruit.summary = (() => {
   };
 
   const messagesTable = () => {
+    if (!data.has_trace) return null;
     const rows = data.types.filter((type) => type.between_nodes + type.with_clients > 0)
       .sort((a, b) => b.between_nodes - a.between_nodes || b.with_clients - a.with_clients)
       .slice(0, 30)
@@ -235,13 +249,16 @@ bruit.summary = (() => {
     return box(`${lostTitle} (${format.count(lost.length)})`, element('p', {}, lost.slice(0, 500).map((value) => JSON.stringify(value)).join(', ')), true);
   };
 
-  const map = () => element('div', { class: 'table-box wide' }, element('details', {}, element('summary', {}, 'All results'), reachable(element('pre', {}, JSON.stringify(results, null, 2)))));
+  const map = (title, value) => value && element('div', { class: 'table-box wide' }, element('details', {}, element('summary', {}, title), reachable(element('pre', {}, JSON.stringify(value, null, 2)))));
+  const maps = () => (data.check.results
+    ? [map('All results of the check', data.check.results), map('All stored results', data.storedResults)]
+    : [map('All results', data.storedResults)]);
 
   return () => {
     header();
     reasons();
     notices();
     figures();
-    byId('tables').append(...[lostTable(), violationsTable(), operationsTable(), spreadTable(), messagesTable(), countsTable(), slowTable(), faultsTable(), map()].filter((part) => part !== null));
+    byId('tables').append(...[lostTable(), violationsTable(), operationsTable(), spreadTable(), messagesTable(), countsTable(), slowTable(), faultsTable(), ...maps()].filter(Boolean));
   };
 })();

@@ -1,18 +1,11 @@
-// A canvas with time from left to right: its scale, pointer, wheel and keys. What is drawn on it is
+// A canvas with the axis (axis.js) from left to right: its scale, pointer, wheel and keys. What is drawn on it is
 // the caller's.
 'use strict';
 
 bruit.timeline = (() => {
-  const { view, theme, format } = bruit;
+  const { view, theme } = bruit;
   const gutter = 72;   // for names, on the left
   const right = 14;
-
-  // Round steps between ticks: 1, 2 or 5 times a power of ten, in microseconds.
-  const tickStep = (span, count) => {
-    const rough = span / count;
-    const power = 10 ** Math.floor(Math.log10(rough));
-    return [1, 2, 5, 10].map((n) => n * power).find((step) => step >= rough);
-  };
 
   return ({ canvas, height, draw, pick, describe, choose }) => {
     const context = canvas.getContext('2d');
@@ -20,15 +13,9 @@ bruit.timeline = (() => {
     const line = { canvas, context, width: 0, height, gutter };
 
     line.x = (at) => gutter + ((at - view.from) / (view.to - view.from)) * (line.width - gutter - right);
-    line.time = (x) => view.from + ((x - gutter) / (line.width - gutter - right)) * (view.to - view.from);
+    line.position = (x) => view.from + ((x - gutter) / (line.width - gutter - right)) * (view.to - view.from);
 
-    line.ticks = () => {
-      const step = tickStep(view.to - view.from, Math.max(2, (line.width - gutter) / (line.width < 600 ? 70 : 110)));
-      const ticks = [];
-      for (let at = Math.ceil(view.from / step) * step; at <= view.to; at += step) ticks.push(at);
-      const decimals = Math.max(0, Math.min(6, -Math.floor(Math.log10(step / 1e6) + 1e-9)));
-      return ticks.map((at) => ({ at, text: `${(at / 1e6).toFixed(decimals)} s` }));
-    };
+    line.ticks = () => view.axis.ticks(view.from, view.to, Math.max(2, (line.width - gutter) / (line.width < 600 ? 70 : 110)));
 
     const resize = () => {
       const scale = window.devicePixelRatio || 1;
@@ -60,9 +47,10 @@ bruit.timeline = (() => {
       context.restore();
     };
     line.bands = (top, bottom) => {
-      for (const { group, from, to } of bruit.faultStretches) {
+      for (const stretch of bruit.faultStretches) {
+        const [from, to] = [view.axis.first(stretch.from), view.axis.last(stretch.to)];
         if (from > view.to || to < view.from) continue;
-        context.fillStyle = theme.band[group];
+        context.fillStyle = theme.band[stretch.group];
         context.fillRect(line.x(from), top, Math.max(1, line.x(to) - line.x(from)), bottom - top);
       }
     };
@@ -117,13 +105,13 @@ bruit.timeline = (() => {
     canvas.addEventListener('pointerup', release);
     canvas.addEventListener('pointercancel', release);
     canvas.addEventListener('pointerleave', hide);
-    canvas.addEventListener('dblclick', (event) => view.zoom(0.4, line.time(place(event).x)));
+    canvas.addEventListener('dblclick', (event) => view.zoom(0.4, line.position(place(event).x)));
     // The wheel alone scrolls the page; with Ctrl (a pinch, too) it zooms, with Shift or sideways it pans.
     canvas.addEventListener('wheel', (event) => {
       const sideways = event.shiftKey ? event.deltaY || event.deltaX : event.deltaX;
       if (event.ctrlKey || event.metaKey) {
         event.preventDefault();
-        view.zoom(Math.exp(Math.max(-60, Math.min(60, event.deltaY)) * 0.006), line.time(place(event).x));
+        view.zoom(Math.exp(Math.max(-60, Math.min(60, event.deltaY)) * 0.006), line.position(place(event).x));
       } else if (Math.abs(sideways) > Math.abs(event.shiftKey ? 0 : event.deltaY)) {
         event.preventDefault();
         view.pan((sideways / line.width) * (view.to - view.from));
@@ -134,7 +122,7 @@ bruit.timeline = (() => {
       const actions = {
         ArrowLeft: () => view.pan(-span / 5), ArrowRight: () => view.pan(span / 5),
         '+': () => view.zoom(0.6), '=': () => view.zoom(0.6), '-': () => view.zoom(1 / 0.6),
-        0: view.showAll, Home: () => view.show(bruit.data.start, bruit.data.start + span), End: () => view.show(bruit.data.end - span, bruit.data.end),
+        0: view.showAll, Home: () => view.show(view.axis.start, view.axis.start + span), End: () => view.show(view.axis.end - span, view.axis.end),
         Escape: () => { hide(); bruit.chooseValue(null); },
       };
       if (event.ctrlKey || event.metaKey || event.altKey || !(event.key in actions)) return;

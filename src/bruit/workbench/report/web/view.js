@@ -1,17 +1,16 @@
-// The stretch of time that the timelines show, and what is chosen. Whoever changes it calls
+// The stretch of the axis that the timelines show, and what is chosen. Whoever changes it calls
 // changed(); all drawings then follow, at most once a frame.
 'use strict';
 
 bruit.view = (() => {
-  const { data } = bruit;
-  const least = 50;  // microseconds: no zoom goes below
-  const margin = 0.01 * (data.end - data.start);
-  const whole = { from: data.start - margin, to: data.end + margin };
+  const extent = ({ start, end }) => ({ from: start - 0.01 * (end - start), to: end + 0.01 * (end - start) });
+  let whole = extent(bruit.axes('time'));
   const drawings = [];
   let asked = false;
 
   const view = {
-    ...whole,
+    ...whole,              // positions on the axis
+    axis: bruit.axes('time'),
     node: null,            // only messages of this one
     hiddenTypes: new Set(),
     withClients: false,
@@ -33,7 +32,7 @@ bruit.view = (() => {
     });
   };
   view.show = (from, to) => {
-    const width = Math.min(Math.max(to - from, least), whole.to - whole.from);
+    const width = Math.min(Math.max(to - from, view.axis.least), whole.to - whole.from);
     let start = from + (to - from - width) / 2;
     start = Math.min(Math.max(start, whole.from), whole.to - width);
     view.from = start;
@@ -44,5 +43,13 @@ bruit.view = (() => {
   view.zoom = (factor, at = (view.from + view.to) / 2) => view.show(at - (at - view.from) * factor, at + (view.to - at) * factor);
   view.pan = (by) => view.show(view.from + by, view.to + by);
   view.showAll = () => view.show(whole.from, whole.to);
+  view.showTimes = (from, to) => view.show(view.axis.first(from), view.axis.last(to));
+  // Shows the same stretch of time on the axis 'time' or 'events'.
+  view.useAxis = (name) => {
+    const times = [view.axis.time(view.from), view.axis.time(view.to)];
+    view.axis = bruit.axes(name);
+    whole = extent(view.axis);
+    view.showTimes(...times);
+  };
   return view;
 })();

@@ -4,16 +4,9 @@
 
 bruit.why = (() => {
   const { data, format } = bruit;
-  const { element, byId, scroller } = bruit.dom;
+  const { element, svg, byId, scroller } = bruit.dom;
   const workload = data.results?.workload ?? {};
   const shownMax = 3;
-
-  const svg = (name, attributes, ...children) => {
-    const made = document.createElementNS('http://www.w3.org/2000/svg', name);
-    for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-    made.append(...children);
-    return made;
-  };
 
   // ---- Cycles.
 
@@ -137,9 +130,10 @@ bruit.why = (() => {
 
   return () => {
     const pictures = [...cycles().map(drawCycle), ...logs()];
-    if (!data.why && pictures.length === 0) return;
+    const words = data.check.results ? '' : data.why;  // a check has its words at the top of the page
+    if (!words && pictures.length === 0) return;
     byId('why-section').hidden = false;
     byId('why').append(...pictures);
-    if (data.why) byId('why').append(element('pre', { class: 'why-words' }, data.why));
+    if (words) byId('why').append(element('pre', { class: 'why-words' }, words));
   };
 })();

@@ -1,0 +1,59 @@
+#include "bruit/workbench/report/diagnosis.h"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/checkers/validity.h"
+
+namespace bruit::workbench::report {
+namespace {
+
+std::optional<Validity> stated_validity(const Edn& results) {
+  const Edn* const valid = results.at("valid?");
+  if (valid == nullptr) return std::nullopt;
+  if (*valid == Edn(true)) return Validity::valid;
+  return *valid == Edn(false) ? Validity::invalid : Validity::unknown;
+}
+
+}  // namespace
+
+Diagnosis diagnose(const RunRecord& record) {
+  const Edn* const result = record.results.at("workload");
+  const bool may_have_failed =
+      result == nullptr ? record.passed != true : stated_validity(*result) == Validity::invalid;
+  if (record.workload != "lin-kv" || !may_have_failed) return {};
+  try {
+    return {.registers = check_lin_kv(record.history)};
+  } catch (const std::invalid_argument& error) {
+    return {.notes = {fmt::format("The operations cannot be drawn: {}.", error.what())}};
+  }
+}
+
+std::string describe_validity(const Edn& results) {
+  const auto validity = stated_validity(results);
+  if (!validity) return "unknown";
+  if (validity == Validity::valid) return "valid";
+  std::vector<std::string> failed;
+  for (const auto& [name, section] : results.get_if<EdnMap>()->entries) {
+    if (stated_validity(section).value_or(Validity::valid) != Validity::valid) {
+      failed.push_back(excerpt(to_string(name)));
+    }
+  }
+  return fmt::format("{}{}", validity == Validity::invalid ? "INVALID" : "unknown",
+                     failed.empty() ? "" : ", because of " + enumerate(failed));
+}
+
+std::string describe_disagreement(const Edn& stored, const Edn& checked) {
+  const auto before = stated_validity(stored);
+  const auto now = stated_validity(checked);
+  if (!before || !now || before == now) return {};
+  return fmt::format(
+      "The verdicts differ. The stored verdict is {}. The verdict of bruit's check is {}. The run "
+      "may have used other checkers or other settings.",
+      describe_validity(stored), describe_validity(checked));
+}
+
+}  // namespace bruit::workbench::report
