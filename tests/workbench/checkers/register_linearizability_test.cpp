@@ -176,6 +176,47 @@ TEST(RegisterLinearizability, BothSearchesReturnAValidOrder) {
   }
 }
 
+TEST(RegisterLinearizability, FindsAViolationAfterHundredsOfUnknownOutcomes) {
+  Random random(1, 8);
+  auto history = random_history({5, 3'000, 5, 0.25, 0}, random);
+  ASSERT_GT(std::ranges::count(history, never, &RegisterOperation::completed), 256);
+  history.push_back(write(7, 10'000, 10'001));
+  history.push_back(write(8, 10'002, 10'003));
+  history.push_back(read(7, 10'004, 10'005));
+  const auto result =
+      check_register(history, {.comparisons = 2'000'000, .depth_first_work = 3'000'000});
+  ASSERT_TRUE(result.counterexample);
+  EXPECT_EQ(result.counterexample->operation, history.size() - 1);
+  EXPECT_THAT(result.counterexample->possible, ElementsAre(1, 2, 3, 4, 8));
+  ASSERT_EQ(result.counterexample->prefixes.size(), 1U);
+  EXPECT_EQ(result.counterexample->prefixes.front().value, 8U);
+}
+
+TEST(RegisterLinearizability, TheRelaxedSearchRejectsOnlyInvalidHistories) {
+  int rejected = 0;
+  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+    Random random(seed, 9);
+    auto history = random_history({2 + random.below(4), 20, 5, 0.25, 0.05}, random);
+    const LinearizabilityResult exact = check_register(history);
+    // Swaps that can never apply use up the slots, so that only the relaxed search can decide.
+    constexpr std::size_t padding = LinearizabilityLimits::open_operations;
+    for (RegisterOperation& operation : history) {
+      operation.invoked += padding;
+      if (operation.completed != never) operation.completed += padding;
+    }
+    for (std::size_t i = 0; i < padding; ++i) history.push_back(cas(9, 9, i, never));
+    const LinearizabilityResult relaxed = check_register(history, {.depth_first_work = 0});
+    if (!relaxed.counterexample) continue;
+    ++rejected;
+    ASSERT_TRUE(exact.counterexample) << "seed " << seed;
+    if (relaxed.counterexample->operation != exact.counterexample->operation) continue;
+    ASSERT_THAT(relaxed.counterexample->possible,
+                testing::IsSupersetOf(exact.counterexample->possible))
+        << "seed " << seed;
+  }
+  EXPECT_GT(rejected, 500);
+}
+
 TEST(RegisterLinearizability, TellsTheFirstOperationThatFitsInNowhere) {
   for (std::uint64_t seed = 0; seed < 5'000; ++seed) {
     Random random(seed, 2);

@@ -82,6 +82,7 @@ TEST(RegisterPicture, HasATrueOrderForEachPossibleState) {
       states.push_back(order.found);
       expect_true_order(order, picture, key);
     }
+    std::ranges::sort(states);
     EXPECT_EQ(states, found->possible);
   }
   EXPECT_GT(pictures, 500);

@@ -197,7 +197,31 @@ class Search {
     return order;
   }
 
+  // The relaxed search. Returns the first operation that fits no order even if operations with an
+  // unknown outcome can be repeated, with all values that the search reached while it was open.
+  static std::optional<Counterexample> refute_relaxed(std::span<const RegisterOperation> operations,
+                                                      const LinearizabilityLimits& limits) {
+    Search search(operations, limits);
+    search.relax();
+    const auto found = search.run().counterexample;
+    if (!found) return std::nullopt;
+    Search again(operations, limits);
+    again.relax();
+    again.watched_ = static_cast<std::uint32_t>(found->operation);
+    again.run();
+    const RegisterOperation& failed = operations[found->operation];
+    if (failed.kind == Kind::read) again.values_.erase(failed.expected);
+    return Counterexample{.operation = found->operation,
+                          .possible = {again.values_.begin(), again.values_.end()},
+                          .prefixes = {}};
+  }
+
  private:
+  void relax() {
+    shared_slot_ = free_slots_.back();
+    free_slots_.pop_back();
+  }
+
   // Marks a hidden write in the trail, where it appears at its completion.
   static constexpr std::uint32_t hidden_mark = 1U << 31U;
   static constexpr std::size_t trail_max = 20'000'000;  // steps of eight bytes
@@ -208,6 +232,7 @@ class Search {
 
   void linearize(Configuration& configuration, std::uint32_t number) {
     configuration.linearize(number, slot_of_[number]);
+    if (shared_slot_) configuration.done.clear(*shared_slot_);
     record(configuration, number);
   }
 
@@ -219,6 +244,11 @@ class Search {
   }
 
   bool invoke(std::uint32_t number) {
+    if (shared_slot_ && operations_[number].completed == RegisterOperation::never) {
+      slot_of_[number] = *shared_slot_;
+      if (operations_[number].kind != Kind::read) add_for_ever(number);
+      return true;
+    }
     if (free_slots_.empty()) {
       return stop(LinearizabilityResult::Limit::open_operations, number);
     }
@@ -358,6 +388,10 @@ class Search {
   }
 
   void explain_failure_of(std::uint32_t number) {
+    if (shared_slot_) {
+      result_.counterexample = {.operation = number, .possible = {}, .prefixes = {}};
+      return;
+    }
     Counterexample found{.operation = number, .possible = values_during(number), .prefixes = {}};
     for (const auto& configuration : configurations_) {
       if (found.prefixes.size() == Counterexample::prefixes_max) break;
@@ -399,7 +433,55 @@ class Search {
   bool is_watching_ = false;
   std::set<std::uint32_t> values_;
   std::optional<RegisterTrail> trail_;
+  // Of the relaxed search: the slot of all operations with an unknown outcome. It is never done.
+  std::optional<std::size_t> shared_slot_;
 };
+
+// How the operations that completed before `number` can have happened. Nothing if the depth-first
+// search finds no such order.
+std::optional<LinearizedPrefix> prefix_before(std::span<const RegisterOperation> operations,
+                                              std::size_t number, std::uint64_t work_max) {
+  const std::size_t end = operations[number].completed;
+  std::vector<RegisterOperation> earlier(operations.begin(), operations.end());
+  for (RegisterOperation& operation : earlier) {
+    if (operation.completed < end) continue;
+    // The search ignores a read that never completes.
+    if (operation.completed == end || operation.invoked > end) operation.kind = Kind::read;
+    operation.completed = RegisterOperation::never;
+  }
+  std::vector<std::size_t> order;
+  if (search_depth_first(earlier, work_max, &order).validity != Validity::valid)
+    return std::nullopt;
+  LinearizedPrefix prefix;
+  std::vector<bool> is_done(operations.size());
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    is_done[order[i]] = true;
+    if (operations[order[i]].kind != Kind::read) prefix.value = operations[order[i]].written;
+    if (order.size() - i <= Counterexample::last_max) prefix.last.push_back(order[i]);
+  }
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (!is_done[i] && operations[i].invoked < end) prefix.open.push_back(i);
+  }
+  return prefix;
+}
+
+// The counterexample of the relaxed search, narrowed by depth-first searches. It has a prefix only
+// if its operation is known to be the first that fits no order.
+std::optional<Counterexample> relaxed_counterexample(std::span<const RegisterOperation> operations,
+                                                     const LinearizabilityLimits& limits) {
+  auto found = Search::refute_relaxed(operations, limits);
+  if (!found) return std::nullopt;
+  auto prefix = prefix_before(operations, found->operation, limits.depth_first_work);
+  if (!prefix) return found;
+  found->prefixes.push_back(std::move(*prefix));
+  const std::uint64_t share =
+      limits.depth_first_work / std::max<std::size_t>(found->possible.size(), 1);
+  std::erase_if(found->possible, [&, number = found->operation](std::uint32_t value) {
+    return search_depth_first(history_with_read(operations, number, value), share).validity ==
+           Validity::invalid;
+  });
+  return found;
+}
 
 // Most histories need only a small part of the limit.
 LinearizabilityLimits limits_of_first_try(LinearizabilityLimits limits) {
@@ -420,13 +502,40 @@ LinearizabilityResult check_register(std::span<const RegisterOperation> operatio
   depth_first.is_depth_first = true;
   depth_first.configurations_most = result.configurations_most;
   if (depth_first.validity == Validity::valid) return depth_first;
+  const auto relaxed = depth_first.validity == Validity::unknown
+                           ? relaxed_counterexample(operations, limits)
+                           : std::nullopt;
   // The breadth-first search explains a failure better.
-  if (result.limit == LinearizabilityResult::Limit::comparisons) {
+  const bool is_explained = relaxed && !relaxed->prefixes.empty();
+  if (result.limit == LinearizabilityResult::Limit::comparisons && !is_explained) {
     result = Search(operations, limits).run();
+  }
+  if (result.validity == Validity::unknown && relaxed) {
+    return {.validity = Validity::invalid,
+            .configurations_most = result.configurations_most,
+            .counterexample = relaxed};
   }
   const bool only_depth_first_knows =
       result.validity == Validity::unknown && depth_first.validity == Validity::invalid;
   return only_depth_first_knows ? depth_first : result;
+}
+
+std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,
+                                                 std::size_t number, std::uint32_t value) {
+  const std::size_t end = operations[number].completed;
+  std::vector<RegisterOperation> history;
+  for (RegisterOperation operation : operations) {
+    if (operation.invoked > end) continue;
+    if (operation.completed == end) {
+      operation.kind = Kind::read;
+      operation.expected = value;
+    } else if (operation.completed > end) {
+      if (operation.kind == Kind::read) continue;
+      operation.completed = RegisterOperation::never;
+    }
+    history.push_back(operation);
+  }
+  return history;
 }
 
 std::optional<std::vector<std::size_t>> find_linearization(

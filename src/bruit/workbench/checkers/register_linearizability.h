@@ -18,7 +18,10 @@
 //
 // What remains can still be exponential in the swaps that are open at one moment, and in the
 // operations with unknown outcome. If the search gets expensive, a depth-first search is tried
-// (register_depth_first.h). The verdict is "unknown" only if both reach their limits.
+// (register_depth_first.h). If that gives up too, a relaxed search lets each operation with an
+// unknown outcome take effect any number of times. It need not remember which of them it has used,
+// and a history that it rejects is not linearizable. The verdict is "unknown" only if none of the
+// three decides.
 #pragma once
 
 #include <cstddef>
@@ -68,10 +71,12 @@ struct Counterexample {
   static constexpr std::size_t prefixes_max = 10;
   static constexpr std::size_t last_max = 6;
 
-  // All operations that completed before this one can be linearized, this one cannot.
+  // All operations that completed before this one can be linearized, this one cannot. If only the
+  // relaxed search stayed within its limits, an earlier operation may fit no order either.
   std::size_t operation = 0;
   // Every value that the register can have had while it was open, ascending: had it been a read of
-  // one of these, it would fit.
+  // one of these, it would fit. A value that the searches cannot rule out within their limits is
+  // included.
   std::vector<std::uint32_t> possible;
   std::vector<LinearizedPrefix> prefixes;
 };
@@ -92,6 +97,11 @@ struct LinearizabilityResult {
 // of which a typical test has a handful at a time.
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits = {});
+
+// The history as it was when the operation `number` completed, with a read of `value` in its place.
+// The order of the operations is kept, but not their positions.
+std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,
+                                                 std::size_t number, std::uint32_t value);
 
 // A linearization: positions in `operations`, in an order that respects real time and in which each
 // operation finds what it expects. It has every operation that completes, and those others that it

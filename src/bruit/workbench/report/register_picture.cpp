@@ -26,9 +26,7 @@ class RegisterPainter {
 
   RegisterPicture run() {
     choose_window();
-    for (const std::uint32_t state : counterexample_.possible) {
-      if (picture_.orders.size() == RegisterPicture::orders_max || !add_order(state)) break;
-    }
+    add_orders();
     choose_operations(operations_of_key());
     std::unordered_map<std::size_t, std::size_t> places;  // by invocation
     for (const Shown& operation : picture_.operations)
@@ -90,27 +88,27 @@ class RegisterPainter {
     }
   }
 
-  // The history until the culprit completed, with a read of `state` in the culprit's place.
-  std::vector<RegisterOperation> history_that_finds(std::uint32_t state) const {
-    std::vector<RegisterOperation> operations;
-    for (RegisterOperation operation : key_.operations) {
-      if (operation.invoked > culprit_.completed) continue;
-      if (operation.invoked == culprit_.invoked) {
-        operation.kind = Kind::read;
-        operation.expected = state;
-      } else if (operation.completed > culprit_.completed) {
-        if (operation.kind == Kind::read) continue;
-        operation.completed = never;
-      }
-      operations.push_back(operation);
+  // Of many possible states, those that appeared last in the history are the closest to the
+  // culprit.
+  void add_orders() {
+    constexpr std::size_t failures_max = 2;
+    std::size_t failures = 0;
+    const std::vector<std::uint32_t>& states = counterexample_.possible;
+    for (auto state = states.rbegin(); state != states.rend(); ++state) {
+      if (!add_order(*state)) ++failures;
+      if (picture_.orders.size() == RegisterPicture::orders_max || failures == failures_max) break;
     }
-    return operations;
+    // The shortest order needs the fewest operations with an unknown outcome.
+    std::ranges::sort(picture_.orders, {}, [](const RegisterPicture::Order& order) {
+      return std::pair(order.steps_before + order.steps.size(), order.found);
+    });
   }
 
   // Returns false if the search gave up. A step names its operation by the invocation, until the
   // operations are chosen.
   bool add_order(std::uint32_t found) {
-    const std::vector<RegisterOperation> operations = history_that_finds(found);
+    const std::vector<RegisterOperation> operations =
+        history_with_read(key_.operations, counterexample_.operation, found);
     const auto order = find_linearization(operations, {.comparisons = 200'000'000});
     if (!order) return false;
     // A step comes before the completions of its operation and of all later ones in the order.

@@ -57,8 +57,9 @@ bruit.registers = (() => {
 
   const drawStates = (picture, choose) => {
     const ordered = picture.orders.map(({ found }) => shorten(found));
-    const others = picture.possible.slice(ordered.length).map((state) => element('span', { class: 'possible' }, shorten(state)));
-    const more = picture.possible_count - picture.possible.length;
+    const others = picture.possible.filter((state) => !picture.orders.some(({ found }) => found === state)).slice(0, 12)
+      .map((state) => element('span', { class: 'possible' }, shorten(state)));
+    const more = picture.possible_count - ordered.length - others.length;
     return element('p', { class: 'choices possible-states' }, 'Possible states while it was open:',
       ...chooser(ordered, choose), ...others, more > 0 ? `and ${format.count(more)} more` : null,
       ordered.length > 1 ? element('span', { class: 'muted' }, 'Choose one to see an order that leads to it.') : null);
