@@ -176,6 +176,40 @@ TEST(CheckCommand, AHistoryOfAnotherWorkloadIsAnError) {
   EXPECT_THAT(finished.err, HasSubstr("does not belong to the workload echo"));
 }
 
+TEST(CheckCommand, AnOlderStoreOfJepsenHasOnlyColumns) {
+  const TemporaryFolder folder;
+  std::ofstream(folder.path() / "history.txt")
+      << "0\t:invoke\t:cas\t[\"a\" 1]\n0\t:ok\t:cas\t[\"a\" 1]\n";
+  const Finished empty = check({folder.path().string()});
+  EXPECT_EQ(empty.code, 1);
+  EXPECT_THAT(empty.err, HasSubstr("--initial-value '\"a\"'"));
+  EXPECT_EQ(check({folder.path().string(), "--initial-value", "\"a\""}).code, 0);
+  EXPECT_EQ(check({folder.path().string(), "-w", "register", "--initial-value", "a"}).code, 0);
+  EXPECT_EQ(check({folder.path().string(), "--initial-value", "[1"}).code, 254);
+}
+
+TEST(CheckCommand, OnlyTheDirectoryOfMaelstromAllowsAStaleCounter) {
+  const TemporaryFolder folder;
+  std::ofstream(folder.path() / "history.edn")
+      << "{:process 0 :type :invoke :f :add :value 1} {:process 0 :type :ok :f :add :value 1}"
+      << "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value 0}";
+  std::ofstream(folder.path() / "results.edn") << "{:counter {:valid? false}, :valid? false}";
+  EXPECT_EQ(check({folder.path().string()}).code, 1);
+  std::ofstream(folder.path() / "results.edn") << "{:net {:valid? true}, :valid? true}";
+  EXPECT_EQ(check({folder.path().string()}).code, 0);
+}
+
+TEST(CheckCommand, ABankTakesItsRulesFromFlags) {
+  const TemporaryFolder folder;
+  const std::string path = (folder.path() / "bank.edn").string();
+  std::ofstream(path)
+      << "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value {0 -1, 1 11}}";
+  EXPECT_EQ(check({path, "-w", "bank"}).code, 1);
+  EXPECT_EQ(check({path, "-w", "bank", "--negative-balances"}).code, 0);
+  EXPECT_EQ(check({path, "-w", "bank", "--negative-balances", "--total-amount", "010"}).code, 0);
+  EXPECT_EQ(check({path, "-w", "bank", "--negative-balances", "--total-amount", "8"}).code, 1);
+}
+
 TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {
   const std::string command = program("bruit") + " check -w txn-list-append " +
                               recorded("txn-list-append-correct") + " > /dev/full 2> /dev/null";

@@ -70,14 +70,18 @@ void add_check_command(CLI::App& app, int& exit_code) {
   const auto state = std::make_shared<CheckCommand>();
   add_check_flags(*command, state->flags);
   command
-      ->add_option("history", state->file,
-                   "Check this history (EDN, JSON or JSON Lines, plain or gzip) or this run (a "
-                   "directory, or a name in the store such as `latest`)")
+      ->add_option(
+          "history", state->file,
+          "Check this history (EDN, JSON, JSON Lines or history.txt, plain or gzip) or this run (a "
+          "directory, or a name in the store such as `latest`)")
       ->type_name("HISTORY")
       ->required();
   command->add_flag("--json", state->as_json, "Print JSON instead of EDN");
   add_store_option(*command, state->store);
   command->footer(
+      "Jepsen's workloads have these operations: a register (lin-kv) has read, write and cas; set, "
+      "set-full and counter have add and read; bank has transfer and read; mutex has acquire and "
+      "release; queue has enqueue, dequeue and drain.\n"
       "Reads histories of Maelstrom, Jepsen and `bruit test`. Prints the results on stdout and the "
       "explanation on stderr. Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, or a "
       "history that cannot be read or belongs to another workload.");

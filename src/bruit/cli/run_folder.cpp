@@ -11,7 +11,7 @@
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/run_settings.h"
-#include "bruit/workbench/history/workload_inference.h"
+#include "bruit/workbench/history/shape/workload_inference.h"
 
 namespace bruit::cli {
 
@@ -55,8 +55,8 @@ RunCheck plan_check(const fs::path& directory, const workbench::Edn& results,
   }
   const workbench::RunSettings settings = workbench::read_run_settings(directory, results);
   if (options.workload.empty()) {
-    options.workload = to_string(settings.workload ? *settings.workload
-                                                   : workbench::infer_workload(history->string()));
+    options.workload = workbench::workload_name(
+        settings.workload ? *settings.workload : workbench::infer_workload(history->string()));
   }
   if (settings.availability) options.availability = parse_availability(*settings.availability);
   const auto workload = workbench::parse_workload(options.workload);

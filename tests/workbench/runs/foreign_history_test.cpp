@@ -15,23 +15,14 @@
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "places.h"
+#include "workbench/runs/history_text.h"
 
 namespace bruit::workbench::foreign_history_test {
 namespace {
 
+using history_text::done;
+using history_text::entry;
 using testing::HasSubstr;
-
-std::string entry(const std::string& type, const std::string& process, const std::string& f,
-                  const std::string& value) {
-  return "{:type :" + type + ", :process " + process + ", :f :" + f + ", :value " + value + "}\n";
-}
-
-// A successful operation. `result` is the value of the completion, if it differs.
-std::string done(const std::string& f, const std::string& value, const std::string& result = "",
-                 const std::string& process = "0") {
-  return entry("invoke", process, f, value) +
-         entry("ok", process, f, result.empty() ? value : result);
-}
 
 std::string to_utf16(const std::string& ascii, bool big_endian) {
   std::string text;
@@ -39,34 +30,8 @@ std::string to_utf16(const std::string& ascii, bool big_endian) {
   return text;
 }
 
-class ForeignHistory : public testing::Test {
- public:
-  ForeignHistory()
-      : path_(testing::TempDir() + "/foreign-" +
-              testing::UnitTest::GetInstance()->current_test_info()->name()) {}
-  ~ForeignHistory() override { std::filesystem::remove(path_); }
-
+class ForeignHistory : public history_text::HistoryText {
  protected:
-  Judgement judge(const std::string& text, const JudgeOptions& options = {}) {
-    std::ofstream(path_, std::ios::binary) << text;
-    return judge_history_file(path_, options);
-  }
-  Validity verdict(const std::string& text, const JudgeOptions& options = {}) {
-    return validity_of(judge(text, options).results);
-  }
-  Validity complete(const std::string& text, const std::string& workload = "") {
-    return verdict(text, {.workload = workload, .complete = true});
-  }
-  std::string error(const std::string& text, const JudgeOptions& options = {}) {
-    try {
-      judge(text, options);
-    } catch (const HistoryError& caught) {
-      return caught.what();
-    }
-    return "no error";
-  }
-
-  std::string path_;
   const std::string stale_ = done("write", "1") + done("write", "2") + done("read", "nil", "1");
 };
 
@@ -141,9 +106,16 @@ TEST_F(ForeignHistory, AReadNeedsNoPlaceholder) {
 
 TEST_F(ForeignHistory, TheWorkloadIsInferredOnlyWithoutDoubt) {
   for (const auto& [text, name] : std::initializer_list<std::pair<std::string, std::string>>{
-           {done("add", "1") + done("read", "nil", "[1]"), "g-set"},
-           {done("add", "1") + done("read", "nil", "1"), "g-counter"},
-           {done("add", "-1") + done("read", "nil", "-1"), "pn-counter"},
+           {done("add", "1") + done("read", "nil, :final? true", "[1]"), "g-set"},
+           {done("add", "1") + done("read", "nil, :final? true", "1"), "g-counter"},
+           {done("add", "-1") + done("read", "nil, :final? true", "-1"), "pn-counter"},
+           {done("add", "1") + done("read", "nil", "#{1}"), "set"},
+           {done("read", "nil", "[]") + done("add", "1") + done("read", "nil", "[1]"), "set-full"},
+           {done("add", "-1") + done("read", "nil", "-1"), "counter"},
+           {done("add", "[7 1]") + done("read", "[7 nil]", "[7 1]"), "counter"},
+           {done("transfer", "{:from 0, :to 1, :amount 1}"), "bank"},
+           {done("acquire", "nil"), "mutex"},
+           {done("enqueue", "1"), "queue"},
            {done("broadcast", "1"), "broadcast"},
            {done("generate", "nil", "1"), "unique-ids"}}) {
     EXPECT_THAT(judge(text).notes.at(0), HasSubstr("is " + name + ","));
@@ -198,7 +170,8 @@ TEST_F(ForeignHistory, CompleteChecksCounterReadsAgainstBounds) {
 TEST_F(ForeignHistory, CompleteFindsWhatMaelstromIgnores) {
   const std::string write = done("txn", "[[:w 1 10]]");
   for (const std::string& text :
-       {done("write", "1") + done("read", "nil"), done("add", "1") + done("read", "nil", "[1 9]"),
+       {done("write", "1") + done("read", "nil"),
+        done("add", "1") + done("read", "nil, :final? true", "[1 9]"),
         write + done("txn", "[[:r 1 nil]]", "[[:r 1 99]]"),
         write + done("txn", "[[:w 1 20]]") + done("txn", "[[:r 1 nil]]", "[[:r 1 10]]"),
         // A fractured read of a concurrent transaction.

@@ -11,15 +11,9 @@
 #include "bruit/workbench/checkers/counter_bounds.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/checkers/set_full.h"
-#include "bruit/workbench/history/workload_inference.h"
 
 namespace bruit::workbench {
 namespace {
-
-bool is_operation_of(Workload workload, std::string_view f) {
-  const auto own = operations_of(workload);
-  return std::find(own.begin(), own.end(), f) != own.end();
-}
 
 bool is_client_success(const Op& op, std::string_view f) {
   return op.type == OpType::ok && op.f == f && !op.process.is_nemesis();
@@ -53,7 +47,12 @@ void cover_counter(const History& history, Coverage& coverage) {
                            "only final reads are compared with the sum, unless --complete is given",
                            Coverage::Doubt::never, others);
   } else {
-    for (std::string& error : check_counter_bounds(history)) coverage.add_error(std::move(error));
+    const auto stale_reads =
+        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
+    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
+      if (!read.fits())
+        coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
+    }
   }
   const bool is_compared_to_bounds =
       coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
@@ -63,7 +62,7 @@ void cover_counter(const History& history, Coverage& coverage) {
 }
 
 // set-full ignores a value that a read returns although it was not added.
-void cover_set_reads(const History& history, Coverage& coverage) {
+void cover_set_reads(const History& history, std::string_view ignored, Coverage& coverage) {
   std::vector<std::uint32_t> attempts(history.elements.size());  // that have not failed
   for (const Op& op : history.ops) {
     if (op.process.is_nemesis()) continue;
@@ -81,23 +80,9 @@ void cover_set_reads(const History& history, Coverage& coverage) {
           "A read returned a value that had not been added: process {} read {} (index {}).",
           op.process.id, history.elements.text(*unexpected), op.index));
     } else {
-      coverage.add_unchecked(
-          "read", "values that were read but never added are ignored, unless --complete is given",
-          Coverage::Doubt::never);
+      coverage.add_unchecked("read", ignored, Coverage::Doubt::never);
     }
   }
-}
-
-void cover_set(const History& history, Coverage& coverage) {
-  cover_set_reads(history, coverage);
-  const auto outcomes = element_outcomes(history);
-  const auto unread = std::count_if(outcomes.begin(), outcomes.end(), [](const auto& outcome) {
-    return outcome.kind == ElementOutcome::Kind::never_read && outcome.known.has_value();
-  });
-  const bool broadcasts = count_successes(history, "broadcast") > 0;
-  coverage.add_unchecked(broadcasts ? "broadcast" : "add",
-                         "no read began after the value was acknowledged",
-                         Coverage::Doubt::if_complete, static_cast<std::uint64_t>(unread));
 }
 
 void cover_registers(const History& history, Coverage& coverage) {
@@ -138,7 +123,7 @@ void Coverage::add_error(std::string sentence) {
   if (++error_count <= errors_max) errors.push_back(std::move(sentence));
 }
 
-void Coverage::add_nemesis_operations(Workload workload, const ReadSummary& summary) {
+void Coverage::add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary) {
   for (const auto& [f, successes] : summary.nemesis_successes) {
     if (!is_operation_of(workload, f)) continue;
     count += successes;
@@ -150,19 +135,19 @@ void Coverage::add_nemesis_operations(Workload workload, const ReadSummary& summ
 Validity Coverage::validity() const {
   if (error_count > 0) return Validity::invalid;
   const bool is_in_doubt =
-      (rigor == Rigor::complete && !nothing_compared.empty()) ||
+      ((must_compare || rigor == Rigor::complete) && !nothing_compared.empty()) ||
       std::any_of(unchecked.begin(), unchecked.end(),
                   [this](const auto& each) { return casts_doubt(each, rigor); });
   return is_in_doubt ? Validity::unknown : Validity::valid;
 }
 
-Coverage find_coverage(Workload workload, const History& history, Rigor rigor) {
+Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor) {
   Coverage coverage{.rigor = rigor};
   std::vector<std::string> own;
   for (const std::string_view f : operations_of(workload)) own.push_back(fmt::format("`{}`", f));
   const std::string unknown =
-      fmt::format("the {} checker knows only {}; rename or remove the others", to_string(workload),
-                  enumerate(own, own.size()));
+      fmt::format("the {} checker knows only {}; rename or remove the others",
+                  workload_name(workload), enumerate(own, own.size()));
   for (const Op& op : history.ops) {
     if (op.type != OpType::invoke || op.process.is_nemesis()) continue;
     ++coverage.count;
@@ -170,10 +155,37 @@ Coverage find_coverage(Workload workload, const History& history, Rigor rigor) {
       coverage.add_unchecked(op.f, unknown, Coverage::Doubt::always);
     }
   }
+  if (coverage.count == 0) {
+    coverage.nothing_compared = "The history has no client operations, so nothing was compared";
+  }
+  return coverage;
+}
+
+void add_ignored_set_results(const History& history, bool has_only_added_values,
+                             Coverage& coverage) {
+  cover_set_reads(
+      history,
+      has_only_added_values
+          ? "a read may return a value whose addition failed or began later, unless --complete is "
+            "given"
+          : "values that were read but never added are ignored, unless --complete is given",
+      coverage);
+  const auto outcomes = element_outcomes(history);
+  const auto unread = std::count_if(outcomes.begin(), outcomes.end(), [](const auto& outcome) {
+    return outcome.kind == ElementOutcome::Kind::never_read && outcome.known.has_value();
+  });
+  const bool broadcasts = count_successes(history, "broadcast") > 0;
+  coverage.add_unchecked(broadcasts ? "broadcast" : "add",
+                         "no read began after the value was acknowledged",
+                         Coverage::Doubt::if_complete, static_cast<std::uint64_t>(unread));
+}
+
+void add_ignored_results(Workload workload, const History& history, Coverage& coverage) {
+  if (coverage.count == 0) return;
   if (workload == Workload::g_counter || workload == Workload::pn_counter) {
     cover_counter(history, coverage);
   } else if (workload == Workload::broadcast || workload == Workload::g_set) {
-    cover_set(history, coverage);
+    add_ignored_set_results(history, false, coverage);
   } else if (workload == Workload::lin_kv) {
     cover_registers(history, coverage);
   } else if (workload == Workload::unique_ids && count_successes(history, "generate") < 2) {
@@ -182,10 +194,6 @@ Coverage find_coverage(Workload workload, const History& history, Rigor rigor) {
              count_successes(history, "poll") + count_successes(history, "txn") == 0) {
     coverage.nothing_compared = "No poll succeeded, so no message was compared";
   }
-  if (coverage.count == 0) {
-    coverage.nothing_compared = "The history has no client operations, so nothing was compared";
-  }
-  return coverage;
 }
 
 Edn to_edn(const Coverage& coverage) {
@@ -227,6 +235,13 @@ std::vector<std::string> describe_gaps(const Coverage& coverage) {
   std::vector<std::string> sentences;
   for (const Coverage::Unchecked& group : coverage.unchecked) {
     if (!casts_doubt(group, coverage.rigor)) sentences.push_back(describe_unchecked(group));
+  }
+  if (const auto& fields = coverage.ignored_fields; !fields.empty()) {
+    sentences.push_back(
+        fit_to_show(fmt::format("The checker ignored the {} {}. If {} the meaning of an operation, "
+                                "the verdict does not hold.",
+                                fields.size() == 1 ? "field" : "fields", enumerate(fields, 20),
+                                fields.size() == 1 ? "it changes" : "one of them changes")));
   }
   return sentences;
 }

@@ -13,6 +13,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/shape/any_workload.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
@@ -35,6 +36,10 @@ struct Coverage {
   std::vector<Unchecked> unchecked{};
   // Why the checker compared no result with an expected one. Empty if it compared any.
   std::string nothing_compared{};
+  // Having compared nothing makes the verdict unknown, as it does with Rigor::complete.
+  bool must_compare = false;
+  // Fields of the operations that no checker read and that may change their meaning.
+  std::vector<std::string> ignored_fields{};
   // What the further checks of Rigor::complete found: the total, and sentences on the first few.
   std::uint64_t error_count = 0;
   std::vector<std::string> errors{};
@@ -43,14 +48,22 @@ struct Coverage {
                      std::uint64_t operations = 1);
   void add_error(std::string sentence);
   // Counts the successful operations of `workload` that the file attributes to the nemesis.
-  void add_nemesis_operations(Workload workload, const ReadSummary& summary);
+  void add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary);
 
   Validity validity() const;
 };
 
-// For workloads without transactions. `history` has passed the workload's checker without an
-// exception. Linear in the history.
-Coverage find_coverage(Workload workload, const History& history, Rigor rigor);
+// Counts the operations of a workload without transactions, and those that its checker does not
+// know. Linear in the history.
+Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor);
+
+// Adds what the checker of a Maelstrom workload ignores in the history of one object, which has
+// passed that checker without an exception. Linear in the history.
+void add_ignored_results(Workload workload, const History& history, Coverage& coverage);
+// The same for Jepsen's set-full. `has_only_added_values`: another check has covered the values
+// that no client tried to add.
+void add_ignored_set_results(const History& history, bool has_only_added_values,
+                             Coverage& coverage);
 
 // {:valid? .. :count .. :checked-count .. :unchecked-count .. :unchecked [{:f :count :reason}]},
 // with :nothing-compared, :error-count and :errors where they apply.

@@ -1,7 +1,6 @@
 #include "bruit/workbench/checkers/lin_kv.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -20,9 +19,15 @@ namespace {
 
 using Kind = RegisterOperation::Kind;
 
-// Gives each value of a key a number, nil the number 0.
+// For searches that only improve an explanation.
+constexpr LinearizabilityLimits probe_limits{.comparisons = 50'000'000,
+                                             .depth_first_work = 5'000'000};
+
+// Gives each value of a key a number, the initial value the number 0.
 class Numbers {
  public:
+  explicit Numbers(const Edn& initial) : numbers_{{initial, 0}}, values_{initial} {}
+
   std::uint32_t of(const Edn& value) {
     const auto [place, is_new] =
         numbers_.try_emplace(value, static_cast<std::uint32_t>(numbers_.size()));
@@ -32,12 +37,13 @@ class Numbers {
   const std::vector<Edn>& values() const { return values_; }
 
  private:
-  std::map<Edn, std::uint32_t> numbers_{{Edn(), 0}};
-  std::vector<Edn> values_{Edn()};
+  std::map<Edn, std::uint32_t> numbers_;
+  std::vector<Edn> values_;
 };
 
 struct KeyInProgress {
   std::vector<RegisterOperation> operations;
+  std::vector<RegisterOperation> failures;  // writes and swaps
   Numbers numbers;
 };
 
@@ -67,8 +73,11 @@ bool reports_missing_key(const Op& completion) {
 
 class Collector {
  public:
-  Collector(const History& history, NilReads nil_reads)
-      : history_(history), nil_reads_(nil_reads), has_keys_(has_register_keys(history)) {}
+  Collector(const History& history, NilReads nil_reads, Edn initial)
+      : history_(history),
+        nil_reads_(nil_reads),
+        initial_(std::move(initial)),
+        has_keys_(has_register_keys(history)) {}
 
   std::vector<std::pair<Edn, KeyInProgress>> run() {
     for (std::size_t i = 0; i < history_.ops.size(); ++i) {
@@ -107,7 +116,9 @@ class Collector {
   KeyInProgress& key(const Edn& pair) {
     const Edn name = has_keys_ ? items_of(pair)->front() : Edn();
     const auto [place, is_new] = places_.try_emplace(name, keys_.size());
-    if (is_new) keys_.emplace_back(name, KeyInProgress{});
+    if (is_new)
+      keys_.emplace_back(
+          name, KeyInProgress{.operations = {}, .failures = {}, .numbers = Numbers(initial_)});
     return keys_[place->second].second;
   }
 
@@ -116,154 +127,100 @@ class Collector {
     const Edn asked = value_edn(op, history_.elements);
     const Edn& value = second(asked, op);
     KeyInProgress& at = key(asked);
-    if (outcome == OpType::fail) {
-      if (op.f == "read" && nil_reads_ == NilReads::are_checked &&
-          reports_missing_key(history_.ops[completed])) {
-        at.operations.push_back({.kind = Kind::read, .invoked = invoked, .completed = completed});
-      }
-      return;
-    }
     RegisterOperation next{
         .kind = Kind::write,
         .invoked = invoked,
-        .completed = outcome == OpType::ok ? completed : RegisterOperation::never};
+        .completed = outcome == OpType::info ? RegisterOperation::never : completed};
     if (op.f == "read") {
-      if (outcome != OpType::ok) return;
-      const Edn got = value_edn(history_.ops[completed], history_.elements);
-      const Edn& read = second(got, history_.ops[completed]);
-      if (read.is_nil() && nil_reads_ == NilReads::fit_any_state) return;
-      next.kind = Kind::read;
-      next.expected = at.numbers.of(read);
-    } else if (op.f == "write") {
+      if (outcome != OpType::info) take_read(next, at);
+      return;
+    }
+    if (op.f == "write") {
       next.written = at.numbers.of(value);
-    } else {
-      const auto* swap = items_of(value);
-      if (swap == nullptr || swap->size() != 2) fail(op);
+    } else if (const auto* swap = items_of(value); swap != nullptr && swap->size() == 2) {
       next.kind = Kind::cas;
       next.expected = at.numbers.of(swap->front());
       next.written = at.numbers.of(swap->back());
+    } else if (outcome == OpType::fail) {
+      return;
+    } else {
+      fail(op);
     }
-    at.operations.push_back(next);
+    (outcome == OpType::fail ? at.failures : at.operations).push_back(next);
+  }
+
+  void take_read(RegisterOperation read, KeyInProgress& at) {
+    const Op& completion = history_.ops[read.completed];
+    if (completion.type != OpType::ok && !reports_missing_key(completion)) return;
+    const Edn got = value_edn(completion, history_.elements);
+    const Edn found = completion.type == OpType::ok ? second(got, completion) : Edn();
+    if (found.is_nil() && nil_reads_ == NilReads::fit_any_state) return;
+    read.kind = Kind::read;
+    read.expected = at.numbers.of(found);
+    at.operations.push_back(read);
   }
 
   const History& history_;
   NilReads nil_reads_;
+  Edn initial_;
   bool has_keys_;
   std::unordered_map<std::int64_t, std::size_t> open_;  // positions of invocations, by process
   std::vector<std::pair<Edn, KeyInProgress>> keys_;
   std::map<Edn, std::size_t> places_;
 };
 
-std::string describe(const KeyResult& key, const RegisterOperation& operation) {
-  const auto& values = key.values;
-  switch (operation.kind) {
-    case Kind::read:
-      return fmt::format("a read returned {}", to_string(values[operation.expected]));
-    case Kind::write:
-      return fmt::format("a write of {} succeeded", to_string(values[operation.written]));
-    case Kind::cas:
-      return fmt::format("a cas from {} to {} succeeded", to_string(values[operation.expected]),
-                         to_string(values[operation.written]));
+// Whether the operation of the counterexample fits once `extra` may have happened too.
+bool fits_with(const KeyResult& key, const RegisterOperation& failed,
+               const RegisterOperation& extra) {
+  std::vector<RegisterOperation> operations{extra};
+  for (RegisterOperation operation : key.operations) {
+    if (operation.invoked > failed.completed) continue;
+    if (operation.completed > failed.completed) {
+      if (operation.kind == Kind::read) continue;
+      operation.completed = RegisterOperation::never;
+    }
+    operations.push_back(operation);
   }
-  return {};
+  return check_register(operations, probe_limits).validity == Validity::valid;
 }
 
-Edn list_of_values(const KeyResult& key, const std::vector<std::uint32_t>& numbers) {
-  EdnVector list;
-  for (const auto number : numbers) list.items.push_back(key.values[number]);
-  return list;
-}
-
-// The completion of an operation, or its invocation if it has none.
-const Op& entry_of(const RegisterOperation& operation, const History& history) {
-  const bool completes = operation.completed != RegisterOperation::never;
-  return history.ops[completes ? operation.completed : operation.invoked];
-}
-
-Edn entries(const KeyResult& key, const std::vector<std::size_t>& numbers, const History& history) {
-  EdnVector list;
-  for (const auto number : numbers) {
-    list.items.push_back(to_edn(entry_of(key.operations[number], history), history.elements));
-  }
-  return list;
-}
-
-// "the register can only have held 2, 3 at that time"
-std::string objection_to(const RegisterOperation& failed, const KeyResult& key,
-                         const Counterexample& found) {
-  const auto is_there = [&](std::uint32_t number) {
-    return std::binary_search(found.possible.begin(), found.possible.end(), number);
+// Swaps fail often and for a good reason, so a failed cas is blamed only for a value that no other
+// operation wrote.
+std::optional<std::size_t> find_failed_write(const KeyResult& key,
+                                             const std::vector<RegisterOperation>& failures) {
+  if (!key.result.counterexample) return std::nullopt;
+  const RegisterOperation& failed = key.operations[key.result.counterexample->operation];
+  const auto writes_it = [&](const RegisterOperation& operation) {
+    return operation.kind != Kind::read && operation.written == failed.expected &&
+           operation.invoked < failed.completed;
   };
-  const auto held = [&](std::uint32_t number) {
-    return key.values[number].is_nil() ? "nothing" : to_string(key.values[number]);
+  const bool has_other_source =
+      failed.expected == 0 || std::ranges::any_of(key.operations, writes_it);
+  const auto latest = [&](Kind kind) {
+    return std::find_if(failures.rbegin(), failures.rend(), [&](const RegisterOperation& each) {
+      return each.kind == kind && writes_it(each);
+    });
   };
-  // What the others did and saw fits only if the value stayed as it was.
-  if (failed.kind == Kind::cas && is_there(failed.expected)) {
-    return fmt::format(
-        "the register can only have held {} at that time if this cas did not change it",
-        held(failed.expected));
-  }
-  if (found.possible == std::vector<std::uint32_t>{0}) {
-    return "the register can only have been empty at that time";
-  }
-  std::vector<std::string> values;
-  for (const auto number : found.possible) values.push_back(held(number));
-  return fmt::format("the register can only have held {} at that time", fmt::join(values, ", "));
+  auto suspect = latest(Kind::write);
+  if (suspect == failures.rend() && !has_other_source) suspect = latest(Kind::cas);
+  if (suspect == failures.rend()) return std::nullopt;
+  RegisterOperation open = *suspect;
+  open.completed = RegisterOperation::never;
+  if (has_other_source && !fits_with(key, failed, open)) return std::nullopt;
+  return suspect->completed;
 }
 
-void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample& found,
-                        const History& history) {
-  const RegisterOperation& failed = key.operations[found.operation];
-  map.set("why",
-          fmt::format("{}{}, but {}", key.key.is_nil() ? "" : "key " + to_string(key.key) + ": ",
-                      describe(key, failed), objection_to(failed, key, found)));
-  map.set("op", to_edn(history.ops[failed.completed], history.elements));
-  std::optional<std::size_t> previous;
-  for (const auto& operation : key.operations) {
-    const bool before = operation.completed < failed.completed;
-    if (before && (!previous || operation.completed > *previous)) previous = operation.completed;
+// Whether the key is linearizable if it starts with the value of this number.
+bool fits_from(const KeyResult& key, std::uint32_t initial) {
+  std::vector<RegisterOperation> operations = key.operations;
+  const auto exchange = [&](std::uint32_t& number) {
+    if (number == 0 || number == initial) number = initial - number;
+  };
+  for (RegisterOperation& operation : operations) {
+    exchange(operation.expected);
+    exchange(operation.written);
   }
-  map.set("previous-ok", previous ? to_edn(history.ops[*previous], history.elements) : Edn());
-  map.set("possible-values", list_of_values(key, found.possible));
-  EdnVector configs;
-  for (const auto& prefix : found.prefixes) {
-    configs.items.push_back(Edn::map({{"model", Edn::map({{"value", key.values[prefix.value]}})},
-                                      {"last-ops", entries(key, prefix.last, history)},
-                                      {"pending", entries(key, prefix.open, history)}}));
-  }
-  map.set("configs", std::move(configs));
-}
-
-std::string too_much(LinearizabilityResult::Limit limit) {
-  const LinearizabilityLimits limits;
-  switch (limit) {
-    case LinearizabilityResult::Limit::none:
-      break;
-    case LinearizabilityResult::Limit::configurations:
-      return fmt::format("reached its limit: more than {} configurations at this operation",
-                         limits.configurations);
-    case LinearizabilityResult::Limit::comparisons:
-      return fmt::format("reached its limit of {} comparisons", limits.comparisons);
-    case LinearizabilityResult::Limit::open_operations:
-      return fmt::format("reached its limit: more than {} operations are open at once",
-                         LinearizabilityLimits::open_operations);
-  }
-  return {};
-}
-
-Edn linearizable_edn(const KeyResult& key, const History& history) {
-  const LinearizabilityResult& result = key.result;
-  EdnMap map;
-  map.set("valid?", to_edn(result.validity));
-  map.set("analyzer", Edn::keyword(result.is_depth_first ? "depth-first" : "just-in-time"));
-  map.set("op-count", key.operations.size());
-  map.set("configs-most", result.configurations_most);
-  if (result.counterexample) add_counterexample(map, key, *result.counterexample, history);
-  if (result.limit != LinearizabilityResult::Limit::none) {
-    map.set("error", too_much(result.limit));
-    map.set("op", to_edn(entry_of(key.operations[result.limit_at], history), history.elements));
-  }
-  return map;
+  return check_register(operations, probe_limits).validity != Validity::invalid;
 }
 
 }  // namespace
@@ -288,42 +245,40 @@ NilReadCounts count_nil_reads(const History& history) {
   return counts;
 }
 
-LinKvResult check_lin_kv(const History& history, NilReads nil_reads) {
+LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& initial) {
   LinKvResult result;
-  for (auto& [key, collected] : Collector(history, nil_reads).run()) {
+  for (auto& [key, collected] : Collector(history, nil_reads, initial).run()) {
     LinearizabilityResult found = check_register(collected.operations);
     result.keys.push_back({.key = key,
                            .operations = std::move(collected.operations),
                            .values = collected.numbers.values(),
                            .result = std::move(found)});
+    result.keys.back().failed_write = find_failed_write(result.keys.back(), collected.failures);
   }
   return result;
 }
 
-Edn to_edn(const LinKvResult& result, const History& history) {
-  EdnMap results;
-  EdnVector failures;
-  for (const auto& key : result.keys) {
-    const Edn verdict = to_edn(key.result.validity);
-    results.entries.push_back({key.key, Edn::map({{"linearizable", linearizable_edn(key, history)},
-                                                  {"timeline", Edn::map({{"valid?", true}})},
-                                                  {"valid?", verdict}})});
-    if (key.result.validity == Validity::invalid) failures.items.push_back(key.key);
+std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
+                                      NilReads nil_reads) {
+  const auto key = std::ranges::find_if(
+      result.keys, [](const KeyResult& each) { return each.result.counterexample.has_value(); });
+  if (key == result.keys.end() || !key->result.counterexample) return std::nullopt;
+  const RegisterOperation& failed = key->operations[key->result.counterexample->operation];
+  // A swap without an outcome may have hidden the initial value from the failed operation.
+  constexpr std::size_t candidates_max = 8;
+  std::vector<std::uint32_t> candidates{failed.expected};
+  for (const RegisterOperation& operation : key->operations) {
+    const bool may_hide = operation.kind == Kind::cas && operation.invoked < failed.completed &&
+                          operation.completed > failed.completed;
+    if (may_hide && candidates.size() < candidates_max &&
+        std::ranges::count(candidates, operation.expected) == 0) {
+      candidates.push_back(operation.expected);
+    }
   }
-  return Edn::map({{"valid?", to_edn(result.validity())},
-                   {"results", std::move(results)},
-                   {"failures", std::move(failures)}});
-}
-
-std::optional<Duration> contradiction_at(const Edn& result) {
-  const Edn* const results = result.at("results");
-  const auto* const keys = results == nullptr ? nullptr : results->get_if<EdnMap>();
-  if (keys == nullptr) return std::nullopt;
-  for (const EdnEntry& key : keys->entries) {
-    const Edn* const valid = key.value.at("valid?");
-    const Edn* const time = key.value.at("linearizable", "op", "time");
-    const auto* const number = time == nullptr ? nullptr : time->get_if<std::int64_t>();
-    if (valid != nullptr && *valid == Edn(false) && number != nullptr) return Duration(*number);
+  for (const std::uint32_t number : candidates) {
+    if (number == 0 || !fits_from(*key, number)) continue;
+    if (check_lin_kv(history, nil_reads, key->values[number]).validity() == Validity::valid)
+      return key->values[number];
   }
   return std::nullopt;
 }

@@ -7,6 +7,7 @@
 // told of a failure.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -28,6 +29,8 @@ struct KeyResult {
   // mutex has :unlocked and :locked, and its operations are swaps between them.
   std::vector<Edn> values;
   LinearizabilityResult result;
+  // The completion of a failed write or cas that would explain the counterexample had it happened.
+  std::optional<std::size_t> failed_write{};
 };
 
 struct LinKvResult {
@@ -45,7 +48,14 @@ enum class NilReads : std::uint8_t {
 
 // Looks at the operations :read, :write and :cas. Their values are [key ..], or else no value has a
 // key and the history is of a single register. Throws std::invalid_argument for any other value.
-LinKvResult check_lin_kv(const History& history, NilReads nil_reads = NilReads::fit_any_state);
+// Each register holds `initial` at first.
+LinKvResult check_lin_kv(const History& history, NilReads nil_reads = NilReads::fit_any_state,
+                         const Edn& initial = {});
+
+// Returns an initial value with which the history is linearizable, if it finds one among the
+// values that the operations expected up to the failure. `result` is that of the same history.
+std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
+                                      NilReads nil_reads);
 
 struct NilReadCounts {
   std::uint64_t ok = 0;
@@ -55,6 +65,8 @@ NilReadCounts count_nil_reads(const History& history);
 
 // {:valid? .. :results {key {:linearizable {..} :valid? ..}} :failures [key ..]}
 Edn to_edn(const LinKvResult& result, const History& history);
+// The map :linearizable of one key.
+Edn to_edn(const KeyResult& key, const History& history);
 // When the answer came that no order explains, since the beginning of the history: of the first key
 // that is not linearizable in such a result. Nothing if there is none.
 std::optional<Duration> contradiction_at(const Edn& result);

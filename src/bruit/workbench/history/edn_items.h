@@ -15,4 +15,10 @@ inline const std::vector<Edn>* items_of(const Edn& edn) {
   return nullptr;
 }
 
+// The same, and also of a set.
+inline const std::vector<Edn>* members_of(const Edn& edn) {
+  const auto* set = edn.get_if<EdnSet>();
+  return set == nullptr ? items_of(edn) : &set->items;
+}
+
 }  // namespace bruit::workbench

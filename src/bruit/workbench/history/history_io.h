@@ -1,4 +1,4 @@
-// Histories as files: history.edn and history.txt in Jepsen's form, and history.edn read back.
+// Histories as files: history.edn and history.txt in Jepsen's form, and both read back.
 //
 // history.edn has one operation a line: {:index 0, :time 51572540, :type :invoke, :process 0,
 // :f :broadcast, :value 0}, times in nanoseconds. history.txt is for people: process, type, f,
@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <iosfwd>
 #include <map>
 #include <stdexcept>
@@ -46,12 +47,16 @@ struct ReadSummary {
   std::vector<std::string> named_processes;  // in the order of their numbers
   // Successful operations of the nemesis, by :f. No checker reads them.
   std::map<std::string, std::uint64_t> nemesis_successes;
+  // Fields of clients' entries that may change the meaning of an operation, such as :key or :table,
+  // each with its colon and the number of its entries. Only the first few names are kept.
+  std::map<std::string, std::uint64_t, std::less<>> extra_fields;
+  bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
 };
 
 // Reads a history; `file` is what errors call it. op_reader.h says in which forms. Keys that no
-// checker uses (:exception, :node, ...) are passed over. A :read's list may be a vector, a list or
-// a set; :broadcast and :add have one element, whatever it is. A history that ends with open
-// operations is complete.
+// checker uses (:exception, :node, ...) are passed over. A :key is kept in Op::more. A :read's list
+// may be a vector, a list or a set; :broadcast and :add have one element, whatever it is. A history
+// that ends with open operations is complete.
 //
 // Throws HistoryError, with line and column, for text that is not EDN, a field that is missing or
 // of the wrong kind, an index that is not above the one before, a client that invokes while an

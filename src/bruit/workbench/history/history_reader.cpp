@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/reading/op_reader.h"
@@ -26,7 +27,10 @@ class HistoryReader final : public OpReader {
   }
 
  private:
-  void begin_op() override { op_ = {}; }
+  void begin_op() override {
+    op_ = {};
+    key_ = {};
+  }
 
   void take_value(const Fields& fields) override {
     if (text_.take_nil()) {
@@ -53,11 +57,21 @@ class HistoryReader final : public OpReader {
         text_.expected(":final? to be true or false", begin);
       }
       op_.final = value == Edn(true);
+    } else if (key == ":key") {
+      key_ = text_.take_value();
     } else if (fields.f.empty() || prints_all_of(fields.f)) {
       if (op_.more.is_nil()) op_.more = EdnMap{};
       op_.more.get_if<EdnMap>()->set(key.substr(1), text_.take_value());
     } else {
       text_.take_form();
+    }
+  }
+
+  void take_error_text(std::string_view text) override {
+    try {
+      op_.error = parse_edn(text);
+    } catch (const EdnError&) {
+      op_.error = excerpt(text);
     }
   }
 
@@ -68,6 +82,10 @@ class HistoryReader final : public OpReader {
     op_.process = entry.process;
     op_.f = entry.f;
     if (!prints_all_of(op_.f)) op_.more = {};
+    if (!key_.is_nil()) {
+      if (op_.more.is_nil()) op_.more = EdnMap{};
+      op_.more.get_if<EdnMap>()->set("key", std::move(key_));
+    }
     if (entry.type == OpType::invoke) invocations_[op_.process.id] = history_.ops.size();
     if (!entry.has_value && entry.invocation) {
       op_.value = history_.ops[invocations_[op_.process.id]].value;
@@ -158,6 +176,7 @@ class HistoryReader final : public OpReader {
 
   History history_;
   Op op_;
+  Edn key_;                                                    // of op_
   std::unordered_map<std::int64_t, std::size_t> invocations_;  // latest position, by process
   std::vector<ElementId> small_ones_;  // elements that are small integers, by these
   std::unordered_map<std::int64_t, ElementList> last_reads_;  // by process

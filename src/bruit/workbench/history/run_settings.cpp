@@ -104,11 +104,12 @@ RunSettings read_run_settings(const std::filesystem::path& directory, const Edn&
     const auto real = std::filesystem::canonical(directory, ignored);
     settings.workload = parse_workload(real.parent_path().filename().string());
   }
+  settings.is_of_maelstrom = settings.workload || results.at("net") != nullptr;
   return settings;
 }
 
 std::optional<std::filesystem::path> find_history(const std::filesystem::path& directory) {
-  for (const char* name : {"history.edn", "history.json", "history.jsonl"}) {
+  for (const char* name : {"history.edn", "history.json", "history.jsonl", "history.txt"}) {
     if (auto path = find_plain_or_gzip(directory, name)) return path;
   }
   return std::nullopt;

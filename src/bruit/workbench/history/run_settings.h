@@ -17,6 +17,8 @@ struct RunSettings {
   std::optional<std::string> availability{};  // the value of --availability
   // jepsen.log has the command line, so a flag that is absent had its default value.
   bool has_command_line = false;
+  // The run is one of Maelstrom or bruit, and not of another Jepsen test.
+  bool is_of_maelstrom = false;
 };
 
 // Returns results.edn of the run, or nil if there is none. Throws HistoryError if the file is
@@ -28,8 +30,8 @@ Edn read_stored_results(const std::filesystem::path& directory);
 // unreadable.
 RunSettings read_run_settings(const std::filesystem::path& directory, const Edn& results);
 
-// Returns the history in the directory: history.edn, history.json or history.jsonl, each possibly
-// with the suffix .gz.
+// Returns the history in the directory: history.edn, history.json, history.jsonl or history.txt,
+// each possibly with the suffix .gz.
 std::optional<std::filesystem::path> find_history(const std::filesystem::path& directory);
 
 }  // namespace bruit::workbench

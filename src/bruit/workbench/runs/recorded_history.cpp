@@ -13,10 +13,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/checkers/availability.h"
 #include "bruit/workbench/checkers/coverage.h"
-#include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/checkers/stats.h"
 #include "bruit/workbench/checkers/txn/list_append.h"
 #include "bruit/workbench/checkers/txn/rw_register.h"
@@ -26,10 +26,11 @@
 #include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/shape/workload_inference.h"
 #include "bruit/workbench/history/txn_history_reader.h"
-#include "bruit/workbench/history/workload_inference.h"
+#include "bruit/workbench/runs/checker_choice.h"
+#include "bruit/workbench/runs/history_findings.h"
 #include "bruit/workbench/verdict/reasons.h"
-#include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
 namespace {
@@ -47,10 +48,6 @@ EdnMap merged(Edn stats, Edn availability, Edn workload, const Coverage& coverag
   results.set("coverage", to_edn(coverage));
   results.set("valid?", to_edn(validity));
   return results;
-}
-
-Rigor rigor_of(const JudgeOptions& options) {
-  return options.complete ? Rigor::complete : Rigor::as_maelstrom;
 }
 
 // A workload's checker alone accepts a history in which only the nemesis acts, as Knossos does.
@@ -79,9 +76,17 @@ std::vector<std::string> notes_on(const Coverage& coverage, const ReadSummary& s
   return notes;
 }
 
+std::vector<std::string> ignored_fields(const ReadSummary& summary, Keying keying) {
+  std::vector<std::string> names;
+  for (const auto& [name, count] : summary.extra_fields) {
+    if (name != ":key" || !keying.by_field) names.push_back(name);
+  }
+  return names;
+}
+
 std::string lines_of(const Sentences& sentences) {
   std::string lines;
-  for (const std::string& sentence : sentences) lines += sentence + "\n";
+  for (const std::string& sentence : sentences) lines += fit_to_show(sentence) + "\n";
   return lines;
 }
 
@@ -126,8 +131,9 @@ Judgement judge_txn(Workload workload, const std::string& path, const JudgeOptio
   if (history.ops().empty()) refuse_empty(path, summary, options);
   const txn::TxnResult result = lists ? txn::check_list_append(history, models, search)
                                       : txn::check_rw_register(history, models, search);
-  Coverage coverage = txn::find_coverage(history, models, rigor_of(options));
+  Coverage coverage = txn::find_coverage(history, models, options.rigor());
   coverage.add_nemesis_operations(workload, summary);
+  coverage.ignored_fields = ignored_fields(summary, {});
   const StatsResult stats = txn::check_stats(history);
   const AvailabilityResult availability = txn::check_availability(history, options.availability);
   std::string words = txn::in_words(result, history);
@@ -147,103 +153,132 @@ Judgement judge_txn(Workload workload, const std::string& path, const JudgeOptio
   return {.results = merged(to_edn(stats), to_edn(availability), to_edn(result, history), coverage,
                             options),
           .words = words + describe_problems(coverage),
-          .notes = notes_on(coverage, summary, has_problems)};
+          .notes = notes_on(coverage, summary, has_problems),
+          .workload = std::string(to_string(workload))};
 }
 
-bool is_known(std::string_view f) {
-  const auto names = workload_list();
-  return std::any_of(names.begin(), names.end(), [f](const std::string& name) {
-    const auto operations = operations_of(*parse_workload(name));
-    return std::find(operations.begin(), operations.end(), f) != operations.end();
+bool is_of_some_workload(std::string_view f) {
+  return std::ranges::any_of(all_workloads(), [f](AnyWorkload workload) {
+    return std::holds_alternative<Workload>(workload) && is_operation_of(workload, f);
   });
 }
 
-// Refuses a history of another workload. Operations that no workload has are counted as unchecked
-// instead, unless the history has no others.
-void expect_own_operations(Workload workload, const History& history, const std::string& path) {
-  const auto own = operations_of(workload);
+// Refuses a history of another workload. Operations that no workload of Maelstrom has are counted
+// as unchecked instead, unless the history has no others.
+void expect_own_operations(AnyWorkload workload, const History& history, const std::string& path,
+                           const JudgeOptions& options) {
   std::set<std::string_view> mine;
   std::set<std::string_view> foreign;
   for (const Op& op : history.ops) {
     if (op.process.is_nemesis()) continue;
-    const bool is_mine = std::find(own.begin(), own.end(), op.f) != own.end();
-    (is_mine ? mine : foreign).insert(op.f);
+    (is_operation_of(workload, op.f) ? mine : foreign).insert(op.f);
   }
-  if (!mine.empty()) std::erase_if(foreign, [](std::string_view f) { return !is_known(f); });
+  if (!mine.empty())
+    std::erase_if(foreign, [](std::string_view f) { return !is_of_some_workload(f); });
   if (foreign.empty()) return;
   throw HistoryError(
       path, 0,
-      fmt::format("the history does not belong to the workload {}: it has `{}`, and {} "
-                  "has only `{}`. Correct -w, or omit it",
-                  to_string(workload), *foreign.begin(), to_string(workload),
-                  fmt::join(own, "`, `")));
+      fmt::format(
+          "the history does not belong to the workload {}: it has `{}`, and {} has only `{}`. {}",
+          workload_name(workload), *foreign.begin(), workload_name(workload),
+          fmt::join(operations_of(workload), "`, `"),
+          options.workload.empty() ? "bruit has no checker for this combination"
+                                   : "Correct -w, or omit it"));
 }
 
-WorkloadResult check_elements(Workload workload, const History& history, const std::string& path,
-                              const JudgeOptions& options) {
-  try {
-    if (workload != Workload::lin_kv || !options.complete) return check_history(workload, history);
-    return {.map = to_edn(check_lin_kv(history, NilReads::are_checked), history),
-            .words = {},
-            .set_full = {}};
-  } catch (const std::invalid_argument& error) {
-    // A value that this workload does not have.
-    throw HistoryError(path, 0, error.what());
-  }
+void expect_fitting_flags(AnyWorkload workload, const JudgeOptions& options) {
+  const auto expect = [&](bool is_given, std::string_view flag, bool fits, std::string_view kind) {
+    if (!is_given || fits) return;
+    throw std::invalid_argument(
+        fmt::format("{} applies only to {}, not to {}", flag, kind, workload_name(workload)));
+  };
+  const auto* maelstroms = std::get_if<Workload>(&workload);
+  const bool is_bank = workload == AnyWorkload(JepsenWorkload::bank);
+  expect(options.models.has_value(), "--consistency-models",
+         maelstroms != nullptr && has_transactions(*maelstroms), "transactions");
+  expect(options.initial_value.has_value(), "--initial-value",
+         workload == AnyWorkload(Workload::lin_kv), "registers");
+  expect(options.total_amount.has_value(), "--total-amount", is_bank, "a bank");
+  expect(options.negative_balances, "--negative-balances", is_bank, "a bank");
 }
 
-void add_unverifiable_sends(const Edn& result, Coverage& coverage) {
-  const Edn* const found = result.at("unverifiable-count");
-  const auto* const count = found == nullptr ? nullptr : found->get_if<std::int64_t>();
-  if (count == nullptr) return;
-  coverage.add_unchecked("send",
-                         "the final polls recorded no messages, as in Maelstrom 0.2.3, so the loss "
-                         "of a log's last messages cannot be detected",
-                         Coverage::Doubt::if_complete, static_cast<std::uint64_t>(*count));
+// Registers read their keys from pairs. To ignore a :key there would mix the registers.
+void prepare_registers(History& history, Keying keying) {
+  if (keying.by_field) fold_key_fields(history, keying);
+  if (keying.without_field == 0 || keying.by_pair) return;
+  throw std::invalid_argument(
+      fmt::format("{} no :key, but the others have one. Name the register in every operation",
+                  count_of(keying.without_field, "operation has", "operations have")));
+}
+
+void add_gaps_of_file(const CheckerChoice& checker, const ReadSummary& summary,
+                      Coverage& coverage) {
+  coverage.add_nemesis_operations(checker.workload, summary);
+  coverage.ignored_fields = ignored_fields(summary, checker.keying);
+  // history.txt has lost the marks of the final reads.
+  const bool needs_final_reads = checker.workload == AnyWorkload(Workload::g_counter) ||
+                                 checker.workload == AnyWorkload(Workload::pn_counter);
+  if (summary.is_in_columns && needs_final_reads) coverage.must_compare = true;
 }
 
 // Of a workload whose values are elements or lists of them.
-Judgement judge_elements(Workload workload, const std::string& path, const JudgeOptions& options) {
+Judgement judge_elements(AnyWorkload named, const std::string& path, const JudgeOptions& options) {
   ReadSummary summary;
-  const auto kept = std::make_shared<const History>(read_history_file(path, &summary));
-  const History& history = *kept;
+  const auto kept = std::make_shared<History>(read_history_file(path, &summary));
+  History& history = *kept;
   if (std::all_of(history.ops.begin(), history.ops.end(),
                   [](const Op& op) { return op.process.is_nemesis(); })) {
     refuse_empty(path, summary, options);
   }
-  expect_own_operations(workload, history, path);
-  WorkloadResult checked = check_elements(workload, history, path, options);
-  Coverage coverage = find_coverage(workload, history, rigor_of(options));
-  coverage.add_nemesis_operations(workload, summary);
-  add_unverifiable_sends(checked.map, coverage);
+  expect_own_operations(named, history, path, options);
+  CheckerChoice checker;
+  HistoryFindings found;
+  try {
+    checker = choose_checker(named, history, options);
+    if (named == AnyWorkload(Workload::lin_kv)) prepare_registers(history, checker.keying);
+    found = check_elements(checker, history, options);
+  } catch (const std::invalid_argument& error) {
+    // A value that this workload does not have.
+    throw HistoryError(path, 0, error.what());
+  }
+  Coverage& coverage = found.coverage;
+  add_gaps_of_file(checker, summary, coverage);
   const StatsResult stats = check_stats(history);
   const AvailabilityResult availability = check_availability(history, options.availability);
-  const Speakers speakers;  // a history does not tell of nodes
   Sentences of_stats;
   Sentences of_availability;
   if (!options.workload_only) {
-    of_stats = reasons_of(stats, history, speakers);
+    of_stats = reasons_of(stats, history, Speakers());
     of_availability = reasons_of(availability, options.availability);
   }
   const std::string words =
-      checked.words.empty()
-          ? lines_of(of_stats) + lines_of(reasons_of(workload, checked, history, speakers)) +
-                lines_of(of_availability)
-          : in_paragraphs(of_stats, std::move(checked.words), of_availability);
+      found.paragraphs.empty()
+          ? lines_of(of_stats) + lines_of(found.reasons) + lines_of(of_availability)
+          : in_paragraphs(of_stats, std::move(found.paragraphs), of_availability);
   const bool has_problems = !words.empty() || coverage.error_count > 0;
-  return {.results = merged(to_edn(stats), to_edn(availability), std::move(checked.map), coverage,
-                            options),
+  // Jepsen's workloads are explained with indices instead of times.
+  if (std::holds_alternative<JepsenWorkload>(checker.workload)) summary.has_times = true;
+  std::vector<std::string> notes = notes_on(coverage, summary, has_problems);
+  for (std::string& note : found.notes) note = fit_to_show(note);
+  notes.insert(notes.begin(), found.notes.begin(), found.notes.end());
+  if (checker.replaced && !options.workload.empty()) {
+    notes.insert(
+        notes.begin(),
+        fmt::format(
+            "The history has no final reads (:final? true), so Jepsen's rules for {} apply.",
+            workload_name(checker.workload)));
+  }
+  return {.results =
+              merged(to_edn(stats), to_edn(availability), std::move(found.map), coverage, options),
           .words = words + describe_problems(coverage),
-          .notes = notes_on(coverage, summary, has_problems),
+          .notes = std::move(notes),
+          .workload = std::string(workload_name(checker.workload)),
           .history = kept,
-          .registers =
-              workload == Workload::lin_kv
-                  ? std::optional(check_lin_kv(history, options.complete ? NilReads::are_checked
-                                                                         : NilReads::fit_any_state))
-                  : std::nullopt};
+          .registers = std::move(found.registers),
+          .banks = std::move(found.banks)};
 }
 
-Workload choose_workload(const std::string& path, const JudgeOptions& options) {
+AnyWorkload choose_workload(const std::string& path, const JudgeOptions& options) {
   if (options.workload.empty()) {
     std::error_code ignored;
     if (std::filesystem::is_fifo(path, ignored)) {
@@ -251,26 +286,28 @@ Workload choose_workload(const std::string& path, const JudgeOptions& options) {
     }
     return infer_workload(path);
   }
-  if (const auto workload = parse_workload(options.workload)) return *workload;
-  throw std::invalid_argument(fmt::format("{} is not a workload; expected {}", options.workload,
-                                          fmt::join(workload_list(), ", ")));
+  if (const auto workload = parse_any_workload(options.workload)) return *workload;
+  throw std::invalid_argument(describe_missing_workload(options.workload));
 }
 
 }  // namespace
 
+std::string describe_missing_workload(std::string_view name) {
+  return fmt::format("{} is not a workload; expected {}", name,
+                     fmt::join(all_workload_names(), ", "));
+}
+
 Judgement judge_history_file(const std::string& path, const JudgeOptions& options) {
-  const Workload workload = choose_workload(path, options);
-  if (options.models && !has_transactions(workload)) {
-    throw std::invalid_argument(fmt::format(
-        "--consistency-models applies only to transactions, not to {}", to_string(workload)));
-  }
-  Judgement judgement = has_transactions(workload) ? judge_txn(workload, path, options)
-                                                   : judge_elements(workload, path, options);
-  judgement.workload = to_string(workload);
+  const AnyWorkload workload = choose_workload(path, options);
+  expect_fitting_flags(workload, options);
+  const auto* maelstroms = std::get_if<Workload>(&workload);
+  Judgement judgement = maelstroms != nullptr && has_transactions(*maelstroms)
+                            ? judge_txn(*maelstroms, path, options)
+                            : judge_elements(workload, path, options);
   if (options.workload.empty()) {
     judgement.notes.insert(
         judgement.notes.begin(),
-        fmt::format("The workload is {}, as inferred from the operations.", to_string(workload)));
+        fmt::format("The workload is {}, as inferred from the operations.", judgement.workload));
   }
   return judgement;
 }

@@ -5,12 +5,15 @@
 // operation. What is wrong is also told in words.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/checkers/bank_totals.h"
+#include "bruit/workbench/checkers/coverage.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
@@ -29,6 +32,15 @@ struct JudgeOptions {
   AvailabilityGoal availability = NoAvailabilityGoal{};
   // :stats and :availability do not affect the verdict.
   bool workload_only = false;
+  // The history is that of a run of Maelstrom or bruit, whose sets and counters keep Maelstrom's
+  // rules (checker_choice.h).
+  bool is_of_maelstrom = false;
+
+  std::optional<Edn> initial_value{};          // of each register; empty unless given
+  std::optional<std::int64_t> total_amount{};  // of each bank; that of its first read unless given
+  bool negative_balances = false;
+
+  Rigor rigor() const { return complete ? Rigor::complete : Rigor::as_maelstrom; }
 };
 
 struct Judgement {
@@ -43,6 +55,9 @@ struct Judgement {
   std::optional<LinKvResult> registers{};  // of lin-kv and mutex
   std::vector<BankTotals> banks{};         // one for each key
 };
+
+// The error for a name that parse_any_workload() rejects.
+std::string describe_missing_workload(std::string_view name);
 
 // Throws std::invalid_argument for options that do not fit, and HistoryError (history_io.h) for a
 // file that cannot be read, is damaged, or is not a history of that workload.

@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -18,6 +17,7 @@
 #include "bruit/workbench/checkers/unique_ids.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/verdict/counter_reasons.h"
+#include "bruit/workbench/verdict/register_reasons.h"
 #include "bruit/workbench/verdict/set_reasons.h"
 
 namespace bruit::workbench {
@@ -151,68 +151,6 @@ Sentences echo_reasons(const History& history, const Speakers& speakers) {
   return sentences;
 }
 
-// Who gave the answer that does not fit, and when; and whether it was another node than before.
-std::string witness_of(const Edn& linearizable, const Speakers& speakers) {
-  const auto number = [&](const char* op, const char* field) {
-    const Edn* const found = linearizable.at(op, field);
-    const auto* value = found == nullptr ? nullptr : found->get_if<std::int64_t>();
-    return value == nullptr ? std::nullopt : std::optional(*value);
-  };
-  const auto process = number("op", "process");
-  const auto time = number("op", "time");
-  if (!process || !time) return {};
-  const std::string who = speakers.name(Process{*process});
-  std::string text = fmt::format(" The reply came from {} {}.", who, at_time(Duration(*time)));
-  const auto before = number("previous-ok", "process");
-  if (before && speakers.are_nodes() && speakers.name(Process{*before}) != who) {
-    text += fmt::format(
-        " The previous reply came from {}. Check that writes are replicated before they are "
-        "acknowledged.",
-        speakers.name(Process{*before}));
-  } else {
-    text += " Check that each operation acts atomically on the latest value.";
-  }
-  return text;
-}
-
-// The checker has its words in its result.
-Sentences lin_kv_reasons(const Edn& result, const Speakers& speakers) {
-  const Edn* const results = result.at("results");
-  const auto* keys = results == nullptr ? nullptr : results->get_if<EdnMap>();
-  if (keys == nullptr) return {};
-  std::vector<const Edn*> wrong;
-  std::vector<const Edn*> unknown;
-  for (const EdnEntry& key : keys->entries) {
-    const Validity validity = validity_of(key.value);
-    if (validity == Validity::valid) continue;
-    (validity == Validity::invalid ? wrong : unknown).push_back(key.value.at("linearizable"));
-  }
-  const auto are = [&](const std::vector<const Edn*>& some) {
-    return keys->entries.size() == 1
-               ? "the key is"
-               : fmt::format("{} of {} keys {}", some.size(), keys->entries.size(),
-                             some.size() == 1 ? "is" : "are");
-  };
-  const auto text_of = [](const Edn& linearizable, const char* field) {
-    return *linearizable.at(field)->get_if<std::string>();
-  };
-  Sentences sentences;
-  if (!wrong.empty()) {
-    constexpr std::size_t examples_max = 2;
-    sentences.push_back(capitalised(fmt::format(
-        "{} not linearizable: no order of the operations explains the results.", are(wrong))));
-    for (const Edn* const key : std::span(wrong).first(std::min(examples_max, wrong.size()))) {
-      sentences.push_back(
-          fmt::format("{}.{}", capitalised(text_of(*key, "why")), witness_of(*key, speakers)));
-    }
-  }
-  if (!unknown.empty()) {
-    sentences.push_back(fmt::format("It is unknown whether {} linearizable. The search {}.",
-                                    are(unknown), text_of(*unknown.front(), "error")));
-  }
-  return sentences;
-}
-
 using Paragraph = std::vector<std::string_view>;
 
 // Without their indentation; an empty line ends a paragraph.
@@ -272,7 +210,7 @@ Sentences reasons_of(Workload workload, const WorkloadResult& result, const Hist
     case Workload::pn_counter:
       return counter_reasons(history, speakers);
     case Workload::lin_kv:
-      return lin_kv_reasons(result.map, speakers);
+      return register_reasons(result.map, speakers);
     case Workload::kafka:
     case Workload::txn_list_append:
     case Workload::txn_rw_register:

@@ -1,6 +1,7 @@
 #include "bruit/workbench/history/reading/op_reader.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <utility>
 
@@ -23,18 +24,14 @@ void OpReader::read_all() {
 // Reads one operation. False at the end of the history.
 bool OpReader::read_op() {
   if (!find_op()) return false;
-  text_.convert_json_object();
   const char* const begin = text_.position();
-  text_.skip();
   Fields fields;
   others_.clear();
-  while (true) {
-    text_.skip_space();
-    if (text_.peek() == '}') break;
-    if (text_.at_end()) text_.expected("'}' that closes the operation here", begin);
-    take_field(fields);
+  if (summary_.is_in_columns) {
+    take_row(fields);
+  } else {
+    take_map(fields);
   }
-  text_.skip();
   if (!fields.name.empty()) fields.process = resolve_process(fields);
   check_fields(begin, fields);
   if (fields.value != nullptr && !fields.value_is_taken) {
@@ -53,9 +50,42 @@ bool OpReader::read_op() {
   summary_.has_times = summary_.has_times || fields.time.has_value();
   count(begin, entry);
   check_index(begin, entry.index);
-  if (!entry.process.is_nemesis()) entry.invocation = find_invocation(begin, entry);
+  if (!entry.process.is_nemesis()) {
+    entry.invocation = find_invocation(begin, entry);
+    note_extra_fields();
+  }
   add_op(entry);
   return true;
+}
+
+void OpReader::take_map(Fields& fields) {
+  text_.convert_json_object();
+  const char* const begin = text_.position();
+  text_.skip();
+  while (true) {
+    text_.skip_space();
+    if (text_.peek() == '}') break;
+    if (text_.at_end()) text_.expected("'}' that closes the operation here", begin);
+    take_field(fields);
+  }
+  text_.skip();
+}
+
+void OpReader::note_extra_fields() {
+  // These describe the outcome or the place of an operation, or a checker reads them.
+  constexpr std::array<std::string_view, 9> understood = {
+      ":error",         ":exception", ":node",   ":final?", ":poll-ms", ":seek-to-beginning?",
+      ":rebalance-log", ":sub-via",   ":latency"};
+  constexpr std::size_t names_max = 100;
+  for (const std::string_view name : others_) {
+    if (std::ranges::find(understood, name) != understood.end()) continue;
+    auto& fields = summary_.extra_fields;
+    if (const auto known = fields.find(name); known != fields.end()) {
+      ++known->second;
+    } else if (fields.size() < names_max || name == ":key") {
+      fields.emplace(name, 1);
+    }
+  }
 }
 
 void OpReader::check_fields(const char* begin, const Fields& fields) {
@@ -68,9 +98,13 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
   if (form_ == Form::survey || fields.process == Process::nemesis()) return;
   // Jepsen omits :value where it carries no information: a read has none until it succeeds, and an
   // operation that failed or timed out keeps the value of its invocation.
-  const bool has_no_argument = fields.f == "read" || fields.f == "generate" || fields.f == "crash";
-  const bool may_omit_value = form_ == Form::whole && fields.type != OpType::ok &&
-                              (fields.type != OpType::invoke || has_no_argument);
+  const bool has_no_argument = fields.f == "read" || fields.f == "generate" ||
+                               fields.f == "crash" || fields.f == "dequeue" || fields.f == "drain";
+  const bool has_no_value = fields.f == "acquire" || fields.f == "release";
+  const bool may_omit_value =
+      form_ == Form::whole &&
+      (has_no_value ||
+       (fields.type != OpType::ok && (fields.type != OpType::invoke || has_no_argument)));
   expect(fields.value != nullptr || may_omit_value, ":value to be present (nil for none)");
 }
 
@@ -150,10 +184,11 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
   return invocation;
 }
 
-// Goes to the '{' of the next operation. False if there is none.
+// Goes to the '{' or the first column of the next operation. False if there is none.
 bool OpReader::find_op() {
   text_.skip_space();
   if (!in_vector_ && !began_) {
+    summary_.is_in_columns = is_at_row();
     close_ = text_.take_opening();
     if (close_ != '\0') {
       in_vector_ = true;
@@ -172,6 +207,7 @@ bool OpReader::find_op() {
     if (in_vector_) text_.expected("the bracket that closes the history");
     return false;
   }
+  if (summary_.is_in_columns) return true;
   if (text_.peek() == '#') {
     text_.skip();
     if (text_.take_token().empty()) text_.expected("a tag after '#'");

@@ -2,9 +2,10 @@
 //
 // The format is that of Maelstrom's and Jepsen's history.edn: one map for each operation, with or
 // without the tag #jepsen.history.Op, one after the other or in one vector. An operation may also
-// be a JSON object, which covers JSON arrays and JSON Lines. Operations are checked
-// against those before: indices ascend, and a client does one thing at a time. What a :value is,
-// and what becomes of an operation, say those who derive from this.
+// be a JSON object, which covers JSON arrays and JSON Lines, or a row of history.txt
+// (op_columns.cpp). Operations are checked against those before: indices ascend, and a client does
+// one thing at a time. What a :value is, and what becomes of an operation, say those who derive
+// from this.
 #pragma once
 
 #include <cstdint>
@@ -80,6 +81,8 @@ class OpReader {
   // The same for a key that is not among the fields, which comes with its colon. :f is known only
   // if it stood before.
   virtual void take_other(std::string_view key, const Fields& fields) = 0;
+  // The fifth column of history.txt, which need not be EDN.
+  virtual void take_error_text(std::string_view /*text*/) {}
   // The value and the others have been taken.
   virtual void add_op(const Entry& entry) = 0;
 
@@ -88,6 +91,12 @@ class OpReader {
  private:
   bool find_op();
   bool read_op();
+  void take_map(Fields& fields);
+  bool is_at_row();
+  void take_row(Fields& fields);
+  void take_value_column(Fields& fields);
+  void take_error_column();
+  void note_extra_fields();
   void take_field(Fields& fields);
   std::string_view take_key();
   std::string_view take_f();

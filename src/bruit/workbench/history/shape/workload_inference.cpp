@@ -1,9 +1,8 @@
-#include "bruit/workbench/history/workload_inference.h"
+#include "bruit/workbench/history/shape/workload_inference.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <initializer_list>
 #include <optional>
@@ -27,8 +26,37 @@ class OperationSurvey final : public OpReader {
   }
 
   // The workloads for which the history has evidence.
-  std::set<Workload> candidates() const {
-    std::set<Workload> found;
+  std::set<AnyWorkload> candidates() const {
+    std::set<AnyWorkload> found = candidates_of_maelstrom();
+    if (!found.empty()) return found;
+    if (has(functions_, {"transfer"})) found.insert(JepsenWorkload::bank);
+    if (has(functions_, {"acquire", "release"})) found.insert(JepsenWorkload::mutex);
+    if (has(functions_, {"enqueue", "dequeue"})) found.insert(JepsenWorkload::queue);
+    return found;
+  }
+
+  // Whether the checker of some workload understands every operation.
+  bool fits_a_checker() const {
+    const auto is_known_step = [](const std::string& name) { return name == "r"; };
+    if (candidates().empty() && !std::ranges::all_of(micro_ops_, is_known_step)) return false;
+    return std::ranges::any_of(all_workloads(), [&](AnyWorkload workload) {
+      return std::ranges::all_of(
+          functions_, [&](const std::string& f) { return is_operation_of(workload, f); });
+    });
+  }
+
+  std::vector<std::string> functions() const {
+    std::vector<std::string> names;
+    names.reserve(functions_.size());
+    for (const std::string& name : functions_) names.push_back(":" + name);
+    return names;
+  }
+
+ private:
+  using Names = std::set<std::string, std::less<>>;
+
+  std::set<AnyWorkload> candidates_of_maelstrom() const {
+    std::set<AnyWorkload> found;
     if (has(functions_, {"broadcast"})) found.insert(Workload::broadcast);
     if (has(functions_, {"echo"})) found.insert(Workload::echo);
     if (has(functions_, {"generate"})) found.insert(Workload::unique_ids);
@@ -43,16 +71,6 @@ class OperationSurvey final : public OpReader {
     if (reads_number_) found.insert(adds_negative_ ? Workload::pn_counter : Workload::g_counter);
     return found;
   }
-
-  std::vector<std::string> functions() const {
-    std::vector<std::string> names;
-    names.reserve(functions_.size());
-    for (const std::string& name : functions_) names.push_back(":" + name);
-    return names;
-  }
-
- private:
-  using Names = std::set<std::string, std::less<>>;
 
   static bool has(const Names& names, std::initializer_list<std::string_view> wanted) {
     return std::any_of(wanted.begin(), wanted.end(),
@@ -104,59 +122,40 @@ class OperationSurvey final : public OpReader {
 };
 
 std::string describe_ambiguity(const OperationSurvey& survey) {
-  const std::vector<std::string> functions = survey.functions();
+  const std::string functions = enumerate(survey.functions());
   std::vector<std::string> names;
-  for (const Workload workload : survey.candidates()) names.emplace_back(to_string(workload));
-  return fmt::format("its operations ({}) {}", enumerate(functions),
-                     names.empty() ? "do not identify one" : "belong to " + enumerate(names));
+  for (const AnyWorkload workload : survey.candidates())
+    names.emplace_back(workload_name(workload));
+  if (survey.fits_a_checker()) {
+    return fmt::format(
+        "cannot infer the workload: its operations ({}) {}. Name it with `bruit check -w`",
+        functions, names.empty() ? "do not identify one" : "belong to " + enumerate(names));
+  }
+  if (!names.empty()) {
+    return fmt::format(
+        "cannot infer the workload: its operations ({}) belong to {}, and bruit has no checker for "
+        "their combination. Put each workload in a file of its own",
+        functions, enumerate(names));
+  }
+  return fmt::format(
+      "bruit has no checker for this workload, whose operations are {}. `bruit check --help` lists "
+      "the workloads and their operations",
+      functions);
 }
 
 }  // namespace
 
-std::span<const std::string_view> operations_of(Workload workload) {
-  static constexpr std::array<std::string_view, 3> set = {"broadcast", "add", "read"};
-  static constexpr std::array<std::string_view, 2> counter = {"add", "read"};
-  static constexpr std::array<std::string_view, 1> echo = {"echo"};
-  static constexpr std::array<std::string_view, 1> unique_ids = {"generate"};
-  static constexpr std::array<std::string_view, 3> registers = {"read", "write", "cas"};
-  static constexpr std::array<std::string_view, 7> log = {
-      "send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"};
-  static constexpr std::array<std::string_view, 1> transactions = {"txn"};
-  switch (workload) {
-    case Workload::broadcast:
-    case Workload::g_set:
-      return set;
-    case Workload::g_counter:
-    case Workload::pn_counter:
-      return counter;
-    case Workload::echo:
-      return echo;
-    case Workload::unique_ids:
-      return unique_ids;
-    case Workload::lin_kv:
-      return registers;
-    case Workload::kafka:
-      return log;
-    case Workload::txn_list_append:
-    case Workload::txn_rw_register:
-      return transactions;
-  }
-  return {};
-}
-
-Workload infer_workload(const std::string& path) {
+AnyWorkload infer_workload(const std::string& path) {
   try {
     const auto in = open_input(path);
     const OperationSurvey survey(*in, path);
-    const std::set<Workload> candidates = survey.candidates();
+    const std::set<AnyWorkload> candidates = survey.candidates();
     if (candidates.size() == 1) return *candidates.begin();
     if (survey.functions().empty()) {
       throw HistoryError(path, 0,
                          "the history has no client operations, so there is nothing to check");
     }
-    throw HistoryError(path, 0,
-                       fmt::format("cannot infer the workload: {}. Name it with `bruit check -w`",
-                                   describe_ambiguity(survey)));
+    throw HistoryError(path, 0, describe_ambiguity(survey));
   } catch (const InputError& error) {
     throw HistoryError(path, 0, error.what());
   }
