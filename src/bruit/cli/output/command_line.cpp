@@ -5,26 +5,11 @@
 
 #include <string_view>
 
+#include "bruit/workbench/basics/shell_word.h"
+
 namespace bruit::cli {
-namespace {
 
-std::string word_for_shell(const std::string& word) {
-  constexpr std::string_view plain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,+@%";
-  if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
-  return in_quotes(word);
-}
-
-}  // namespace
-
-std::string in_quotes(std::string_view word) {
-  std::string text = "'";
-  for (const char letter : word) {
-    if (letter == '\'') text += "'\\'";
-    text += letter;
-  }
-  return text + "'";
-}
+std::string in_quotes(std::string_view word) { return workbench::in_shell_quotes(word); }
 
 std::vector<std::string> words_of(const CLI::Option& option) {
   if (option.count() == 0) return {};
@@ -41,7 +26,7 @@ std::vector<std::string> words_of(const CLI::Option& option) {
 
 std::string shell_line(const std::vector<std::string>& words) {
   std::vector<std::string> parts;
-  for (const std::string& word : words) parts.push_back(word_for_shell(word));
+  for (const std::string& word : words) parts.push_back(workbench::word_for_shell(word));
   return fmt::format("{}", fmt::join(parts, " "));
 }
 

@@ -10,18 +10,11 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/shell_word.h"
 #include "bruit/workbench/engine/results.h"
 
 namespace bruit::workbench {
 namespace {
-
-std::string as_shell_word(const std::string& text) {
-  if (text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.:") == std::string::npos)
-    return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
 
 // The failed write whose value the reply shows, if the checker found one.
 std::string blame_failed_write(const Edn& linearizable, const Speakers& speakers) {
@@ -104,7 +97,8 @@ Sentences register_reasons(const Edn& result, const Speakers& speakers) {
     sentences.push_back(fmt::format(
         "The history is linearizable if the initial value is {}. If the test created {} with that "
         "value, pass --initial-value {}.",
-        value, keys->entries.size() == 1 ? "the register" : "each register", as_shell_word(value)));
+        value, keys->entries.size() == 1 ? "the register" : "each register",
+        word_for_shell(value)));
   }
   if (!unknown.empty()) {
     sentences.push_back(fmt::format("It is unknown whether {} linearizable. The search {}.",
