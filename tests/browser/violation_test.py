@@ -95,7 +95,7 @@ class ViolationTest(unittest.TestCase):
         self.assert_marked(index, "read 99")
         self.assertLess(len(self.all(".lane")), 15)
         self.assertGreater(len(self.all(".step")), 4)
-        self.assertIn("No operation writes that state", self.text("#register"))
+        self.assertIn("No successful or indeterminate operation writes that state", self.text("#register"))
         self.assertRegex(self.text(".order-words"), r"has \d,\d{3} operations.* \d{2,} earlier operations with an unk")
 
     def test_draws_bars_in_proportion_on_request(self):
@@ -123,7 +123,7 @@ class ViolationTest(unittest.TestCase):
         self.open([*call(0, "write", 7, "fail"), *others, *call(2, "read", 7)])
         self.assert_marked(63, "read 7")
         self.assertEqual(self.texts(".operation.source text"), ["write 7 failed"])
-        self.assertIn("Only failed operations wrote that state", self.text("#register"))
+        self.assertIn("A failed operation would have written that state", self.text("#register"))
 
     def test_offers_each_key_that_is_not_linearizable(self):
         entries = []
@@ -210,6 +210,12 @@ class ViolationTest(unittest.TestCase):
         self.assert_marked(7, "acquire")
         self.assertEqual(self.texts(".state text"), [":unlocked", ":locked", ":unlocked", ":locked"])
         self.assertEqual(self.text(".objection"), "needs :unlocked, finds :locked")
+
+    def test_draws_only_the_operations_on_the_mutex_that_failed(self):
+        self.open([*call(0, "acquire", "[:a nil]"), *call(1, "acquire", "[:b nil]"), *call(0, "release", "[:a nil]"),
+                   *call(2, "acquire", "[:b nil]")])
+        self.assert_marked(7, "acquire")
+        self.assertEqual(self.texts(".lane"), ["process 1", "process 2"])
 
     def open_bank(self, balances):
         transfer = call(0, "transfer", "{:from 0, :to 1, :amount 5}")

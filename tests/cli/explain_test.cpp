@@ -148,7 +148,8 @@ TEST(ExplainInWords, ALogThatLostAMessage) {
       HasSubstr("put message 1 of key \"k\" at offset 0."));
   EXPECT_EQ(explained(sent + "{:index 5, :time 5, :type :ok, :process 0, :f :poll, :value [[:poll "
                              "{\"k\" [[0 1] [1 2]]}]]}\n"),
-            "The checkers found no anomaly in the history.\n");
+            "The checkers found no anomaly in the history.\n"
+            "note: The workload is kafka, as inferred from the operations.\n");
 }
 
 TEST(ExplainInWords, AnAbortedRead) {

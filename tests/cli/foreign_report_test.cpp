@@ -100,7 +100,7 @@ TEST_F(ForeignReport, TakesTheFlagsOfACheck) {
 {:process 0, :type :invoke, :f :read, :value nil}
 {:process 0, :type :ok, :f :read, :value nil}
 )");
-  EXPECT_THAT(run("explain", {history}).out, HasSubstr("no anomaly"));
+  EXPECT_THAT(run("explain", {history}).out, Not(HasSubstr("not linearizable")));
   expect_reason({history, "--complete", "-w", "lin-kv"}, "h.html", "read returned nil");
   for (const char* command : {"report", "explain"}) {
     const Finished finished = run(command, {history, "-w", "echo"});

@@ -45,6 +45,7 @@ ExaminedRun combine_with_check(const std::filesystem::path& path,
                     .words = std::move(judgement.words),
                     .notes = std::move(judgement.notes),
                     .history = std::move(judgement.history),
+                    .process_names = std::move(judgement.process_names),
                     .registers = std::move(judgement.registers),
                     .banks = std::move(judgement.banks)}};
   run.record.workload = std::move(judgement.workload);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <unordered_map>
 #include <unordered_set>
@@ -137,13 +136,12 @@ class RegisterPainter {
     return true;
   }
 
-  // The value of an entry without its key. Nothing if the entry belongs to another key.
-  std::optional<Edn> value_for_key(const Op& op) const {
-    Edn value = value_edn(op, history_.elements);
-    if (key_.key.is_nil()) return value;
+  bool is_of_key(const Op& op) const {
+    const Edn* const field = op.more.at("key");
+    if (key_.key.is_nil() || (field != nullptr && *field == key_.key)) return true;
+    const Edn value = value_edn(op, history_.elements);
     const auto* const pair = items_of(value);
-    if (pair == nullptr || pair->size() != 2 || pair->front() != key_.key) return std::nullopt;
-    return pair->back();
+    return pair != nullptr && pair->size() == 2 && pair->front() == key_.key;
   }
 
   // All operations on the key, those that the checker ignores too, without their labels.
@@ -165,37 +163,26 @@ class RegisterPainter {
                               .is_checked = true,
                               .writes_expected = operation.kind != Kind::read &&
                                                  operation.written == culprit_.expected});
-      } else if (const auto value = value_for_key(op)) {
+      } else if (is_of_key(op)) {
         open[op.process.id] = operations.size();
-        operations.push_back(
-            {.invoked = i, .writes_expected = tries_to_write_expected(op.f, *value)});
+        operations.push_back({.invoked = i});
       }
     }
     return operations;
   }
 
-  bool tries_to_write_expected(const std::string& f, const Edn& value) const {
-    const Edn& expected = key_.values[culprit_.expected];
-    const auto* const swap = items_of(value);
-    if (f == "cas") return swap != nullptr && swap->size() == 2 && swap->back() == expected;
-    if (f == "acquire") return expected.is_keyword("locked");
-    if (f == "release") return expected.is_keyword("unlocked");
-    return f == "write" && value == expected;
-  }
-
-  // The invocation of the latest operation that may have written the expected state in time, or
-  // else of the latest that failed to write it.
+  // The invocation of the latest operation that may have written the expected state in time.
   std::size_t source_among(std::span<const Shown> operations) {
-    const Shown* source = nullptr;
+    std::size_t source = never;
     for (const Shown& operation : operations) {
-      if (!operation.writes_expected || operation.invoked == culprit_.invoked) continue;
+      if (!operation.is_checked || !operation.writes_expected) continue;
       if (operation.invoked > culprit_.completed) {
-        picture_.is_expected_written_later |= operation.is_checked;
-      } else if (source == nullptr || operation.is_checked || !source->is_checked) {
-        source = &operation;
+        picture_.is_expected_written_later = true;
+      } else if (operation.invoked != culprit_.invoked) {
+        source = operation.invoked;
       }
     }
-    return source == nullptr ? never : source->invoked;
+    return source;
   }
 
   void choose_operations(std::vector<Shown> operations) {
@@ -204,7 +191,10 @@ class RegisterPainter {
     for (auto operation = operations.rbegin(); operation != operations.rend(); ++operation) {
       if (operation->invoked > picture_.to) continue;
       const bool is_inside = operation->completed.value_or(operation->invoked) >= picture_.from;
-      const bool is_needed = operation->invoked == source || ordered_.contains(operation->invoked);
+      const bool is_failed_write = key_.failed_write && operation->completed == key_.failed_write;
+      if (is_failed_write) operation->writes_expected = true;
+      const bool is_needed =
+          is_failed_write || operation->invoked == source || ordered_.contains(operation->invoked);
       if (is_needed || (is_inside && (operation->is_checked || ++unchecked <= unchecked_max))) {
         operation->label = label_of(*operation);
         picture_.operations.push_back(std::move(*operation));

@@ -20,9 +20,10 @@ struct RegisterPicture {
   struct Operation {
     std::size_t invoked = 0;
     std::optional<std::size_t> completed{};
-    std::string label{};           // "cas 1 → 2"
-    bool is_checked = false;       // false if it failed, or is a read without a usable result
-    bool writes_expected = false;  // it writes, or tries to write, the state that the culprit needs
+    std::string label{};      // "cas 1 → 2"
+    bool is_checked = false;  // false if it failed, or is a read without a usable result
+    bool writes_expected =
+        false;  // it writes the state that the culprit needs, or is KeyResult::failed_write
   };
 
   // An operation takes effect between the entry `after` and the next one.
@@ -41,12 +42,14 @@ struct RegisterPicture {
     std::vector<Step> steps{};
   };
 
-  // The window. One operation may lie wholly before it: the latest that writes the expected state.
+  // The window. Operations that ended before it are included if an order uses them within it, and
+  // so are the latest one that writes the expected state and the failed write.
   std::size_t from = 0;
   std::size_t to = 0;
   std::vector<Operation> operations{};  // in the order of their invocations
   std::size_t culprit = 0;              // a position in `operations`
-  // One for each possible state. Fewer if there are too many states, or if the search gave up.
+  // One for each possible state, the shortest first. Fewer if there are too many states, or if the
+  // search gave up.
   std::vector<Order> orders{};
   // Operations before the window that may still take effect, and that no order uses within it.
   std::size_t indeterminate_omitted = 0;

@@ -275,7 +275,8 @@ Judgement judge_elements(AnyWorkload named, const std::string& path, const Judge
           .workload = std::string(workload_name(checker.workload)),
           .history = kept,
           .registers = std::move(found.registers),
-          .banks = std::move(found.banks)};
+          .banks = std::move(found.banks),
+          .process_names = summary.named_processes};
 }
 
 AnyWorkload choose_workload(const std::string& path, const JudgeOptions& options) {

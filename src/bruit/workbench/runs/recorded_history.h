@@ -52,8 +52,9 @@ struct Judgement {
 
   // The evidence for pictures. Positions in it refer to `history`, which is null for transactions.
   std::shared_ptr<const History> history{};
-  std::optional<LinKvResult> registers{};  // of lin-kv and mutex
-  std::vector<BankTotals> banks{};         // one for each key
+  std::optional<LinKvResult> registers{};    // of lin-kv and mutex
+  std::vector<BankTotals> banks{};           // one for each key
+  std::vector<std::string> process_names{};  // as in ReadSummary::named_processes
 };
 
 // The error for a name that parse_any_workload() rejects.

@@ -74,7 +74,8 @@ bruit.axes = (() => {
       last: (at) => countBefore(times, (other) => other <= at) - 0.75,
       time,
       ticks: (from, to, count) => roundPositions(from, to, Math.max(1, format.roundStep(to - from, count)))
-        .map((at) => ({ at, text: format.moment(time(at)) })),
+        .map((at) => ({ at, text: format.moment(time(at)) }))
+        .map((tick, i, ticks) => (tick.text === ticks[i - 1]?.text ? { ...tick, text: '' } : tick)),
     });
   };
 

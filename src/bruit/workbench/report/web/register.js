@@ -21,6 +21,7 @@ bruit.registers = (() => {
   const drawLegend = (picture, bars, hasOrder) => {
     const kinds = new Set(bars.map(drawing.kindOf));
     if (!hasOrder) kinds.delete('other');
+    if (!bars.some(({ operation }) => operation.outcome === 'fail' && !operation.writes_expected)) kinds.delete('failed');
     const items = Object.entries(legendTexts).filter(([kind]) => kinds.has(kind));
     if (bars.some(({ operation, isCulprit }) => operation.writes_expected && !isCulprit)) {
       items.push(['source', `writes ${shorten(picture.expected)}`]);
@@ -36,22 +37,27 @@ bruit.registers = (() => {
     }
     const sources = picture.operations.filter((operation) => operation.writes_expected && operation !== culprit
       && operation.invoked.position < culprit.completed.position);
-    const source = sources.findLast((operation) => operation.is_checked) ?? sources.at(-1);
-    const name = source && `${shorten(source.label, 60)} by ${source.client}, invoked at ${drawing.entryText(source.invoked)}`;
-    if (source?.is_checked) return `The latest operation that writes that state is ${name}.`;
+    const name = (source) => `${shorten(source.label, 60)} by ${source.client}, invoked at ${drawing.entryText(source.invoked)}`;
+    const latest = sources.findLast((operation) => operation.is_checked);
+    const failed = sources.find((operation) => !operation.is_checked);
+    const sentences = [
+      latest && `The latest operation that writes that state is ${name(latest)}.`,
+      failed && `A failed operation would have written that state: ${name(failed)}.`,
+    ].filter(Boolean);
+    if (sentences.length > 0) return sentences.join(' ');
     if (picture.expects_initial) return 'That is the initial state, and no operation restores it in time.';
-    if (source) return `Only failed operations wrote that state before. The latest is ${name}.`;
     return picture.is_expected_written_later ? 'That state is first written by an operation that began later.'
-      : 'No operation writes that state.';
+      : 'No successful or indeterminate operation writes that state.';
   };
 
-  const describeOrder = (picture, order) => {
+  const describeOrder = (picture, order, { unused }) => {
     if (order === undefined) return 'The search for a valid order reached its limit, so no order is drawn.';
     const count = order.steps_before + order.steps.length - 1;
     if (count === 0) return 'No operation has to take effect before this one.';
     const part = order.steps_before > 0 ? `, of which the last ${format.count(order.steps.length - 1)} are numbered` : '';
-    const omitted = picture.indeterminate_omitted === 0 ? ''
-      : ` Not drawn: ${plural(picture.indeterminate_omitted, 'earlier operation')} with an unknown outcome. The check has considered each.`;
+    const hidden = picture.indeterminate_omitted + unused;
+    const omitted = hidden === 0 ? ''
+      : ` Not drawn: ${plural(hidden, 'earlier operation')} with an unknown outcome. The check has considered each.`;
     return `The longest valid order has ${plural(count, 'operation')}${part}.${omitted}`;
   };
 
@@ -97,7 +103,7 @@ bruit.registers = (() => {
       lanes.firstChild.setAttribute('viewBox', `0 0 ${layout.width} ${layout.bottom}`);
       lanes.scrollLeft = Math.min(layout.culprit.right + 90, (layout.culprit.step?.x ?? Infinity) + lanes.clientWidth / 2) - lanes.clientWidth;
       legend.replaceChildren(...drawLegend(picture, layout.bars, order !== undefined));
-      caption.textContent = describeOrder(picture, order);
+      caption.textContent = describeOrder(picture, order, layout) + (lanes.scrollLeft > 0 ? ' The picture continues to the left.' : '');
       listing.replaceChildren(drawTable(layout));
     };
     const change = (key) => (value) => {

@@ -134,8 +134,11 @@ bruit.registerLayout = (() => {
 
   // `order` may be undefined. The result is at least `available` pixels wide.
   const place = (picture, order, { withFailed, toScale, available }) => {
-    const bars = picture.operations.map((operation, number) => makeBar(operation, number, picture))
-      .filter(({ operation }) => withFailed || operation.is_checked || operation.writes_expected);
+    const ordered = new Set(order?.steps.map((step) => step.operation));
+    const all = picture.operations.map((operation, number) => makeBar(operation, number, picture));
+    // An earlier operation with an unknown outcome may serve only the order of another state.
+    const isUnused = ({ operation, number, isEarlier }) => isEarlier && !ordered.has(number) && !operation.writes_expected;
+    const bars = all.filter((bar) => !isUnused(bar) && (withFailed || bar.operation.is_checked || bar.operation.writes_expected));
     const { lanes, bottom } = placeLanes(bars);
     const start = placeEarlier(bars);
     const steps = listSteps(order, bars);
@@ -153,7 +156,7 @@ bruit.registerLayout = (() => {
     const entries = events.filter(({ entry }) => entry);
     // The order says nothing about the state after the culprit.
     const states = listStates(order, steps, start, culprit.right);
-    return { bars, culprit, lanes, steps, states, entries, start, width, bottom };
+    return { bars, culprit, lanes, steps, states, entries, start, width, bottom, unused: all.filter(isUnused).length };
   };
 
   return { place, shorten, textWidth };
