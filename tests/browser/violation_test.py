@@ -152,7 +152,7 @@ class ViolationTest(unittest.TestCase):
         open_report(self.driver, os.path.join(self.folder, "latest", "report.html"))
         self.assertIn("not linearizable", self.text("#reasons"))
         self.assert_marked(op["index"], f"read {op['value'][1]}")
-        self.assertEqual(self.texts(".lane.culprit"), [f"process {op['process']} · n0"])
+        self.assertEqual(self.texts(".lane.culprit"), [f"process {op['process']} (n0)"])
 
     def test_states_both_verdicts_if_they_differ(self):
         write_history(os.path.join(self.folder, "history.edn"), [*call(0, "write", 1), *call(1, "read", 1)])
@@ -188,9 +188,9 @@ class ViolationTest(unittest.TestCase):
         entries = [
             (text("process"), "invoke", ":write", pair(text("value"))),
             (text("process"), "ok", ":write", pair(text("value"))),
-            (1, "invoke", text("f"), pair(1)), (1, "ok", text("f"), pair(1)),
+            (1, "invoke", ":<u>&lt", pair(1)), (1, "ok", ":<u>&lt", pair(1)),
             (2, "invoke", ":write", pair(2)), (2, "fail", ":write", pair(2), f":error {text('error')}"),
-            (":nemesis", "info", text("fault"), text("fault")),
+            (":nemesis", "info", ":<img>", text("fault")),
             (1, "invoke", ":read", pair("nil")), (1, "ok", ":read", pair(text("read"))),
         ]
         name = "<img src=x onerror=window.broken=1><u>&amp;@TITLE@.edn"
@@ -198,8 +198,9 @@ class ViolationTest(unittest.TestCase):
         self.assert_no_markup()
         self.assertEqual(self.all(".operation.culprit")[0].get_attribute("data-index"), "8")
         shown = self.driver.execute_script("return document.querySelector('main').textContent")
-        for role in ("key", "process", "value", "f", "error", "read"):
+        for role in ("key", "process", "value", "error", "read", "fault"):
             self.assertIn(f"{role}{HOSTILE}", shown)
+        self.assertIn("<u>&lt 1", self.texts(".operation text"))
         self.assertIn(name, self.driver.title)
         self.assertIn(name, self.text("#subtitle"))
 

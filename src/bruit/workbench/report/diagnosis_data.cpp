@@ -53,7 +53,7 @@ class DiagnosisWriter {
     if (named >= 0 && named < std::ssize(names))
       return excerpt(names[static_cast<std::size_t>(named)]);
     const auto node = node_of_process(record_, process.id);
-    return fmt::format("process {}{}", process.id, node ? " · " + record_.nodes[*node] : "");
+    return fmt::format("process {}{}", process.id, node ? " (" + record_.nodes[*node] + ")" : "");
   }
 
   void write_entry(JsonObject& entry, std::size_t position) const {

@@ -33,7 +33,7 @@ bruit.registers = (() => {
   const describeSource = (picture) => {
     const culprit = picture.operations[picture.culprit];
     if (picture.possible.includes(picture.expected)) {
-      return 'It can find that state, but operations that completed meanwhile need the state that it replaces.';
+      return 'That state occurs while it is open, but each time another successful operation needs it unchanged.';
     }
     const sources = picture.operations.filter((operation) => operation.writes_expected && operation !== culprit
       && operation.invoked.position < culprit.completed.position);
@@ -97,7 +97,7 @@ bruit.registers = (() => {
       const namesWidth = drawing.laneNamesWidth(picture);
       const layout = place(picture, order, { ...settings, available: frame.clientWidth - namesWidth });
       const isContradicted = order !== undefined && order.found !== picture.expected;
-      const objection = isContradicted ? `needs ${shorten(picture.expected, 14)}, finds ${shorten(order.found, 14)}` : 'fits no order';
+      const objection = isContradicted ? `needs ${shorten(picture.expected, 14)}, finds ${shorten(order.found, 14)}` : `another operation needs this ${shorten(picture.expected, 14)}`;
       names.replaceChildren(drawing.drawLaneNames(layout, namesWidth));
       lanes.replaceChildren(drawing.drawOperations(layout, objection, `${drawing.describe(culprit)}; it fits no valid order`));
       lanes.firstChild.setAttribute('viewBox', `0 0 ${layout.width} ${layout.bottom}`);

@@ -75,7 +75,7 @@ bruit.registerLayout = (() => {
       const { bar, kind } = event;
       const labelEnd = bar.isEarlier ? start : (labelEnds.get(bar) ?? start + bar.labelRoom);
       if (kind === 'begin') labelEnds.set(bar, x + bar.labelRoom);
-      if (kind === 'end') x = Math.max(x, labelEnd);
+      if (kind === 'end') x = Math.max(x, labelEnd, bar.isCulprit ? stateEnd : 0);
       if (kind === 'step') x = Math.max(x + 5, labelEnd + 6, event.changes ? stateEnd : 0);
       if (event.changes) stateEnd = x + textWidth(shorten(event.state, 14)) + 16;
       event.x = x;

@@ -50,7 +50,8 @@ bruit.why = (() => {
     const width = 350;
     const left = 14;
     const right = 250;  // of the bars; then come the arrows
-    const spans = ops.map((op) => [beginning(op), op.time / 1000]);
+    const hasTimes = ops.some((op) => op.time > 0);
+    const spans = ops.map((op) => (hasTimes ? [beginning(op), op.time / 1000] : [op.index, op.index]));
     const from = Math.min(...spans.map((span) => span[0]));
     const to = Math.max(...spans.map((span) => span[1]), from + 1);
     const x = (time) => left + 30 + (time - from) / (to - from) * (right - left - 30);
@@ -61,7 +62,7 @@ bruit.why = (() => {
       parts.push(svg('text', { x: left, y: y(row) + 4, class: 'why-name' }, `T${row + 1}`));
       parts.push(svg('line', { x1: left + 30, x2: right, y1: y(row), y2: y(row), class: 'why-lane' }));
       parts.push(svg('rect', { x: x(begun), y: y(row) - 7, width: Math.max(4, x(ended) - x(begun)), height: 14, rx: 3, class: 'why-bar' },
-        svg('title', {}, `index ${op.index}, process ${op.process}, ${format.moment(begun)} to ${format.moment(ended)}`)));
+        svg('title', {}, `index ${op.index}, process ${op.process}${hasTimes ? `, ${format.moment(begun)} to ${format.moment(ended)}` : ''}`)));
     });
     steps.forEach((step, i) => {
       const target = (i + 1) % ops.length;
