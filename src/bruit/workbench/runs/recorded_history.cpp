@@ -293,7 +293,7 @@ AnyWorkload choose_workload(const std::string& path, const JudgeOptions& options
 }  // namespace
 
 std::string describe_missing_workload(std::string_view name) {
-  return fmt::format("{} is not a workload; expected {}", name,
+  return fmt::format("{} is not a workload that bruit can check; it has {}", name,
                      fmt::join(all_workload_names(), ", "));
 }
 

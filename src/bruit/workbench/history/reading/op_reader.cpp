@@ -213,8 +213,11 @@ bool OpReader::find_op() {
     if (text_.take_token().empty()) text_.expected("a tag after '#'");
     text_.skip_space();
   }
-  if (text_.peek() != '{') text_.expected("an operation {:index .. :time .. :type .. ..}");
-  return true;
+  if (text_.peek() == '{') return true;
+  text_.expected(summary_.entries > 0 || in_vector_
+                     ? "an operation {:index .. :time .. :type .. ..}"
+                     : "an operation {:index .. :time .. :type .. ..} or a row of history.txt, "
+                       "with tabs between unquoted columns");
 }
 
 void OpReader::take_field(Fields& fields) {
