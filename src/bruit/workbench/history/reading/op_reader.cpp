@@ -72,10 +72,10 @@ void OpReader::take_map(Fields& fields) {
 }
 
 void OpReader::note_extra_fields() {
-  // These describe the outcome or the place of an operation, or a checker reads them.
-  constexpr std::array<std::string_view, 9> understood = {
+  // These describe the outcome or the place of an operation, or are part of a log's operations.
+  constexpr std::array<std::string_view, 10> understood = {
       ":error",         ":exception", ":node",   ":final?", ":poll-ms", ":seek-to-beginning?",
-      ":rebalance-log", ":sub-via",   ":latency"};
+      ":rebalance-log", ":sub-via",   ":unseen", ":latency"};
   constexpr std::size_t names_max = 100;
   for (const std::string_view name : others_) {
     if (std::ranges::find(understood, name) != understood.end()) continue;
