@@ -67,6 +67,7 @@ std::string objection_to(const RegisterOperation& failed, const KeyResult& key,
     return "the register can only have been empty at that time";
   }
   std::vector<std::string> values;
+  values.reserve(found.possible.size());
   for (const auto number : found.possible) values.push_back(held(number));
   return fmt::format("the register can only have held {} at that time", fmt::join(values, ", "));
 }
