@@ -16,6 +16,12 @@
 namespace bruit::workbench::report::register_picture_test {
 namespace {
 
+template <typename Choice>
+Choice mostly(double chance, Choice usual, Choice second, Choice third, Random& random) {
+  if (random.chance(chance)) return usual;
+  return random.chance(0.5) ? second : third;
+}
+
 // Clients that get random results, so that most histories are not linearizable.
 History random_results(Random& random) {
   History history;
@@ -27,11 +33,11 @@ History random_results(Random& random) {
     op.index = history.ops.size();
     op.process = {static_cast<std::int64_t>(client)};
     if (!open[client]) {
-      op.f = random.chance(0.6) ? "write" : random.chance(0.5) ? "read" : "cas";
+      op.f = mostly(0.6, "write", "read", "cas", random);
       if (op.f != "read") op.value = op.f == "cas" ? Edn(EdnVector{{value(), value()}}) : value();
       open[client] = op;
     } else {
-      op.type = random.chance(0.85) ? OpType::ok : random.chance(0.5) ? OpType::fail : OpType::info;
+      op.type = mostly(0.85, OpType::ok, OpType::fail, OpType::info, random);
       if (op.f == "read") op.value = value();
       open[client].reset();
     }
