@@ -101,6 +101,36 @@ TEST_F(MemberCensus, IgnoresAnAnswerOfAnotherSizeOrNumber) {
   EXPECT_THAT(cluster["b"].censuses[0].sums, ElementsAre(10));
 }
 
+TEST_F(MemberCensus, CountsAnInvalidUpdateAndDoesNotAnswerIt) {
+  cluster.call("b", [&](Member& at, Member::Output& output) {
+    const auto unexpected = at.node().counters().unexpected;
+    const roster::Update both{.question = 1, .answer = 1, .tallies = {{"x"}}};
+    at.receive(cluster.member("a").self(), both, cluster.now, output);
+    EXPECT_THAT(output.outbox.sends, IsEmpty());
+    EXPECT_EQ(at.node().counters().unexpected, unexpected + 1);
+  });
+}
+
+// A question has no digest of the roster, and so must not be taken for a sign that rosters differ.
+TEST_F(MemberCensus, SendsNothingButTheAnswer) {
+  cluster.run(10s);
+  cluster.call("b", [&](Member& at, Member::Output& output) {
+    const roster::Update question{.question = 1, .tallies = {{"x"}}};
+    at.receive(cluster.member("a").self(), question, cluster.now, output);
+    ASSERT_THAT(output.outbox.sends, SizeIs(1));
+    EXPECT_EQ(std::get<roster::Update>(output.outbox.sends[0].message).answer, 1);
+  });
+}
+
+TEST_F(MemberCensus, AQuestionMakesAProcessSeniorToAnUnconnectedClone) {
+  cluster.start("alone", {});
+  const std::uint64_t before = cluster.seniority("alone");
+  cluster.call("alone", [&](Member& at, Member::Output& output) {
+    at.receive(cluster.new_id(), roster::Update{.question = 1}, cluster.now, output);
+  });
+  EXPECT_GT(cluster.seniority("alone"), before);
+}
+
 TEST_F(MemberCensus, EndsAtOnceWithoutPeersAndWhenTheMemberStops) {
   cluster.start("alone", {});
   cluster.member("alone").set_tally("x", 2);

@@ -325,22 +325,11 @@ TEST_F(MemberKeys, WhenAllLeaveTheLastOneHasEveryKey) {
 
 TEST_F(MemberKeys, AMessageAboutKeysMakesAProcessSeniorToAnUnconnectedClone) {
   cluster.start_durable("a");
-  const auto seniority = [&] {
-    std::uint64_t claimed = 0;
-    cluster.call("a", [&](Member& at, Member::Output& output) {
-      roster::Update request{.is_request = true, .records = {*at.node().roster().find(at.self())}};
-      ++request.records[0].run;
-      at.receive(at.self(), request, cluster.now, output);
-      const Message& reply = output.outbox.sends.at(output.outbox.sends.size() - 1).message;
-      claimed = std::get<roster::Update>(reply).records.at(0).seniority;
-    });
-    return claimed;
-  };
-  const std::uint64_t alone = seniority();
+  const std::uint64_t alone = cluster.seniority("a");
   cluster.call("a", [&](Member& at, auto& output) {
     at.receive(cluster.new_id(), keys::Updates{}, cluster.now, output);
   });
-  EXPECT_GT(seniority(), alone);
+  EXPECT_GT(cluster.seniority("a"), alone);
 }
 
 TEST_F(MemberKeys, AForcedLeaveCompletesThePendingWritesAsUnknown) {

@@ -106,6 +106,18 @@ class MemberCluster {
     carry_out(address, process, output);
     process.member->trim_feed(now);
   }
+  // The seniority that the process claims when a clone of it asks.
+  std::uint64_t seniority(const std::string& address) {
+    std::uint64_t claimed = 0;
+    call(address, [&](Member& at, Member::Output& output) {
+      roster::Update request{.is_request = true, .records = {*at.node().roster().find(at.self())}};
+      ++request.records[0].run;
+      at.receive(at.self(), request, now, output);
+      const Message& reply = output.outbox.sends.at(output.outbox.sends.size() - 1).message;
+      claimed = std::get<roster::Update>(reply).records.at(0).seniority;
+    });
+    return claimed;
+  }
   bool publish(const std::string& address, const std::string& value) {
     bool is_queued = false;
     call(address, [&](Member& at, auto&) { is_queued = at.publish(Value(value), now); });

@@ -155,12 +155,13 @@ void Member::stop(Time now, Output& output) {
 }
 
 void Member::receive(NodeId from, const Message& message, Time now, Output& output) {
+  // The node sees every message, because each one shows that this process is connected.
+  node_.receive(from, message, now, outbox_);
   const auto* update = std::get_if<roster::Update>(&message);
   if (update != nullptr && update->is_of_census()) {
-    census_.receive(from, *update, output.outbox, output.censuses);
-    return;
+    if (validate(*update, from, Members::open(self()))) return;  // the node has counted it
+    return census_.receive(from, *update, output.outbox, output.censuses);
   }
-  node_.receive(from, message, now, outbox_);
   if (keys_.receive(from, message, now)) return;
   absorb(now, output);
 }

@@ -118,13 +118,13 @@ void Node::receive(NodeId from, const Message& message, Time now, Outbox& outbox
     return;
   }
   if (from == own_.member) {
-    if (update != nullptr) receive_from_rival(*update, now, outbox);
+    if (update != nullptr && !update->is_of_census()) receive_from_rival(*update, now, outbox);
     return;
   }
   connected_at_ = connected_at_.value_or(now);
   if (std::visit([]<typename Kind>(const Kind&) { return is_key_message<Kind>; }, message)) return;
   if (update != nullptr) {
-    merge(from, *update, now, outbox);
+    if (!update->is_of_census()) merge(from, *update, now, outbox);
     return;
   }
   apply_roster(now, outbox);
