@@ -24,7 +24,7 @@ Connection::Connection(const std::string& socket_path)
                                          sizeof address.sun_path - 1));
   }
   socket_path.copy(address.sun_path, socket_path.size());
-  if (!socket_ || ::fcntl(socket_.get(), F_SETFD, FD_CLOEXEC) != 0 ||
+  if (!socket_.is_open() || ::fcntl(socket_.get(), F_SETFD, FD_CLOEXEC) != 0 ||
       ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     const char* const remedy = errno == EACCES
                                    ? "Run this command as a member of the socket's group"

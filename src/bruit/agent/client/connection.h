@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/client/system_calls.h"
 #include "bruit/agent/protocol/refusal_codes.h"
 
 namespace bruit::agent {

@@ -30,7 +30,8 @@ struct flock lock_of(off_t byte) {
 
 LockedFile::LockedFile(const std::string& path, std::string_view title, std::string_view role)
     : file_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666)) {
-  if (!file_) throw std::runtime_error(fmt::format("cannot open {}: {}", title, last_error()));
+  if (!file_.is_open())
+    throw std::runtime_error(fmt::format("cannot open {}: {}", title, last_error()));
   if (!try_lock()) {
     throw std::runtime_error(
         fmt::format("{} is in use by another process. Give each {} its own file", title, role));
@@ -71,7 +72,7 @@ void LockedFile::lock_as_command() const {
 
 void sync_parent_directory(const std::string& path) {
   const auto parent = std::filesystem::absolute(path).parent_path();
-  if (const Descriptor directory(::open(parent.c_str(), O_RDONLY)); directory) {
+  if (const Descriptor directory(::open(parent.c_str(), O_RDONLY)); directory.is_open()) {
     ::fsync(directory.get());
   }
 }

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/client/system_calls.h"
 
 namespace bruit::agent {
 

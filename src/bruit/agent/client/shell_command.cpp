@@ -10,7 +10,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/client/system_calls.h"
 
 namespace bruit::agent {
 namespace {
@@ -29,7 +29,7 @@ Descriptor open_input(std::string_view input) {
   Descriptor file(::dup(::fileno(stream)));
   std::fclose(stream);
   const bool is_ready =
-      file && write_whole(file.get(), input) && ::lseek(file.get(), 0, SEEK_SET) == 0;
+      file.is_open() && write_whole(file.get(), input) && ::lseek(file.get(), 0, SEEK_SET) == 0;
   return is_ready ? std::move(file) : Descriptor();
 }
 
@@ -50,7 +50,7 @@ Descriptor open_input(std::string_view input) {
 std::optional<std::string> run_shell_command(const std::string& command, std::string_view input,
                                              const LockedFile* lock) {
   const Descriptor source = open_input(input);
-  if (!source) return "could not be given its input: " + last_error();
+  if (!source.is_open()) return "could not be given its input: " + last_error();
   const pid_t subscriber = ::getpid();
   const pid_t child = ::fork();
   if (child < 0) return "could not be started: " + last_error();

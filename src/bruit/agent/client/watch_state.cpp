@@ -106,7 +106,7 @@ void WatchState::rewrite() {
   const std::string next = path_ + ".new";
   // Keys can be secrets, such as tokens.
   file_ = Descriptor(::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file_ || !write_whole(file_.get(), text) || ::fsync(file_.get()) != 0 ||
+  if (!file_.is_open() || !write_whole(file_.get(), text) || ::fsync(file_.get()) != 0 ||
       std::rename(next.c_str(), path_.c_str()) != 0) {
     fail("write");
   }
@@ -129,7 +129,7 @@ bool WatchState::has_applied(std::string_view key, const std::string* value) con
 void WatchState::mark(const std::string& key) {
   applied_[key].reset();
   append(line_of(key, std::nullopt));
-  if (file_ && ::fsync(file_.get()) != 0) fail("write");
+  if (file_.is_open() && ::fsync(file_.get()) != 0) fail("write");
 }
 
 void WatchState::record(const std::string& key, const std::string* value) {

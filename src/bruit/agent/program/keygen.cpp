@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <stdexcept>
 
-#include "bruit/agent/client/descriptor.h"
+#include "bruit/agent/client/system_calls.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {

@@ -8,6 +8,7 @@
 #include <new>
 
 #include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/throw_error.h"
 
 // The functions of the vDSO, which are copied to offset 1024 of the first page. Label 1 takes a
 // clock id in edi, and returns seconds in rax and nanoseconds in rdx. 0x921 has a bit for each wall

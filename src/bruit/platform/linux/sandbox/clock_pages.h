@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <string>
 
-#include "bruit/platform/linux/sandbox/descriptor.h"
+#include "bruit/platform/descriptor.h"
 #include "bruit/platform/linux/sandbox/tracee.h"
 
 namespace bruit::platform::sandbox {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/platform/linux/sandbox/descriptor.h"
+#include "bruit/platform/descriptor.h"
 
 namespace bruit::platform::sandbox {
 

@@ -10,6 +10,7 @@
 #include <algorithm>
 
 #include "bruit/platform/linux/sandbox/instructions.h"
+#include "bruit/platform/linux/sandbox/throw_error.h"
 
 namespace bruit::platform::sandbox {
 namespace {

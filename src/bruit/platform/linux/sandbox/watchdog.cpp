@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/throw_error.h"
 
 namespace bruit::platform::sandbox {
 namespace {

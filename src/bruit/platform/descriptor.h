@@ -1,23 +1,16 @@
-// An owned file descriptor, and errors of the sandbox's own system calls.
+// Ownership of a file descriptor. It is the same on every system, so its users link nothing.
 #pragma once
 
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
-#include <stdexcept>
-#include <string>
 #include <utility>
 
-namespace bruit::platform::sandbox {
-
-[[noreturn]] inline void throw_error(const std::string& what, int error = errno) {
-  throw std::runtime_error(what + ": " + std::strerror(error));
-}
+namespace bruit::platform {
 
 class Descriptor {
  public:
   Descriptor() = default;
+  // A negative number, as a failed system call returns it, gives a descriptor that is not open.
   explicit Descriptor(int number) : number_(number) {}
   Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
   Descriptor& operator=(Descriptor&& other) noexcept {
@@ -36,4 +29,4 @@ class Descriptor {
   int number_ = -1;
 };
 
-}  // namespace bruit::platform::sandbox
+}  // namespace bruit::platform
