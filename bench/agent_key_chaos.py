@@ -23,27 +23,18 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from agent_key_checker import History, Operation, Partition, check
+from agent_waiting import PATIENCE, wait_for
 
 AGENTS = range(5)
 WATCHED, ABSENTEE = 0, 4
-PATIENCE = 150  # Seconds: two of the sweeps that repair what nothing else has noticed.
 SHORT_TTL_MAX = 3
 COPY = 'if [ "$BRUIT_EVENT" = set ]; then cat > "copy/$BRUIT_KEY"; else rm -f "copy/$BRUIT_KEY"; fi'
-
-
-def wait_for(condition: Callable[[], object]) -> bool:
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.1)
-    return True
 
 
 def require(condition: object, otherwise: str) -> None:

@@ -17,20 +17,11 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable
 from pathlib import Path
 
-PATIENCE = 90  # Seconds. Only a failing run waits this long.
+from agent_waiting import PATIENCE, wait_for
+
 BATCH = 10
-
-
-def wait_for(condition: Callable[[], object]) -> bool:
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.1)
-    return True
 
 
 def free_addresses(count: int) -> list[str]:
