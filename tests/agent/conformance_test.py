@@ -319,6 +319,11 @@ a SET k v EX 0
 a SET k v EX -1
 a SET k v EX x
 a SET k v EX 1.5
+a SET k v EX 01
+a SET k v PX +1
+a EXPIRE k -0
+a SCAN 0 COUNT 01
+a SETEX k 010 v
 a SET k v EX 9223372036854775807
 a SET k v PX 9223372036854775807
 a SET k v EXAT 0

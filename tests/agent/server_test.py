@@ -128,6 +128,18 @@ class Operations(AgentTest):
         self.assertEqual(b.process.wait(PATIENCE), 0)
         wait_for(lambda: (a.status()["retained_values"], a.status()["members"]) == (3, 1))
 
+    def test_an_agent_in_memory_logs_its_leave_once(self):
+        a = self.agent("a")
+        b, c = (self.agent(name, "--join", a.listen, durable=False) for name in "bc")
+        last = self.agent("last", durable=False)
+        self.wait_for_roster(a, b, c)
+        last.cli("publish", "t", "value")
+        for agent, leave in (b, b.stop), (c, lambda: c.cli("leave")), (last, lambda: last.cli("leave")):
+            leave()
+            agent.process.wait(PATIENCE)
+            log = agent.log.read_text()
+            self.assertEqual(log.count("left the cluster") + log.count(f'"{agent.name}" ('), 1, log)
+
     def test_sighup_reloads_keys_and_survives_a_bad_file(self):
         agent = self.agent()
         for text, logged in [("nonsense", "previous keys"), (self.cli("keygen").stdout, "Keys: 1")]:

@@ -116,6 +116,8 @@ void Reporter::report_roster(core::Time now) {
     reported_members_[record.member] = record.is_gone();
     const auto known = before.find(record.member);
     if (record.is_gone() == (known == before.end() || known->second)) continue;
+    // The caller of leave() gets its result, and knows what was given up.
+    if (record.member == member_.self() && record.state == State::left) continue;
     options_.log(LogLevel::info, describe_member(record) + describe_change(record));
   }
 }

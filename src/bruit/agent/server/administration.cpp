@@ -90,7 +90,8 @@ std::string describe_loss(const mesh::Mesh& mesh, bool has_handed_over) {
 
 void end_leave(Server& server, Session& session, bool has_handed_over, Format format) {
   const std::string loss = describe_loss(server.mesh(), has_handed_over);
-  if (!loss.empty()) log_event(mesh::LogLevel::warning, "left the cluster" + loss);
+  log_event(loss.empty() ? mesh::LogLevel::info : mesh::LogLevel::warning,
+            "left the cluster" + loss);
   if (!has_handed_over) server.mesh().force_leave();
   const std::string_view json_loss = loss.empty() ? "" : R"(,"handed_over":false)";
   session.reply().verbatim(format == Format::json

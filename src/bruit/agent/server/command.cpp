@@ -5,6 +5,11 @@
 #include "bruit/agent/server/session.h"
 
 namespace bruit::agent {
+namespace {
+
+constexpr const char* integer_error = "ERR value is not an integer or out of range";
+
+}  // namespace
 
 std::string invalid_topic_error() {
   return fmt::format("ERR a topic or pattern must have 1 to {} bytes", topic_bytes_max);
@@ -21,8 +26,14 @@ std::string unknown_subcommand_error(Arguments arguments) {
 
 std::int64_t integer_argument(std::string_view text) {
   const auto number = to_integer<std::int64_t>(text);
-  if (!number) throw CommandError("ERR value is not an integer or out of range");
+  if (!number) throw CommandError(integer_error);
   return *number;
+}
+
+std::int64_t strict_integer_argument(std::string_view text) {
+  const bool has_leading_zero = text != "0" && (text.starts_with('0') || text.starts_with("-0"));
+  if (has_leading_zero) throw CommandError(integer_error);
+  return integer_argument(text);
 }
 
 std::string_view topic_argument(std::string_view text) {

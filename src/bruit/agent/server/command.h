@@ -101,6 +101,8 @@ std::string unknown_subcommand_error(Arguments arguments);
 
 // These throw CommandError.
 std::int64_t integer_argument(std::string_view text);
+// Also refuses leading zeros and "-0", as Redis does. The commands of release 0.3 accept them.
+std::int64_t strict_integer_argument(std::string_view text);
 std::string_view topic_argument(std::string_view text);
 
 // Runs `command`, and replies with its CommandError if it throws one.

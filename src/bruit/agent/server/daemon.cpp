@@ -172,7 +172,11 @@ class Daemon {
   void stop() {
     if (!config_.mesh.data_dir.empty() || std::exchange(is_stopping_, true)) return context_.stop();
     mesh_->async_leave(handover_timeout, [this](bool has_left) {
-      if (!has_left) log_event(LogLevel::warning, "no other member has confirmed the handover");
+      if (has_left) {
+        log_event(LogLevel::info, "left the cluster");
+      } else {
+        log_event(LogLevel::warning, "no other member has confirmed the handover");
+      }
       context_.stop();
     });
   }

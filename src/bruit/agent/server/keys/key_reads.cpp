@@ -54,8 +54,8 @@ ScanOptions scan_options(Arguments rest) {
       options.pattern = key_pattern_argument(rest[1]);
     } else if (is_word(rest[0], "type")) {
       options.wants_strings = is_word(rest[1], "string");
-    } else if (is_word(rest[0], "count") && integer_argument(rest[1]) > 0) {
-      options.count = static_cast<std::size_t>(integer_argument(rest[1]));
+    } else if (is_word(rest[0], "count") && strict_integer_argument(rest[1]) > 0) {
+      options.count = static_cast<std::size_t>(strict_integer_argument(rest[1]));
     } else {
       throw CommandError(syntax_error);
     }

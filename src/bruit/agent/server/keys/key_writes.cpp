@@ -54,7 +54,7 @@ mesh::Duration ttl_of(const Expiry& expiry, std::int64_t number, std::string_vie
 
 mesh::Duration positive_ttl_of(const Expiry& expiry, std::string_view text,
                                std::string_view command) {
-  const std::int64_t number = integer_argument(text);
+  const std::int64_t number = strict_integer_argument(text);
   if (number <= 0) refuse_time(command);
   return ttl_of(expiry, number, command);
 }
@@ -128,7 +128,8 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
     refuse_conditions(expiry.expire_command, arguments[3], {"nx", "xx", "gt", "lt"});
     throw CommandError(fmt::format("ERR Unsupported option {}", arguments[3].substr(0, 128)));
   }
-  const mesh::Duration ttl = ttl_of(expiry, integer_argument(arguments[2]), expiry.expire_command);
+  const mesh::Duration ttl =
+      ttl_of(expiry, strict_integer_argument(arguments[2]), expiry.expire_command);
   const auto found = keys.get(arguments[1]);
   if (found) set_or_expire(keys, arguments[1], found->value, ttl);
   reply.integer(found ? 1 : 0);
