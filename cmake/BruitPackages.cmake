@@ -11,8 +11,23 @@ install(FILES "${reference}/_bruit" COMPONENT programs
   DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions")
 install(PROGRAMS examples/broadcast.py examples/broadcast.js COMPONENT programs
   DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples")
+install(FILES examples/broadcast.go DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples" COMPONENT programs)
 install(FILES LICENSE RENAME copyright DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/bruit" COMPONENT programs)
 install(FILES LICENSE RENAME copyright DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/libbruit-dev" COMPONENT library)
+
+# install_licences(COMPONENT PACKAGE DEPENDENCY...): these dependencies are compiled in, so their notices must accompany
+# the package. Debian's files are copied where they exist.
+function(install_licences component package)
+  foreach(dependency IN LISTS ARGN)
+    install(FILES "/usr/share/doc/${dependency}/copyright" RENAME ${dependency} OPTIONAL COMPONENT ${component}
+      DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/${package}/licenses")
+  endforeach()
+endfunction()
+install_licences(programs bruit libcli11-dev libjs-chart.js libxxhash-dev)
+install_licences(library libbruit-dev libjs-chart.js libxxhash-dev)
+if(TARGET bruit-agent)
+  install_licences(agent bruit-agent libcli11-dev libtomlplusplus-dev libxxhash-dev)
+endif()
 
 set(CPACK_PACKAGE_VENDOR "the bruit authors")
 set(CPACK_PACKAGE_CONTACT "the bruit authors <bruit@localhost>" CACHE STRING "Who maintains the packages")
@@ -55,6 +70,6 @@ if(TARGET bruit-agent)
   set(CPACK_DEBIAN_AGENT_PACKAGE_CONTROL_EXTRA "${scripts}/postinst" "${scripts}/prerm")
   set(CPACK_COMPONENT_AGENT_DESCRIPTION "Reliable broadcast between hosts, without a broker
 One daemon per host, used from a shell or from any Redis client. Every agent
-gets every value, or reports a gap.")
+gets every value, or reports a gap, and holds every shared key.")
 endif()
 include(CPack)

@@ -17,7 +17,8 @@ class CMake:
         self.recipe = recipe
 
     def configure(self):
-        options = [f"-D{name}={'ON' if value else 'OFF'}" for name, value in self.recipe.cache_variables.items()]
+        words = {True: "ON", False: "OFF"}
+        options = [f"-D{name}={words.get(value, value)}" for name, value in self.recipe.cache_variables.items()]
         subprocess.run(["cmake", "-G", "Ninja", "-S", self.recipe.source_folder, "-B", self.recipe.build_folder,
                         "-DCMAKE_BUILD_TYPE=Release", *options], check=True)
 
@@ -55,7 +56,10 @@ spec.loader.exec_module(recipe_module)
 recipe = recipe_module.Bruit()
 recipe.source_folder, recipe.build_folder, recipe.package_folder = str(work / "source"), str(work / "build"), str(work / "package")
 recipe.options = types.SimpleNamespace(**dict.fromkeys(recipe.options, True))  # all that it can build
-recipe.requires = lambda *_, **__: None
+# The system's libraries stand in for those that the recipe requires.
+recipe.dependencies = {}
+system_library = types.SimpleNamespace(cpp_info=types.SimpleNamespace(includedir="/usr/include"))
+recipe.requires = lambda reference, **_: recipe.dependencies.update({reference.partition("/")[0]: system_library})
 recipe.cpp_info = types.SimpleNamespace(set_property=lambda *_: None)
 # Only what the recipe takes along is there to be built.
 (work / "source").mkdir(parents=True)
