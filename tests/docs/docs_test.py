@@ -23,6 +23,7 @@ A comment before a block says more, with commas between:
     <!-- test: exit 1 -->        how the last command of the block ends; 0 unless it says so
     <!-- test: not here, WHY --> is not run
     <!-- test: needs virtual time -->  is not run where that is unavailable. Other blocks run without --virtual-time there
+    <!-- test: needs program go -->    is not run where that program is missing
 
 The commands of a page run in a folder of its own, one after the other, with BIN in the PATH and as build/release/bin, and with
 examples/. Some pages run at once: most of what takes long is waiting.
@@ -176,6 +177,9 @@ class Tester:
             return
         if block.marked("needs virtual time") is not None and not self.has_virtual_time:
             print(f"{block.page}:{block.line}: skipped, because virtual time is unavailable", flush=True)
+            return
+        if (name := block.marked("needs program")) is not None and not shutil.which(name):
+            print(f"{block.page}:{block.line}: skipped, because {name} is missing", flush=True)
             return
         if block.kind not in ("console", "sh"):
             for offset, text in enumerate(block.lines):

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Optional
 
 NODES = Path(__file__).resolve().parent / "nodes"
+EXAMPLES = NODES.parents[2] / "examples"
 # The program that each language needs.
 TOOLS = {"Go": "go", "Rust": "rustc", "C++": os.environ.get("CXX", "c++"), "Python threads": sys.executable,
          "Python asyncio": sys.executable, "Node.js": "node", "Ruby": "ruby", "Java": "javac"}
@@ -24,7 +25,7 @@ def build(language: str, directory: Path) -> Optional[list[str]]:
     if language == "Java":
         subprocess.run([tool, "-d", directory, NODES / "Gossip.java"], check=True)
         return ["--bin", str(Path(tool).resolve().with_name("java")), "--", "-cp", str(directory), "Gossip"]
-    source = NODES / {"Go": "gossip.go", "Rust": "gossip.rs", "C++": "gossip.cpp"}[language]
+    source = {"Go": EXAMPLES / "broadcast.go", "Rust": NODES / "gossip.rs", "C++": NODES / "gossip.cpp"}[language]
     return ["--bin", str(compile_program(tool, source, directory))]
 
 

@@ -1,4 +1,4 @@
-// The node of gossip.go, with a scheduled thread pool.
+// The node of examples/broadcast.go, with a scheduled thread pool.
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.util.*;

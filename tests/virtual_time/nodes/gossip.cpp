@@ -1,4 +1,5 @@
-// The node of gossip.go, with the standard library only. std::random_device seeds its timer.
+// The node of examples/broadcast.go, with the standard library only. std::random_device seeds its
+// timer.
 #include <chrono>
 #include <cstdlib>
 #include <iostream>

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The node of gossip.go.
+// The node of examples/broadcast.go.
 let name;
 const values = new Set();
 const unacknowledged = new Map();

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The node of gossip.go. Its argument chooses how it waits for the next retransmission: see WAYS."""
+"""The node of examples/broadcast.go. Its argument chooses how it waits for the next retransmission: see WAYS."""
 import json
 import os
 import random

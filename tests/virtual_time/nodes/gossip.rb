@@ -1,5 +1,5 @@
 #!/usr/bin/env ruby
-# The node of gossip.go.
+# The node of examples/broadcast.go.
 require "json"
 require "set"
 

@@ -1,4 +1,4 @@
-// The node of gossip.go, with the standard library only.
+// The node of examples/broadcast.go, with the standard library only.
 use std::collections::{hash_map::RandomState, HashMap, HashSet};
 use std::hash::{BuildHasher, Hasher};
 use std::sync::mpsc;

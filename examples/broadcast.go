@@ -1,5 +1,6 @@
-// A broadcast node that retransmits unacknowledged values every 100 to 200 ms. Like Maelstrom's Go
-// library, it handles each message in a goroutine. The other gossip nodes use the same protocol.
+// A broadcast node that loses no value during a partition: challenge 3c. It retransmits
+// unacknowledged values every 100 to 200 ms. Like Maelstrom's Go library, it handles each message in
+// a goroutine.
 package main
 
 import (
