@@ -2,7 +2,7 @@
 """Rerun measurements, and rewrite their sections of docs/benchmarks.md.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
-has succeeded. The sections example, fidelity and hunt run in real time and need an idle machine.
+has succeeded. The sections fidelity, hunt and speed need an idle machine, and example needs virtual time.
 """
 import argparse
 import csv
@@ -22,6 +22,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+sys.dont_write_bytecode = True
+import comparison  # noqa: E402
 
 DOCS = Path(__file__).resolve().parent
 BIN = "build/release/bin"  # the page shows this path, whatever --bin is
@@ -137,9 +140,23 @@ def delays(bench: Bench) -> list[str]:
 
 
 def example(bench: Bench) -> list[str]:
-    command = "bruit challenge {} --seed 1 --bin " + f"{BIN}/simple-broadcast-3e"
-    rows = [[name, *summarise_test(bench.document(command.format(name))[0]["results"])] for name in ("3d", "3e")]
-    return [table(["challenge", *TEST_HEAD], rows), f"`{command.format('CHALLENGE')}`"]
+    command = "bruit challenge {} --virtual-time --seed 1 {}"
+    simple = f"--bin {BIN}/simple-broadcast-3e"
+    rows, panels = [], []
+    for challenge, name, flags in (("3d", "a tree", "--strategy tree"), ("3d", "batches through a hub", simple),
+                                   ("3d", "bruit's rounds", "--strategy rounds"),
+                                   ("3e", "a tree with batches", "--strategy batched-tree"),
+                                   ("3e", "batches through a hub", simple),
+                                   ("3e", "bruit's rounds", "--strategy rounds")):
+        results = bench.document(command.format(challenge, flags))[0]["results"]
+        rows.append([challenge, name, f"`{flags}`", *summarise_test(results)])
+        if challenge == "3d":
+            panels.append(comparison.Panel(name, "rounds" in flags, results["net"]["servers"]["msgs-per-op"],
+                                           results["workload"]["stable-latencies"]["1"],
+                                           (bench.scratch / "store/latest/trace.jsonl.gz").resolve()))
+    caption = "One second of challenge 3d. Each row is one of 25 nodes, and each line is a message. The limit is 600 ms."
+    (DOCS / "comparison.svg").write_text(comparison.draw(panels, caption))
+    return [table(["challenge", "solution", "flags", *TEST_HEAD], rows), f"`{command.format('CHALLENGE', 'FLAGS')}`"]
 
 
 def faults(bench: Bench) -> list[str]:

@@ -1,4 +1,7 @@
-"""The recipes of docs/keys.md. ./check unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names."""
+"""The recipes of docs/keys.md, and the README's example.
+
+./check unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names.
+"""
 import contextlib
 import http.client
 import ipaddress
@@ -12,7 +15,7 @@ import time
 import unittest
 from pathlib import Path
 
-from harness import PATIENCE, AgentTest, recipe, wait_for
+from harness import AGENT, PATIENCE, AgentTest, recipe, wait_for
 
 try:
     import redis
@@ -261,3 +264,24 @@ class Others(AgentTest):
             wait_for(file.exists)
             b.cli(*ending)
             wait_for(lambda: not file.exists())
+
+
+class Readme(AgentTest):
+    def test_two_agents_share_a_key_and_a_topic(self):
+        script = recipe("../README.md", "two agents")
+        for port in "7401", "7402":
+            script = script.replace(f":{port} ", f":{self.reserve_port()} ")
+        log, promised = self.directory / "output", []
+        for line in script.splitlines():
+            command, _, comment = line.partition("# prints:")
+            program, *words = shlex.split(command)
+            promised += [comment.split()] if comment else []
+            if program == "sleep":  # A busy machine may need longer.
+                wait_for(lambda: self.cli("status", "--socket", "a.sock", check=False).returncode == 0)
+                wait_for(lambda: self.cli("status", "--socket", "b.sock", check=False).returncode == 0)
+            elif words[-1] == "&":
+                self.spawn(AGENT, *words[:-1], log=log)
+            else:
+                self.cli(*words)
+        self.assertEqual(len(promised), 2)
+        wait_for(lambda: all(each in map(str.split, log.read_text().splitlines()) for each in promised), promised)
