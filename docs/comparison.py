@@ -1,6 +1,6 @@
 """Draws comparison.svg, the README's picture, for the section `example` of measure.py.
 
-Each panel shows one second of a test: a row for each node, time to the right, and a line for each message between nodes.
+Each panel shows one second of a test: a row for each node, time to the right, and a line for each message.
 """
 import gzip
 import json
@@ -15,7 +15,8 @@ STYLE = """
 text { font: 14px system-ui, sans-serif; fill: #1d1f21 } .faint { fill: #5f646a } .paper { fill: #fdfdfc }
 .name { font-size: 16px; font-weight: 600 } .cost { font-size: 26px; font-weight: 700 }
 path { fill: none; stroke-width: 0.7; stroke-opacity: 0.75 } path.nodes { stroke: #dfe1e3 }
-path.baseline { stroke: #c4530a } tspan.baseline { fill: #c4530a } path.ours { stroke: #1f6feb } tspan.ours { fill: #1f6feb }
+path.baseline { stroke: #c4530a } tspan.baseline { fill: #c4530a }
+path.ours { stroke: #1f6feb } tspan.ours { fill: #1f6feb }
 @media (prefers-color-scheme: dark) {
   text { fill: #e4e6e8 } .faint { fill: #9aa1a8 } .paper { fill: #15171a } path.nodes { stroke: #2c3035 }
   path.baseline { stroke: #f29145 } tspan.baseline { fill: #f29145 }
@@ -72,7 +73,9 @@ def draw_panel(panel: Panel, left: float, width: float) -> str:
 
 def draw(panels: Sequence[Panel], caption: str) -> str:
     width = (WIDTH - 2 * MARGIN * len(panels)) / len(panels)
-    body = "".join(draw_panel(panel, MARGIN + index * (width + 2 * MARGIN), width) for index, panel in enumerate(panels))
-    return (f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}" viewBox="0 0 {WIDTH} {HEIGHT}">\n'
+    body = "".join(draw_panel(panel, MARGIN + index * (width + 2 * MARGIN), width)
+                   for index, panel in enumerate(panels))
+    return (f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}"'
+            f' viewBox="0 0 {WIDTH} {HEIGHT}">\n'
             f'<style>{STYLE}</style>\n<rect class="paper" width="{WIDTH}" height="{HEIGHT}" rx="6"/>\n{body}'
             f'<text class="faint" x="{MARGIN}" y="{HEIGHT - 9}">{caption}</text>\n</svg>\n')

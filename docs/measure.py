@@ -154,7 +154,7 @@ def example(bench: Bench) -> list[str]:
             panels.append(comparison.Panel(name, "rounds" in flags, results["net"]["servers"]["msgs-per-op"],
                                            results["workload"]["stable-latencies"]["1"],
                                            (bench.scratch / "store/latest/trace.jsonl.gz").resolve()))
-    caption = "One second of challenge 3d. Each row is one of 25 nodes, and each line is a message. The limit is 600 ms."
+    caption = "One second of challenge 3d. Each row is one of 25 nodes, and each line a message. The limit is 600 ms."
     (DOCS / "comparison.svg").write_text(comparison.draw(panels, caption))
     return [table(["challenge", "solution", "flags", *TEST_HEAD], rows), f"`{command.format('CHALLENGE', 'FLAGS')}`"]
 
