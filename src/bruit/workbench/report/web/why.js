@@ -4,16 +4,9 @@
 
 bruit.why = (() => {
   const { data, format } = bruit;
-  const { element, byId, scroller } = bruit.dom;
+  const { element, svg, byId, scroller } = bruit.dom;
   const workload = data.results?.workload ?? {};
   const shownMax = 3;
-
-  const svg = (name, attributes, ...children) => {
-    const made = document.createElementNS('http://www.w3.org/2000/svg', name);
-    for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-    made.append(...children);
-    return made;
-  };
 
   // ---- Cycles.
 
@@ -57,7 +50,8 @@ bruit.why = (() => {
     const width = 350;
     const left = 14;
     const right = 250;  // of the bars; then come the arrows
-    const spans = ops.map((op) => [beginning(op), op.time / 1000]);
+    const hasTimes = ops.some((op) => op.time > 0);
+    const spans = ops.map((op) => (hasTimes ? [beginning(op), op.time / 1000] : [op.index, op.index]));
     const from = Math.min(...spans.map((span) => span[0]));
     const to = Math.max(...spans.map((span) => span[1]), from + 1);
     const x = (time) => left + 30 + (time - from) / (to - from) * (right - left - 30);
@@ -68,7 +62,7 @@ bruit.why = (() => {
       parts.push(svg('text', { x: left, y: y(row) + 4, class: 'why-name' }, `T${row + 1}`));
       parts.push(svg('line', { x1: left + 30, x2: right, y1: y(row), y2: y(row), class: 'why-lane' }));
       parts.push(svg('rect', { x: x(begun), y: y(row) - 7, width: Math.max(4, x(ended) - x(begun)), height: 14, rx: 3, class: 'why-bar' },
-        svg('title', {}, `index ${op.index}, process ${op.process}, ${format.moment(begun)} to ${format.moment(ended)}`)));
+        svg('title', {}, `index ${op.index}, process ${op.process}${hasTimes ? `, ${format.moment(begun)} to ${format.moment(ended)}` : ''}`)));
     });
     steps.forEach((step, i) => {
       const target = (i + 1) % ops.length;
@@ -137,9 +131,10 @@ bruit.why = (() => {
 
   return () => {
     const pictures = [...cycles().map(drawCycle), ...logs()];
-    if (!data.why && pictures.length === 0) return;
+    const words = data.check.results ? '' : data.why;  // a check has its words at the top of the page
+    if (!words && pictures.length === 0) return;
     byId('why-section').hidden = false;
     byId('why').append(...pictures);
-    if (data.why) byId('why').append(element('pre', { class: 'why-words' }, data.why));
+    if (words) byId('why').append(element('pre', { class: 'why-words' }, words));
   };
 })();
