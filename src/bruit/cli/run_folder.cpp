@@ -5,13 +5,8 @@
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
 #include <system_error>
-#include <utility>
 
 #include "bruit/cli/flags/recording_flags.h"
-#include "bruit/cli/flags/test_flags.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/run_settings.h"
-#include "bruit/workbench/history/shape/workload_inference.h"
 
 namespace bruit::cli {
 
@@ -56,36 +51,6 @@ CLI::Option* add_run_argument(CLI::App& app, RunArgument& argument) {
   argument.check_options.assign(options.begin() + static_cast<std::ptrdiff_t>(others),
                                 options.end());
   return option;
-}
-
-RunCheck plan_check(const fs::path& directory, const workbench::Edn& results,
-                    workbench::JudgeOptions options) {
-  const auto history = workbench::find_history(directory);
-  if (!history) {
-    throw workbench::HistoryError(directory.string(), 0,
-                                  "the directory has no history.edn; expected the directory of one "
-                                  "run, such as store/latest");
-  }
-  const workbench::RunSettings settings = workbench::read_run_settings(directory, results);
-  if (options.workload.empty()) {
-    options.workload = workbench::workload_name(
-        settings.workload ? *settings.workload : workbench::infer_workload(history->string()));
-  }
-  if (settings.availability) options.availability = parse_availability(*settings.availability);
-  const auto workload = workbench::parse_workload(options.workload);
-  std::string note;
-  if (workload && has_transactions(*workload)) {
-    const char* source = "as set by --consistency-models";
-    if (!options.models) {
-      options.models = settings.models.value_or("strict-serializable");
-      source = settings.models || settings.has_command_line
-                   ? "as in the run"
-                   : "the default, because the run does not record its model; choose another with "
-                     "--consistency-models";
-    }
-    note = fmt::format("Transactions are checked against {}, {}.", *options.models, source);
-  }
-  return {.history = *history, .options = std::move(options), .note = std::move(note)};
 }
 
 }  // namespace bruit::cli
