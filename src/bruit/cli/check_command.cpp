@@ -11,8 +11,8 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
-#include "bruit/cli/history_check.h"
 #include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/stored/history_check.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"

@@ -18,10 +18,10 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/examined_run.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/cli/run_folder.h"
+#include "bruit/cli/stored/examined_run.h"
+#include "bruit/cli/stored/run_folder.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"

@@ -9,9 +9,9 @@
 #include <system_error>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/examined_run.h"
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/cli/run_folder.h"
+#include "bruit/cli/stored/examined_run.h"
+#include "bruit/cli/stored/run_folder.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/report/report.h"

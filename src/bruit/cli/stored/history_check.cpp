@@ -1,4 +1,4 @@
-#include "bruit/cli/history_check.h"
+#include "bruit/cli/stored/history_check.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

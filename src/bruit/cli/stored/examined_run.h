@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "bruit/cli/run_folder.h"
+#include "bruit/cli/stored/run_folder.h"
 #include "bruit/workbench/report/diagnosis.h"
 #include "bruit/workbench/report/run_record.h"
 

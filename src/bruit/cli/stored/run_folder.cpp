@@ -1,4 +1,4 @@
-#include "bruit/cli/run_folder.h"
+#include "bruit/cli/stored/run_folder.h"
 
 #include <fmt/format.h>
 

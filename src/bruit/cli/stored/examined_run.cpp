@@ -1,4 +1,4 @@
-#include "bruit/cli/examined_run.h"
+#include "bruit/cli/stored/examined_run.h"
 
 #include <fmt/format.h>
 

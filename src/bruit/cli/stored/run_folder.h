@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/cli/history_check.h"
+#include "bruit/cli/stored/history_check.h"
 
 namespace bruit::cli {
 
