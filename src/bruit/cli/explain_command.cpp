@@ -18,17 +18,16 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/examined_run.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/cli/run_folder.h"
+#include "bruit/cli/stored/examined_run.h"
+#include "bruit/cli/stored/run_folder.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
-#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/verdict/verdict.h"
@@ -162,7 +161,7 @@ struct ExplainCommand {
     } else if (words.empty() && record.results.is_nil()) {
       words = "A trace has no reasons. Explain the directory of the run, or its history.\n";
     }
-    print(folder, verdict_text(examined), words + report::stale_reply_reason(record));
+    print(folder, verdict_text(examined), words);
     return exit_valid;
   }
 
