@@ -143,6 +143,80 @@ TEST(RegisterLinearizability, AgreesWithTryingEveryOrder) {
   EXPECT_GT(invalid, 2'000);
 }
 
+bool is_linearization(const std::vector<std::size_t>& order,
+                      const std::vector<RegisterOperation>& history) {
+  std::vector<bool> used(history.size());
+  std::uint32_t value = 0;
+  std::size_t latest_invocation = 0;
+  for (const std::size_t number : order) {
+    const RegisterOperation& operation = history[number];
+    if (used[number] || operation.completed < latest_invocation) return false;
+    if (operation.kind != Kind::write && operation.expected != value) return false;
+    if (operation.kind != Kind::read) value = operation.written;
+    used[number] = true;
+    latest_invocation = std::max(latest_invocation, operation.invoked);
+  }
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (!used[i] && history[i].completed != never) return false;
+  }
+  return true;
+}
+
+TEST(RegisterLinearizability, BothSearchesReturnAValidOrder) {
+  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+    Random random(seed, 7);
+    const auto history = random_history({2 + random.below(5), 25, 4, 0.15, 0.03}, random);
+    const auto order = find_linearization(history);
+    ASSERT_EQ(order.has_value(), verdict(history) == Validity::valid) << "seed " << seed;
+    if (!order) continue;
+    ASSERT_TRUE(is_linearization(*order, history)) << "seed " << seed;
+    // Without room for configurations, only the depth-first search can succeed.
+    const auto other = find_linearization(history, {.configurations = 0});
+    ASSERT_TRUE(other && is_linearization(*other, history)) << "seed " << seed;
+  }
+}
+
+TEST(RegisterLinearizability, FindsAViolationAfterHundredsOfUnknownOutcomes) {
+  Random random(1, 8);
+  auto history = random_history({5, 3'000, 5, 0.25, 0}, random);
+  ASSERT_GT(std::ranges::count(history, never, &RegisterOperation::completed), 256);
+  history.push_back(write(7, 10'000, 10'001));
+  history.push_back(write(8, 10'002, 10'003));
+  history.push_back(read(7, 10'004, 10'005));
+  const auto result =
+      check_register(history, {.comparisons = 2'000'000, .depth_first_work = 3'000'000});
+  ASSERT_TRUE(result.counterexample);
+  EXPECT_EQ(result.counterexample->operation, history.size() - 1);
+  EXPECT_THAT(result.counterexample->possible, ElementsAre(1, 2, 3, 4, 8));
+  ASSERT_EQ(result.counterexample->prefixes.size(), 1U);
+  EXPECT_EQ(result.counterexample->prefixes.front().value, 8U);
+}
+
+TEST(RegisterLinearizability, TheRelaxedSearchRejectsOnlyInvalidHistories) {
+  int rejected = 0;
+  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+    Random random(seed, 9);
+    auto history = random_history({2 + random.below(4), 20, 5, 0.25, 0.05}, random);
+    const LinearizabilityResult exact = check_register(history);
+    // Swaps that can never apply use up the slots, so that only the relaxed search can decide.
+    constexpr std::size_t padding = LinearizabilityLimits::open_operations;
+    for (RegisterOperation& operation : history) {
+      operation.invoked += padding;
+      if (operation.completed != never) operation.completed += padding;
+    }
+    for (std::size_t i = 0; i < padding; ++i) history.push_back(cas(9, 9, i, never));
+    const LinearizabilityResult relaxed = check_register(history, {.depth_first_work = 0});
+    if (!relaxed.counterexample) continue;
+    ++rejected;
+    ASSERT_TRUE(exact.counterexample) << "seed " << seed;
+    if (relaxed.counterexample->operation != exact.counterexample->operation) continue;
+    ASSERT_THAT(relaxed.counterexample->possible,
+                testing::IsSupersetOf(exact.counterexample->possible))
+        << "seed " << seed;
+  }
+  EXPECT_GT(rejected, 500);
+}
+
 TEST(RegisterLinearizability, TellsTheFirstOperationThatFitsInNowhere) {
   for (std::uint64_t seed = 0; seed < 5'000; ++seed) {
     Random random(seed, 2);
