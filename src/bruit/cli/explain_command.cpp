@@ -28,6 +28,7 @@
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
+#include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/verdict/verdict.h"
@@ -161,7 +162,7 @@ struct ExplainCommand {
     } else if (words.empty() && record.results.is_nil()) {
       words = "A trace has no reasons. Explain the directory of the run, or its history.\n";
     }
-    print(folder, verdict_text(examined), words);
+    print(folder, verdict_text(examined), words + report::note_on_stale_replies(record));
     return exit_valid;
   }
 

@@ -68,9 +68,12 @@ TEST_F(StaleReplies, AMissingKeyIsStaleToo) {
 TEST_F(StaleReplies, ASwapThatChangesNothingMayBeStaleAndIsNoWrite) {
   call("n1", R"("type":"cas","key":"n0","from":0,"to":0)", R"("type":"cas_ok")");
   read_key(R"("type":"read_ok","value":5)");
-  const RunRecord record = finish_with_read(0);
+  RunRecord record = finish_with_read(0);
   EXPECT_THAT(story_of(record, 40), testing::ContainsRegex("cas_ok +STALE"));
   EXPECT_EQ(record.stale_replies.size(), 1U);
+  EXPECT_EQ(note_on_stale_replies(record), "");
+  record.passed = false;
+  EXPECT_THAT(note_on_stale_replies(record), testing::HasSubstr("seq-kv sent 1 stale reply"));
 }
 
 TEST_F(StaleReplies, AFailedSwapIsStaleOnlyIfItExpectedTheLatestValue) {

@@ -116,6 +116,7 @@ struct RunRecord {
   std::optional<Duration> faults_over;
   std::vector<Note> violations;
   std::vector<std::size_t> stale_replies;  // of seq-kv: ascending positions in `messages`
+  std::string last_stale_reply;            // what it returned, and the write that it missed
 
   // Those of the cluster. Services hold nothing for clients to read, and have no client.
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(nodes.size()) - services; }

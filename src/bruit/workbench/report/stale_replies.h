@@ -3,6 +3,7 @@
 
 #include <boost/json/object.hpp>
 #include <cstddef>
+#include <string>
 
 #include "bruit/workbench/checkers/programs/seq_kv_log.h"
 #include "bruit/workbench/report/run_record.h"
@@ -22,6 +23,10 @@ class StaleReplyFinder {
   RunRecord& record_;
   StaleReplyDetector detector_;
 };
+
+// A line on the stale replies of a failed run; empty if there are none. A verdict may not name
+// them, because they did not cause the failure or because an earlier release stored it.
+std::string note_on_stale_replies(const RunRecord& record);
 
 // Whether the message at this position of RunRecord::messages is a stale reply. Logarithmic.
 bool is_stale_reply(const RunRecord& record, std::size_t message);
