@@ -199,6 +199,15 @@ TEST(CheckCommand, OnlyTheDirectoryOfMaelstromAllowsAStaleCounter) {
   EXPECT_EQ(check({folder.path().string()}).code, 0);
 }
 
+TEST(CheckCommand, AStoredFailureThatItDoesNotFindIsNamed) {
+  const TemporaryFolder folder;
+  std::ofstream(folder.path() / "history.txt") << "0 :invoke :acquire nil\n0 :ok :acquire nil\n";
+  std::ofstream(folder.path() / "results.edn") << "{:fence {:valid? false}, :valid? false}";
+  const Finished finished = check({folder.path().string()});
+  EXPECT_EQ(finished.code, 0);
+  EXPECT_THAT(finished.err, HasSubstr("The stored verdict is INVALID, because of :fence."));
+}
+
 TEST(CheckCommand, ABankTakesItsRulesFromFlags) {
   const TemporaryFolder folder;
   const std::string path = (folder.path() / "bank.edn").string();

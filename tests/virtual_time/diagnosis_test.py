@@ -31,6 +31,7 @@ class HandledMessage(Case):
                 run = self.bruit("test", *ECHO, *flags, *beginner("swaps-" + kind), status=status)
                 self.assertRegex(run.said, r'src and dest are swapped.* from "n0" to "c\d+"')
                 self.assertRegex(run.said, rf'handling \{{"id".*"type":"{kind}"')
+                self.assertNotIn("did not reply to `init`", run.said)
 
 
 class Interpreters(Case):

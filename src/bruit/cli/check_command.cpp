@@ -17,6 +17,8 @@
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
+#include "bruit/workbench/history/run_settings.h"
+#include "bruit/workbench/report/diagnosis.h"
 #include "bruit/workbench/runs/recorded_history.h"
 
 namespace bruit::cli {
@@ -37,6 +39,17 @@ struct CheckCommand {
                                                                            : fs::path(file);
   }
 
+  // The run's own checkers may have had stricter settings, which a history does not record.
+  void note_stored_failure(const workbench::Edn& results) const {
+    try {
+      const std::string note =
+          workbench::report::describe_disagreement(workbench::read_stored_results(path()), results);
+      if (!note.empty()) workbench::say("note: {}\n", note);
+    } catch (const workbench::HistoryError&) {
+      return;  // The judgement has a note on unreadable results.
+    }
+  }
+
   int run() const {
     const workbench::Judgement judgement = [&] {
       try {
@@ -52,6 +65,7 @@ struct CheckCommand {
     for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
     switch (workbench::validity_of(results)) {
       case workbench::Validity::valid:
+        note_stored_failure(results);
         return exit_valid;
       case workbench::Validity::invalid:
         return exit_invalid;

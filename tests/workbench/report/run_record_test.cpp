@@ -48,6 +48,18 @@ const std::string real_run =
 {"event":"end","passed":true}
 )";
 
+TEST(RunRecord, BoundsTheNamesOfTypes) {
+  std::string trace = real_run.substr(0, real_run.find('\n') + 1);
+  for (std::size_t id = 0; id < 1500; ++id) {
+    trace += R"({"at":1,"event":"sent","from":"n0","to":"n1","id":)" + std::to_string(id) +
+             R"(,"body":{"type":")" + std::string(id + 1, 'x') + "\"}}\n";
+  }
+  const RunRecord record = record_of(trace);
+  ASSERT_EQ(record.types.size(), 1001U);
+  EXPECT_LT(record.types[999].name.size(), 600U);
+  EXPECT_EQ(record.types.back().between_nodes, 500U);
+}
+
 TEST(RunRecord, HasEachMessageWithItsEnd) {
   const RunRecord record = record_of(real_run);
   ASSERT_EQ(record.messages.size(), 6U);

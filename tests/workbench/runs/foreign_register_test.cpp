@@ -45,7 +45,25 @@ TEST_F(ForeignRegister, AKeyFieldNamesTheObject) {
   EXPECT_EQ(verdict(on("1", "acquire", "nil") + on("2", "acquire", "nil")), Validity::valid);
 }
 
+TEST_F(ForeignRegister, AWorkloadThatOnlySharesItsNamesIsNotCalledInvalid) {
+  for (const std::string& text :
+       {done("write", "[0 [nil 3]]", "[0 [1 3]]") + done("read", "[0 nil]", "[0 [1 3]]"),
+        done("write", "1") + done("write", "2") + done("read", "nil", "#{1 2}"),
+        done("write", "[[:w 0 1]]") +
+            done("read", "[[:r 0 nil] [:r 1 nil]]", "[[:r 0 1] [:r 1 nil]]"),
+        done("add", "nil", "7") + done("read", "nil", "[7]")}) {
+    EXPECT_THAT(error(text), HasSubstr("bruit has no checker for this workload")) << text;
+  }
+  const std::string garbage = done("write", "1") + done("read", "nil", "[1]");
+  EXPECT_EQ(verdict(garbage, {.workload = "lin-kv"}), Validity::invalid);
+  EXPECT_EQ(verdict(garbage + done("read", "nil", "1")), Validity::invalid);
+  EXPECT_EQ(verdict(done("write", "[1 2 3]") + done("read", "nil", "[1 2 4]")), Validity::invalid);
+}
+
 TEST_F(ForeignRegister, KeyFieldsMustAgree) {
+  EXPECT_EQ(verdict(on("1", "write", "1") + on("2", "write", "2") + failed("read", "nil") +
+                    on("1", "read", "nil", "1")),
+            Validity::valid);
   EXPECT_THAT(error(on(":x", "write", "1") + done("read", "nil", "1")),
               HasSubstr("1 operation has no :key"));
   EXPECT_THAT(error(done("write", "1, :key :x", "1, :key :y")),
@@ -87,6 +105,14 @@ TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItAloneExplainsTheFailure) {
 
 TEST_F(ForeignRegister, AFailedWriteIsNamedIfItExplainsTheRead) {
   const std::string blame = "belongs to a failed write, by process 4 (index 3, error :timeout)";
+  EXPECT_THAT(judge(done("write", "8") + failed("write", "8") + done("write", "5") +
+                    done("read", "nil", "8"))
+                  .words,
+              HasSubstr("Either that value is stale"));
+  EXPECT_THAT(judge(failed("write", "8") + done("write", "8") + done("write", "5") +
+                    done("read", "nil", "8"))
+                  .words,
+              Not(HasSubstr("failed")));
   EXPECT_THAT(judge(done("write", "5") + failed("write", "8") + done("read", "nil", "8")).words,
               HasSubstr(blame));
   EXPECT_THAT(judge(done("write", "5") + failed("write", "8") + done("cas", "[8 1]")).words,

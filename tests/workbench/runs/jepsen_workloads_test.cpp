@@ -69,6 +69,9 @@ TEST_F(JepsenWorkloads, TheFinalReadOfASetHasWhatWasAdded) {
   EXPECT_THAT(judge(adds + read("[1]")).words, HasSubstr("1 of 3 values was lost: 2."));
   EXPECT_THAT(judge(adds + read("[1 2 8]")).words, HasSubstr("read but never added: 8."));
   EXPECT_EQ(verdict(adds, as("set")), Validity::unknown);
+  EXPECT_EQ(verdict(adds + entry("invoke", "0", "read", "nil")), Validity::unknown);
+  EXPECT_THAT(judge(adds + read("[1 2 2]")).notes,
+              Contains(HasSubstr("returned 2 more than once")));
   EXPECT_EQ(verdict(adds + read("nil"), as("set-full")), Validity::invalid)
       << "nil is an empty set";
 }
@@ -141,7 +144,7 @@ TEST_F(JepsenWorkloads, ABankKeepsItsTotal) {
 
 TEST_F(JepsenWorkloads, ABanksAccountsAreThoseOfTheFirstReadAndTheTransfers) {
   const std::string start = read(R"({"0" 100})") + transfer("2");
-  EXPECT_EQ(verdict(start + read(R"({"0" 95, "2" 5})")), Validity::valid);
+  EXPECT_EQ(verdict(start + read(R"({"0" 95, "2" 5, "3" 0})")), Validity::valid);
   EXPECT_THAT(judge(start + read(R"({"0" 95, "3" 5})")).words, HasSubstr(R"(the account "3")"));
 }
 
@@ -173,6 +176,8 @@ TEST_F(JepsenWorkloads, WhatEntersAQueueLeavesIt) {
   EXPECT_THAT(judge(start + done("drain", "nil", "[1 5]")).words, HasSubstr("never enqueued: 5."));
   EXPECT_EQ(verdict(start + done("drain", "nil", "[]") + ended("info", "drain", "nil")),
             Validity::unknown);
+  EXPECT_EQ(verdict(start + done("dequeue", "nil", "1") + done("drain", "nil", ":exhausted")),
+            Validity::valid);
   const std::string twice = start + done("drain", "nil", "[1 2]");
   EXPECT_EQ(verdict(twice), Validity::valid);
   EXPECT_THAT(judge(twice).notes, Contains(HasSubstr("returned a value again: 2")));

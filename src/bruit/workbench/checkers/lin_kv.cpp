@@ -185,7 +185,7 @@ bool fits_with(const KeyResult& key, const RegisterOperation& failed,
 }
 
 // Swaps fail often and for a good reason, so a failed cas is blamed only for a value that no other
-// operation wrote.
+// operation wrote. A failed write is blamed only if it is the latest write of the value.
 std::optional<std::size_t> find_failed_write(const KeyResult& key,
                                              const std::vector<RegisterOperation>& failures) {
   if (!key.result.counterexample) return std::nullopt;
@@ -206,7 +206,10 @@ std::optional<std::size_t> find_failed_write(const KeyResult& key,
   if (suspect == failures.rend()) return std::nullopt;
   RegisterOperation open = *suspect;
   open.completed = RegisterOperation::never;
-  if (has_other_source && !fits_with(key, failed, open)) return std::nullopt;
+  const bool is_latest = std::ranges::none_of(key.operations, [&](const RegisterOperation& each) {
+    return writes_it(each) && each.invoked > open.invoked;
+  });
+  if (has_other_source && !(is_latest && fits_with(key, failed, open))) return std::nullopt;
   return suspect->completed;
 }
 

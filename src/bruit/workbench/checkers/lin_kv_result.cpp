@@ -87,6 +87,12 @@ void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample&
   map.set("previous-ok", previous ? to_edn(history.ops[*previous], history.elements) : Edn());
   if (key.failed_write)
     map.set("failed-write", to_edn(history.ops[*key.failed_write], history.elements));
+  const auto writes_it = [&](const RegisterOperation& each) {
+    return each.kind != RegisterOperation::Kind::read && each.written == failed.expected &&
+           each.invoked < failed.completed;
+  };
+  if (key.failed_write && std::ranges::any_of(key.operations, writes_it))
+    map.set("may-be-stale?", true);
   map.set("possible-values", list_of_values(key, found.possible));
   EdnVector configs;
   for (const auto& prefix : found.prefixes) {

@@ -149,7 +149,10 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   const auto source = find(message.src);
   const bool under_its_name = source == Endpoint::node(node);
   const std::string swap = source && !under_its_name ? find_swap(node, *source, message) : "";
-  if (!source || (options_.strict && !under_its_name)) {
+  // The test cannot begin, and a node that replies to its own reply would never stop.
+  const auto* const type = message.body.if_contains("type");
+  const bool is_lost_init = !swap.empty() && type != nullptr && *type == "init_ok";
+  if (!source || is_lost_init || (options_.strict && !under_its_name)) {
     return fmt::format(
         "sent a message from \"{}\"{}; expected its own name \"{}\" as src\n  the line: {}",
         excerpt(message.src), source ? "" : ", which does not exist", options_.nodes[node],
@@ -173,10 +176,13 @@ std::optional<std::string> Lines::read(std::uint32_t node, std::string_view line
   }
   if (!under_its_name) {
     context_.lapse(node, Lapse::borrowed_name,
-                   !swap.empty()
-                       ? fmt::format("{} and printed {}", swap, excerpt(line))
-                       : fmt::format("as \"{}\", where \"{}\" was expected: {}",
-                                     excerpt(message.src), options_.nodes[node], excerpt(line)),
+                   !swap.empty() ? fmt::format("{} and printed {}", swap, excerpt(line))
+                                 : fmt::format("as \"{}\", where \"{}\" was expected{}: {}",
+                                               excerpt(message.src), options_.nodes[node],
+                                               message.dest == options_.nodes[node]
+                                                   ? " (src and dest are probably swapped)"
+                                                   : "",
+                                               excerpt(line)),
                    now);
   }
   if (const auto id = replied_msg_id(message)) inputs_[node].on_replied(*destination, *id);

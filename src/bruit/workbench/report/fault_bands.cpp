@@ -1,6 +1,7 @@
 #include "bruit/workbench/report/fault_bands.h"
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 #include <unordered_set>
 
@@ -62,13 +63,22 @@ std::vector<FaultBand> fault_bands(const RunRecord& record) {
   const auto add = [&](const Note& note, std::optional<Duration> to) {
     bands.push_back({note.at, to, std::string(first_word(note.text)), note.text});
   };
+  std::map<std::string, std::size_t> started;  // positions in `bands`, by what follows "start"
   FaultStretches stretches(
       FaultState(static_cast<std::uint32_t>(names.size()), usual_latency(record)));
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (first_word(lines[i]) == "start-partition") faults[i] = StartPartition{};
     if (first_word(lines[i]) == "stop-partition") faults[i] = StopPartition{};
     const Note& note = record.faults[i];
-    faults[i] ? stretches.on_fault(*faults[i], Time{note.at}, i) : add(note, record.faults_over);
+    if (faults[i]) {
+      stretches.on_fault(*faults[i], Time{note.at}, i);
+    } else if (const std::string_view word = first_word(note.text); word.starts_with("stop")) {
+      // Jepsen's nemeses end :start with :stop, and :start-x with :stop-x.
+      const auto open = started.extract(std::string(word.substr(4)));
+      if (open) bands[open.mapped()].to = note.at;
+    } else if (!word.starts_with("start") || started.emplace(word.substr(5), bands.size()).second) {
+      add(note, record.faults_over);
+    }
   }
   if (record.faults_over) stretches.on_faults_over(Time{*record.faults_over});
   // A stall of an hour does not make a run of a minute longer.

@@ -1,4 +1,5 @@
 #include "bruit/workbench/report/run_record.h"
+#include "bruit/workbench/basics/excerpt.h"
 
 #include <fmt/format.h>
 
@@ -222,7 +223,9 @@ class Recorder {
   std::uint32_t type_of(const json::object& body) {
     const json::value* const type = body.if_contains("type");
     const auto text = type == nullptr ? std::nullopt : maelstrom::string_in(*type);
-    std::string name(text.value_or("?"));
+    constexpr std::size_t types_max = 1000;
+    std::string name = text ? excerpt(*text) : "?";
+    if (record_.types.size() >= types_max && !type_numbers_.contains(name)) name = "(other)";
     const auto [entry, is_new] =
         type_numbers_.try_emplace(name, static_cast<std::uint32_t>(record_.types.size()));
     if (is_new) record_.types.push_back({.name = std::move(name)});

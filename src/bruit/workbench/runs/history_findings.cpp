@@ -21,9 +21,6 @@
 namespace bruit::workbench {
 namespace {
 
-using jepsen::Finding;
-using Positions = std::span<const std::size_t>;
-
 std::uint64_t count_ok(const History& history, std::string_view f) {
   return static_cast<std::uint64_t>(std::ranges::count_if(history.ops, [&](const Op& op) {
     return op.type == OpType::ok && op.f == f && !op.process.is_nemesis();
@@ -62,11 +59,11 @@ class ElementCheck {
   }
 
   HistoryFindings run() && {
-    Finding finding =
+    jepsen::Conclusion conclusion =
         checker_.workload == AnyWorkload(Workload::lin_kv) ? check_registers() : check_objects();
-    found_.map = std::move(finding.map);
-    found_.reasons = std::move(finding.reasons);
-    found_.notes = std::move(finding.notes);
+    found_.map = std::move(conclusion.map);
+    found_.reasons = std::move(conclusion.reasons);
+    found_.notes = std::move(conclusion.notes);
     if (const auto* workload = std::get_if<JepsenWorkload>(&checker_.workload))
       note_if_nothing_compared(*workload);
     return std::move(found_);
@@ -74,7 +71,7 @@ class ElementCheck {
 
  private:
   // This checker reads the keys itself.
-  Finding check_registers() {
+  jepsen::Conclusion check_registers() {
     const NilReads nil_reads = options_.complete ? NilReads::are_checked : NilReads::fit_any_state;
     const LinKvResult& registers = found_.registers.emplace(
         check_lin_kv(history_, nil_reads, options_.initial_value.value_or(Edn())));
@@ -90,28 +87,28 @@ class ElementCheck {
     return {.map = std::move(result.map), .reasons = std::move(reasons)};
   }
 
-  Finding check_objects() {
+  jepsen::Conclusion check_objects() {
     KeyedFindings keys;
-    Finding only;
+    jepsen::Conclusion only;
     for_each_key(history_, checker_.workload, checker_.keying,
-                 [&](const Edn& key, const History& part, Positions positions) {
+                 [&](const Edn& key, const History& part, std::span<const std::size_t> positions) {
                    const auto* maelstroms = std::get_if<Workload>(&checker_.workload);
-                   Finding finding =
+                   jepsen::Conclusion conclusion =
                        maelstroms != nullptr
                            ? check_as_maelstrom(*maelstroms, part)
                            : check_as_jepsen(std::get<JepsenWorkload>(checker_.workload), key, part,
                                              positions);
-                   if (checker_.replaced) add_keys_of(*checker_.replaced, part, finding.map);
+                   if (checker_.replaced) add_keys_of(*checker_.replaced, part, conclusion.map);
                    if (checker_.keying.has_keys()) {
-                     keys.add(key, std::move(finding));
+                     keys.add(key, std::move(conclusion));
                    } else {
-                     only = std::move(finding);
+                     only = std::move(conclusion);
                    }
                  });
     return checker_.keying.has_keys() ? std::move(keys).merged() : std::move(only);
   }
 
-  Finding check_as_maelstrom(Workload workload, const History& part) {
+  jepsen::Conclusion check_as_maelstrom(Workload workload, const History& part) {
     WorkloadResult result = check_history(workload, part);
     add_ignored_results(workload, part, found_.coverage);
     add_unverifiable_sends(result.map, found_.coverage);
@@ -121,8 +118,8 @@ class ElementCheck {
     return {.map = std::move(result.map), .reasons = std::move(reasons)};
   }
 
-  Finding check_as_jepsen(JepsenWorkload workload, const Edn& key, const History& part,
-                          Positions positions) {
+  jepsen::Conclusion check_as_jepsen(JepsenWorkload workload, const Edn& key, const History& part,
+                                     std::span<const std::size_t> positions) {
     switch (workload) {
       case JepsenWorkload::set:
         return check_set(part);
@@ -144,43 +141,45 @@ class ElementCheck {
     return jepsen::check_queue(part);
   }
 
-  Finding check_set(const History& part) {
-    Finding finding = jepsen::check_final_read(part);
+  jepsen::Conclusion check_set(const History& part) {
+    jepsen::Conclusion conclusion = jepsen::check_final_read(part);
     const std::uint64_t reads = count_ok(part, "read");
     if (reads > 1) {
       found_.coverage.add_unchecked(
           "read", "the workload set compares only the last read; set-full compares all",
           Coverage::Doubt::if_complete, reads - 1);
-    } else if (validity_of(finding.map) == Validity::valid) {
+    } else if (validity_of(conclusion.map) == Validity::valid) {
       add_ignored_set_results(part, true, found_.coverage);
     }
-    return finding;
+    return conclusion;
   }
 
   // Unless the user chose between Jepsen's two checkers, what `set` rejects is an error too.
-  Finding check_full_set(const History& part) {
+  jepsen::Conclusion check_full_set(const History& part) {
     const bool is_strict = checker_.replaced.has_value();
-    Finding finding =
+    jepsen::Conclusion conclusion =
         jepsen::check_all_reads(part, is_strict ? jepsen::UnexpectedValues::are_errors
                                                 : jepsen::UnexpectedValues::are_ignored);
-    const Edn* const unexpected = finding.map.at("unexpected-count");
+    const Edn* const unexpected = conclusion.map.at("unexpected-count");
     if (unexpected == nullptr || *unexpected == Edn(0))
       add_ignored_set_results(part, is_strict, found_.coverage);
-    return finding;
+    return conclusion;
   }
 
-  Finding check_bank(const Edn& key, const History& part, Positions positions) {
-    auto [finding, totals] = jepsen::check_bank(
+  jepsen::Conclusion check_bank(const Edn& key, const History& part,
+                                std::span<const std::size_t> positions) {
+    auto [conclusion, totals] = jepsen::check_bank(
         part,
         {.total = options_.total_amount, .allows_negative_balances = options_.negative_balances});
     totals.key = key;
     for (BankTotals::Read& read : totals.reads) read.completed = positions[read.completed];
     found_.banks.push_back(std::move(totals));
-    return std::move(finding);
+    return std::move(conclusion);
   }
 
-  Finding check_mutex(const Edn& key, const History& part, Positions positions) {
-    auto [finding, swaps] = jepsen::check_mutex(part);
+  jepsen::Conclusion check_mutex(const Edn& key, const History& part,
+                                 std::span<const std::size_t> positions) {
+    auto [conclusion, swaps] = jepsen::check_mutex(part);
     swaps.key = key;
     for (RegisterOperation& swap : swaps.operations) {
       swap.invoked = positions[swap.invoked];
@@ -188,7 +187,7 @@ class ElementCheck {
     }
     (found_.registers ? *found_.registers : found_.registers.emplace())
         .keys.push_back(std::move(swaps));
-    return std::move(finding);
+    return std::move(conclusion);
   }
 
   // The checkers of sets report this themselves. Jepsen's other checkers would pass such a history.

@@ -13,27 +13,28 @@
 
 namespace bruit::workbench {
 
-void KeyedFindings::add(const Edn& key, jepsen::Finding finding) {
+void KeyedFindings::add(const Edn& key, jepsen::Conclusion conclusion) {
   constexpr std::size_t examples_max = 2;
   const auto about_key = [&](const std::string& text) {
     return fmt::format("Key {}: {}", to_string(key), text);
   };
-  const Validity validity = validity_of(finding.map);
+  const Validity validity = validity_of(conclusion.map);
   if (validity != Validity::valid) {
     Group& group = validity == Validity::invalid ? invalid_ : unknown_;
     group.keys.push_back(key);
     if (group.keys.size() <= examples_max) {
-      for (const std::string& reason : finding.reasons) group.reasons.push_back(about_key(reason));
+      for (const std::string& reason : conclusion.reasons)
+        group.reasons.push_back(about_key(reason));
     }
   }
-  for (const std::string& note : finding.notes) {
+  for (const std::string& note : conclusion.notes) {
     if (notes_.size() <= examples_max) notes_.push_back(about_key(note));
   }
-  results_.entries.push_back({key, std::move(finding.map)});
+  results_.entries.push_back({key, std::move(conclusion.map)});
 }
 
-jepsen::Finding KeyedFindings::merged() && {
-  jepsen::Finding all{.map = {}, .reasons = {}, .notes = std::move(notes_)};
+jepsen::Conclusion KeyedFindings::merged() && {
+  jepsen::Conclusion all{.map = {}, .reasons = {}, .notes = std::move(notes_)};
   const auto describe_group = [&](const Group& group, std::string_view verdict) {
     if (group.keys.empty()) return;
     all.reasons.push_back(fmt::format(

@@ -4,17 +4,17 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/jepsen/finding.h"
+#include "bruit/workbench/checkers/jepsen/conclusion.h"
 
 namespace bruit::workbench {
 
 class KeyedFindings {
  public:
-  void add(const Edn& key, jepsen::Finding finding);
+  void add(const Edn& key, jepsen::Conclusion conclusion);
 
   // The map is {:valid? .. :results {key {..}} :failures [key ..]}. The sentences count the keys
   // that are not valid, and are those of the first few.
-  jepsen::Finding merged() &&;
+  jepsen::Conclusion merged() &&;
 
  private:
   struct Group {

@@ -26,6 +26,7 @@
 #include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/shape/lookalikes.h"
 #include "bruit/workbench/history/shape/workload_inference.h"
 #include "bruit/workbench/history/txn_history_reader.h"
 #include "bruit/workbench/runs/checker_choice.h"
@@ -211,6 +212,19 @@ void prepare_registers(History& history, Keying keying) {
                   count_of(keying.without_field, "operation has", "operations have")));
 }
 
+// The rules of a register or a set would reject a correct history of another workload.
+void refuse_lookalike(const std::string& foreign_values, AnyWorkload inferred,
+                      const std::string& path) {
+  if (foreign_values.empty()) return;
+  const bool is_register = inferred == AnyWorkload(Workload::lin_kv);
+  throw HistoryError(path, 0,
+                     fmt::format("bruit has no checker for this workload. Its operations have the "
+                                 "names of those of {}, but {}. "
+                                 "To apply those rules all the same, name the workload {}",
+                                 is_register ? "a register" : "a set", foreign_values,
+                                 is_register ? "lin-kv" : "set"));
+}
+
 void add_gaps_of_file(const CheckerChoice& checker, const ReadSummary& summary,
                       Coverage& coverage) {
   coverage.add_nemesis_operations(checker.workload, summary);
@@ -233,14 +247,19 @@ Judgement judge_elements(AnyWorkload named, const std::string& path, const Judge
   expect_own_operations(named, history, path, options);
   CheckerChoice checker;
   HistoryFindings found;
+  std::string foreign_values;
   try {
+    if (options.workload.empty() && !options.is_of_maelstrom)
+      foreign_values = describe_foreign_values(history, named);
     checker = choose_checker(named, history, options);
     if (named == AnyWorkload(Workload::lin_kv)) prepare_registers(history, checker.keying);
     found = check_elements(checker, history, options);
   } catch (const std::invalid_argument& error) {
+    refuse_lookalike(foreign_values, named, path);
     // A value that this workload does not have.
     throw HistoryError(path, 0, error.what());
   }
+  if (validity_of(found.map) != Validity::valid) refuse_lookalike(foreign_values, named, path);
   Coverage& coverage = found.coverage;
   add_gaps_of_file(checker, summary, coverage);
   const StatsResult stats = check_stats(history);

@@ -21,12 +21,16 @@ std::string blame_failed_write(const Edn& linearizable, const Speakers& speakers
   const Edn* const write = linearizable.at("failed-write");
   if (write == nullptr) return {};
   const Edn* const error = write->at("error");
+  const std::string failure =
+      fmt::format("a failed {}, by {} (index {}{})", write->at("f")->get_if<EdnKeyword>()->name,
+                  speakers.name(Process{*write->at("process")->get_if<std::int64_t>()}),
+                  to_string(*write->at("index")),
+                  error == nullptr ? "" : ", error " + excerpt(to_string(*error)));
+  if (linearizable.at("may-be-stale?") != nullptr) {
+    return fmt::format(" Either that value is stale, or it belongs to {}.", failure);
+  }
   return fmt::format(
-      " That value belongs to a failed {}, by {} (index {}{}). {}",
-      write->at("f")->get_if<EdnKeyword>()->name,
-      speakers.name(Process{*write->at("process")->get_if<std::int64_t>()}),
-      to_string(*write->at("index")),
-      error == nullptr ? "" : ", error " + excerpt(to_string(*error)),
+      " That value belongs to {}. {}", failure,
       speakers.are_nodes()
           ? "If an operation may have taken effect, reply with an indefinite error, such as "
             "timeout (0) or crash (13)."

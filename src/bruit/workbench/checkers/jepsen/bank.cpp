@@ -76,7 +76,9 @@ struct Audit {
 Audit audit(const Op& read, const History& history, const Accounts& accounts) {
   Audit found{.op = &read};
   for (const auto& [account, balance] : balances_of(read, history)) {
-    if (!accounts.contains(plain_name(account))) found.unexpected.push_back(account);
+    // An account that no transfer has touched may be absent from the first read.
+    if (!accounts.contains(plain_name(account)) && balance != Edn(0))
+      found.unexpected.push_back(account);
     if (balance.is_nil()) {
       found.nils.entries.push_back({account, balance});
       continue;
@@ -220,8 +222,8 @@ std::string describe_assumed_total(const BankTotals& totals) {
 
 }  // namespace
 
-BankFinding check_bank(const History& history, const BankRules& rules) {
-  BankFinding result;
+BankConclusion check_bank(const History& history, const BankRules& rules) {
+  BankConclusion result;
   BankTotals& totals = result.totals;
   totals.expected = rules.total.value_or(0);
   Accounts accounts;
@@ -243,12 +245,12 @@ BankFinding check_bank(const History& history, const BankRules& rules) {
   EdnMap by_kind;
   for (const auto& [kind, alike] : errors) {
     by_kind.set(alike.name(), alike.summary(history));
-    result.finding.reasons.push_back(alike.sentence(totals.reads.size()));
+    result.conclusion.reasons.push_back(alike.sentence(totals.reads.size()));
   }
-  if (!rules.total && errors.contains(BankError::wrong_total)) {
-    result.finding.notes.push_back(describe_assumed_total(totals));
+  if (!rules.total && !totals.reads.empty()) {
+    result.conclusion.notes.push_back(describe_assumed_total(totals));
   }
-  result.finding.map = Edn::map(
+  result.conclusion.map = Edn::map(
       {{"valid?", errors.empty()},
        {"total-amount", rules.total || !totals.reads.empty() ? Edn(totals.expected) : Edn()},
        {"read-count", totals.reads.size()},

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "bruit/workbench/checkers/bank_totals.h"
-#include "bruit/workbench/checkers/jepsen/finding.h"
+#include "bruit/workbench/checkers/jepsen/conclusion.h"
 
 namespace bruit::workbench::jepsen {
 
@@ -14,8 +14,8 @@ struct BankRules {
   bool allows_negative_balances = false;
 };
 
-struct BankFinding {
-  Finding finding;
+struct BankConclusion {
+  Conclusion conclusion;
   BankTotals totals;
 };
 
@@ -23,6 +23,6 @@ struct BankFinding {
 // accounts from the test's options, which a history lacks. Here they are those of the first read
 // and of all transfers. Throws std::invalid_argument for any other read, for a balance that is
 // neither an integer nor nil, and for a total beyond 64 bits.
-BankFinding check_bank(const History& history, const BankRules& rules);
+BankConclusion check_bank(const History& history, const BankRules& rules);
 
 }  // namespace bruit::workbench::jepsen

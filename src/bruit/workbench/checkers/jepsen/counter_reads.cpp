@@ -29,7 +29,7 @@ const Op* find_failed_addition(const BoundedRead& read, const History& history) 
 
 }  // namespace
 
-Finding check_counter_reads(const History& history) {
+Conclusion check_counter_reads(const History& history) {
   const std::vector<BoundedRead> reads = find_read_bounds(history, StaleReads::are_errors);
   EdnVector all;
   EdnVector errors;
@@ -44,23 +44,24 @@ Finding check_counter_reads(const History& history) {
   map.set("valid?", wrong.empty());
   map.set("reads", std::move(all));
   map.set("errors", std::move(errors));
-  Finding finding{.map = std::move(map)};
-  if (wrong.empty()) return finding;
-  finding.reasons = {fmt::format("{} of {} {} out of bounds.", wrong.size(),
-                                 count_of(reads.size(), "read"), wrong.size() == 1 ? "is" : "are"),
-                     capitalised(describe(wrong.front(), history)) + "."};
+  Conclusion conclusion{.map = std::move(map)};
+  if (wrong.empty()) return conclusion;
+  conclusion.reasons = {
+      fmt::format("{} of {} {} out of bounds.", wrong.size(), count_of(reads.size(), "read"),
+                  wrong.size() == 1 ? "is" : "are"),
+      capitalised(describe(wrong.front(), history)) + "."};
   if (const Op* failed = find_failed_addition(wrong.front(), history)) {
-    finding.reasons.push_back(
+    conclusion.reasons.push_back(
         fmt::format("The read would fit if it included the failed addition of {} by {}. Record an "
                     "operation that may have taken effect as :info, not as :fail.",
                     to_string(value_edn(*failed, history.elements)), who(*failed)));
   } else if (std::ranges::all_of(find_read_bounds(history, StaleReads::are_allowed),
                                  &BoundedRead::fits)) {
-    finding.notes.emplace_back(
+    conclusion.notes.emplace_back(
         "Stale reads would explain this. If the counter is only eventually consistent, mark its "
         "final reads with :final? true, or check the directory of the Maelstrom run.");
   }
-  return finding;
+  return conclusion;
 }
 
 }  // namespace bruit::workbench::jepsen

@@ -34,8 +34,8 @@ std::string describe_conflict(const KeyResult& swaps, const Counterexample& foun
 
 }  // namespace
 
-MutexFinding check_mutex(const History& history) {
-  MutexFinding result;
+MutexConclusion check_mutex(const History& history) {
+  MutexConclusion result;
   KeyResult& swaps = result.swaps;
   swaps.values = {Edn::keyword("unlocked"), Edn::keyword("locked")};
   for (const Call& call : calls_of(history, JepsenWorkload::mutex)) {
@@ -50,16 +50,16 @@ MutexFinding check_mutex(const History& history) {
                                                  : RegisterOperation::never});
   }
   swaps.result = check_register(swaps.operations);
-  Finding& finding = result.finding;
-  finding.map = to_edn(swaps, history);
+  Conclusion& conclusion = result.conclusion;
+  conclusion.map = to_edn(swaps, history);
   if (swaps.result.counterexample) {
     const std::string why = describe_conflict(swaps, *swaps.result.counterexample, history);
-    finding.map.get_if<EdnMap>()->set("why", why);
-    finding.reasons = {
+    conclusion.map.get_if<EdnMap>()->set("why", why);
+    conclusion.reasons = {
         "The mutex is not linearizable: no order of the operations explains the results.",
         capitalised(why) + "."};
-  } else if (const Edn* const limit = finding.map.at("error")) {
-    finding.reasons = {
+  } else if (const Edn* const limit = conclusion.map.at("error")) {
+    conclusion.reasons = {
         fmt::format("It is unknown whether the mutex is linearizable. The search {}.",
                     *limit->get_if<std::string>())};
   }

@@ -21,7 +21,9 @@ namespace {
 std::span<const Edn> dequeued_by(const Op& op) {
   if (op.type != OpType::ok || op.process.is_nemesis()) return {};
   if (op.f == "dequeue") return {&op.edn(), 1};
-  if (op.f != "drain" || op.edn().is_nil()) return {};
+  // Some clients record the values of a drain as dequeues, and end it with a word such as
+  // :exhausted.
+  if (op.f != "drain" || op.edn().is_nil() || op.edn().get_if<EdnKeyword>() != nullptr) return {};
   if (const auto* values = members_of(op.edn())) return *values;
   throw std::invalid_argument(
       fmt::format("operation {}: expected a successful :drain to return a collection", op.index));
@@ -111,28 +113,28 @@ Removals count_removals(const History& history) {
 }
 
 void describe_missing_values(const QueueBalance& balance, const Removals& removals,
-                             Finding& finding) {
+                             Conclusion& conclusion) {
   const std::string some = fmt::format("{} of {} {}", balance.lost.size(),
                                        count_of(balance.acknowledged, "acknowledged value"),
                                        balance.lost.size() == 1 ? "was" : "were");
   if (removals.open_drains > 0) {
-    finding.reasons.push_back(
+    conclusion.reasons.push_back(
         fmt::format("It is unknown whether values were lost. {} never dequeued ({}), but a drain "
                     "has no outcome and may have removed any value.",
                     some, enumerate_values(balance.lost)));
     return;
   }
-  finding.reasons.push_back(fmt::format("{} lost: {}.", some, enumerate_values(balance.lost)));
-  finding.reasons.push_back(fmt::format(
+  conclusion.reasons.push_back(fmt::format("{} lost: {}.", some, enumerate_values(balance.lost)));
+  conclusion.reasons.push_back(fmt::format(
       "Value {} was acknowledged to {}, but no dequeue or drain returned it for that enqueue.",
       to_string(balance.lost.front()), who(*balance.lost_example)));
   if (removals.drains == 0) {
-    finding.notes.emplace_back(
+    conclusion.notes.emplace_back(
         "No :drain succeeded. Values that remain in the queue count as lost, so the test must "
         "empty the queue at its end.");
   }
   if (removals.open_dequeues > 0) {
-    finding.notes.push_back(fmt::format(
+    conclusion.notes.push_back(fmt::format(
         "{} no outcome. As in Jepsen, a value that such a dequeue removed counts as lost.",
         count_of(removals.open_dequeues, "dequeue has", "dequeues have")));
   }
@@ -140,28 +142,28 @@ void describe_missing_values(const QueueBalance& balance, const Removals& remova
 
 }  // namespace
 
-Finding check_queue(const History& history) {
+Conclusion check_queue(const History& history) {
   QueueBalance balance;
   for (const Tally& tally : tally_values(history)) balance.add(tally);
   const Removals removals = count_removals(history);
-  Finding finding;
+  Conclusion conclusion;
   Validity validity = Validity::valid;
   if (!balance.unexpected.empty()) {
     validity = Validity::invalid;
-    finding.reasons.push_back(
+    conclusion.reasons.push_back(
         fmt::format("{} dequeued but never enqueued: {}. The first was returned to {}.",
                     count_of(balance.unexpected.size(), "value was", "values were"),
                     enumerate_values(balance.unexpected), who(*balance.unexpected_example)));
     if (balance.unexpected.front().is_nil())
-      finding.notes.emplace_back(
+      conclusion.notes.emplace_back(
           "Record a dequeue that found the queue empty as :fail, not as :ok with nil.");
   }
   if (!balance.lost.empty()) {
     validity = merge(validity, removals.open_drains > 0 ? Validity::unknown : Validity::invalid);
-    describe_missing_values(balance, removals, finding);
+    describe_missing_values(balance, removals, conclusion);
   }
   if (!balance.duplicated.empty()) {
-    finding.notes.push_back(fmt::format(
+    conclusion.notes.push_back(fmt::format(
         "{} returned a value again: {}. The checker allows that, unless --complete is given.",
         count_of(balance.duplicated.size(), "dequeue"), enumerate_values(balance.duplicated)));
   }
@@ -174,8 +176,8 @@ Finding check_queue(const History& history) {
   set_values(map, "unexpected", balance.unexpected);
   set_values(map, "duplicated", balance.duplicated);
   set_values(map, "recovered", balance.recovered);
-  finding.map = std::move(map);
-  return finding;
+  conclusion.map = std::move(map);
+  return conclusion;
 }
 
 std::vector<std::string> find_surplus_dequeues(const History& history) {

@@ -64,7 +64,23 @@ std::string describe_missing(ElementId element, const Op& known, const Op& read,
                      known.f == "add" ? "acknowledged to" : "read by", who(known), who(read));
 }
 
-void add_unexpected(const History& history, Finding& finding) {
+// Neither of Jepsen's checkers finds duplicates.
+void note_duplicates(const History& history, Conclusion& conclusion) {
+  std::vector<const Op*> last_read(history.elements.size());
+  for (const Op& op : history.ops) {
+    const auto* list = std::get_if<ElementList>(&op.value);
+    if (list == nullptr || !is_successful_read(op)) continue;
+    for (const ElementId element : *list) {
+      if (std::exchange(last_read[element], &op) != &op) continue;
+      conclusion.notes.push_back(fmt::format(
+          "The read of {} returned {} more than once, which Jepsen's checkers of sets allow.",
+          who(op), history.elements.text(element)));
+      return;
+    }
+  }
+}
+
+void add_unexpected(const History& history, Conclusion& conclusion) {
   std::vector<const Op*> explained = additions(history, OpType::invoke);
   std::vector<ElementId> unexpected;
   const Op* first = nullptr;
@@ -78,18 +94,18 @@ void add_unexpected(const History& history, Finding& finding) {
       if (first == nullptr) first = &op;
     }
   }
-  EdnMap& map = *finding.map.get_if<EdnMap>();
+  EdnMap& map = *conclusion.map.get_if<EdnMap>();
   const std::vector<Edn> values = sorted_values(unexpected, history);
   set_values(map, "unexpected", values);
   if (first == nullptr) return;
-  if (*finding.map.at("valid?") != Edn(false)) finding.reasons.clear();
+  if (*conclusion.map.at("valid?") != Edn(false)) conclusion.reasons.clear();
   map.set("valid?", false);
-  finding.reasons.push_back(describe_unexpected(values, *first));
+  conclusion.reasons.push_back(describe_unexpected(values, *first));
 }
 
 }  // namespace
 
-Finding check_final_read(const History& history) {
+Conclusion check_final_read(const History& history) {
   const auto read = std::find_if(history.ops.rbegin(), history.ops.rend(), is_successful_read);
   if (read == history.ops.rend() || std::holds_alternative<Nil>(read->value)) {
     return {
@@ -132,45 +148,48 @@ Finding check_final_read(const History& history) {
   set_values(map, "lost", lost_values);
   set_values(map, "unexpected", unexpected_values);
   set_values(map, "recovered", sorted_values(recovered, history));
-  Finding finding{.map = std::move(map)};
+  Conclusion conclusion{.map = std::move(map)};
+  note_duplicates(history, conclusion);
   if (!lost.empty()) {
-    finding.reasons.push_back(describe_loss(lost_values, count_entries(attempted)));
-    finding.reasons.push_back(
+    conclusion.reasons.push_back(describe_loss(lost_values, count_entries(attempted)));
+    conclusion.reasons.push_back(
         describe_missing(lost.front(), *acknowledged[lost.front()], *read, history));
     if (!has_only_a_final_read(history)) {
-      finding.notes.emplace_back(
+      conclusion.notes.emplace_back(
           "The workload set expects one read after all additions. Use -w set-full if reads and "
           "additions overlap.");
     }
   }
-  if (!unexpected.empty()) finding.reasons.push_back(describe_unexpected(unexpected_values, *read));
-  return finding;
+  if (!unexpected.empty())
+    conclusion.reasons.push_back(describe_unexpected(unexpected_values, *read));
+  return conclusion;
 }
 
-Finding check_all_reads(const History& history, UnexpectedValues unexpected_values) {
+Conclusion check_all_reads(const History& history, UnexpectedValues unexpected_values) {
   const SetFullResult result = check_set_full(history);
-  Finding finding{.map = to_edn(result, history)};
+  Conclusion conclusion{.map = to_edn(result, history)};
+  note_duplicates(history, conclusion);
   if (result.validity == Validity::unknown) {
-    finding.reasons.emplace_back("The verdict is unknown: no read confirmed an added value.");
+    conclusion.reasons.emplace_back("The verdict is unknown: no read confirmed an added value.");
   }
   if (!result.lost.empty()) {
-    finding.reasons.push_back(
+    conclusion.reasons.push_back(
         describe_loss(sorted_values(result.lost, history), result.attempt_count));
     for (const ElementOutcome& outcome : element_outcomes(history)) {
       if (outcome.element != result.lost.front() || !outcome.known || !outcome.last_absent)
         continue;
-      finding.reasons.push_back(describe_missing(outcome.element, history.ops[*outcome.known],
-                                                 history.ops[*outcome.last_absent], history));
+      conclusion.reasons.push_back(describe_missing(outcome.element, history.ops[*outcome.known],
+                                                    history.ops[*outcome.last_absent], history));
     }
   }
   if (!result.stale.empty()) {
-    finding.notes.push_back(
+    conclusion.notes.push_back(
         fmt::format("{} missing from a stale read and returned later, which set-full allows: {}.",
                     count_of(result.stale.size(), "value was", "values were"),
                     enumerate_values(sorted_values(result.stale, history))));
   }
-  if (unexpected_values == UnexpectedValues::are_errors) add_unexpected(history, finding);
-  return finding;
+  if (unexpected_values == UnexpectedValues::are_errors) add_unexpected(history, conclusion);
+  return conclusion;
 }
 
 bool has_only_a_final_read(const History& history) {

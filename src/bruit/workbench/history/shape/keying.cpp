@@ -72,7 +72,7 @@ bool proves_pairs(const History& history, const Call& call) {
   return call.outcome == OpType::ok || as_pair(invocation, history.elements);
 }
 
-// Nothing for a read that neither names its key nor succeeded.
+// Nothing for an operation without an effect or a result that names no key.
 std::optional<Edn> key_of(const History& history, const Call& call, Keying keying) {
   const Edn* const field = keying.by_field ? key_field(history, call) : nullptr;
   std::optional<KeyedValue> pair;
@@ -119,15 +119,24 @@ History part_of(const History& history, std::span<const std::size_t> positions, 
 
 Keying find_keying(const History& history, AnyWorkload workload) {
   const std::vector<Call> calls = calls_of(history, workload);
-  const auto with_field = static_cast<std::size_t>(std::ranges::count_if(
-      calls, [&](const Call& call) { return key_field(history, call) != nullptr; }));
+  std::size_t with_field = 0;
+  std::size_t without_field = 0;
+  for (const Call& call : calls) {
+    const bool matters = call.outcome == OpType::ok ||
+                         (call.outcome == OpType::info && history.ops[call.invoked].f != "read");
+    if (key_field(history, call) != nullptr) {
+      ++with_field;
+    } else if (matters) {
+      ++without_field;
+    }
+  }
   return {
-      .by_field = with_field > 0 && with_field == calls.size(),
+      .by_field = with_field > 0 && without_field == 0,
       .by_pair =
           std::ranges::all_of(
               calls, [&](const Call& call) { return fits_pairs(history, call, workload); }) &&
           std::ranges::any_of(calls, [&](const Call& call) { return proves_pairs(history, call); }),
-      .without_field = with_field == 0 ? 0 : calls.size() - with_field};
+      .without_field = with_field == 0 ? 0 : without_field};
 }
 
 void for_each_key(const History& history, AnyWorkload workload, Keying keying,

@@ -16,7 +16,7 @@
 namespace bruit::workbench {
 
 struct Keying {
-  bool by_field = false;  // every operation has a :key
+  bool by_field = false;  // every operation that may have an effect or a result has a :key
   bool by_pair = false;
   // Operations without a :key, if others have one. The field is then no key.
   std::size_t without_field = 0;

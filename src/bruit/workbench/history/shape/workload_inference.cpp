@@ -67,7 +67,9 @@ class OperationSurvey final : public OpReader {
     if (has(micro_ops_, {"append"})) found.insert(Workload::txn_list_append);
     if (has(micro_ops_, {"w"})) found.insert(Workload::txn_rw_register);
     if (!has(functions_, {"add"})) return found;
-    if (reads_collection_) found.insert(Workload::g_set);
+    // If no read returned anything, no checker can confirm an addition.
+    const bool reads_nothing = found.empty() && has(functions_, {"read"}) && !reads_other_;
+    if (reads_collection_ || reads_nothing) found.insert(Workload::g_set);
     if (reads_number_) found.insert(adds_negative_ ? Workload::pn_counter : Workload::g_counter);
     return found;
   }
@@ -98,6 +100,7 @@ class OperationSurvey final : public OpReader {
     if (f != "read" || entry.type != OpType::ok) return;
     if (first == '[' || first == '(' || first == '#') reads_collection_ = true;
     if (first == '-' || (first >= '0' && first <= '9')) reads_number_ = true;
+    if (value_ != "nil") reads_other_ = true;
   }
 
   void note_micro_ops() {
@@ -118,6 +121,7 @@ class OperationSurvey final : public OpReader {
   Names micro_ops_;
   bool reads_collection_ = false;
   bool reads_number_ = false;
+  bool reads_other_ = false;  // than nil
   bool adds_negative_ = false;
 };
 

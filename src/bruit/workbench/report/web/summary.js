@@ -96,7 +96,7 @@ bruit.summary = (() => {
   // What a challenge limits: a figure must be below.
   const limits = () => {
     const given = data.limits ?? {};
-    const stable = at('workload', 'stable-latencies') ?? {};
+    const stable = (data.workload === 'set' ? undefined : at('workload', 'stable-latencies')) ?? {};
     const list = [
       ['Messages/op between nodes', at('net', 'servers', 'msgs-per-op'), given.messages_per_operation, ''],
       ['Messages/op, all', at('net', 'all', 'msgs-per-op'), given.messages_per_operation, ''],

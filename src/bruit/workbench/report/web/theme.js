@@ -53,3 +53,5 @@ bruit.faultStretches = (() => {
   return [...found.values()].flat();
 })();
 bruit.faultGroupNames = { partition: 'partition, cut or stalled links', node: 'node killed or paused, clock or disk fault', network: 'loss, duplication, reordering, latency' };
+// A Jepsen test names its own faults.
+if (bruit.data.faults.some(({ kind }) => /^start(?!-partition$)/.test(kind))) bruit.faultGroupNames.network = 'a fault of the nemesis';

@@ -1,4 +1,4 @@
-// Finding: what a checker found in the history of one object.
+// Conclusion: what a checker found in the history of one object.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace bruit::workbench::jepsen {
 
-struct Finding {
+struct Conclusion {
   Edn map;                             // the results, with :valid?
   std::vector<std::string> reasons{};  // why the verdict is not valid
   std::vector<std::string> notes{};    // anomalies that the checker allows
