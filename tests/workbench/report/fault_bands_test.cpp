@@ -123,6 +123,16 @@ TEST(FaultBands, ASingleMessageIsLostAtOnceDoubledUntilItsCopyComesAndHeldUntilI
               ElementsAre("1-1 lose", "2-4 double", "3-5 hold", "4-9 hold"));
 }
 
+TEST(FaultBands, AStartOfJepsensNemesisLastsUntilItsStop) {
+  EXPECT_THAT(bands({{1, "start"},
+                     {2, "start [:isolated {}]"},
+                     {4, "stop"},
+                     {5, "stop :healed"},
+                     {7, "start"}},
+                    9),
+              ElementsAre("1-4 start", "7-9 start"));
+}
+
 TEST(FaultBands, WhatMaelstromsNemesisDoesIsKnown) {
   EXPECT_THAT(bands({{1, "start-partition :majority"},
                      {2, "start-partition [:isolated {}]"},
