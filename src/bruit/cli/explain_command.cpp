@@ -43,11 +43,11 @@ using workbench::ElementId;
 // Without a value: so many of the worst.
 constexpr std::size_t worst_shown = 3;
 // Enough for hours of a busy cluster; bodies are not needed.
-constexpr report::Bounds bounds{.messages = 20'000'000,
-                                .body_bytes = 0,
-                                .node_body_bytes = 0,
-                                .client_body_bytes = 0,
-                                .arrivals = 50'000'000};
+constexpr report::Bounds explain_bounds{.messages = 20'000'000,
+                                        .body_bytes = 0,
+                                        .node_body_bytes = 0,
+                                        .client_body_bytes = 0,
+                                        .arrivals = 50'000'000};
 
 struct ExplainCommand {
   RunArgument run;
@@ -57,7 +57,7 @@ struct ExplainCommand {
   ExaminedRun read(const fs::path& folder) const {
     // What is wrong with the files is for who gave them to mend.
     try {
-      return examine_run(folder, run, bounds);
+      return examine_run(folder, run, explain_bounds);
     } catch (const report::RunError& error) {
       throw CLI::ValidationError("RUN", error.what());
     } catch (const workbench::TraceError& error) {
