@@ -46,7 +46,7 @@ void StaleReplyDetector::on_request(std::uint32_t node, const boost::json::objec
 
 std::optional<SeqKvReply> StaleReplyDetector::on_reply(std::uint32_t node,
                                                        const boost::json::object& body, Time now) {
-  using Kind = SeqKvReply::Kind;
+  using ReplyKind = SeqKvReply::Kind;
   const auto [first, end] = requests_.equal_range({node, seq_kv_field(body, "in_reply_to")});
   if (first == end) return std::nullopt;
   const Request request = std::move(requests_.extract(first).mapped());
@@ -54,7 +54,7 @@ std::optional<SeqKvReply> StaleReplyDetector::on_reply(std::uint32_t node,
   const std::string code = seq_kv_field(body, "code");
   const auto found = latest_.find(request.key);
   const Write* const latest = found == latest_.end() ? nullptr : &found->second;
-  const auto reply = [&](Kind kind, bool is_stale, std::string returned, std::string seen) {
+  const auto reply = [&](ReplyKind kind, bool is_stale, std::string returned, std::string seen) {
     SeqKvReply result{.kind = kind, .key = request.key};
     if (is_stale) {
       result.stale = {std::move(returned), std::move(seen), latest->value, latest->node,
@@ -66,22 +66,22 @@ std::optional<SeqKvReply> StaleReplyDetector::on_reply(std::uint32_t node,
 
   if (type == "\"read_ok\"") {
     const std::string value = seq_kv_field(body, "value");
-    return reply(Kind::read, differs(value), value, value);
+    return reply(ReplyKind::read, differs(value), value, value);
   }
   if (code == "20") {
-    return reply(request.is_swap ? Kind::rejected : Kind::read, latest != nullptr,
+    return reply(request.is_swap ? ReplyKind::rejected : ReplyKind::read, latest != nullptr,
                  "key-does-not-exist", "");
   }
   if (code == "22") {
-    return reply(Kind::rejected, latest && !differs(request.from),
+    return reply(ReplyKind::rejected, latest && !differs(request.from),
                  "precondition-failed for a cas from " + request.from, "");
   }
   const bool is_swapped = type == "\"cas_ok\"";
   if (!is_swapped && type != "\"write_ok\"") return std::nullopt;
   // A swap from an older value changes nothing, or else the last write had changed nothing.
-  SeqKvReply result =
-      reply(is_swapped ? Kind::swapped : Kind::written, is_swapped && differs(request.from),
-            "cas_ok for a cas from " + request.from + " to " + request.to, request.from);
+  SeqKvReply result = reply(
+      is_swapped ? ReplyKind::swapped : ReplyKind::written, is_swapped && differs(request.from),
+      "cas_ok for a cas from " + request.from + " to " + request.to, request.from);
   if (!is_swapped || request.from != request.to || latest == nullptr) {
     latest_[request.key] = {request.to, node, now};
   }
