@@ -80,7 +80,8 @@ def accepts_flag(command, flag):
     words = [] if command == "." else [command, *REQUIRED.get(command, "").split()]
     result = agent(*words, flag, "1", "--zzzz")
     if result.returncode == 0:  # --help and --version. An unknown command gets the help of the program.
-        return command == "." or f"bruit-agent {command} " in result.stdout.partition("Usage:")[2].partition("\n")[0]
+        # Newer versions of CLI11 print the usage line without a label.
+        return command == "." or bool(re.search(rf"(?m)^(Usage: )?bruit-agent {command} ", result.stdout))
     complaint = result.stderr.removeprefix("bruit-agent: ").partition(" (try")[0]
     if "--zzzz" in complaint:
         return not {flag, command} & set(complaint.split())
