@@ -27,7 +27,20 @@ function(bruit_test name)
   add_dependencies(${name} programs)  # some tests start them
 endfunction()
 
-foreach(part core journal maelstrom workbench simulation serve cli examples)
+# The core's tests need only the core, so that a change of one of its headers compiles nothing else.
+set(core_test_libraries bruit_core GTest::gtest GTest::gmock GTest::gtest_main rapidcheck fmt::fmt test_places)
+bruit_precompile(core_test_headers LIBRARIES ${core_test_libraries}
+  HEADERS <gmock/gmock.h> <gtest/gtest.h> <fmt/format.h> <chrono> <map> <random>)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/core/*.cpp")
+add_executable(core_test ${sources})
+target_link_libraries(core_test PRIVATE ${core_test_libraries})
+# The linker keeps the first copy of an inline function, so the optimised objects come first.
+target_link_options(core_test PRIVATE "$<TARGET_OBJECTS:bruit_core>")
+bruit_reuse(core_test core_test_headers)
+target_include_directories(core_test PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
+gtest_discover_tests(core_test TEST_PREFIX "core." DISCOVERY_TIMEOUT 60)
+
+foreach(part journal maelstrom workbench simulation serve cli examples)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/*.cpp")
   if(part STREQUAL cli)
     list(APPEND sources maelstrom/child.cpp)
@@ -46,7 +59,7 @@ if(TARGET bruit_mesh)
   add_subdirectory(mesh)
 endif()
 
-foreach(part core simulation workbench)
+foreach(part simulation workbench)
   bruit_optimised_first(${part}_test)
 endforeach()
 

@@ -6,9 +6,11 @@
 #include <rapidcheck/gtest.h>
 
 #include <string>
+#include <type_traits>
+#include <variant>
 #include <vector>
 
-#include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/core/described.h"
 
 namespace bruit::core::binary_codec_test {
 namespace {
@@ -39,11 +41,28 @@ std::string refusal_of(std::string_view bytes) {
   return refusal;
 }
 
-// All of it in another form, to compare by.
-std::string json(const Message& message) {
+// Prints every field, so that two messages can be compared without the codec.
+template <typename T>
+std::string print(const T& part) {
   std::string text;
-  maelstrom::append_broadcast_members(message, text);
-  return text;
+  if constexpr (std::is_same_v<T, Message>) {
+    text = std::visit([](const auto& kind) { return print(kind); }, part);
+    text += std::to_string(part.index());
+  } else if constexpr (std::is_same_v<T, AgedEntry>) {
+    text = print(part.entry.origin) + print(part.entry.sequence) + print(part.age) +
+           print(part.link) + std::string(part.entry.bytes());
+  } else if constexpr (std::is_same_v<T, NodeId>) {
+    text = std::to_string(part.bits());
+  } else if constexpr (Described<T>) {
+    for_each_field(part, [&](std::string_view, const auto& field) { text += print(field); });
+  } else if constexpr (requires { *part; }) {
+    text = part ? print(*part) : "none";
+  } else if constexpr (requires { part.capacity(); }) {
+    for (const auto& item : part) text += print(item);
+  } else {
+    text = testing::PrintToString(part);
+  }
+  return "(" + text + ")";
 }
 
 constexpr Origin own{sender, 0x1234567890};
@@ -104,7 +123,7 @@ TEST(BinaryCodec, EveryKindOfMessageSurvives) {
     const auto received = codec_of(receiver).decode(encode(message), refusal);
     ASSERT_TRUE(received.has_value()) << refusal;
     EXPECT_EQ(received->from, sender);
-    EXPECT_EQ(json(received->message), json(message));
+    EXPECT_EQ(print(received->message), print(message));
   }
 }
 
@@ -137,7 +156,7 @@ RC_GTEST_PROP(BinaryCodec, NumbersOfAnySizeSurvive, (std::uint64_t number, std::
   std::string refusal;
   const auto received = codec_of(receiver).decode(encode(gather), refusal);
   RC_ASSERT(received.has_value());
-  RC_ASSERT(json(received->message) == json(gather));
+  RC_ASSERT(print(received->message) == print(Message(gather)));
 }
 
 TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {

@@ -1,20 +1,40 @@
 // KeyDisk: the keys in the journal of a simulated member.
+//
+// It is only a header, and needs only the core, because the core's tests use it too.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
 
 #include "bruit/core/keys/stored.h"
-#include "bruit/workbench/history/member_event.h"
 
 namespace bruit::workbench {
 
 class KeyDisk {
  public:
-  void commit(const core::keys::Transaction& transaction);
-  core::keys::Stored read() const;
-  member_event::KeyCopy copy() const;
+  void commit(const core::keys::Transaction& transaction) {
+    for (const core::keys::RowRef& row : transaction.added) {
+      Row& stored = rows_[row->serial] = {record_of(*row, transaction.epoch), std::nullopt};
+      if (row->expires()) stored.deadline = row->deadline - transaction.epoch;
+    }
+    for (const std::uint64_t serial : transaction.dropped) rows_.erase(serial);
+    for (const auto& [origin, count] : transaction.counts) counts_[origin] = count;
+    running_time_ = transaction.running_time;
+    is_complete_ = transaction.is_complete;
+  }
+
+  core::keys::Stored read() const {
+    core::keys::Stored stored{.running_time = running_time_, .is_complete = is_complete_};
+    for (const auto& [serial, row] : rows_) {
+      stored.rows.push_back({serial, row.record});
+      if (!row.deadline) continue;
+      stored.rows.back().record.ttl = std::max(*row.deadline - running_time_, core::Duration(1));
+    }
+    for (const auto& [origin, count] : counts_) stored.counts.push_back({origin, count});
+    return stored;
+  }
 
  private:
   struct Row {

@@ -418,9 +418,7 @@ void MemberHost::store(std::uint32_t node, const MemberDisk::Transaction& transa
   for (const auto& [origin, sequence] : machines_[node].disk.commit(transaction)) {
     context_.on_member(node, member_event::Deleted{origin, sequence}, now);
   }
-  if (options_.keys) {
-    context_.on_member(node, member_event::KeysStored{machines_[node].disk.keys().copy()}, now);
-  }
+  if (options_.keys) report_stored_keys(node, now);
   for (const core::Entry& entry : transaction.batch.entries) {
     context_.durable(node, unpadded(entry.value), since, now);
   }

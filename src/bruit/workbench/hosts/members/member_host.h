@@ -150,6 +150,7 @@ class MemberHost final : public SimulatedHost {
   void write_keys(std::uint32_t node, Time now);
   void complete_keys(std::uint32_t node, core::Completion::Outcome outcome, Time now);
   void report_keys(std::uint32_t node, Time now);
+  void report_stored_keys(std::uint32_t node, Time now);
 
   // Adds an address to `dials` if another member answers there.
   void send(std::uint32_t node, core::Send message, std::vector<std::string>& dials, Time now);

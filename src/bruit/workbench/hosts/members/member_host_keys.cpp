@@ -70,4 +70,14 @@ void MemberHost::report_keys(std::uint32_t node, Time now) {
   context_.on_member(node, held, now);
 }
 
+void MemberHost::report_stored_keys(std::uint32_t node, Time now) {
+  const core::keys::Stored stored = machines_[node].disk.keys().read();
+  member_event::KeysStored event;
+  for (const auto& [origin, count] : stored.counts) event.copy.counts[origin] = count;
+  for (const auto& [serial, record] : stored.rows) {
+    event.copy.rows.insert(KeyWorkload::number_in(record.value));
+  }
+  context_.on_member(node, event, now);
+}
+
 }  // namespace bruit::workbench
