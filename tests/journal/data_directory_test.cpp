@@ -155,7 +155,7 @@ TEST_F(DataDirectoryTest, ANewIdIsWrittenAgainAfterAFailure) {
   EXPECT_EQ(DataDirectory(options, {}).member(), 6U);
 }
 
-TEST_F(DataDirectoryTest, OpensOnAFullDiskAfterAKill) {
+TEST_F(DataDirectoryTest, OpensOnAFullDiskAfterAKillAndAfterAStop) {
   TestDisk disk;
   const DataDirectory::Options options{
       .path = folder, .cluster = "shop", .file = {.vfs = disk.name()}};
@@ -167,6 +167,8 @@ TEST_F(DataDirectoryTest, OpensOnAFullDiskAfterAKill) {
   }
   disk.power_on(0);
   disk.limit(0);
+  // The write-ahead log has room for a small transaction, until a clean stop deletes it.
+  EXPECT_THAT(DataDirectory(options, {}).take_restored().warnings, testing::IsEmpty());
   core::Cursor cursor;
   {
     DataDirectory directory(options, {});

@@ -341,7 +341,7 @@ TEST_F(JournalFileTest, NamesTheVersionThatItCannotRead) {
   bytes.seekp(place_of_user_version + 3).put(9);
   bytes.close();
   EXPECT_THAT(error_of([&] { JournalFile(file, owner); }),
-              HasSubstr("is a journal of version 9; expected version 1, 2 or 3"));
+              HasSubstr("is a journal of version 9; expected version 1 to 4"));
 }
 
 TEST_F(JournalFileTest, ASecondProcessIsToldWhoHasIt) {

@@ -1,4 +1,4 @@
-// Journals that releases 0.2 and 0.3 wrote open whole, and the first write migrates them
+// Journals that releases 0.2 to 0.4 wrote open whole, and the first write migrates them
 // atomically.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -35,6 +35,17 @@ struct Released {
 
 const Released clean_0_3{"0.3.0/agent/clean/member.journal", 2, 308};
 const Released killed_0_3{"0.3.0/agent/killed/member.journal", 2, 309};
+const Released clean_0_4{"0.4.0/agent/clean/member.journal", 3, 45};
+const Released killed_0_4{"0.4.0/agent/killed/member.journal", 3, 45};
+
+auto keys_of(const core::keys::Stored& stored) {
+  std::vector<std::tuple<std::uint64_t, std::string, std::string, core::Duration>> rows;
+  rows.reserve(stored.rows.size());
+  for (const auto& [serial, record] : stored.rows) {
+    rows.emplace_back(serial, record.key, record.value, record.ttl);
+  }
+  return std::tuple(rows, stored.counts, stored.running_time);
+}
 
 // All that read() and take_stored() return of a journal that these tests may compare.
 auto contents_of(JournalFile& journal) {
@@ -44,7 +55,8 @@ auto contents_of(JournalFile& journal) {
   }
   const Stored stored = journal.take_stored();
   return std::tuple(entries, stored.state.checkpoint, stored.gaps, stored.feed.runs,
-                    stored.feed.spans.size(), stored.roster, stored.warnings, journal.member());
+                    stored.feed.spans.size(), stored.roster, stored.warnings, journal.member(),
+                    keys_of(stored.keys));
 }
 
 class ReleasedFiles : public JournalFileTest, public testing::WithParamInterface<Released> {
@@ -86,11 +98,17 @@ TEST_P(ReleasedFiles, ReadingChangesNothingAndWritingMigrates) {
   const auto contents = read(GetParam().format);
   EXPECT_TRUE(bytes() == before);
   open(GetParam()).commit({});
-  EXPECT_EQ(read(3), contents);
+  EXPECT_EQ(read(4), contents);
 }
 
 TEST_P(ReleasedFiles, APowerCutLeavesTheOldFormatOrTheWholeFirstWrite) {
   const Record added{{core::NodeId{0}, 1}, 0, "new"};
+  const auto keys = [&] {
+    install(GetParam());
+    JournalFile journal = open(GetParam());
+    journal.read();
+    return keys_of(journal.take_stored().keys);
+  }();
   bool has_finished = false;
   for (std::uint64_t step = 1; !has_finished; ++step) {
     SCOPED_TRACE("step " + std::to_string(step));
@@ -105,12 +123,13 @@ TEST_P(ReleasedFiles, APowerCutLeavesTheOldFormatOrTheWholeFirstWrite) {
     const bool has_write = journal.read().size() == GetParam().entries + 1;
     ASSERT_EQ(journal.size(), GetParam().entries + (has_write ? 1 : 0));
     ASSERT_TRUE(has_write || !has_finished);
+    ASSERT_EQ(keys_of(journal.take_stored().keys), keys);
     // The tables of format 1 are replaced in a transaction of their own.
-    if (has_write || GetParam().format == 2) {
-      ASSERT_EQ(journal.format(), has_write ? 3 : 2);
+    if (has_write || GetParam().format > 1) {
+      ASSERT_EQ(journal.format(), has_write ? 4 : GetParam().format);
     }
     journal.commit({});
-    ASSERT_EQ(journal.format(), 3);
+    ASSERT_EQ(journal.format(), 4);
   }
 }
 
@@ -125,7 +144,7 @@ TEST_P(ReleasedFiles, AreReadableOnAFullDiskAndWritableAfterIt) {
   EXPECT_EQ(contents_of(journal), contents);
   disk.limit(10'000'000);
   journal.commit({});
-  EXPECT_EQ(journal.format(), 3);
+  EXPECT_EQ(journal.format(), 4);
   EXPECT_EQ(contents_of(journal), contents);
 }
 
@@ -133,7 +152,7 @@ INSTANTIATE_TEST_SUITE_P(
     Journal, ReleasedFiles,
     testing::Values(Released{"0.2.0/journal/clean/n0.journal", 1, 4, Owner{{"n0"}, {0}}},
                     Released{"0.2.0/journal/killed/n1.journal", 1, 5, Owner{{"n0", "n1"}, {1}}},
-                    clean_0_3, killed_0_3));
+                    clean_0_3, killed_0_3, clean_0_4, killed_0_4));
 
 using ReleasedDirectory = ReleasedFiles;
 
@@ -153,7 +172,7 @@ TEST_F(ReleasedDirectory, KeepsItsContactsUntilTheFirstCheckpoint) {
   }
 
   JournalFile journal = open(killed_0_3);
-  EXPECT_EQ(journal.format(), 3);
+  EXPECT_EQ(journal.format(), 4);
   journal.commit({.checkpoint = core::Checkpoint{.logs = {}, .contacts = {}, .is_partial = true}});
   EXPECT_EQ(journal.read().size(), killed_0_3.entries);
   EXPECT_THAT(journal.take_stored().state.checkpoint.contacts, testing::IsEmpty());

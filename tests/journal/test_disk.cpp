@@ -80,8 +80,10 @@ struct TestDisk::Methods {
     if ((flags & SQLITE_SYNC_FULL) != SQLITE_SYNC_FULL) ++self.disk->weak_syncs_;
     if (!self.disk->has_power() || !self.disk->step()) return SQLITE_IOERR_FSYNC;
     if (self.disk->syncs_fail_) return SQLITE_IOERR_FSYNC;
-    (*self.content)->synced = (*self.content)->now;
-    (*self.content)->unsynced.clear();
+    Content& content = **self.content;
+    for (const Change& each : std::exchange(content.unsynced, {})) {
+      apply(each, each.bytes.size(), content.synced);
+    }
     return SQLITE_OK;
   }
   static int size(sqlite3_file* base, sqlite3_int64* result) {

@@ -1,4 +1,4 @@
-// Contents: reads a journal of format 2 or 3, writes format 3, and knows which rows are still
+// Contents: reads a journal of format 2 to 4, writes format 4, and knows which rows are still
 // needed.
 //
 // A write has two steps. stage() changes the database within the caller's transaction, and apply()
@@ -13,6 +13,7 @@
 
 #include "bruit/journal/chunk_index.h"
 #include "bruit/journal/journal_file.h"
+#include "bruit/journal/key_log.h"
 #include "bruit/journal/row_encodings.h"
 #include "bruit/journal/rows.h"
 
@@ -41,6 +42,7 @@ class Contents {
     std::vector<ChunkIndex::Piece> pieces{};
     std::uint64_t next_chunk = 0;
     std::optional<std::vector<GapRow>> gaps{};
+    KeyLog::Change keys{};
   };
 
   // Checks the whole file, and throws Damage or UnlistedMember. It fills `stored`, and `entries`
@@ -51,11 +53,12 @@ class Contents {
   // `starts` holds Life::began for origins that may be new. Unless the transaction has a full
   // checkpoint, the time is logarithmic in the number of stored origins.
   Change stage(const Transaction& transaction, const std::map<core::Origin, std::int64_t>& starts,
-               WallTime now);
+               WallTime now, Sweep sweep = Sweep::paced);
   void apply(Change change);
 
   std::uint64_t size() const { return head_.entries; }
   std::vector<Life> lives() const;
+  const KeyLog& key_log() const { return key_log_; }
   std::uint64_t transactions() const { return latest_.transaction; }  // zero in format 2
   std::uint64_t salt() const { return salt_; }                        // differs between journals
 
@@ -77,6 +80,7 @@ class Contents {
   std::map<OriginKey, std::uint64_t> ids_;
   std::vector<GapRow> gaps_;
   ChunkIndex index_;
+  KeyLog key_log_;
   std::uint64_t next_chunk_ = 1;
   Encoder chunk_;  // a member only so that each write reuses its memory
 };

@@ -18,7 +18,9 @@ void create(Database& database, const Identity& identity) {
   rows.put(Table::parts, part::gaps, "");
   rows.put(Table::parts, part::runs, "");
   rows.put(Table::parts, part::roster, encode(RosterRow{}));
-  if (identity.is_open()) put_keys(rows, {});
+  const KeyLog empty_log;
+  KeyLog::Writer key_log(empty_log, rows);
+  if (identity.is_open()) put_keys(rows, key_log, {});
   rows.finish();
 }
 
@@ -33,7 +35,7 @@ class Contents::Stager {
                 .latest = contents.latest_,
                 .next_chunk = contents.next_chunk_} {}
 
-  Change run(const Transaction& transaction) {
+  Change run(const Transaction& transaction, Sweep sweep) {
     rows_.begin();
     if (transaction.checkpoint) take_checkpoint(*transaction.checkpoint);
     if (transaction.feed) change_.cuts.push_back({feed_stream, transaction.feed->first});
@@ -49,7 +51,9 @@ class Contents::Stager {
     if (transaction.roster) {
       rows_.put(Table::parts, part::roster, encode(RosterRow{*transaction.roster, now_}));
     }
-    if (transaction.keys != nullptr) put_keys(rows_, *transaction.keys);
+    KeyLog::Writer key_log(contents_.key_log_, rows_);
+    if (transaction.keys != nullptr) put_keys(rows_, key_log, *transaction.keys);
+    change_.keys = key_log.finish(sweep);
     put_identity(transaction.member);
     ++change_.latest.transaction;
     rows_.put(Table::parts, part::latest, encode(change_.latest));
@@ -223,8 +227,9 @@ class Contents::Stager {
 };
 
 Contents::Change Contents::stage(const Transaction& transaction,
-                                 const std::map<core::Origin, std::int64_t>& starts, WallTime now) {
-  return Stager(*this, starts, now).run(transaction);
+                                 const std::map<core::Origin, std::int64_t>& starts, WallTime now,
+                                 Sweep sweep) {
+  return Stager(*this, starts, now).run(transaction, sweep);
 }
 
 void Contents::apply(Change change) {
@@ -238,6 +243,7 @@ void Contents::apply(Change change) {
   for (const ChunkIndex::Piece& piece : change.pieces) index_.add(piece);
   next_chunk_ = change.next_chunk;
   if (change.gaps) gaps_ = std::move(*change.gaps);
+  key_log_.apply(change.keys);
   is_identity_stored_ = true;
 }
 

@@ -11,6 +11,7 @@
 #include "bruit/journal/damage.h"
 #include "bruit/journal/database/buffered_vfs.h"
 #include "bruit/journal/database/log_check.h"
+#include "bruit/journal/database/space.h"
 #include "bruit/journal/database/sqlite.h"
 #include "bruit/journal/database/use_mark.h"
 #include "bruit/journal/file_user.h"
@@ -25,8 +26,8 @@ namespace {
 constexpr std::int64_t application_id = 0x62727574;  // "brut"
 
 constexpr const char* mark_as_current =
-    "PRAGMA application_id = 1651668340; PRAGMA user_version = 3";
-static_assert(application_id == 1651668340 && JournalFile::current_format == 3);
+    "PRAGMA application_id = 1651668340; PRAGMA user_version = 4";
+static_assert(application_id == 1651668340 && JournalFile::current_format == 4);
 
 std::string list(const std::vector<std::string>& names) {
   constexpr std::size_t shown = 5;
@@ -35,12 +36,6 @@ std::string list(const std::vector<std::string>& names) {
     text += (i == 0 ? "" : ", ") + names[i];
   }
   return text + (names.size() > shown ? ", ...)" : ")");
-}
-
-std::int64_t number_of(const Database& database, const char* question) {
-  Statement statement(database.get(), question);
-  statement.step();
-  return statement.integer(0);
 }
 
 std::string hex_name(core::MemberId id) {
@@ -70,6 +65,23 @@ std::string describe_damage(LogState state, const Database& database) {
   if (state == LogState::damaged_frame) return "is damaged before its end";
   if (state == LogState::empty && UseMark::is_set_in(database)) return "is empty after a crash";
   return "";
+}
+
+class DiskFull : public JournalError {
+ public:
+  using JournalError::JournalError;
+};
+
+// Returns the space that a transaction must leave in a journal with keys. A delete is an item of
+// their log, so it needs space before it frees any. The deletes of a member that has fallen behind
+// share their transaction with other writes, which may therefore use half of the reserve.
+std::int64_t reserve_after(const Transaction& transaction) {
+  constexpr std::int64_t reserve = 4 * log_bytes_min;
+  const core::keys::Transaction* keys = transaction.keys;
+  const std::size_t added = transaction.records.size() + transaction.borrowed.size() +
+                            (keys != nullptr ? keys->added.size() : 0);
+  if (added == 0) return 0;
+  return keys != nullptr && keys->dropped.size() > added ? reserve / 2 : reserve;
 }
 
 }  // namespace
@@ -194,16 +206,16 @@ bool JournalFile::open(bool may_create) {
   database.execute(
       "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
       "PRAGMA temp_store = MEMORY");
-  // Some builds of SQLite overwrite deleted pages, which would double the writes. The write-ahead
-  // log shrinks again after a large transaction.
-  database.execute("PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608");
+  // Some builds of SQLite overwrite deleted pages, which would double the writes.
+  database.execute("PRAGMA secure_delete = OFF");
+  limit_log(database);
   // On macOS, fsync() leaves the data in the drive's cache. Other systems ignore these.
   database.execute("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
   // Before anything is written, and the mode is: the file may be another program's.
-  const bool is_new = number_of(database, "SELECT count(*) FROM sqlite_schema") == 0;
+  const bool is_new = database.number("SELECT count(*) FROM sqlite_schema") == 0;
   if (!is_new) check_kind();
   // Who was killed before it had created anything has left one page.
-  if (is_new && number_of(database, "PRAGMA page_count") > 1) throw Damage("it lists no tables");
+  if (is_new && database.number("PRAGMA page_count") > 1) throw Damage("it lists no tables");
   if (is_new && !may_create) throw JournalError(file_.string() + " is empty; expected a journal");
   Statement mode(database.get(), "PRAGMA journal_mode = WAL");
   mode.step();
@@ -242,13 +254,13 @@ void JournalFile::create() {
 }
 
 void JournalFile::check_kind() {
-  if (number_of(sql_->database, "PRAGMA application_id") != application_id) {
+  if (sql_->database.number("PRAGMA application_id") != application_id) {
     throw JournalError(file_.string() + " is a database, but not a bruit journal");
   }
-  const std::int64_t found = number_of(sql_->database, "PRAGMA user_version");
+  const std::int64_t found = sql_->database.number("PRAGMA user_version");
   if (found < 1 || found > current_format) {
     throw JournalError(file_.string() + " is a journal of version " + std::to_string(found) +
-                       "; expected version 1, 2 or 3. Use the release of bruit that wrote it");
+                       "; expected version 1 to 4. Use the release of bruit that wrote it");
   }
   format_ = static_cast<int>(found);
 }
@@ -391,6 +403,7 @@ void JournalFile::migrate_format1(std::int64_t now) {
   copy_part();
   format1::drop_tables(database);
   database.execute(mark_as_current);
+  allocate_pages(database);
   database.execute("COMMIT");
   format_ = current_format;
   sql_->contents = std::move(contents);
@@ -401,13 +414,41 @@ void JournalFile::append(std::span<const Record> records) {
 }
 
 void JournalFile::commit(const Transaction& transaction) {
-  Database& database = sql_->database;
   if (!sql_->place.is_kept()) {
     throw JournalError(
         file_.string() +
         " or its -wal file was moved or removed while this node was using it. Restore both files, "
         "or move both away and restart the node to start a new journal");
   }
+  for (auto sweep = schema::Sweep::paced;; sweep = schema::Sweep::none) {
+    try {
+      return write(transaction, sweep);
+    } catch (const DiskFull&) {
+      const bool has_swept = make_room();
+      if (!has_swept && sweep == schema::Sweep::none) throw;
+    }
+  }
+}
+
+// Shrinks the write-ahead log, and sweeps a part of the keys' log. Returns whether it has swept.
+bool JournalFile::make_room() {
+  constexpr int steps_max = 32;
+  int steps = 0;
+  try {
+    shrink_log(sql_->database);
+    for (; steps < steps_max && sql_->contents && sql_->contents->key_log().has_drops(); ++steps) {
+      write({}, schema::Sweep::forced);
+      sql_->database.execute("PRAGMA wal_checkpoint");
+    }
+  } catch (const std::runtime_error&) {
+    // No step changes what the journal holds, so the caller only has the full disk to report.
+    return false;
+  }
+  return steps > 0;
+}
+
+void JournalFile::write(const Transaction& transaction, schema::Sweep sweep) {
+  Database& database = sql_->database;
   bool is_committing = false;
   try {
     const std::int64_t now = wall_time();
@@ -415,9 +456,11 @@ void JournalFile::commit(const Transaction& transaction) {
     begin_use();
     if (format_ == 1) migrate_format1(now);
     database.execute("BEGIN IMMEDIATE");
-    // The rows of format 2 are valid as they are.
+    // The rows of formats 2 and 3 are valid as they are.
     if (format_ != current_format) database.execute(mark_as_current);
-    schema::Contents::Change change = sql_->contents->stage(transaction, starts_, now);
+    schema::Contents::Change change = sql_->contents->stage(transaction, starts_, now, sweep);
+    if (sql_->contents->key_log().has_rows()) reserve_space(database, reserve_after(transaction));
+    allocate_pages(database);
     is_committing = true;
     database.execute("COMMIT");
     sql_->contents->apply(std::move(change));
@@ -429,6 +472,7 @@ void JournalFile::commit(const Transaction& transaction) {
     // SQLite has done it by itself after some errors. If it cannot, the next attempt fails, too.
     if (database.in_transaction())
       sqlite3_exec(database.get(), "ROLLBACK", nullptr, nullptr, nullptr);
+    if (is_full) throw DiskFull(reason.what());
     throw reason;
   }
   format_ = current_format;

@@ -8,7 +8,7 @@
 //     damaged, the journal opens without its latest transactions, and Stored::warnings says so.
 //     docs/journal.md describes the damage that cannot be detected.
 //
-// The first write to a journal of format 1 or 2 migrates it to format 3, atomically. Reading
+// The first write to a journal of an older format migrates it to format 4, atomically. Reading
 // changes nothing.
 #pragma once
 
@@ -29,6 +29,10 @@
 #include "bruit/journal/transaction.h"
 
 namespace bruit::journal {
+
+namespace schema {
+enum class Sweep : std::uint8_t;
+}
 
 // For people: what is wrong with which file, and what was expected.
 class JournalError : public std::runtime_error {
@@ -111,7 +115,7 @@ class JournalFile {
   void begin_life(core::Incarnation incarnation);
   // Writes one transaction, which is durable on return. Throws JournalError if the write fails, or
   // if the file was moved or removed. Nothing of it is then stored, except as is_there_perhaps()
-  // says, and it may be tried again.
+  // says, and it may be tried again. On a full disk it first reclaims the space of dropped keys.
   void commit(const Transaction& transaction);
   // Commits records without a checkpoint, so it drops nothing.
   void append(std::span<const Record> records);
@@ -121,7 +125,7 @@ class JournalFile {
   // Returns the name of the open cluster, or nothing for a fixed list.
   std::optional<std::string> cluster() const;
   // The format that this release writes.
-  static constexpr int current_format = 3;
+  static constexpr int current_format = 4;
   int format() const { return format_; }
   const std::filesystem::path& file() const { return file_; }
   std::uint64_t size() const { return size_; }  // retained entries
@@ -141,6 +145,8 @@ class JournalFile {
   void load_format1(std::vector<core::Entry>* entries);
   void report_lost_writes();
   void migrate_format1(std::int64_t now);
+  void write(const Transaction& transaction, schema::Sweep sweep);
+  bool make_room();
   void take_member(core::MemberId id);
   std::int64_t wall_time() const;
   // What a failure of SQLite means for who uses this file.

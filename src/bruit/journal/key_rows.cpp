@@ -33,9 +33,18 @@ core::keys::Record read_key(std::string_view bytes, core::Duration running_time)
   return record;
 }
 
+// The id of a count's row is its origin.
+std::string encode_key_count(const core::keys::Count& count) {
+  return Encoder().number(count.count).bytes();
+}
+
+core::keys::Count decode_key_count(std::uint64_t origin, std::string_view bytes) {
+  return {origin, Decoder(bytes).number()};
+}
+
 }  // namespace
 
-core::keys::Stored load_keys(Rows& rows) {
+core::keys::Stored load_keys(Rows& rows, KeyLog& log) {
   core::keys::Stored stored{.is_complete = true};
   if (const auto part = rows.find(Table::parts, part::keys)) {
     Decoder in(*part);
@@ -45,9 +54,10 @@ core::keys::Stored load_keys(Rows& rows) {
   if (!rows.has_key_tables()) return stored;
   std::map<std::uint64_t, std::uint64_t> counts;
   rows.scan(Table::key_counts, [&](std::uint64_t origin, std::string_view bytes) {
-    stored.counts.push_back({origin, counts[origin] = Decoder(bytes).number()});
+    counts[origin] = stored.counts.emplace_back(decode_key_count(origin, bytes)).count;
   });
-  rows.scan(Table::keys, [&](std::uint64_t serial, std::string_view bytes) {
+  stored.rows.reserve(log.load(rows));
+  log.scan(rows, [&](std::uint64_t serial, std::string_view bytes) {
     stored.rows.push_back({serial, read_key(bytes, stored.running_time)});
     const core::keys::WriteId& id = stored.rows.back().record.id;
     if (id.number >= counts[id.origin]) throw Damage("it holds a key without its count");
@@ -55,7 +65,7 @@ core::keys::Stored load_keys(Rows& rows) {
   return stored;
 }
 
-void put_keys(Rows& rows, const core::keys::Transaction& transaction) {
+void put_keys(Rows& rows, KeyLog::Writer& log, const core::keys::Transaction& transaction) {
   Encoder out;
   out.signed_number(transaction.running_time.count()).number(transaction.is_complete ? 1 : 0);
   rows.put(Table::parts, part::keys, out.bytes());
@@ -63,11 +73,11 @@ void put_keys(Rows& rows, const core::keys::Transaction& transaction) {
   for (const core::keys::RowRef& row : transaction.added) {
     out.clear();
     write_key(out, *row, transaction.epoch);
-    rows.put(Table::keys, row->serial, out.bytes());
+    log.add(row->serial, out.bytes());
   }
-  for (const std::uint64_t serial : transaction.dropped) rows.erase(Table::keys, serial);
-  for (const auto& [origin, count] : transaction.counts) {
-    rows.put(Table::key_counts, origin, Encoder().number(count).bytes());
+  for (const std::uint64_t serial : transaction.dropped) log.drop(serial);
+  for (const core::keys::Count& count : transaction.counts) {
+    rows.put(Table::key_counts, count.origin, encode_key_count(count));
   }
 }
 

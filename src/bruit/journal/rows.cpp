@@ -93,6 +93,7 @@ Rows::Statements& Rows::statements(Table table) {
     prepared = Statements{
         .get = {database_.get(), "SELECT id, checksum, bytes FROM " + name + " WHERE id = ?1"},
         .find = {database_.get(), "SELECT checksum FROM " + name + " WHERE id = ?1"},
+        .next = {database_.get(), "SELECT id FROM " + name + " WHERE id >= ?1 ORDER BY id LIMIT 1"},
         .put = {database_.get(), "INSERT OR REPLACE INTO " + name + " VALUES(?1, ?2, ?3)"},
         .erase = {database_.get(), "DELETE FROM " + name + " WHERE id = ?1"}};
   }
@@ -119,6 +120,14 @@ void Rows::scan(Table table, const Visitor& visit) {
   Statement row(database_.get(),
                 "SELECT id, checksum, bytes FROM " + table_name(table) + " ORDER BY id");
   while (row.step()) visit(static_cast<std::uint64_t>(row.integer(0)), checked_bytes(table, row));
+}
+
+std::pair<std::uint64_t, std::string> Rows::first_from(Table table, std::uint64_t id) {
+  Statement& query = statements(table).next;
+  query.bind(1, static_cast<std::int64_t>(id));
+  if (query.step()) id = static_cast<std::uint64_t>(query.integer(0));
+  query.reset();
+  return {id, get(table, id)};
 }
 
 void Rows::verify() {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "bruit/journal/database/sqlite.h"
 
@@ -34,6 +35,8 @@ class Rows {
   std::string get(Table table, std::uint64_t id);
   std::optional<std::string> find(Table table, std::uint64_t id);  // the row may be absent
   void scan(Table table, const Visitor& visit);                    // in the order of the ids
+  // Returns the id and the bytes of the first row from `id` on, which must exist.
+  std::pair<std::uint64_t, std::string> first_from(Table table, std::uint64_t id);
   void verify();
 
   // Changes stand between begin() and finish(), within one transaction of the database.
@@ -44,7 +47,7 @@ class Rows {
 
  private:
   struct Statements {
-    Statement get, find, put, erase;
+    Statement get, find, next, put, erase;
   };
 
   Statements& statements(Table table);

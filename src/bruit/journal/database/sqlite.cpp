@@ -89,6 +89,12 @@ void Database::keep_log_at_end(bool keep) {
   sqlite3_db_config(database_.get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, keep ? 1 : 0, nullptr);
 }
 
+std::int64_t Database::number(const char* query) const {
+  Statement statement(get(), query);
+  statement.step();
+  return statement.integer(0);
+}
+
 void Database::execute(const char* sql) {
   const int code = sqlite3_exec(database_.get(), sql, nullptr, nullptr, nullptr);
   if (code != SQLITE_OK) fail(database_.get(), code);

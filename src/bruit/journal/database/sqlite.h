@@ -58,6 +58,7 @@ class Database {
   Database(const std::string& file, int flags, const char* vfs);
 
   void execute(const char* sql);
+  std::int64_t number(const char* query) const;  // the first column of the first row
   // Whether closing it leaves the write-ahead log beside it, and the file as it is. At first not.
   void keep_log_at_end(bool keep);
   sqlite3* get() const { return database_.get(); }
