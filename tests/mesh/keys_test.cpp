@@ -1,5 +1,6 @@
 // Keys through the library.
 #include <boost/asio/io_context.hpp>
+#include <deque>
 #include <map>
 
 #include "bruit/mesh/executor.h"
@@ -137,6 +138,93 @@ TEST_F(MeshTest, AWatchWithoutRoomCoalescesAndStartsAgainWhenItIsFarBehind) {
   EXPECT_THAT(resume(), ElementsAre("k=3", "j=2"));
   for (int i = 0; i < 70'000; ++i) write("brief" + std::to_string(i), "", true);
   EXPECT_THAT(resume(), testing::UnorderedElementsAre("reset", "k=3", "j=2", "synced"));
+}
+
+// A watch on an executor that takes only as many events as the test allows.
+struct StalledWatch {
+  explicit StalledWatch(Mesh& member)
+      : subscription(
+            member.watch([this](const KeyEvent& event) { events.push_back(text_of(event)); },
+                         {.has_room = [this] { return events.size() < events_max; }})) {}
+
+  std::size_t events_max = 0;
+  std::vector<std::string> events;
+  Subscription subscription;
+};
+
+TEST_F(MeshTest, AWatchListsEachKeyOnceAndPassesTheChangesBehindItsWalkAfterSynced) {
+  boost::asio::io_context context;
+  Mesh a = start_on(context, options());
+  const auto write_all = [&](const std::string& value) {
+    Batch batch;
+    for (int i = 0; i < 100; ++i) batch.set(std::to_string(i), value);
+    for (int i = 0; i < 100 && value == "new"; i += 2) batch.erase(std::to_string(i));
+    a.async_commit(batch, {});
+    context.poll();
+  };
+  StalledWatch watch(a);
+  write_all("old");
+  watch.events_max = 1 + 40;
+  a.resume_watches();
+  context.poll();
+  write_all("new");
+  watch.events_max = 1000;
+  a.resume_watches();
+  context.poll();
+
+  const auto synced = std::ranges::find(watch.events, "synced");
+  std::map<std::string, std::string> state;
+  for (auto event = watch.events.begin() + 1; event != watch.events.end(); ++event) {
+    if (event == synced) continue;
+    const std::size_t equals = event->find('=');
+    if (equals == std::string::npos) {
+      EXPECT_TRUE(event > synced && state.erase(event->substr(1)) == 1) << *event;
+    } else {
+      const bool is_new = state.insert_or_assign(event->substr(0, equals), *event).second;
+      EXPECT_EQ(is_new, event < synced) << *event;
+    }
+  }
+  EXPECT_EQ(watch.events.end() - synced, 1 + 40);
+  EXPECT_EQ(state.size(), 50U);
+  for (const auto& [name, event] : state) EXPECT_EQ(event, name + "=new");
+}
+
+TEST_F(MeshTest, StalledWatchesTogetherRememberABoundedAmountOfNames) {
+  boost::asio::io_context context;
+  Mesh a = start_on(context, options());
+  std::deque<StalledWatch> watches;
+  for (int i = 0; i < 10; ++i) watches.emplace_back(a).events_max = 2;
+  context.poll();
+  // Each watch would remember about 21 MiB of these names.
+  for (int part = 0; part < 20; ++part) {
+    Batch batch;
+    for (int i = 0; i < 1000; ++i) batch.set(std::to_string(part * 1000 + i).append(1000, 'k'), "");
+    a.async_commit(batch, {});
+    context.poll();
+  }
+  for (StalledWatch& watch : watches) watch.events_max = 3;
+  a.resume_watches();
+  context.poll();
+  const auto has_restarted = [](const StalledWatch& watch) { return watch.events[2] == "reset"; };
+  EXPECT_EQ(std::ranges::count_if(watches, has_restarted), 7);
+}
+
+TEST_F(MeshTest, ABatchCanAwaitThePendingWritesOfKeys) {
+  boost::asio::io_context context;
+  Mesh a = start_on(context, options(nullptr, "a"));
+  std::vector<std::string> seen;
+  Batch write, wait;
+  write.set("k", "1");
+  wait.await_pending_keys();
+  EXPECT_FALSE(a.has_pending_keys());
+  a.async_commit(write, {});
+  EXPECT_TRUE(a.has_pending_keys());
+  a.async_commit(wait,
+                 [&](const PublishResult& result) { seen.push_back(result ? get(a, "k") : ""); });
+  while (seen.empty()) context.run_one();
+  EXPECT_THAT(seen, ElementsAre("1"));
+  wait.clear();
+  EXPECT_TRUE(wait.empty());
 }
 
 TEST_F(MeshTest, AScanPassesEveryKeyOfItsSpace) {

@@ -29,6 +29,7 @@ void Batch::clear() {
   values_.clear();
   stored_.clear();
   bytes_ = 0;
+  awaits_keys_ = false;
 }
 
 }  // namespace bruit::mesh

@@ -34,12 +34,17 @@ class Batch {
   void set(std::string_view key, std::string_view value,
            std::optional<std::chrono::nanoseconds> ttl = {}, Space space = 0);
   void erase(std::string_view key, Space space = 0);
+  // Makes the batch complete after this member's pending writes of keys, and fail if they do. A
+  // batch that writes a key does that in any case.
+  void await_pending_keys() { awaits_keys_ = true; }
 
   std::size_t values() const { return values_.size(); }
   std::size_t key_writes() const { return keys_.size(); }  // including the deletes
   // Counted as in batch_size_max.
   std::size_t bytes() const { return bytes_; }
-  bool empty() const { return values_.empty() && keys_.empty(); }
+  // Whether it writes keys or awaits them.
+  bool has_keys() const { return !keys_.empty() || awaits_keys_; }
+  bool empty() const { return values_.empty() && !has_keys(); }
   // Keeps the memory for the next use.
   void clear();
 
@@ -63,6 +68,7 @@ class Batch {
   std::vector<KeyWrite> keys_;
   std::string stored_;  // the values as the log stores them, one after the other
   std::size_t bytes_ = 0;
+  bool awaits_keys_ = false;
 };
 
 }  // namespace bruit::mesh

@@ -180,9 +180,7 @@ void Engine::carry_out(core::Time now) {
   for (const core::Completion::Outcome outcome : output_.key_completions) {
     key_calls_.decide(reporter_->result_of({outcome}));
   }
-  if (!output_.changed_keys.empty()) {
-    for (const auto& reader : readers_) reader->note_changes(output_.changed_keys);
-  }
+  if (!output_.changed_keys.empty()) note_changed_keys();
   for (core::Census::Result& result : output_.censuses) counted_.push_back(std::move(result));
   if (output_.write) start_write(*output_.write, now);
   output_.clear();
@@ -313,7 +311,7 @@ void Engine::submit(const Batch& batch, bool lists_cursors, OnPublished done) {
     values_.emplace_back(rest.substr(0, value.stored_size));
     rest.remove_prefix(value.stored_size);
   }
-  if (batch.key_writes() > 0) return submit_keys(batch, std::move(done));
+  if (batch.has_keys()) return submit_keys(batch, std::move(done));
   const bool is_queued = member_->publish_all(values_, member_now());
   values_.clear();
   if (is_queued) return publishes_.add(batch.values(), lists_cursors, std::move(done));

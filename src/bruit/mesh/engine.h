@@ -84,12 +84,13 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   PublishResult check(const Batch& batch) const;
   void submit(const Batch& batch, bool lists_cursors, OnPublished done);
   PublishCalls& calls_of(const Batch& batch) {
-    return batch.key_writes() > 0 && batch.values() == 0 ? key_calls_ : publishes_;
+    return batch.has_keys() && batch.values() == 0 ? key_calls_ : publishes_;
   }
   void complete_calls();
   // engine_keys.cpp
   PublishResult check_keys(const Batch& batch) const;
   void submit_keys(const Batch& batch, OnPublished done);
+  void note_changed_keys();
 
   void settle();
   void settle_member(Duration write_wait);

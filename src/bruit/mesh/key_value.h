@@ -26,7 +26,8 @@ class KeysLoading : public Error {
 struct KeyOptions {
   Space space = 0;
   // Includes this member's writes and deletes that have not completed. They may still fail. A
-  // caller on the member's thread sets this to read what its next commit will replace.
+  // caller on the member's thread sets this to read what its next commit will replace. If it shows
+  // others what it has read, see Batch::await_pending_keys().
   bool includes_pending = false;
 };
 
@@ -44,13 +45,15 @@ struct KeyEntry {
 
 // A watch passes `reset`, a `set` for each key, `synced`, and then the changes. Changes of one key
 // may coalesce, and a `set` or an `erase` may change nothing. A watch that has fallen behind by
-// more keys than there are, and by at least 65,536, starts again with `reset`.
+// more keys than there are, and by at least 65,536, starts again with `reset`. So does the one that
+// is furthest behind when all watches together remember more names than 80 MiB, or than the size of
+// the keys if that is more.
 struct KeyEvent {
   enum class Kind {
     reset,   // forget the earlier events; the whole state follows
     set,     // the key has this value now
     erase,   // the key was deleted or has expired
-    synced,  // the events since `reset` are the whole state at one moment
+    synced,  // each key has been passed as it was at some time since `reset`
   };
   Kind kind = Kind::reset;
   KeyEntry entry{};

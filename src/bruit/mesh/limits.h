@@ -34,9 +34,12 @@ inline constexpr Duration write_poll = std::chrono::seconds(1);  // while the me
 inline constexpr Duration forget_after = std::chrono::hours(24 * 7);
 // The timer is not set again to gain less than this.
 inline constexpr Duration timer_slack = std::chrono::microseconds(50);
-// A connection drops messages while this much waits for its socket. A larger queue absorbs longer
-// bursts, and costs that much memory for each stopped peer.
+// A lane of a connection drops messages while this much waits for the socket. A larger queue
+// absorbs longer bursts, and costs that much memory for each stopped peer.
 inline constexpr std::size_t send_queue_bytes = std::size_t{4} << 20;
+// The names of changed keys that all watches together may remember, unless the keys are larger.
+// One watch can then fall behind by 65,536 keys of any length.
+inline constexpr std::size_t watched_bytes = std::size_t{80} << 20;
 // What a peer may send before its TLS handshake is complete.
 inline constexpr std::size_t handshake_bytes = std::size_t{16} << 10;
 // Messages wait for a connection within these limits. Older ones would only cause duplicates.

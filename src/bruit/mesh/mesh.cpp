@@ -346,6 +346,10 @@ bool Mesh::has_all_keys() const {
   return driver_->call([](Engine& engine) { return engine.keys().is_readable(); });
 }
 
+bool Mesh::has_pending_keys() const {
+  return driver_->call([](Engine& engine) { return engine.keys().writer().staged() > 0; });
+}
+
 std::optional<KeyValue> Mesh::get(std::string_view key, const KeyOptions& options) const {
   return driver_->call([&](Engine& engine) -> std::optional<KeyValue> {
     const core::Time now = detail::member_now();

@@ -245,6 +245,8 @@ class Mesh {
   // It never becomes false again. Until then, the three reads below throw KeysLoading. They and
   // watch() throw std::out_of_range for a space from key_spaces on.
   bool has_all_keys() const;
+  // Whether a read with KeyOptions::includes_pending can differ from one without.
+  bool has_pending_keys() const;
   // Returns nothing if the key is absent. It takes constant time.
   std::optional<KeyValue> get(std::string_view key, const KeyOptions& options = {}) const;
   // Passes the keys among the next `effort` ones of all spaces to the callback, in no order, and

@@ -8,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <span>
 #include <string>
 #include <thread>
 #include <utility>
@@ -40,9 +39,7 @@ class Reader {
   virtual void cancel() { is_cancelled_ = true; }
   bool is_cancelled() const { return is_cancelled_; }
   // These two are called on the member's thread. The watch must end there, after the last pump().
-  void note_changes(std::span<const core::keys::RowRef> rows) const {
-    if (setup_.watch) setup_.watch->note_changes(rows);
-  }
+  KeyWatch* watch() const { return setup_.watch.get(); }  // null in a subscription
   void release() { setup_.watch.reset(); }
 
  protected:

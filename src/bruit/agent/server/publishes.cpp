@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -109,7 +110,8 @@ void Publishes::commit(Session& session, const mesh::Batch& batch, OnCommitted d
 void Publishes::submit(Session& session, const mesh::Batch& batch, StagedReply reply,
                        OnCommitted done) {
   const std::size_t bytes =
-      batch.bytes() + (batch.values() + batch.key_writes()) * pending_overhead;
+      batch.bytes() +
+      std::max<std::size_t>(batch.values() + batch.key_writes(), 1) * pending_overhead;
   ClientState& state = session.state();
   state.pending_writes = batch.values() > 0 ? Command::Writes::values : Command::Writes::keys;
   state.pending_bytes += bytes;

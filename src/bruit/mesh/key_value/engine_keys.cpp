@@ -1,8 +1,11 @@
 // The part of engine.h that reads and writes keys.
+#include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "bruit/mesh/engine.h"
+#include "bruit/mesh/limits.h"
 #include "bruit/mesh/member_clock.h"
 
 namespace bruit::mesh::detail {
@@ -66,6 +69,16 @@ void Engine::submit_keys(const Batch& batch, OnPublished done) {
     key_calls_.add(1, false, std::move(done));
   }
   carry_out(now);
+}
+
+void Engine::note_changed_keys() {
+  std::vector<KeyWatch*> watches;
+  for (const auto& reader : readers_) {
+    if (reader->watch() == nullptr) continue;
+    watches.push_back(reader->watch());
+    watches.back()->note_changes(output_.changed_keys);
+  }
+  limit_watches(watches, std::max(limits::watched_bytes, keys().state().table().bytes()));
 }
 
 core::keys::View Engine::view_keys(const KeyOptions& options, core::Time now) const {

@@ -9,6 +9,8 @@ namespace {
 
 // A watch with more changed keys starts again, unless the state is even larger.
 constexpr std::size_t changed_keys_max = 65536;
+// What a remembered name costs in addition to its bytes.
+constexpr std::size_t name_overhead = 96;
 
 }  // namespace
 
@@ -22,58 +24,87 @@ bool KeyWatch::selects(const core::keys::Row& row) const {
   return row.space == options_.space && (!options_.filter || options_.filter(row.key));
 }
 
+bool KeyWatch::has_passed(const core::keys::Row& row) const {
+  if (phase_ == Phase::following) return true;
+  return cursor_ && row.name() <= core::keys::Name{cursor_->hash, cursor_->space, cursor_->key};
+}
+
 void KeyWatch::note_changes(std::span<const core::keys::RowRef> rows) {
-  if (phase_ == Phase::starting) return;
   for (const core::keys::RowRef& row : rows) {
-    if (!selects(*row) || known_.contains(row->key)) continue;
+    if (!has_passed(*row) || !selects(*row) || known_.contains(row->key)) continue;
     known_.insert(changed_.emplace_back(row->key));
+    bytes_ += row->key.size() + name_overhead;
   }
-  if (changed_.size() <= std::max(changed_keys_max, keys_.state().table().rows())) return;
+  if (changed_.size() > std::max(changed_keys_max, keys_.state().table().rows())) start_again();
+}
+
+void KeyWatch::start_again() {
   phase_ = Phase::starting;
-  snapshot_.clear();
-  forget_changes();
-}
-
-void KeyWatch::forget_changes() {
-  known_.clear();
+  cursor_.reset();
+  known_ = std::unordered_set<std::string_view>();  // clear() would keep the buckets
   changed_.clear();
-}
-
-void KeyWatch::take_snapshot(core::Time now) {
-  const core::keys::Table& table = keys_.state().table();
-  table.for_each_from(0, [&](const core::keys::Table::Slot& slot) {
-    const core::keys::Row& row = *slot.row;
-    if (selects(row) && table.find(row.name(), now) == &row) snapshot_.push_back(slot.row);
-    return true;
-  });
+  bytes_ = 0;
 }
 
 bool KeyWatch::next(const OnKeyEvent& on_event) {
-  using Kind = KeyEvent::Kind;
   if (phase_ == Phase::following ? changed_.empty() : !keys_.is_readable()) return false;
   if (options_.has_room && !options_.has_room()) return false;
-  const core::Time now = member_now();
-  // The callback may change the keys, so the event's views point into objects of this call.
   if (phase_ == Phase::starting) {
-    take_snapshot(now);
     phase_ = Phase::listing;
-    on_event({Kind::reset});
-  } else if (!snapshot_.empty()) {
-    const core::keys::RowRef row = std::move(snapshot_.front());
-    snapshot_.pop_front();
-    on_event({Kind::set, entry_of(*row, now)});
+    on_event({KeyEvent::Kind::reset});
   } else if (phase_ == Phase::listing) {
-    phase_ = Phase::following;
-    on_event({Kind::synced});
+    list_next(on_event);
   } else {
-    known_.erase(changed_.front());
-    const std::string key = std::move(changed_.front());
-    changed_.pop_front();
-    const core::keys::Row* held = keys_.view(false, now).find(options_.space, key);
-    const std::optional row = held != nullptr ? std::optional(*held) : std::nullopt;
-    on_event(row ? KeyEvent{Kind::set, entry_of(*row, now)} : KeyEvent{Kind::erase, {key}});
+    follow_next(on_event);
   }
   return true;
+}
+
+// The changes behind the cursor follow `synced`. A client may take the first `set` of a key before
+// that for the only one, and would then keep an old value.
+void KeyWatch::list_next(const OnKeyEvent& on_event) {
+  const core::keys::Table& table = keys_.state().table();
+  const core::keys::Row* next = nullptr;
+  table.for_each_from(cursor_ ? cursor_->hash : 0, [&](const core::keys::Table::Slot& slot) {
+    if (!has_passed(*slot.row)) next = &*slot.row;
+    return next == nullptr;
+  });
+  if (next == nullptr) {
+    phase_ = Phase::following;
+    cursor_.reset();
+    return on_event({KeyEvent::Kind::synced});
+  }
+  cursor_ = {next->hash, next->space, next->key};
+  if (selects(*next)) pass_value(next->key, on_event);
+}
+
+void KeyWatch::follow_next(const OnKeyEvent& on_event) {
+  known_.erase(changed_.front());
+  const std::string key = std::move(changed_.front());
+  changed_.pop_front();
+  bytes_ -= key.size() + name_overhead;
+  if (!pass_value(key, on_event)) on_event({KeyEvent::Kind::erase, {key}});
+}
+
+// Returns false, and passes nothing, if the key is absent.
+bool KeyWatch::pass_value(std::string_view key, const OnKeyEvent& on_event) const {
+  const core::Time now = member_now();
+  const core::keys::Row* held = keys_.view(false, now).find(options_.space, key);
+  if (held == nullptr) return false;
+  // The callback may change the keys, so the event's views point into a copy.
+  const core::keys::Row row = *held;
+  on_event({KeyEvent::Kind::set, entry_of(row, now)});
+  return true;
+}
+
+void limit_watches(std::span<KeyWatch* const> watches, std::size_t bytes_max) {
+  std::size_t bytes = 0;
+  for (const KeyWatch* watch : watches) bytes += watch->bytes();
+  while (bytes > bytes_max) {
+    KeyWatch* const largest = std::ranges::max(watches, {}, &KeyWatch::bytes);
+    bytes -= largest->bytes();
+    largest->start_again();
+  }
 }
 
 }  // namespace bruit::mesh::detail

@@ -1,8 +1,11 @@
 // KeyWatch: the place of one watch in the keys. It belongs to the member's thread.
 //
-// It shares the rows of its snapshot with the member, and remembers only the names of changed keys.
+// It walks the table in the order of the names, and remembers the names that change behind its
+// cursor. It holds no row, so a stalled watch keeps no old value in memory.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <optional>
 #include <span>
@@ -25,22 +28,39 @@ class KeyWatch {
       : keys_(keys), options_(std::move(options)) {}
 
   void note_changes(std::span<const core::keys::RowRef> rows);
-  // Passes the next event, or returns false if there is none. A `reset` is linear in the keys.
+  // Looks at one key, and passes its event if it has one. Returns false if there is nothing to do.
   bool next(const OnKeyEvent& on_event);
+
+  // About the memory of the remembered names.
+  std::size_t bytes() const { return bytes_; }
+  // Forgets them. The next event is `reset`.
+  void start_again();
 
  private:
   enum class Phase : std::uint8_t { starting, listing, following };
+  // The latest name that the walk has passed.
+  struct Cursor {
+    std::uint64_t hash;
+    std::uint32_t space;
+    std::string key;
+  };
 
   bool selects(const core::keys::Row& row) const;
-  void take_snapshot(core::Time now);
-  void forget_changes();
+  bool has_passed(const core::keys::Row& row) const;
+  void list_next(const OnKeyEvent& on_event);
+  void follow_next(const OnKeyEvent& on_event);
+  bool pass_value(std::string_view key, const OnKeyEvent& on_event) const;
 
   const core::keys::Replica& keys_;
   WatchOptions options_;
   Phase phase_ = Phase::starting;
-  std::deque<core::keys::RowRef> snapshot_;     // what remains of it
-  std::deque<std::string> changed_;             // since the snapshot, oldest first
+  std::optional<Cursor> cursor_;                // set only while listing
+  std::deque<std::string> changed_;             // oldest first
   std::unordered_set<std::string_view> known_;  // the same keys
+  std::size_t bytes_ = 0;
 };
+
+// Makes the watches with the most memory start again, until all together are within the limit.
+void limit_watches(std::span<KeyWatch* const> watches, std::size_t bytes_max);
 
 }  // namespace bruit::mesh::detail
