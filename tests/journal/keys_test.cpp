@@ -55,6 +55,24 @@ TEST_F(JournalKeys, RowsCountsAndTheRunningTimeSurvive) {
   EXPECT_EQ(stored.rows[2].record.ttl, 1ns);
 }
 
+TEST_F(JournalKeys, TheStepsOfACountSurviveUntilALaterCountReplacesThem) {
+  const std::uint64_t hash = row(0)->hash;
+  const std::vector<core::keys::Step> steps{{1, 9, 0}, {origin, hash, 1}, {origin, hash + 1, 0}};
+  const core::keys::Transaction uneven{
+      .added = {row(0)}, .counts = {{1, 3}, {origin, 0}}, .steps = steps};
+  open().commit({.keys = &uneven});
+  EXPECT_EQ(read().steps, steps);
+  EXPECT_THAT(read().rows, testing::SizeIs(1));
+  const core::keys::Transaction level{.counts = {{origin, 1}}};
+  open().commit({.keys = &level});
+  EXPECT_THAT(read().steps, ElementsAre(steps[0]));
+
+  const core::keys::Transaction lacking{.counts = {{origin, 1}}, .steps = {{origin, hash, 0}}};
+  open().commit({.keys = &lacking});
+  EXPECT_THAT([this] { read(); },
+              testing::ThrowsMessage<JournalError>(HasSubstr("without its count")));
+}
+
 TEST_F(JournalKeys, APowerCutLeavesKeysCountsAndValuesTogetherOrNone) {
   const core::keys::Transaction keys{.added = {row(0)}, .counts = {{origin, 1}}};
   bool has_finished = false;

@@ -37,7 +37,7 @@ const rounds::Header full_header{.hub = NodeId{2},
 // Each message with the members of its body.
 std::vector<std::pair<core::Message, std::string>> examples() {
   const std::string header =
-      R"("wire":4,"hub":2,"sent_at":1000,"echo":-2000,"echo_held":3,"roster":4,)";
+      R"("wire":5,"hub":2,"sent_at":1000,"echo":-2000,"echo_held":3,"roster":4,)";
   const std::string entries =
       R"("entries":[[[4294967299,18446744073709551615],7,[1,[null]],[5,0]],)"
       R"([[4294967299,18446744073709551615],10,[2],[6]],[[4,1],11,["x"],[7]]])";
@@ -46,7 +46,7 @@ std::vector<std::pair<core::Message, std::string>> examples() {
   const core::Origin origin{NodeId{1}, 9};
   const core::anti_entropy::Versions rows{{origin, 5, 1, 6, 3}};
   return {
-      {rounds::Gather{}, R"("type":"gather","wire":4,"hub":0,"sent_at":0)"},
+      {rounds::Gather{}, R"("type":"gather","wire":5,"hub":0,"sent_at":0)"},
       {rounds::Gather{.header = full_header, .entries = shared, .digest = 18446744073709551615U},
        R"("type":"gather",)" + header + entries + R"(,"digest":18446744073709551615)"},
       {rounds::Scatter{
@@ -64,7 +64,7 @@ std::vector<std::pair<core::Message, std::string>> examples() {
       {rounds::Exchange{
            .header = {},
            .body = {.requested_at = at(0), .versions = Versions(core::anti_entropy::Versions{})}},
-       R"("type":"exchange","wire":4,"hub":0,"sent_at":0,"requested_at":0,"versions":[])"},
+       R"("type":"exchange","wire":5,"hub":0,"sent_at":0,"requested_at":0,"versions":[])"},
       {rounds::Exchange{.header = full_header,
                         .body = {.requested_at = at(1),
                                  .bytes_max = 2,
@@ -99,7 +99,7 @@ TEST(RoundsCodec, EveryMessageSurvives) {
 
 TEST(RoundsCodec, ReadsAnEmptyRunAsNoEntries) {
   const auto gather = std::get<rounds::Gather>(
-      decode_members(R"("type":"gather","wire":4,"entries":[[[1,2],3,[],[]]])"));
+      decode_members(R"("type":"gather","wire":5,"entries":[[[1,2],3,[],[]]])"));
   EXPECT_EQ(gather.entries, nullptr);
 }
 
@@ -107,12 +107,12 @@ TEST(RoundsCodec, RefusesAPeerOfAnotherWireVersion) {
   for (const std::string type : {"gather", "scatter", "push", "hello", "seek"}) {
     EXPECT_EQ(decoding_error(R"("type":")" + type + R"(","sender":7,"times":[1000,null,null])"),
               "10 the peer runs an incompatible version of bruit: it uses an earlier wire version, "
-              "and this node uses version 4; run the same release on all nodes");
+              "and this node uses version 5; run the same release on all nodes");
   }
-  EXPECT_NE(decoding_error(R"("type":"exchange","wire":5)").find("it uses wire version 5"),
+  EXPECT_NE(decoding_error(R"("type":"exchange","wire":6)").find("it uses wire version 6"),
             std::string::npos);
-  EXPECT_EQ(decoding_error(R"("type":"hello","wire":4)"),
-            "10 wire version 4 has no message of this type");
+  EXPECT_EQ(decoding_error(R"("type":"hello","wire":5)"),
+            "10 wire version 5 has no message of this type");
 }
 
 TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
@@ -139,7 +139,7 @@ TEST(RoundsCodec, NamesTheFieldThatIsWrong) {
       {"entries", "[[[1,2],3,[4],[0.5]]]", "made of nanoseconds"},
   };
   for (const auto& [field, text, expected] : bad) {
-    EXPECT_EQ(decoding_error(R"("type":"scatter","wire":4,")" + field + "\":" + text),
+    EXPECT_EQ(decoding_error(R"("type":"scatter","wire":5,")" + field + "\":" + text),
               "12 field \"" + field + "\" must be " + expected)
         << text;
   }

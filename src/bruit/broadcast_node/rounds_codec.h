@@ -22,7 +22,7 @@
 namespace bruit::maelstrom {
 
 // Rises with every incompatible change. The messages of earlier versions have no `wire` field.
-inline constexpr std::uint64_t json_wire_version = 4;
+inline constexpr std::uint64_t json_wire_version = 5;
 
 // Append the members of a body, `type` included, without braces.
 void append_members(const core::rounds::Gather& gather, std::string& out);

@@ -1,10 +1,10 @@
 #include "bruit/journal/key_rows.h"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 
+#include "bruit/core/keys/counts.h"
 #include "bruit/journal/row_encodings.h"
 
 namespace bruit::journal::schema {
@@ -33,13 +33,33 @@ core::keys::Record read_key(std::string_view bytes, core::Duration running_time)
   return record;
 }
 
-// The id of a count's row is its origin.
-std::string encode_key_count(const core::keys::Count& count) {
-  return Encoder().number(count.count).bytes();
+// The id of a count's row is its origin. The row has the count at the hash zero, and then the hash
+// and the count of each further step.
+core::keys::Steps read_key_count(std::uint64_t origin, std::string_view bytes,
+                                 core::keys::Stored& stored) {
+  Decoder in(bytes);
+  stored.counts.push_back({origin, in.number()});
+  core::keys::Steps steps(stored.counts.back().count);
+  for (std::uint64_t previous = 0; !in.at_end();) {
+    const core::keys::Step step{origin, in.number(), in.number()};
+    if (step.from <= std::exchange(previous, step.from)) throw Damage("it holds an invalid count");
+    steps.append(step.from, step.count);
+    stored.steps.push_back(step);
+  }
+  return steps;
 }
 
-core::keys::Count decode_key_count(std::uint64_t origin, std::string_view bytes) {
-  return {origin, Decoder(bytes).number()};
+void put_key_counts(Rows& rows, const core::keys::Transaction& transaction) {
+  Encoder out;
+  for (const auto& [origin, count] : transaction.counts) {
+    out.clear();
+    out.number(count);
+    for (const core::keys::Step& step :
+         std::ranges::equal_range(transaction.steps, origin, {}, &core::keys::Step::origin)) {
+      out.number(step.from).number(step.count);
+    }
+    rows.put(Table::key_counts, origin, out.bytes());
+  }
 }
 
 }  // namespace
@@ -52,15 +72,19 @@ core::keys::Stored load_keys(Rows& rows, KeyLog& log) {
     stored.is_complete = in.number() != 0;
   }
   if (!rows.has_key_tables()) return stored;
-  std::map<std::uint64_t, std::uint64_t> counts;
+  core::keys::CountMap counts;
   rows.scan(Table::key_counts, [&](std::uint64_t origin, std::string_view bytes) {
-    counts[origin] = stored.counts.emplace_back(decode_key_count(origin, bytes)).count;
+    counts[origin] = read_key_count(origin, bytes, stored);
   });
+  // The table orders its ids as signed numbers.
+  std::ranges::stable_sort(stored.steps, {}, &core::keys::Step::origin);
   stored.rows.reserve(log.load(rows));
   log.scan(rows, [&](std::uint64_t serial, std::string_view bytes) {
     stored.rows.push_back({serial, read_key(bytes, stored.running_time)});
-    const core::keys::WriteId& id = stored.rows.back().record.id;
-    if (id.number >= counts[id.origin]) throw Damage("it holds a key without its count");
+    const core::keys::Record& record = stored.rows.back().record;
+    if (!includes(counts, record.id, core::keys::Name::of(record.space, record.key).hash)) {
+      throw Damage("it holds a key without its count");
+    }
   });
   return stored;
 }
@@ -76,9 +100,7 @@ void put_keys(Rows& rows, KeyLog::Writer& log, const core::keys::Transaction& tr
     log.add(row->serial, out.bytes());
   }
   for (const std::uint64_t serial : transaction.dropped) log.drop(serial);
-  for (const core::keys::Count& count : transaction.counts) {
-    rows.put(Table::key_counts, count.origin, encode_key_count(count));
-  }
+  put_key_counts(rows, transaction);
 }
 
 }  // namespace bruit::journal::schema

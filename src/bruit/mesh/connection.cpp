@@ -1,6 +1,9 @@
 #include "bruit/mesh/connection.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
@@ -52,6 +55,12 @@ void Connection::adopt(Tcp::socket socket) {
   boost::system::error_code ignored;
   ::fcntl(socket_.native_handle(), F_SETFD, FD_CLOEXEC);
   socket_.set_option(Tcp::no_delay(true), ignored);
+#ifdef TCP_NOTSENT_LOWAT
+  // The kernel would otherwise buffer megabytes of one lane, which the other cannot overtake.
+  const int unsent_bytes_max = limits::message_bytes;
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes_max,
+               sizeof unsent_bytes_max);
+#endif
   local_ = socket_.local_endpoint(ignored);
   remote_ = socket_.remote_endpoint(ignored);
   if (role_ == TlsSession::Role::client) tls_.receive({}, frames_.input());
@@ -126,27 +135,44 @@ void Connection::take_frames(bool has_new_plain, core::Time now) {
   if (frames_.is_oversized()) fail(Failure::oversized_frame, "is too long");
 }
 
-bool Connection::is_full() const { return queued_bytes_ >= limits::send_queue_bytes; }
+bool Connection::is_full(Lane lane) const {
+  return queues_[static_cast<std::size_t>(lane)].bytes >= limits::send_queue_bytes;
+}
 
-void Connection::send(std::string_view frame) {
-  if (is_full()) return;
-  if (queue_.empty() || queue_.back().size() + frame.size() > chunk_size) queue_.emplace_back();
-  const std::size_t size_before = queue_.back().size();
-  put_frame(queue_.back(), frame);
-  queued_bytes_ += queue_.back().size() - size_before;
+void Connection::send(std::string_view frame, Lane lane) {
+  if (is_full(lane)) return;
+  Queue& queue = queues_[static_cast<std::size_t>(lane)];
+  std::deque<std::string>& chunks = queue.chunks;
+  if (chunks.empty() || chunks.back().size() + frame.size() > chunk_size) chunks.emplace_back();
+  const std::size_t size_before = chunks.back().size();
+  put_frame(chunks.back(), frame);
+  queue.bytes += chunks.back().size() - size_before;
   unacknowledged_since_.reset();
   if (frame.empty()) return;
   active_at_ = clock_now();
   unanswered_since_ = unanswered_since_.value_or(active_at_);
 }
 
+// Returns the next chunk of the lane that has had less, or an empty one if both lanes are empty.
+std::string Connection::take_chunk() {
+  auto& [sync, stream] = queues_;
+  if (sync.chunks.empty() || stream.chunks.empty()) sync.served = stream.served = 0;
+  Queue& queue = !sync.chunks.empty() && sync.served <= stream.served ? sync : stream;
+  if (queue.chunks.empty()) return {};
+  std::string chunk = std::move(queue.chunks.front());
+  queue.chunks.pop_front();
+  queue.bytes -= chunk.size();
+  queue.served += chunk.size();
+  return chunk;
+}
+
 void Connection::flush() {
   if (!outgoing_.empty() || !socket_.is_open()) return;
-  for (std::size_t bytes = 0; !queue_.empty() && bytes < limits::message_bytes;
-       queue_.pop_front()) {
-    tls_.send(queue_.front());  // after a failure the peer sends nothing, and the connection stalls
-    bytes += queue_.front().size();
-    queued_bytes_ -= queue_.front().size();
+  for (std::size_t bytes = 0; bytes < limits::message_bytes;) {
+    const std::string chunk = take_chunk();
+    if (chunk.empty()) break;
+    tls_.send(chunk);  // after a failure the peer sends nothing, and the connection stalls
+    bytes += chunk.size();
   }
   tls_.take_output(outgoing_);
   if (outgoing_.empty()) return;
@@ -179,7 +205,7 @@ Connection::Health Connection::watch(core::Time now) {
     return Health::stalled;
   }
   if (unacknowledged_since_ && now - *unacknowledged_since_ >= limits::ack_delay) {
-    send({});
+    send({}, Lane::sync);
     flush();
   }
   if (unanswered_since_ || unacknowledged_since_) return Health::busy;

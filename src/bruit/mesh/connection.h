@@ -1,8 +1,10 @@
-// Connection: frames over TLS over one TCP socket, with a bounded send queue and its own liveness
-// check (limits.h). It knows nothing of the contents of the frames.
+// Connection: frames over TLS over one TCP socket, with two bounded send queues and its own
+// liveness check (limits.h). It knows nothing of the contents of the frames.
 #pragma once
 
+#include <array>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -21,6 +23,9 @@ namespace bruit::mesh::detail {
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   enum class Failure { broken, handshake, oversized_frame };
+  // Frames keep their order within a lane. Lanes that both have frames share the connection
+  // equally, by bytes, and `sync` starts.
+  enum class Lane : std::uint8_t { sync, stream };
 
   // Called from the event loop, never within a call of the Connection, and never after close().
   class Observer {
@@ -38,9 +43,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void adopt(Tcp::socket socket);
   void close();
 
-  // Queues a frame, unless it is_full(). Requires is_secured().
-  void send(std::string_view frame);
-  bool is_full() const;
+  // Queues a frame, unless its lane is_full(). Requires is_secured().
+  void send(std::string_view frame, Lane lane);
+  bool is_full(Lane lane) const;
   // Starts to write what is queued.
   void flush();
 
@@ -62,6 +67,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
   const Tcp::endpoint& remote() const { return remote_; }
 
  private:
+  struct Queue {
+    std::deque<std::string> chunks;  // of frames, not encrypted yet
+    std::size_t bytes = 0;
+    std::size_t served = 0;  // the bytes that have left since the other queue was last empty
+  };
+
+  std::string take_chunk();
   void read();
   void on_read(std::size_t size);
   void take_frames(bool has_new_plain, core::Time now);
@@ -80,9 +92,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   FrameReader frames_;
   bool has_read_ = false;
   std::size_t handshake_bytes_ = 0;
-  std::deque<std::string> queue_;  // chunks of frames, not encrypted yet
-  std::size_t queued_bytes_ = 0;
-  std::string outgoing_;  // being written, if not empty
+  std::array<Queue, 2> queues_;  // by lane
+  std::string outgoing_;         // being written, if not empty
 
   core::Time active_at_, advanced_at_;
   std::optional<core::Time> first_written_at_, unanswered_since_, unacknowledged_since_;

@@ -10,8 +10,9 @@
 namespace bruit::mesh::detail {
 namespace {
 
-// Format 1 has the same fields. It lacks the state `dismissed`, so its removals count as automatic.
-constexpr std::uint64_t roster_format = 2;
+// Formats 1 and 2 lack the last field, so their members count as having a journal until they renew
+// their records. Format 1 also lacks the state `dismissed`, so its removals count as automatic.
+constexpr std::uint64_t roster_format = 3;
 
 }  // namespace
 
@@ -27,6 +28,7 @@ std::string encode_roster(std::span<const core::roster::Record> records) {
     put_text(bytes, record.name);
     put_text(bytes, record.address);
     put_number(bytes, static_cast<std::uint64_t>(record.age.count()), 8);
+    put_number(bytes, record.is_in_memory ? 1 : 0, 1);
   }
   return bytes;
 }
@@ -47,6 +49,7 @@ std::optional<std::vector<core::roster::Record>> decode_roster(std::string_view 
                                 .name = std::string(reader.text()),
                                 .address = std::string(reader.text()),
                                 .age = core::Duration(static_cast<std::int64_t>(reader.number(8)))};
+    record.is_in_memory = format >= 3 && reader.number(1) != 0;
     if (reader.is_cut_short() || validate(record)) return std::nullopt;
     record.age = std::min(record.age + std::clamp(age, core::Duration::zero(), longest), longest);
     records.push_back(std::move(record));

@@ -38,6 +38,17 @@ void restamp(core::Message& message, Duration waited) {
       message);
 }
 
+// A sync must get through a link that topics or updates have filled, because it is what repairs the
+// keys then. A probe with counts stays behind the updates that it asks about.
+Connection::Lane lane_of(const core::Message& message) {
+  const auto* probe = std::get_if<core::keys::Probe>(&message);
+  const bool is_of_sync = (probe != nullptr && probe->counts.empty()) ||
+                          std::holds_alternative<core::keys::Receipt>(message) ||
+                          std::holds_alternative<core::keys::Fetch>(message) ||
+                          std::holds_alternative<core::keys::Page>(message);
+  return is_of_sync ? Connection::Lane::sync : Connection::Lane::stream;
+}
+
 Refusal malformed(const std::string& cause) {
   return {&Counters::malformed,
           "it sent a frame that " + cause + ". Check that it runs a release of bruit."};
@@ -235,12 +246,13 @@ void Transport::send(core::NodeId to, std::string_view address, core::Message me
 }
 
 void Transport::transmit(Link& link, core::NodeId to, const core::Message& message) {
-  if (link.connection->is_full()) {
+  const Connection::Lane lane = lane_of(message);
+  if (link.connection->is_full(lane)) {
     ++counters_.messages_dropped;
     return;
   }
   codec_.encode(to, message, encoded_);
-  link.connection->send(encoded_);
+  link.connection->send(encoded_, lane);
   ++counters_.messages_sent;
   counters_.bytes_sent += encoded_.size();
   watch_within(limits::watch_interval);
@@ -285,7 +297,7 @@ void Transport::Link::on_failure(Connection::Failure failure, const std::string&
 void Transport::secure(Link& link) {
   Hello hello = hello_;
   hello.receiver = link.peer.value_or(core::NodeId{}).bits();
-  link.connection->send(encode_hello(hello));
+  link.connection->send(encode_hello(hello), Connection::Lane::sync);  // nothing overtakes it there
   link.connection->flush();
   if (!link.peer) return;
   send_waiting(link, link, *link.peer);

@@ -1,107 +1,19 @@
-// The rules of keys/replica.h, on replicas whose messages the tests deliver one by one.
+// The rules of keys/replica.h, except for the details of a sync.
 #include "bruit/core/keys/replica.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <deque>
-#include <functional>
 #include <string>
 
-#include "bruit/core/wire/binary_codec.h"
+#include "core/keys/site.h"
 
 namespace bruit::core::keys::replica_test {
 namespace {
 
-using namespace std::chrono_literals;
+using namespace test_site;
 using testing::HasSubstr;
 using testing::IsEmpty;
-
-// A complete replica, whose journal is written by flush().
-class Site {
- public:
-  explicit Site(std::uint32_t number, const Options& options = {}, std::uint64_t random = 0)
-      : id{number},
-        replica(options, {1min, 0ms, 0ms}, Stored{.is_complete = true},
-                random != 0 ? random : number * 100, now, effects) {
-    replica.set_members(id, {}, {}, false, now);
-  }
-
-  void flush() {
-    replica.begin_write(now);
-    replica.confirm_write(now);
-  }
-  void write(const std::string& key, std::optional<std::string> value, Duration ttl = {}) {
-    replica.stage({{0, key, std::move(value), ttl}}, wall + now.time_since_epoch(), now);
-    flush();
-  }
-  void fill(int count, const std::string& prefix = "k") {
-    for (int i = 0; i < count; ++i) write(prefix + std::to_string(i), "value");
-  }
-  std::string get(const std::string& key) const {
-    const Row* row = replica.view(false, now).find(0, key);
-    return row != nullptr ? row->value : "-";
-  }
-  std::size_t rows() const { return replica.state().table().rows(); }
-  std::size_t origins() const { return replica.state().counts().all().size(); }
-  std::uint64_t digest() const { return replica.state().digest(); }
-  void link(std::initializer_list<NodeId> neighbours) { replica.set_neighbours(neighbours); }
-
-  std::vector<Send> sent() {
-    replica.tick(now);
-    return std::exchange(effects.sends, {});
-  }
-  template <typename Kind>
-  std::vector<Kind> sent() {
-    std::vector<Kind> found;
-    for (const Send& send : sent()) {
-      if (const auto* message = std::get_if<Kind>(&send.message)) found.push_back(*message);
-    }
-    return found;
-  }
-  void receive(const Site& from, const Message& message) { replica.receive(from.id, message, now); }
-
-  NodeId id;
-  Time now{1h};
-  Duration wall = 480'000h;
-  Effects effects;
-  Replica replica;
-};
-
-// Delivers the messages between two sites through the codec, and returns their size.
-std::size_t talk(Site& a, Site& b, const std::function<void(const Message&)>& before = {}) {
-  std::size_t total = 0;
-  for (std::size_t previous = 1; std::exchange(previous, total) != total;) {
-    for (const auto& [from, to] : {std::pair(&a, &b), std::pair(&b, &a)}) {
-      for (const Send& send : from->sent()) {
-        if (send.to != to->id) continue;
-        std::string bytes, refusal;
-        BinaryCodec(from->id, "c").encode(to->id, send.message, bytes);
-        total += bytes.size();
-        if (before) before(send.message);
-        to->receive(*from, BinaryCodec(to->id, "c").decode(bytes, refusal).value().message);
-      }
-    }
-  }
-  return total;
-}
-
-std::size_t meet(Site& a, Site& b, const std::function<void(const Message&)>& before = {}) {
-  a.replica.reconnected(b.id);
-  b.replica.reconnected(a.id);
-  return talk(a, b, before);
-}
-
-// Makes `site` start a sync with `peer`, and returns its first step.
-Fetch begin_sync(Site& site, const Site& peer) {
-  site.receive(peer, Probe{.sender = {.digest = peer.digest()}});
-  return site.sent<Fetch>().at(0);
-}
-
-Page answer(Site& source, const Site& requester, const Fetch& fetch) {
-  source.receive(requester, fetch);
-  return source.sent<Page>().at(0);
-}
 
 TEST(KeyReplica, AWriteSurvivesAConcurrentDeleteAndASeenOneDoesNot) {
   Site a(1), b(2);
@@ -172,17 +84,26 @@ TEST(KeyReplica, AnUpdateWaitsForItsPredecessorAndForWhatItReplaces) {
   EXPECT_EQ(c.digest(), b.digest());
 }
 
-TEST(KeyReplica, HeldUpdatesAreBoundedAndFollowASync) {
-  for (const std::size_t limit : {0, 1000}) {
-    Site a(1), b(2, {.held_bytes_max = limit});
-    a.write("old", "1");
+TEST(KeyReplica, HeldUpdatesFollowASyncAndAFullBufferKeepsTheLatest) {
+  const std::size_t update_bytes = row_overhead + 2;
+  for (const auto& [limit, expected] : {std::pair(update_bytes - 1, "1--"),
+                                        {update_bytes, "123"},
+                                        {2 * update_bytes, "12-"},
+                                        {3 * update_bytes, "123"}}) {
+    Site a(1), behind(1), b(2, {.held_bytes_max = limit});
+    for (Site* site : {&a, &behind}) site->write("a", "1");
     a.sent();
-    const Page page = answer(a, b, begin_sync(b, a));
     a.link({b.id});
-    a.write("new", "2");
+    a.write("b", "2");
+    a.write("c", "3");
+    a.write("d", "4");
+    // With room for one or two, the buffer ends with only the last update.
+    if (limit == update_bytes) behind.write("b", "2"), behind.write("c", "3");
+    if (limit == 2 * update_bytes) behind.write("b", "2");
     b.receive(a, a.sent<Updates>().at(0));
-    b.receive(a, page);
-    EXPECT_EQ(b.get("old") + b.get("new"), limit == 0 ? "1-" : "12");
+    run_lap(b, behind);
+    EXPECT_EQ(b.get("a") + b.get("b") + b.get("c"), expected) << limit;
+    EXPECT_EQ(b.get("d"), std::string(expected) == "123" ? "4" : "-") << limit;
   }
 }
 
@@ -191,7 +112,7 @@ TEST(KeyReplica, ARelayPassesAnUpdateOnOnceEvenIfASyncCameFirst) {
   a.link({hub.id});
   a.write("k", "1");
   const Updates update = a.sent<Updates>().at(0);
-  hub.receive(a, answer(a, hub, begin_sync(hub, a)));
+  run_lap(hub, a);
   hub.link({a.id, c.id});
   hub.sent();
   hub.receive(a, update);
@@ -202,69 +123,89 @@ TEST(KeyReplica, ARelayPassesAnUpdateOnOnceEvenIfASyncCameFirst) {
   EXPECT_THAT(hub.sent(), IsEmpty());
 }
 
-TEST(KeyReplica, ASyncChangesNothingBeforeItsLastPage) {
-  Site a(1, {.message_bytes = 100}), b(2, {.message_bytes = 100, .range_rows = 4});
-  a.fill(40);
-  meet(a, b);
-  a.fill(30);
-  a.write("k35", {});
-  const std::uint64_t before = b.digest();
-  int pages = 0;
-  b.replica.reconnected(a.id);
-  talk(b, a, [&](const Message& message) {
-    const auto* page = std::get_if<Page>(&message);
-    if (page == nullptr || page->records.empty()) return;
-    EXPECT_EQ(b.digest(), before);
-    ++pages;
-  });
-  EXPECT_GE(pages, 10);
-  EXPECT_EQ(b.digest(), a.digest());
-  EXPECT_EQ(b.rows(), 39U);
-}
-
-TEST(KeyReplica, ASyncJudgesTheRowsThatArriveWhileItRuns) {
-  Site a(1), b(2);
-  a.write("old", "0");
-  const Fetch fetch = begin_sync(b, a);
-  a.link({b.id});
-  a.write("kept", "1");
-  a.write("deleted", "2");
+TEST(KeyReplica, ARelayPassesHeldUpdatesOnInOrderWhileItsCountHasSteps) {
+  Site a(1), hub(2), c(3);
+  a.write("old", "1");
+  a.sent();
+  const Page early = answer(a, hub, begin_lap(hub, a));
+  a.link({hub.id});
+  a.fill(6);
   const Updates updates = a.sent<Updates>().at(0);
-  a.write("deleted", {});
-  b.receive(a, updates);
-  b.write("own", "3");
-  ASSERT_EQ(b.get("deleted"), "2");
-  b.receive(a, answer(a, b, fetch));
-  EXPECT_EQ(b.get("old") + b.get("kept") + b.get("deleted") + b.get("own"), "01-3");
+  hub.receive(a, early);
+  const Page late = answer(a, hub, hub.sent<Fetch>().at(0));
+  hub.link({c.id});
+  hub.receive(a, updates);
+  hub.receive(a, updates);
+  hub.receive(a, late);
+  std::vector<std::uint64_t> numbers;
+  for (const Updates& sent : hub.sent<Updates>()) {
+    for (const Update& update : *sent.updates) numbers.push_back(update.record.id.number);
+  }
+  EXPECT_THAT(numbers, testing::ElementsAre(1, 2, 3, 4, 5, 6));
+  EXPECT_EQ(hub.digest(), a.digest());
 }
 
-TEST(KeyReplica, AnOldPageRevivesNothing) {
+TEST(KeyReplica, UpdatesLevelTheStepsThatALapHasLeft) {
   Site a(1), b(2);
+  a.fill(5);
+  a.sent();
+  b.receive(a, answer(a, b, begin_lap(b, a)));
   a.link({b.id});
-  a.write("k", "1");
-  const Updates write = a.sent<Updates>().at(0);
-  const Page page = answer(a, b, begin_sync(b, a));
-  b.receive(a, write);
-  b.write("k", {});
-  b.receive(a, page);
-  EXPECT_EQ(b.rows(), 0U);
+  a.fill(40);
+  const Updates updates = a.sent<Updates>().at(0);
+  finish_lap(b, a, b.sent<Fetch>().at(0));
+  ASSERT_FALSE(b.replica.state().counts().of(a.replica.writer().origin()).is_level());
+  b.receive(a, updates);
+  EXPECT_EQ(b.digest(), a.digest());
 }
 
-TEST(KeyReplica, APageThatNoStepAwaitsHasNoEffect) {
-  Site a(1), b(2), c(3);
-  a.write("k", "1");
-  const Page page = answer(a, b, begin_sync(b, a));
-  Page of_another_sync = page, of_another_step = page;
-  ++of_another_sync.sync;
-  ++of_another_step.step;
-  c.receive(a, page);
-  b.receive(c, page);
-  b.receive(a, of_another_sync);
-  b.receive(a, of_another_step);
-  for (Site* site : {&b, &c}) {
-    EXPECT_THAT(site->sent(), IsEmpty());
-    EXPECT_EQ(site->digest(), 0U);
-    EXPECT_EQ(site->replica.synced_at(), std::nullopt);
+// Sends one update of 134 bytes, and returns how many messages of updates and probes leave.
+std::string write_to_neighbour(Site& site, std::vector<Probe>& probes) {
+  site.write("k0", std::string(100, 'v'));
+  std::string kinds;
+  for (const Send& send : site.sent()) {
+    const auto* probe = std::get_if<Probe>(&send.message);
+    if (probe != nullptr) probes.push_back(*probe);
+    kinds += probe == nullptr ? 'u' : probe->counts.empty() ? 'd' : 'c';
+  }
+  return kinds + ' ';
+}
+
+TEST(KeyReplica, ANeighbourGetsUpdatesOnlyWhileItsReceiptsCoverTheEarlierOnes) {
+  Site a(1, {.unconfirmed_bytes_max = 6 * 134}), b(2);
+  a.write("first", "1");
+  a.link({b.id});
+  talk(a, b);
+  std::vector<Probe> probes;
+  const auto write = [&](int count) {
+    std::string kinds;
+    for (int i = 0; i < count; ++i) kinds += write_to_neighbour(a, probes);
+    return kinds;
+  };
+  // Probes with counts come early, and one of the digests comes when the updates stop.
+  EXPECT_EQ(write(8), "u uc u uc u uc d  ");
+  EXPECT_THAT(a.effects.silent, IsEmpty());
+  a.receive(b, Receipt{.covered = probes[0].sender.revision});
+  EXPECT_EQ(write(3), "u uc d ");
+  a.receive(b, Receipt{});
+  EXPECT_EQ(write(1), " ");
+  a.now += 1s;
+  talk(a, b);
+  EXPECT_EQ(b.digest(), a.digest());
+  EXPECT_EQ(write(7), "u uc u uc u uc d ");
+  a.replica.reconnected(b.id);
+  EXPECT_EQ(write(1), "ud ");
+}
+
+TEST(KeyReplica, UpdatesFromBeforeALeaveDoNotStayUnconfirmed) {
+  for (std::uint64_t random = 1; random <= 8; ++random) {
+    Site a(1, {.unconfirmed_bytes_max = 100}, random), b(2);
+    std::vector<Probe> probes;
+    a.link({b.id});
+    write_to_neighbour(a, probes);
+    a.replica.set_members(a.id, {}, {}, true, a.now);
+    a.receive(b, Receipt{.covered = a.replica.state().counts().revision()});
+    EXPECT_THAT(write_to_neighbour(a, probes), testing::StartsWith("u"));
   }
 }
 
@@ -305,64 +246,6 @@ TEST(KeyReplica, UpdatesLeaveInFullMessagesAndSkipTheirSource) {
   EXPECT_THAT(sizes, testing::ElementsAre(3, 3, 1));
 }
 
-TEST(KeyReplica, ASyncNeverJoinsPagesOfTwoSnapshots) {
-  Site a(1, {.message_bytes = 100}), b(2);
-  a.fill(10);
-  const Fetch first = begin_sync(b, a);
-  const Page page = answer(a, b, first);
-  EXPECT_EQ(answer(a, b, first).records.size(), page.records.size());
-  b.receive(a, page);
-  const Fetch second = b.sent<Fetch>().at(0);
-  a.now += 1h;
-  a.sent();
-  EXPECT_TRUE(answer(a, b, second).is_refused);
-  a.fill(10);
-  answer(a, b, first);
-  b.receive(a, answer(a, b, second));
-  EXPECT_THAT(b.sent<Fetch>(), IsEmpty());
-  EXPECT_EQ(b.digest(), 0U);
-}
-
-TEST(KeyReplica, ARevertedMemberTakesNoPageOfItsUndoneFuture) {
-  Site a(1), future(2), reverted(2);
-  a.link({future.id});
-  a.write("k", "1");
-  future.receive(a, a.sent<Updates>().at(0));
-  a.write("j", "2");
-  answer(a, future, begin_sync(future, a));
-  reverted.receive(a, answer(a, reverted, begin_sync(reverted, a)));
-  EXPECT_EQ(reverted.get("k") + reverted.get("j"), "12");
-}
-
-TEST(KeyReplica, ASyncRepeatsItsStepOnlyWhileNoBytesArriveAndGivesWayToAnotherPeer) {
-  Site a(1), b(2), c(3);
-  a.write("k", "1");
-  c.write("j", "1");
-  begin_sync(b, a);
-  for (int i = 0; i < 20; ++i) {
-    b.now += 900ms;
-    EXPECT_THAT(b.sent(), IsEmpty());
-    b.replica.on_progress(a.id, b.now);
-  }
-  b.receive(c, Probe{.sender = {.digest = c.digest()}});
-  b.sent();
-  b.now += 1s;
-  EXPECT_EQ(b.sent().at(0).to, a.id);
-  b.now += 2s;
-  EXPECT_EQ(b.sent().at(0).to, c.id);
-}
-
-TEST(KeyReplica, ASyncEndsWhenItsPeerIsNoMemberAnyMore) {
-  Site a(1), b(2), c(3);
-  a.write("k", "1");
-  c.write("j", "1");
-  b.replica.set_members(b.id, {a.id, c.id}, {}, false, b.now);
-  begin_sync(b, a);
-  b.receive(c, Probe{.sender = {.digest = c.digest()}});
-  b.replica.set_members(b.id, {c.id}, {}, false, b.now);
-  EXPECT_EQ(b.sent<Fetch>().size(), 1U);
-}
-
 TEST(KeyReplica, TheCostOfAComparisonFollowsTheDifferences) {
   Site a(1), b(2);
   a.fill(20'000);
@@ -378,27 +261,11 @@ TEST(KeyReplica, AStateThatWasMergedNeedsNoSecondSync) {
   Site a(1), b(2);
   a.write("a", "1");
   b.write("b", "1");
-  b.receive(a, answer(a, b, begin_sync(b, a)));
-  b.sent();
+  run_lap(b, a);
   b.receive(a, Probe{.sender = {.revision = 7, .digest = a.digest()}});
   const std::vector<Send> sends = b.sent();
   ASSERT_EQ(sends.size(), 1U);
   EXPECT_EQ(std::get<Receipt>(sends[0].message).covered, 7U);
-}
-
-TEST(KeyReplica, ManyOriginsTakeSeveralSmallSteps) {
-  const Options small{.message_bytes = 1024};
-  Site a(1, small), b(2, small);
-  for (int i = 0; i < 500; ++i, a.wall += 1h) a.write("k", std::to_string(i));
-  meet(a, b);
-  a.write("k", "last");
-  meet(a, b, [](const Message& message) {
-    std::string bytes;
-    BinaryCodec(NodeId{1}, "c").encode(NodeId{2}, message, bytes);
-    EXPECT_LT(bytes.size(), 1024U);
-  });
-  EXPECT_EQ(b.origins(), 501U);
-  EXPECT_EQ(b.get("k"), "last");
 }
 
 TEST(KeyReplica, ARowExpiresByRunningTimeAndASyncSpreadsThat) {
@@ -453,13 +320,25 @@ TEST(KeyReplica, AStagedWriteWhoseNumberAPeerCountsLeavesTheJournalAgain) {
   future.id = NodeId{2};  // as the receiver of their messages sees them
   reverted.id = NodeId{3};
   reverted.replica.stage({{0, "staged", "3"}}, reverted.wall + 1h, reverted.now);
-  reverted.receive(future, answer(future, reverted, begin_sync(reverted, future)));
+  run_lap(reverted, future);
   const Transaction first = reverted.replica.begin_write(reverted.now);
   EXPECT_EQ(first.counts.back().count, 3U);
   reverted.replica.confirm_write(reverted.now);
   EXPECT_EQ(reverted.get("staged"), "-");
   EXPECT_THAT(reverted.replica.begin_write(reverted.now).dropped,
               testing::ElementsAre(first.added.back()->serial));
+}
+
+TEST(KeyReplica, AWriterRenewsItsOriginWhenAnySpanCountsMoreOfIt) {
+  Site future(1), reverted(1);
+  for (Site* site : {&future, &reverted}) site->write("before", "0");
+  future.write("undone", "1");
+  future.id = NodeId{2};  // as the receiver of their messages sees them
+  reverted.id = NodeId{3};
+  const std::uint64_t origin = reverted.replica.writer().origin();
+  reverted.receive(future, answer(future, reverted, begin_lap(reverted, future)));
+  ASSERT_EQ(reverted.replica.state().counts().of(origin).min(), 1U);
+  EXPECT_NE(reverted.replica.writer().origin(), origin);
 }
 
 TEST(KeyReplica, CopiesOfOneProcessSeparateWhenOneTakesANewId) {
@@ -496,11 +375,41 @@ TEST(KeyReplica, AnHeirVouchesOnlyDurablyWhileStayingAndForThisDeparture) {
   EXPECT_FALSE(a.replica.has_handed_over() || b.replica.has_handed_over());
 }
 
+TEST(KeyReplica, OnlyOneOfItsHeirsReleasesALeavingMember) {
+  Site a(1), b(2), c(3);
+  a.write("k", "1");
+  a.replica.set_members(a.id, {b.id, c.id}, {c.id}, true, a.now);
+  const Receipt receipt{.covered = a.replica.state().counts().revision(), .is_heir = true};
+  a.receive(b, receipt);
+  EXPECT_FALSE(a.replica.has_handed_over());
+  a.receive(c, receipt);
+  EXPECT_TRUE(a.replica.has_handed_over());
+}
+
+TEST(KeyReplica, AKeyCountsWithItsLargestRowOnly) {
+  const std::size_t large = row_overhead + 1 + 100;
+  Site a(1, {.bytes_max = large + 1}), b(2), c(3);
+  b.write("k", std::string(100, 'b'));
+  c.write("k", std::string(100, 'c'));
+  a.wall += 1s;
+  a.write("k", "a");
+  meet(a, b);
+  meet(a, c);
+  ASSERT_EQ(a.get("k") + std::to_string(a.rows()), "a3");
+  EXPECT_EQ(a.replica.state().table().bytes(), large);
+  EXPECT_TRUE(a.replica.has_room(std::vector<Write>{{0, "k", std::string(101, 'a')}}));
+  EXPECT_FALSE(a.replica.has_room(std::vector<Write>{{0, "k", std::string(102, 'a')}}));
+  a.replica.stage({{0, "k", std::string(50, 'a')}}, a.wall, a.now);
+  EXPECT_EQ(a.replica.writer().bytes(), std::int64_t{large} - 50);
+  a.replica.stage({{0, "k", std::string(40, 'a')}}, a.wall, a.now);
+  EXPECT_EQ(a.replica.writer().bytes(), std::int64_t{large} - 60);
+  a.flush();
+  EXPECT_EQ(a.replica.state().table().bytes(), large - 60);
+}
+
 TEST(KeyReplica, AWriteThatAddsNothingIsAcceptedBeyondTheLimit) {
   Site a(1, {.bytes_max = 2 * (row_overhead + 2)}), b(2);
-  const auto has_room = [&](std::vector<Write> writes) {
-    return a.replica.has_room(writes, a.now);
-  };
+  const auto has_room = [&](std::vector<Write> writes) { return a.replica.has_room(writes); };
   a.write("a", "1");
   EXPECT_TRUE(has_room({{0, "b", "1"}, {0, "b", "2"}}));
   EXPECT_FALSE(has_room({{0, "b", "12"}}));
@@ -527,8 +436,24 @@ TEST(KeyMessages, InvalidOnesAreRefusedWithTheReason) {
   EXPECT_THAT(fault(update({.key = std::string(1025, 'k')})), HasSubstr("1024"));
   EXPECT_THAT(fault(update({.stamp = ~0ULL})), HasSubstr("2^62"));
   EXPECT_THAT(fault(update({.ttl = -1ns})), HasSubstr("to live"));
-  EXPECT_THAT(fault(Probe{.counts = {{1, ~0ULL}}}), HasSubstr("2^62"));
-  EXPECT_THAT(fault(Fetch{.digests = {1, 2, 3}}), HasSubstr("power of two"));
+  EXPECT_THAT(fault(Probe{.counts = {{1, 0, ~0ULL}}}), HasSubstr("2^62"));
+  EXPECT_EQ(fault(Probe{.counts = {{1, 0, 1}, {1, 5, 2}, {2, 0, 1}}}), "");
+  for (const Step& second : {Step{1, 0, 2}, Step{2, 5, 1}, Step{0, 0, 1}, Step{0, 5, 1}}) {
+    EXPECT_THAT(fault(Page{.counts = {{1, 0, 1}, second}}), HasSubstr("ascend"));
+  }
+  const auto fetch = [](std::uint64_t first, std::uint32_t bits, std::size_t digests) {
+    return Fetch{.first = first,
+                 .last = hash_max - 1,
+                 .budget = 1,
+                 .bits = bits,
+                 .digests = std::vector<std::uint64_t>(digests)};
+  };
+  EXPECT_EQ(fault(Fetch{}) + fault(fetch(0, 13, 8192)) + fault(fetch(hash_max / 2, 2, 3)), "");
+  EXPECT_THAT(fault(fetch(0, 2, 3)), HasSubstr("each range"));
+  EXPECT_THAT(fault(fetch(0, 14, 16384)), HasSubstr("8192"));
+  EXPECT_THAT(fault(fetch(0, 33, 1)), HasSubstr("2^32"));
+  EXPECT_THAT(fault(fetch(hash_max, 0, 1)), HasSubstr("span"));
+  EXPECT_THAT(fault(Fetch{.digests = {1}}), HasSubstr("budget"));
   EXPECT_THAT(fault(Page{.records = {{}}}), HasSubstr("deletes"));
   EXPECT_THAT(fault(Receipt{}, Members(NodeId{1}, 2)), HasSubstr("open cluster"));
 }

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <map>
-#include <numeric>
 #include <set>
 #include <string>
 
@@ -15,6 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using testing::ElementsAre;
 using testing::IsEmpty;
+using testing::Key;
 
 constexpr Time start{1h};
 
@@ -68,13 +68,42 @@ TEST(KeyTable, DigestsAndSizesDoNotDependOnTheHistory) {
   }
   for (const RowRef& each : passing) grown.erase(*each);
   for (const unsigned bits : {0U, 3U, 7U, 13U}) {
-    const std::vector<std::uint64_t> digests = grown.digests(bits);
-    EXPECT_EQ(digests, direct.digests(bits));
-    EXPECT_EQ(std::accumulate(digests.begin(), digests.end(), std::uint64_t{0}), grown.digest());
+    std::uint64_t sum = 0;
+    for (std::uint64_t range = 0; range >> bits == 0; ++range) {
+      const std::uint64_t digest = grown.digest_of(hashes_of(range, bits));
+      EXPECT_EQ(digest, direct.digest_of(hashes_of(range, bits)));
+      sum += digest;
+    }
+    EXPECT_EQ(sum, grown.digest());
   }
+  grown.check_invariants();
   EXPECT_EQ(grown.bytes(), direct.bytes());
   EXPECT_EQ(grown.rows(), 30U);
   EXPECT_EQ(grown.keys(0), 30U);
+}
+
+TEST(KeyTable, ASpanIncludesBothOfItsEnds) {
+  Table table;
+  std::map<std::uint64_t, std::uint64_t> tags;  // by hash
+  for (std::uint64_t i = 1; i <= 400; ++i) {
+    const RowRef each = row(i, std::to_string(i / 2));
+    table.insert(each);
+    tags[each->hash] += each->tag;
+  }
+  const auto first = std::next(tags.begin(), 30), last = std::next(tags.begin(), 170);
+  const std::map<std::uint64_t, std::uint64_t> expected(first, std::next(last));
+  std::map<std::uint64_t, std::uint64_t> visited;
+  std::uint64_t digest = 0;
+  table.for_each_hash({first->first, last->first}, [&](std::span<const Table::Slot> slots) {
+    EXPECT_FALSE(visited.contains(slots[0].hash));
+    for (const Table::Slot& slot : slots) visited[slot.hash] += slot.row->tag;
+    digest += visited[slots[0].hash];
+    return true;
+  });
+  EXPECT_EQ(visited, expected);
+  EXPECT_EQ(table.digest_of({first->first, last->first}), digest);
+  EXPECT_EQ(table.digest_of({first->first + 1, last->first - 1}),
+            digest - first->second - last->second);
 }
 
 TEST(KeyTable, ATagDependsOnAllThatMembersShare) {
@@ -150,15 +179,17 @@ TEST(KeyView, TheStagedViewShowsWhatTheCommitsWill) {
 TEST(KeyCounts, ListWhatHasRisenOnlyIfTheyKnowAllOfIt) {
   Counts counts(2, 1);
   const std::uint64_t empty = counts.revision();
-  counts.raise({1, 5});
+  counts.raise(1, Steps(5));
   const std::uint64_t first = counts.revision();
-  EXPECT_FALSE(counts.raise({1, 5}));
-  EXPECT_FALSE(counts.raise({9, 0}));
-  counts.raise({2, 1});
-  counts.raise({2, 4});
-  EXPECT_THAT(counts.risen_since(empty), ElementsAre(Count{1, 5}, Count{2, 4}));
-  counts.raise({3, 1});
-  EXPECT_THAT(counts.risen_since(first), ElementsAre(Count{2, 4}, Count{3, 1}));
+  EXPECT_FALSE(counts.raise(1, Steps(5)));
+  EXPECT_FALSE(counts.raise(9, Steps(0)));
+  EXPECT_FALSE(counts.advance({9, 1}));
+  EXPECT_TRUE(counts.advance({2, 0}));
+  counts.raise(2, Steps(4), {7, hash_max});
+  EXPECT_THAT(list_counts(counts.risen_since(empty)),
+              ElementsAre(Step{1, 0, 5}, Step{2, 0, 1}, Step{2, 7, 4}));
+  counts.raise(3, Steps(1));
+  EXPECT_THAT(counts.risen_since(first), ElementsAre(Key(2), Key(3)));
   EXPECT_THAT(counts.risen_since(empty), IsEmpty());
   EXPECT_FALSE(counts.has_issued(counts.revision() + 1));
   counts.restart_revisions(2);
@@ -166,28 +197,41 @@ TEST(KeyCounts, ListWhatHasRisenOnlyIfTheyKnowAllOfIt) {
   EXPECT_EQ(counts.all().size(), 3U);
 }
 
+TEST(KeyCounts, TheDigestTellsWhereAStepIs) {
+  std::set<std::uint64_t> digests;
+  for (const Span span :
+       {Span{}, Span{0, 9}, Span{0, 10}, Span{10, hash_max}, Span{11, hash_max}}) {
+    Counts counts(2, 1);
+    counts.raise(1, Steps(3), span);
+    digests.insert(counts.digest());
+    counts.raise(1, Steps(3));
+    digests.insert(counts.digest());
+  }
+  EXPECT_EQ(digests.size(), 5U);
+}
+
 TEST(UnstoredKeys, ARetryHoldsOnlyWhatStillMatters) {
   Unstored unstored;
-  const CountMap counts{{7, 3}, {8, 1}};
   const RowRef kept = row(2, "a"), passing = row(3, "b"), later = row(4, "c"), brief = row(5, "d");
   unstored.add(kept);
   unstored.add(passing);
-  unstored.drop(*row(1, "stored"));
+  unstored.drop(1);
   unstored.raise(7);
   Transaction failed, retried;
-  unstored.begin(counts, failed);
+  unstored.begin(failed);
   EXPECT_TRUE(unstored.empty());
-  unstored.drop(*passing);
+  EXPECT_EQ(unstored.bytes(), 0U);
+  unstored.drop(passing->serial);
   unstored.add(later);
   unstored.add(brief);
-  unstored.drop(*brief);
+  unstored.drop(brief->serial);
   unstored.raise(8);
   unstored.retry();
-  unstored.begin(counts, retried);
+  EXPECT_EQ(unstored.bytes(), message_bytes(*kept) + message_bytes(*later) + 8);
+  EXPECT_THAT(unstored.begin(retried), ElementsAre(7, 8));
   ASSERT_EQ(retried.added.size(), 2U);
   EXPECT_EQ(retried.added[0]->key + retried.added[1]->key, "ac");
   EXPECT_THAT(retried.dropped, ElementsAre(1));
-  EXPECT_THAT(retried.counts, ElementsAre(Count{7, 3}, Count{8, 1}));
 }
 
 }  // namespace

@@ -37,6 +37,9 @@ class MemberKeys : public testing::Test {
   bool is_complete(const std::string& address) {
     return cluster.member(address).keys().is_complete();
   }
+  std::size_t stored_rows(const std::string& address) {
+    return cluster[address].disk.value().keys.read().rows.size();
+  }
   void restart(const std::string& address, std::vector<std::string> seeds = {"a"}) {
     cluster.start(address, std::move(seeds), Disk(cluster[address].disk.value()));
   }
@@ -307,6 +310,96 @@ TEST_F(MemberKeys, ALeavingMemberWaitsUntilAnHeirHasItsKeysOnDisk) {
   cluster.run(2s);
   EXPECT_TRUE(cluster.member("b").has_left());
   EXPECT_EQ(cluster["c"].disk.value().keys.read().rows.size(), 1U);
+}
+
+TEST_F(MemberKeys, NoHeirVouchesForALeavingMemberWhoseWritesAreStillStaged) {
+  start_three(cluster);
+  set("b", "k", "1");
+  cluster.run(1s);
+  cluster["b"].disk_result.reset();
+  set("b", "staged", "2");
+  cluster.leave("b");
+  cluster.run(3s);
+  cluster.loses = [](const std::string& from, const Send& send) {
+    return from == "b" && std::holds_alternative<keys::Updates>(send.message);
+  };
+  cluster["b"].disk_result = Member::WriteResult::durable;
+  for (int i = 0; i < 5000 && !cluster.member("b").has_left(); ++i) cluster.run(1ms);
+  ASSERT_TRUE(cluster.member("b").has_left());
+  EXPECT_EQ(std::max(stored_rows("a"), stored_rows("c")), 2U);
+}
+
+TEST_F(MemberKeys, AMemberWithADiskNeedsAnHeirWithOneForItsKeysAndForItsValues) {
+  for (const bool has_key : {true, false}) {
+    cluster = {};
+    cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+    cluster.start_durable("a");
+    cluster.start_durable("b", {"a"});
+    cluster.start("c", {"a"});
+    cluster.run(2s);
+    const Disk disk = cluster["b"].disk.value();
+    cluster.kill("b");
+    has_key ? set("a", "k", "1") : void(cluster.publish("a", "v"));
+    cluster.run(1s);
+    restart("a");
+    cluster.leave("a");
+    cluster.run(30s);
+    EXPECT_FALSE(cluster.member("a").has_left());
+    cluster.start("b", {"a"}, disk);
+    cluster.run(15s);
+    EXPECT_TRUE(cluster.member("a").has_left());
+    EXPECT_EQ(has_key ? stored_rows("b") : cluster["b"].disk.value().entries.size(), 1U);
+  }
+}
+
+TEST_F(MemberKeys, AnHeirInMemorySufficesForAMemberInMemoryOrWhenNoDiskStays) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  cluster.start_durable("a");
+  cluster.start_durable("b", {"a"});
+  for (const char* address : {"c", "d"}) cluster.start(address, {"a"});
+  cluster.run(2s);
+  set("d", "k", "1");
+  cluster.is_cut = [](auto& from, auto& to) { return (from < "c") != (to < "c"); };
+  cluster.leave("d");
+  cluster.run(10s);
+  EXPECT_TRUE(cluster.member("d").has_left());
+  cluster.heal();
+  cluster.run(10s);
+  for (const char* address : {"a", "b"}) cluster.leave(address);
+  cluster.run(10s);
+  EXPECT_TRUE(cluster.member("a").has_left() && cluster.member("b").has_left());
+}
+
+TEST_F(MemberKeys, ASyncIsStoredInSmallTransactionsAndContinuesAfterARestartWithAnotherPeer) {
+  cluster.options.keys = {.page_bytes_min = 400, .page_bytes_max = 400, .unstored_bytes_max = 800};
+  cluster.start_durable("a");
+  cluster.start_durable("b", {"a"});
+  for (int i = 0; i < 1000; ++i) set("a", std::to_string(1000 + i), "four");
+  cluster.run(5s);
+  std::size_t records = 0;
+  cluster.loses = [&](auto&, const Send& send) {
+    if (const auto* page = std::get_if<keys::Page>(&send.message)) records += page->records.size();
+    return false;
+  };
+  const auto run_until_stored = [&](std::size_t rows) {
+    for (int i = 0; i < 3000 && stored_rows("c") < rows; ++i) {
+      const std::size_t before = stored_rows("c");
+      cluster.run(1ms);
+      ASSERT_LE(stored_rows("c"), before + 40);
+    }
+    ASSERT_GE(stored_rows("c"), rows);
+  };
+  cluster.is_cut = [](auto& from, auto& to) { return from == "c" && to == "b"; };
+  cluster.start_durable("c", {"a"});
+  run_until_stored(500);
+  EXPECT_FALSE(is_complete("c"));
+  cluster.kill("a");
+  cluster.heal();
+  restart("c", {"b"});
+  run_until_stored(1000);
+  cluster.run(1s);
+  EXPECT_TRUE(is_complete("c"));
+  EXPECT_LE(records, 1040U);
 }
 
 TEST_F(MemberKeys, WhenAllLeaveTheLastOneHasEveryKey) {

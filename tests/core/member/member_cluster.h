@@ -105,6 +105,7 @@ class MemberCluster {
     process.member->settle(now, output);
     carry_out(address, process, output);
     process.member->trim_feed(now);
+    process.member->check_invariants();
   }
   // The seniority that the process claims when a clone of it asks.
   std::uint64_t seniority(const std::string& address) {

@@ -211,6 +211,48 @@ TEST(MemberCopy, StoresItsNewIdAfterTheValuesOfTheFormerOne) {
   EXPECT_THAT(cluster["copy"].outcomes(), ElementsAre(Outcome::published, Outcome::published));
 }
 
+// The order of the runs decides which record wins, so each case is tried with several.
+TEST(MemberCopy, CopiesThatKnowOnlyOtherMembersSeparateWithinSeconds) {
+  for (int variant = 0; variant < 24; ++variant) {
+    MemberCluster cluster;
+    cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+    for (int i = 0; i <= variant / 4; ++i) cluster.start_durable("image");
+    cluster.run(1s);
+    const Disk image = cluster["image"].disk.value();
+    cluster.kill("image");
+    cluster.start_durable("a");
+    cluster.start_durable("b", {"a"});
+    cluster.run(1s);
+    const char* const other_seed = variant % 2 == 0 ? "a" : "b";
+    for (const std::string address : {"x", "y", "z"}) {
+      cluster.start(address, {address == "x" ? "a" : other_seed}, image);
+      cluster.run(variant % 4 < 2 ? 0ms : 700ms);
+    }
+    cluster.run(4s);
+    cluster.publish("a", "v");
+    cluster.run(1s);
+    for (const char* address : {"x", "y", "z"}) {
+      EXPECT_THAT(cluster[address].delivered, ElementsAre("v")) << variant << address;
+      EXPECT_THAT(cluster.member(address).node().roster().by_rank(), SizeIs(5)) << variant;
+    }
+  }
+}
+
+TEST(MemberCopy, KeepsItsKindOfStorageUnderItsNewId) {
+  MemberCluster cluster;
+  cluster.start("a", {});
+  const NodeId former = cluster.member("a").self();
+  roster::Record senior = *cluster.member("a").node().roster().find(former);
+  senior.rival = std::exchange(senior.run, senior.run + 1);
+  senior.seniority = 1'000'000;
+  cluster.call("a", [&](Member& at, auto& output) {
+    at.receive(former, roster::Update{.records = {senior}}, cluster.now, output);
+  });
+  const Member& member = cluster.member("a");
+  ASSERT_NE(member.self(), former);
+  EXPECT_TRUE(member.node().roster().find(member.self())->is_in_memory);
+}
+
 TEST(MemberCopy, IsFoundThroughAThirdMemberIfTheTwoCannotConnect) {
   MemberCluster cluster;
   start_three(cluster);

@@ -113,7 +113,7 @@ std::string hex(std::string_view bytes) {
 TEST(BinaryCodec, HasOneFormForEachVersionOfTheProtocol) {
   // If this fails, nodes of before would misread those of now: raise protocol_version.
   EXPECT_EQ(hex(encode(a_gather())),
-            "b704ef102e06413c8de3d2fef4781a0237961df413e08c231ac8006f1df413e08c231ac810c00b5a16f81f"
+            "b705ef102e06413c8de3d2fef4781a0237961df413e08c231ac8006f1df413e08c231ac810c00b5a16f81f"
             "bcbe0890d00303d2fef4781a02379620249e158d0409050424f4033101053233b204");
 }
 
@@ -167,7 +167,7 @@ TEST(BinaryCodec, RefusesWhatIsNotForThisNodeAndSaysWhy) {
   std::string older = bytes;
   older[1] = 2;
   EXPECT_EQ(refusal_of(older),
-            "uses version 2 of the protocol, but this node uses version 4; run the same release on "
+            "uses version 2 of the protocol, but this node uses version 5; run the same release on "
             "all nodes");
 
   // Another order is another list: it ranks the members differently.

@@ -30,7 +30,7 @@ class Keys : public testing::Test {
   }
   void hold(std::uint32_t node, std::uint64_t count, const std::set<event::KeyOperation>& rows) {
     event::KeysHeld held{.copy = {.rows = rows}, .clock = now};
-    if (count > 0) held.copy.counts[1] = count;
+    if (count > 0) held.copy.counts[{1, 0}] = count;
     if (!rows.empty()) held.reads[0] = *rows.rbegin();
     on(node, {event::KeysStored{held.copy}, held});
   }

@@ -112,9 +112,10 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
     client->schedule_turn();
     if (has_left || is_forced) return end_leave(server, *client, has_left, format);
     client->reply().error(
-        "ERR no staying member has taken over this agent's values. The agent refuses publishes and "
-        "keeps trying. Run `bruit-agent leave` again when a member is reachable, or give the "
-        "values up with `bruit-agent leave --force`" +
+        "ERR no staying member has taken over this agent's values. An agent with a data directory "
+        "needs a member with one, if any has one. The agent refuses publishes and keeps trying. "
+        "Run `bruit-agent leave` again when such a member is reachable, or give the values up "
+        "with `bruit-agent leave --force`" +
         mention_missing(server.mesh()));
   };
   server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);

@@ -78,7 +78,8 @@ void Replica::receive(NodeId from, const Exchange& message, Time now) {
   if (message.reply_to) {
     bulk_gate_.on_reply(from, message);
     prepare_handover(now);
-    if (handover_) handover_->on_reply(store_, message, now);
+    const bool may_inherit = !heirs_ || std::ranges::count(*heirs_, from) > 0;
+    if (handover_ && may_inherit) handover_->on_reply(store_, message, now);
   }
   if (message.requested_at) answer(from, message, now);
 }

@@ -94,6 +94,8 @@ class Replica {
   Time tick(Time now);
 
   void set_standing(Standing standing);
+  // From then on only these members can be the heir.
+  void set_heirs(std::vector<NodeId> heirs) { heirs_ = std::move(heirs); }
   // Whether a leaving node may stop: it has an heir, or has counted nothing.
   bool has_handed_over() const { return handover_ && handover_->is_done(); }
   bool is_catching_up() const {
@@ -124,6 +126,7 @@ class Replica {
   Time sweep_at_;
   BulkGate bulk_gate_;
   Standing standing_ = Standing::listed;
+  std::optional<std::vector<NodeId>> heirs_;
   std::optional<Handover> handover_;  // only while it is leaving
 };
 

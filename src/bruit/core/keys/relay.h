@@ -8,8 +8,10 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
+#include "bruit/core/keys/links.h"
 #include "bruit/core/keys/options.h"
 #include "bruit/core/keys/state.h"
 #include "bruit/core/strategy.h"
@@ -30,7 +32,8 @@ class Relay {
 
   // Sends the queue if a message is full, or if `pace` has passed since it last sent. Returns when
   // it must be called next.
-  Time flush(std::span<const NodeId> neighbours, Duration pace, Time now, std::vector<Send>& sends);
+  Time flush(Links& links, Duration pace, Time now, std::vector<Send>& sends);
+  void check_invariants() const;
 
  private:
   struct Item {
@@ -38,16 +41,20 @@ class Relay {
     std::optional<NodeId> source;
   };
 
-  bool admit(Item& item);
+  // The lowest number that some span has not counted.
+  std::uint64_t needed_from(std::uint64_t origin) const { return state_.counts().of(origin).min(); }
+  void hold(Item item);
+  bool admit_held(std::uint64_t origin);
+  void release_counted(std::uint64_t origin);
   void enqueue(Item item);
 
   State& state_;
   const Options& options_;
-  std::map<WriteId, Item> held_;
+  std::map<WriteId, Item> held_;  // until every span counts them
   std::size_t held_bytes_ = 0;
   // The end of what was queued of each origin. It can be below the count after a sync, which has
   // given the neighbours nothing.
-  CountMap relayed_;
+  std::map<std::uint64_t, std::uint64_t> relayed_;
   std::vector<Item> queue_;
   std::size_t queued_bytes_ = 0;
   std::optional<Time> sent_at_;

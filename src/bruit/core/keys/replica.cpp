@@ -5,6 +5,9 @@
 #include <utility>
 #include <variant>
 
+#include "bruit/core/coverage_mark.h"
+#include "bruit/core/keys/sync_source.h"
+
 namespace bruit::core::keys {
 
 Replica::Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
@@ -16,10 +19,10 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
       state_(has_journal_, options.probed_counts_max, mix(random + 1)),
       writer_(state_, mix(random + 2)),
       relay_(state_, options_),
-      links_(state_.counts()),
-      syncs_(state_, options_, mix(random + 3)),
-      source_(state_, options.message_bytes),
+      links_(state_.counts(), options_),
+      laps_(state_, options_, mix(random + 3)),
       completeness_(stored && stored->is_complete),
+      run_(mix(random + 5)),
       rotation_(mix(random + 4) >> 1),
       sweep_at_(start + timing.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 512)),
       seek_at_(start),
@@ -30,11 +33,6 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
 }
 
 // --- Clients ---
-
-bool Replica::has_room(std::span<const Write> writes, Time now) const {
-  const std::int64_t growth = writer_.growth(writes, now);
-  return growth <= 0 || std::cmp_less_equal(writer_.bytes() + growth, options_.bytes_max);
-}
 
 void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
   writer_.observe_clock(wall, now);
@@ -62,17 +60,14 @@ void Replica::on(NodeId from, const Updates& updates, Time now) {
 }
 
 void Replica::on(NodeId from, const Probe& probe, Time now) {
-  const auto is_counted = [this](const Count& count) {
-    return count.count <= count_in(state_.counts().all(), count.origin);
-  };
   bool is_covered = false;
   if (probe.counts.empty()) {
     is_covered = compare_digests(from, probe.sender, now);
-  } else if (std::ranges::all_of(probe.counts, is_counted)) {
+  } else if (covers(state_.counts().all(), read_counts(probe.counts))) {
     is_covered = true;
     synced_at_ = now;
   } else {
-    syncs_.want(from, probe.sender.digest);
+    laps_.want(from);
   }
   effects_.sends.push_back({from, Receipt{.sender = describe_self(),
                                           .covered = is_covered ? probe.sender.revision : 0,
@@ -81,31 +76,35 @@ void Replica::on(NodeId from, const Probe& probe, Time now) {
 
 void Replica::on(NodeId from, const Receipt& receipt, Time now) {
   links_.on_receipt(from, receipt.covered);
-  if (is_leaving_ && receipt.is_heir && state_.counts().has_issued(receipt.covered)) {
+  if (is_leaving_ && receipt.is_heir && state_.counts().has_issued(receipt.covered) &&
+      std::ranges::count(heirs_, from) > 0) {
+    BRUIT_MARK("keys.M9.finds-an-heir");
     has_heir_ = true;
   }
   if (receipt.compares_digests) compare_digests(from, receipt.sender, now);
 }
 
 void Replica::on(NodeId from, const Fetch& fetch, Time now) {
-  if (std::optional<Page> page = source_.answer(from, fetch, describe_self(), now)) {
-    effects_.sends.push_back({from, std::move(*page)});
-  }
+  Page page = answer_fetch(state_, options_, fetch, now);
+  if (!page.is_empty) page.sender = describe_self();
+  effects_.sends.push_back({from, std::move(page)});
 }
 
 void Replica::on(NodeId from, const Page& page, Time now) {
-  if (!syncs_.receive(from, page, now, effects_.sends)) return;
-  merged_digest_ = page.sender.digest;
+  const std::optional<Sender> covered = laps_.receive(from, page, now);
   relay_.admit_held();
-  if (syncs_.is_idle()) relay_.forget_held();
-  note_covered(from, page.sender, now);
-  effects_.sends.push_back({from, Receipt{describe_self(), page.sender.revision}});
+  if (!covered) return;
+  // An update that is still held may wait for one that no member has any more.
+  if (laps_.is_idle(now)) relay_.forget_held();
+  merged_digest_ = covered->digest;
+  note_covered(from, *covered, now);
+  effects_.sends.push_back({from, Receipt{describe_self(), covered->revision}});
 }
 
-// Returns true if this member has all that the peer has. Otherwise a sync follows.
+// Returns true if this member has all that the peer has. Otherwise a lap follows.
 bool Replica::compare_digests(NodeId peer, const Sender& sender, Time now) {
   if (sender.digest != 0 && sender.digest != state_.digest() && sender.digest != merged_digest_) {
-    syncs_.want(peer, sender.digest);
+    laps_.want(peer);
     return false;
   }
   note_covered(peer, sender, now);
@@ -120,21 +119,21 @@ void Replica::note_covered(NodeId peer, const Sender& sender, Time now) {
 
 void Replica::report_changes(Time now) {
   writer_.observe_counts(now);
-  for (RowRef& row : state_.take_changed()) {
-    syncs_.note_arrival(*row);
-    effects_.changed.push_back(std::move(row));
-  }
+  for (RowRef& row : state_.take_changed()) effects_.changed.push_back(std::move(row));
 }
 
 // --- Probes ---
 
 Sender Replica::describe_self() const {
-  Sender self{state_.counts().revision(), state_.digest(), is_leaving_};
+  Sender self{.revision = state_.counts().revision(),
+              .digest = state_.digest(),
+              .is_leaving = is_leaving_,
+              .run = run_};
   completeness_.describe(self);
   return self;
 }
 
-void Replica::probe(NodeId peer, std::vector<Count> counts) {
+void Replica::probe(NodeId peer, std::vector<Step> counts) {
   effects_.sends.push_back({peer, Probe{describe_self(), std::move(counts)}});
 }
 
@@ -155,7 +154,7 @@ void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<N
   }
   const std::set<NodeId> present(others.begin(), others.end());
   for (const NodeId former : others_) {
-    if (!present.contains(former)) syncs_.forget(former);
+    if (!present.contains(former)) laps_.forget(former);
   }
   others_ = std::move(others);
   heirs_ = std::move(heirs);
@@ -165,23 +164,22 @@ void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<N
 }
 
 void Replica::reconnected(NodeId peer) {
+  laps_.reconnected(peer);
   if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete())) probe(peer);
 }
 
 // A probe lists counts whose updates must have left before it.
 Time Replica::probe_neighbours(Time now) {
-  std::vector<Links::Due> due;
-  const Time probe_at = links_.tick(now, due);
-  const std::vector<NodeId>& neighbours = links_.neighbours();
-  const Duration pace =
-      std::min(timing_.pace * static_cast<std::int64_t>(neighbours.size()), timing_.pace_max);
-  const Time flush_at =
-      relay_.flush(neighbours, due.empty() ? pace : Duration(), now, effects_.sends);
-  for (Links::Due& each : due) {
+  const auto neighbours = std::ssize(links_.neighbours());
+  const Duration pace = links_.schedule(now) <= now
+                            ? Duration()
+                            : std::min(timing_.pace * neighbours, timing_.pace_max);
+  const Time flush_at = relay_.flush(links_, pace, now, effects_.sends);
+  for (Links::Due& each : links_.take_due(now)) {
     if (each.is_silent) effects_.silent.push_back(each.peer);
     probe(each.peer, std::move(each.counts));
   }
-  return std::min(probe_at, flush_at);
+  return std::min(links_.schedule(now), flush_at);
 }
 
 // A member without counts has nothing to give, and the others' sweeps reach it. So a cluster that
@@ -198,7 +196,7 @@ Time Replica::sweep(Time now) {
 // A member that has just started or wants to leave does not wait for a sweep.
 Time Replica::seek(Time now) {
   const bool seeks_heir = is_leaving_ && !has_handed_over();
-  const bool seeks_state = (!is_complete() || !synced_at_) && syncs_.is_idle();
+  const bool seeks_state = (!is_complete() || !synced_at_) && laps_.is_idle(now);
   if (others_.empty() || (!seeks_heir && !seeks_state)) return Time::max();
   if (now < seek_at_) return seek_at_;
   probe_next(seeks_heir ? heirs_ : others_);
@@ -224,8 +222,8 @@ void Replica::answer_leaving_members() {
 Time Replica::tick(Time now) {
   state_.expire(now);
   report_changes(now);
-  const Time sync_at = syncs_.tick(now, effects_.sends);
-  if (syncs_.is_idle()) completeness_.conclude(self_);
+  const Time sync_at = laps_.tick(others_, now, effects_.sends);
+  if (laps_.is_idle(now)) completeness_.conclude(self_);
   answer_leaving_members();
   Time write_at = Time::max();
   if (has_journal_ && !must_write_ && state_.next_expiry() != Time::max()) {
@@ -233,7 +231,13 @@ Time Replica::tick(Time now) {
     must_write_ = now >= write_at;
   }
   return std::min({state_.next_expiry(), sync_at, probe_neighbours(now), sweep(now), seek(now),
-                   source_.tick(now), must_write_ ? Time::max() : write_at});
+                   must_write_ ? Time::max() : write_at});
+}
+
+void Replica::check_invariants() const {
+  state_.check_invariants();
+  writer_.check_invariants();
+  relay_.check_invariants();
 }
 
 // --- The journal ---
@@ -256,9 +260,18 @@ Transaction Replica::begin_write(Time now) {
   is_stored_complete_ = is_complete();
   Transaction transaction{
       .epoch = epoch_, .running_time = now - epoch_, .is_complete = is_complete()};
-  if (has_journal_) {
-    state_.unstored().begin(state_.counts().all(), transaction);
-    writer_.describe(transaction);
+  if (!has_journal_) return transaction;
+  CountMap counts;
+  for (const std::uint64_t origin : state_.unstored().begin(transaction)) {
+    counts.emplace(origin, state_.counts().of(origin));
+  }
+  writer_.describe(transaction, counts);
+  for (const Step& step : list_counts(counts)) {
+    if (step.from == 0) {
+      transaction.counts.push_back({step.origin, step.count});
+    } else {
+      transaction.steps.push_back(step);
+    }
   }
   return transaction;
 }

@@ -2,29 +2,35 @@
 // writes, and connected members end with the same state. docs/keys.md states the exceptions.
 //
 // A member has *rows*, and a *count* for each origin. A write that is counted but not held is gone,
-// so a delete needs no tombstone, and rows and counts are stored together.
+// so a delete needs no tombstone, and rows and counts are stored together. A count is a step
+// function of the key's hash (steps.h), so each span of hashes is a replica of its own. model/ has
+// a model of M1, M3 and M5.
 //
 // M1 Write     A write or a delete takes the next number of the member's origin, and replaces the
 //              rows of its key that the member holds. Its stamp is the wall clock, but above those
 //              rows. It takes effect when it is durable. (writer.h)
 // M2 Read      A read returns the row with the highest stamp, and then the highest id. (table.h)
-// M3 Update    A member applies a change if it is the next of its origin and all that it replaces
-//              is counted. It then passes it to its neighbours in the tree of the fast path.
-//              (relay.h)
+// M3 Update    Change number n raises its origin's count wherever that is exactly n. If this
+//              includes its key, it changes the rows, but first waits until all that it replaces is
+//              counted. It is held while any span lags. The member passes it to its neighbours in
+//              the tree of the fast path, unless too many updates to one lack a receipt. (relay.h)
 // M4 Probe     A member probes a neighbour with its counts until that has them all. It compares
 //              digests with a new neighbour, after a reconnection, and once per sweep with the next
-//              member of a rotation. A side that may lack something starts a sync. (links.h)
-// M5 Sync      The requester sends its counts and the digests of ranges of keys. From one snapshot,
-//              the peer returns its counts, the uncounted rows, and the tags in the ranges that
-//              still differ. After the last page, and in one transaction, the requester drops the
-//              rows that the peer counts but lacks, adds the others, and raises its counts.
-//              (sync.h)
+//              member of a rotation. A side that may lack something starts a lap. (links.h)
+// M5 Sync      A *fetch* names a span, a budget, and the requester's counts and digests there. The
+//              peer keeps no state. At one instant it returns a *page*: its counts, the uncounted
+//              rows, and the tags where digests differ, up to the key at which the budget ends. In
+//              one transaction, and in that span only, the requester drops the rows that the peer
+//              counts but lacks, adds the uncounted ones, and raises its counts. (sync.h) A *lap*
+//              goes once through all hashes. Within one run of the peer, it covers what the peer
+//              had at the first page. (laps.h)
 // M6 Expire    A member drops a row when its time to live has passed in running time. (state.h)
 // M7 Complete  A new member is complete when it has all that a complete member has. It also is when
 //              it has all that its seeds have, and their seeds, and so on. (completeness.h)
 // M8 Renew     A member starts a new origin in each process, when its wall clock has stepped, and
 //              when a peer counts more of its origin than it has written. (writer.h)
-// M9 Leave     A leaving member waits for a staying one that durably has all that it has.
+// M9 Leave     A leaving member waits for one of its heirs (roster/node.h) that is staying and
+//              durably has all that it has.
 //
 // Convergence. To a member, each write is unknown, held or gone, and it only moves in that order. A
 // sync gives each write the later of its two states. So members that keep comparing digests become
@@ -39,10 +45,9 @@
 #include <vector>
 
 #include "bruit/core/keys/completeness.h"
+#include "bruit/core/keys/laps.h"
 #include "bruit/core/keys/links.h"
 #include "bruit/core/keys/relay.h"
-#include "bruit/core/keys/sync_source.h"
-#include "bruit/core/keys/syncs.h"
 #include "bruit/core/keys/view.h"
 
 namespace bruit::core::keys {
@@ -72,7 +77,9 @@ class Replica {
   // --- Clients ---
 
   // Whether the writes stay within Options::bytes_max, or at least add nothing.
-  bool has_room(std::span<const Write> writes, Time now) const;
+  bool has_room(std::span<const Write> writes) const {
+    return writer_.has_room(writes, options_.bytes_max);
+  }
   void stage(std::vector<Write> writes, Duration wall, Time now);
   const Writer& writer() const { return writer_; }
   View view(bool with_staged, Time now) const {
@@ -93,7 +100,6 @@ class Replica {
   // Returns false if the message is not one of the keys.
   bool receive(NodeId from, const Message& message, Time now);
   void reconnected(NodeId peer);
-  void on_progress(NodeId peer, Time now) { syncs_.on_progress(peer, now); }
   // Runs the timers, and returns when it must be called next.
   Time tick(Time now);
 
@@ -101,6 +107,8 @@ class Replica {
 
   // Rises when there is something new to store.
   std::uint64_t journal_revision() const;
+  // Whether syncs wait for the next transaction. They go on at the first tick() after its start.
+  bool awaits_journal() const { return laps_.awaits_journal(); }
   // Has the running time stored, if a key expires.
   void note_running_time();
   // The transaction has all changes so far. A replica in memory returns none, but is confirmed too.
@@ -119,6 +127,8 @@ class Replica {
   bool has_handed_over() const { return has_heir_ || state_.counts().all().empty(); }
   // When it last found that it has all that some peer has.
   std::optional<Time> synced_at() const { return synced_at_; }
+  // See State::check_invariants().
+  void check_invariants() const;
 
  private:
   struct Inheritance {
@@ -136,7 +146,7 @@ class Replica {
   void report_changes(Time now);
 
   Sender describe_self() const;
-  void probe(NodeId peer, std::vector<Count> counts = {});
+  void probe(NodeId peer, std::vector<Step> counts = {});
   void probe_next(const std::vector<NodeId>& candidates);
   Time probe_neighbours(Time now);
   Time sweep(Time now);
@@ -151,17 +161,17 @@ class Replica {
   Writer writer_;
   Relay relay_;
   Links links_;
-  Syncs syncs_;
-  SyncSource source_;
+  Laps laps_;
   Completeness completeness_;
 
   NodeId self_;
+  std::uint64_t run_;
   std::vector<NodeId> others_, heirs_;
   std::uint64_t rotation_;
   Time sweep_at_, seek_at_;
   Duration seek_interval_ = timing::probe_interval_first;
   std::optional<Time> synced_at_;
-  std::uint64_t merged_digest_ = 0;  // of the latest snapshot; that state needs no further sync
+  std::uint64_t merged_digest_ = 0;  // of the state that the latest lap covered; it needs no other
   bool is_leaving_ = false, has_heir_ = false;
   std::map<NodeId, Inheritance> inheritances_;  // by leaving member
 

@@ -18,9 +18,11 @@ struct Stored {
     Record record{};  // its `ttl` counts from `running_time`
   };
   std::vector<Item> rows{};
-  std::vector<Count> counts{};
-  Duration running_time{};  // of the latest transaction
+  std::vector<Count> counts{};  // at the hash zero
+  Duration running_time{};      // of the latest transaction
   bool is_complete = false;
+  // Where an unfinished sync has left a count different from that, by ascending origin and hash.
+  std::vector<Step> steps{};
 };
 
 // The part of a transaction that belongs to the keys. A journal applies the lists in this order.
@@ -31,6 +33,7 @@ struct Transaction {
   Time epoch{};                          // a time on the member's clock, less this, is running time
   Duration running_time{};
   bool is_complete = false;
+  std::vector<Step> steps{};  // as in Stored; they replace all steps of the origins in `counts`
 };
 
 }  // namespace bruit::core::keys

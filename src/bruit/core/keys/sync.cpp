@@ -2,79 +2,106 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
-#include "bruit/core/mix.h"
+#include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::keys {
+namespace {
 
-Sync::Sync(State& state, const Options& options, NodeId peer, std::uint64_t random)
-    : state_(state),
-      peer_(peer),
-      // A request is small, because nothing tells the requester that it is still on its way.
-      counts_per_step_(options.message_bytes / 4 / sizeof(Count) + 1),
-      // A reverted machine repeats its random numbers. A page of its undone future must not pass
-      // for the reply to another request, so the number depends on the state.
-      request_{.sync = mix(mix(random) + state.digest())},
-      ours_(state.counts().all()),
-      unsent_(ours_.begin()),
-      theirs_(ours_) {
-  while (bits_ < range_bits_max && state.table().rows() > options.range_rows << bits_) ++bits_;
-  digests_ = state.table().digests(bits_);
-  prepare_step();
+// What a page says about the rows of its sender.
+class PeerRows {
+ public:
+  PeerRows(const Fetch& fetch, const Page& page, std::span<const RowRef> rows)
+      : asked_(read_counts(fetch.counts)),
+        differing_(read_counts(page.counts)),
+        is_listed_(fetch.digests.size()) {
+    for (const RowRef& row : rows) tags_.push_back(row->tag);
+    for (const Listing& listing : page.listings) {
+      if (listing.range < is_listed_.size()) is_listed_[listing.range] = true;
+      tags_.insert(tags_.end(), listing.tags.begin(), listing.tags.end());
+    }
+    std::ranges::sort(tags_);
+  }
+
+  const CountMap& differing_counts() const { return differing_; }
+  bool is_listed(std::size_t range) const { return is_listed_[range]; }
+  bool counts(const Row& row) const {
+    return includes(differing_.contains(row.id.origin) ? differing_ : asked_, row.id, row.hash);
+  }
+
+  // Whether the peer counts a row of the requester, but does not hold it.
+  //
+  // A row that the fetch counted was in its digest, so the peer holds it unless it lists the range.
+  // Any other row has arrived since, and is among the records if the peer holds it.
+  bool has_dropped(const Row& row, std::size_t range) const {
+    if (!counts(row) || std::ranges::binary_search(tags_, row.tag)) return false;
+    if (includes(asked_, row.id, row.hash)) return is_listed(range);
+    BRUIT_MARK("keys.M5.drops-a-row-that-arrived-after-the-fetch");
+    return true;
+  }
+
+ private:
+  CountMap asked_, differing_;
+  std::vector<bool> is_listed_;
+  std::vector<std::uint64_t> tags_;  // ascending
+};
+
+std::vector<RowRef> find_dropped(const Table& table, const Fetch& fetch, const Page& page,
+                                 const PeerRows& peer) {
+  std::vector<RowRef> dropped;
+  for (std::size_t range = 0; range < fetch.digests.size(); ++range) {
+    const Span asked = span_of_digest(fetch, range);
+    if (asked.first > page.last) break;
+    // An unchanged digest shows that no row has arrived, without a look at each.
+    if (!peer.is_listed(range) && table.digest_of(asked) == fetch.digests[range]) continue;
+    const Span answered{asked.first, std::min(asked.last, page.last)};
+    table.for_each_hash(answered, [&](std::span<const Table::Slot> slots) {
+      for (const Table::Slot& slot : slots) {
+        if (peer.has_dropped(*slot.row, range)) dropped.push_back(slot.row);
+      }
+      return true;
+    });
+  }
+  return dropped;
 }
 
-void Sync::prepare_step() {
-  request_.counts.clear();
-  for (; unsent_ != ours_.end() && request_.counts.size() < counts_per_step_; ++unsent_) {
-    request_.counts.push_back({unsent_->first, unsent_->second});
-  }
-  if (unsent_ == ours_.end()) request_.digests = std::exchange(digests_, {});
+}  // namespace
+
+Span span_of_digest(const Fetch& fetch, std::size_t index) {
+  const Span range = hashes_of(range_of(fetch.first, fetch.bits) + index, fetch.bits);
+  return {std::max(range.first, fetch.first), std::min(range.last, fetch.last)};
 }
 
-bool Sync::take(const Page& page, Time now) {
-  if (page.is_refused || (snapshot_ != 0 && page.snapshot != snapshot_)) return false;
-  snapshot_ = page.snapshot;
-  for (const Count& count : page.counts) theirs_[count.origin] = count.count;
-  for (const Listing& listing : page.listings) {
-    if (listing.range >> bits_ != 0) continue;
-    std::vector<std::uint64_t>& tags = listings_[listing.range];
-    tags.insert(tags.end(), listing.tags.begin(), listing.tags.end());
+Fetch describe_span(const State& state, const Options& options, Span span, std::size_t ranges_max) {
+  Fetch fetch{.first = span.first, .last = span.last};
+  while (fetch.bits < division_bits_max && state.table().rows() > std::uint64_t{options.range_rows}
+                                                                      << fetch.bits) {
+    ++fetch.bits;
   }
-  for (const Record& record : page.records) {
-    if (includes(theirs_, record.id)) rows_.push_back(state_.make(record, now));
-  }
-  ++request_.step;
-  prepare_step();
-  return true;
+  Span range;
+  do {
+    range = span_of_digest(fetch, fetch.digests.size());
+    fetch.digests.push_back(state.table().digest_of(range));
+  } while (range.last < span.last && fetch.digests.size() < ranges_max);
+  fetch.last = range.last;
+  fetch.counts = list_counts(state.counts().within({fetch.first, fetch.last}));
+  return fetch;
 }
 
-// A row that this member had counted at the start was in its digest. Any other is among the
-// records, if the peer holds it.
-bool Sync::is_gone(const Row& row) const {
-  if (!includes(theirs_, row.id)) return false;
-  if (includes(ours_, row.id)) {
-    const auto listing = listings_.find(range_of(row.hash, bits_));
-    return listing != listings_.end() && !std::ranges::binary_search(listing->second, row.tag);
+std::size_t merge_page(State& state, const Fetch& fetch, const Page& page,
+                       std::span<const RowRef> rows) {
+  const Span span{fetch.first, page.last};
+  const PeerRows peer(fetch, page, rows);
+  for (const RowRef& row : find_dropped(state.table(), fetch, page, peer)) state.drop(row);
+  std::size_t late_bytes = 0;
+  for (const RowRef& row : rows) {
+    if (state.has_counted(*row)) late_bytes += message_bytes(*row);
+    // Any other row would stay uncounted. Only a faulty peer sends one.
+    if (span.contains(row->hash) && peer.counts(*row)) state.add(row);
   }
-  const auto same_hash =
-      std::ranges::equal_range(rows_, row.hash, {}, [](const RowRef& each) { return each->hash; });
-  return std::ranges::none_of(same_hash, [&](const RowRef& each) { return each->tag == row.tag; });
-}
-
-void Sync::commit() {
-  std::map<std::uint64_t, RowRef> gone;  // by serial, because the two searches may overlap
-  const auto examine = [&](const RowRef& row) {
-    if (is_gone(*row)) gone.emplace(row->serial, row);
-  };
-  for (auto& [range, tags] : listings_) {
-    std::ranges::sort(tags);
-    state_.table().for_each_in(range, bits_, examine);
-  }
-  for (const std::uint64_t hash : arrivals_) state_.table().for_each_in(hash, 64, examine);
-
-  for (const auto& [serial, row] : gone) state_.drop(row);
-  for (const RowRef& row : rows_) state_.add(row);
-  for (const auto& [origin, count] : theirs_) state_.raise({origin, count});
+  for (const auto& [origin, steps] : peer.differing_counts()) state.raise(origin, steps, span);
+  return late_bytes;
 }
 
 }  // namespace bruit::core::keys

@@ -1,58 +1,28 @@
-// Sync: fetches what one peer has and this member lacks. It is the requester's part of M5.
+// One step of a sync (M5) at the requester: the fetch, and the merge of its page.
 //
-// The state changes meanwhile, and the sync changes it only at its end.
+// Each span of hashes is a replica of its own, so a page is merged alone and at once. The state may
+// have changed in any way since the fetch.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
-#include <vector>
+#include <span>
 
 #include "bruit/core/keys/options.h"
 #include "bruit/core/keys/state.h"
 
 namespace bruit::core::keys {
 
-class Sync {
- public:
-  // `state` outlives the sync.
-  Sync(State& state, const Options& options, NodeId peer, std::uint64_t random);
+// The hashes to which a fetch's digest with this index belongs.
+Span span_of_digest(const Fetch& fetch, std::size_t index);
 
-  NodeId peer() const { return peer_; }
-  // The current step.
-  const Fetch& request() const { return request_; }
-  bool awaits(NodeId from, const Page& page) const {
-    return from == peer_ && page.sync == request_.sync && page.step == request_.step;
-  }
-  // Takes the page that it awaits, and moves on to the next step. Returns false if the sync cannot
-  // go on: the peer has forgotten it, or has begun it again after a late copy of its first step.
-  bool take(const Page& page, Time now);
-  // Every row that enters the state during the sync is reported.
-  void note_arrival(const Row& row) { arrivals_.push_back(row.hash); }
-  // Merges the peer's snapshot into the state, after the last page.
-  void commit();
+// Describes the state in the span, or in as much of its start as `ranges_max` digests cover. The
+// caller adds the id, the budget and the parts.
+Fetch describe_span(const State& state, const Options& options, Span span, std::size_t ranges_max);
 
- private:
-  void prepare_step();
-  bool is_gone(const Row& row) const;
-
-  State& state_;
-  NodeId peer_;
-  std::size_t counts_per_step_;
-  Fetch request_;
-
-  // The state at the start.
-  CountMap ours_;
-  CountMap::const_iterator unsent_;     // in `ours_`
-  std::vector<std::uint64_t> digests_;  // empty once they are sent
-  unsigned bits_ = 0;
-  std::vector<std::uint64_t> arrivals_;
-
-  // The peer's snapshot.
-  std::uint64_t snapshot_ = 0;
-  CountMap theirs_;
-  std::map<std::uint64_t, std::vector<std::uint64_t>> listings_;
-  std::vector<RowRef> rows_;  // by ascending hash
-};
+// Merges a page that is neither empty nor partial. `rows` are its records and parts. Returns the
+// bytes of those that the state had counted already.
+std::size_t merge_page(State& state, const Fetch& fetch, const Page& page,
+                       std::span<const RowRef> rows);
 
 }  // namespace bruit::core::keys

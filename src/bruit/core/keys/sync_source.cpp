@@ -1,100 +1,131 @@
 #include "bruit/core/keys/sync_source.h"
 
 #include <algorithm>
-#include <bit>
+#include <numeric>
+#include <set>
+#include <span>
 #include <utility>
 
-#include "bruit/core/keys/timing.h"
-#include "bruit/core/mix.h"
+#include "bruit/core/coverage_mark.h"
+#include "bruit/core/keys/sync.h"
 
 namespace bruit::core::keys {
+namespace {
 
-std::optional<Page> SyncSource::answer(NodeId peer, const Fetch& fetch, const Sender& self,
-                                       Time now) {
-  auto found = syncs_.find(peer);
-  const bool is_known = found != syncs_.end() && found->second.latest.sync == fetch.sync;
-  Page page{.sync = fetch.sync, .step = fetch.step};
-  if (!is_known && fetch.step > 0) {
-    page.is_refused = true;
-    return page;
-  }
-  if (!is_known) found = syncs_.insert_or_assign(peer, Sync{}).first;
-  Sync& sync = found->second;
-  sync.expires_at = now + timing::snapshot_life;
-  if (is_known && fetch.step == sync.latest.step) return sync.latest;
-  if (is_known && fetch.step != sync.latest.step + 1) return std::nullopt;
+constexpr std::size_t tag_bytes = sizeof(Row::tag);
 
-  for (const Count& count : fetch.counts) sync.counts[count.origin] = count.count;
-  if (!fetch.digests.empty()) {
-    sync.snapshot = take_snapshot(std::exchange(sync.counts, {}), fetch.digests, self);
-    sync.snapshot->name =
-        mix(mix(self.digest + self.revision) + now.time_since_epoch().count()) | 1;
+class PageWriter {
+ public:
+  PageWriter(const State& state, const Options& options, const Fetch& fetch, Time now)
+      : state_(state),
+        options_(options),
+        fetch_(fetch),
+        now_(now),
+        theirs_(read_counts(fetch.counts)),
+        parts_(fetch.parts.begin(), fetch.parts.end()),
+        budget_(std::min<std::uint64_t>(fetch.budget, options.page_bytes_max)),
+        page_{.id = fetch.id, .last = fetch.last} {
+    // A member that is catching up differs in most ranges, and would send each peer the tags of all
+    // its rows for nothing. With one listing per page, it has caught up before it has sent many.
+    if (is_behind()) budget_ = std::min<std::uint64_t>(budget_, options.range_rows * tag_bytes);
   }
-  if (sync.snapshot) fill(page, *sync.snapshot, now);
-  return sync.latest = std::move(page);
-}
 
-SyncSource::Snapshot SyncSource::take_snapshot(const CountMap& theirs,
-                                               const std::vector<std::uint64_t>& digests,
-                                               const Sender& self) const {
-  Snapshot snapshot{self};
-  const CountMap& ours = state_.counts().all();
-  for (const auto& [origin, count] : ours) {
-    if (count != count_in(theirs, origin)) snapshot.counts.push_back({origin, count});
+  Page write() && {
+    for (std::uint32_t range = 0; range < fetch_.digests.size() && !is_full(); ++range) {
+      add_range(range);
+    }
+    if (page_.is_partial) {
+      BRUIT_MARK("keys.M5.sends-a-key-in-parts");
+      page_.listings.clear();
+    } else {
+      add_counts();
+    }
+    return std::move(page_);
   }
-  for (const auto& [origin, count] : theirs) {
-    if (!ours.contains(origin)) snapshot.counts.push_back({origin, 0});
+
+ private:
+  // Whether the requester has counted all that this member has in the span, and more.
+  bool is_behind() const {
+    const CountMap ours = state_.counts().within({fetch_.first, fetch_.last});
+    return covers(theirs_, ours) && !covers(ours, theirs_);
   }
-  const auto bits = static_cast<unsigned>(std::countr_zero(digests.size()));
-  const std::vector<std::uint64_t> own_digests = state_.table().digests(bits);
-  for (std::uint32_t range = 0; range < digests.size(); ++range) {
-    if (own_digests[range] == digests[range]) continue;
+  bool is_full() const { return page_.last < fetch_.last || page_.is_partial; }
+  bool is_counted(const Row& row) const { return includes(theirs_, row.id, row.hash); }
+  bool needs_record(const Row& row) const { return !is_counted(row) && !parts_.contains(row.tag); }
+
+  // Ends the page before `hash` if the page has anything, and `more` would exceed its budget. So
+  // each page covers at least one hash, and never a part of one.
+  bool ends_before(std::uint64_t hash, std::size_t used, std::size_t more) {
+    if (used == 0 || used + more <= budget_) return false;
+    BRUIT_MARK("keys.M5.ends-a-page-at-its-budget");
+    page_.last = hash - 1;
+    return true;
+  }
+
+  void add_range(std::uint32_t range) {
+    const Span span = span_of_digest(fetch_, range);
+    if (state_.table().digest_of(span) == fetch_.digests[range]) return;
+    if (ends_before(span.first, bytes_, 0)) return;
     Listing listing{range};
-    std::uint64_t digest = 0;
-    state_.table().for_each_in(range, bits, [&](const RowRef& row) {
-      if (includes(theirs, row->id)) {
-        listing.tags.push_back(row->tag);
-        digest += row->tag;
-      } else {
-        snapshot.rows.push_back(row);
+    state_.table().for_each_hash(span, [&](std::span<const Table::Slot> slots) {
+      std::size_t needed = 0;
+      for (const Table::Slot& slot : slots) {
+        if (needs_record(*slot.row)) needed += message_bytes(*slot.row);
       }
+      if (ends_before(slots[0].hash, bytes_ + listing.tags.size() * tag_bytes, needed))
+        return false;
+      for (const Table::Slot& slot : slots) add_row(*slot.row, listing);
+      return !page_.is_partial;
     });
-    if (digest != digests[range]) snapshot.listings.push_back(std::move(listing));
+    const auto digest = std::accumulate(listing.tags.begin(), listing.tags.end(), std::uint64_t{0});
+    if (digest == fetch_.digests[range]) return;
+    // Even an empty listing can make the requester drop a whole range. It is charged for that, or
+    // one page could drop all keys in one transaction.
+    bytes_ += std::max(listing.tags.size(), options_.range_rows) * tag_bytes;
+    page_.listings.push_back(std::move(listing));
   }
-  return snapshot;
-}
 
-void SyncSource::fill(Page& page, Snapshot& snapshot, Time now) const {
-  page.snapshot = snapshot.name;
-  std::size_t bytes = 0;
-  for (; bytes < page_bytes_ && !snapshot.counts.empty(); snapshot.counts.pop_front()) {
-    bytes += sizeof(Count);
-    page.counts.push_back(snapshot.counts.front());
+  void add_row(const Row& row, Listing& listing) {
+    if (is_counted(row)) {
+      listing.tags.push_back(row.tag);
+    } else if (!needs_record(row)) {
+      page_.parts.push_back(row.tag);
+    } else if (bytes_ > 0 && bytes_ + message_bytes(row) > options_.page_bytes_max) {
+      page_.is_partial = true;
+    } else {
+      bytes_ += message_bytes(row);
+      page_.records.push_back(record_of(row, now_));
+    }
   }
-  // The requester joins the parts of a listing, which is long if its table is much smaller.
-  while (bytes < page_bytes_ && !snapshot.listings.empty()) {
-    std::vector<std::uint64_t>& tags = snapshot.listings.front().tags;
-    const std::size_t taken = std::min(tags.size(), page_bytes_ / sizeof(std::uint64_t) + 1);
-    const std::size_t rest = tags.size() - taken;
-    page.listings.push_back({snapshot.listings.front().range,
-                             {tags.begin() + static_cast<std::ptrdiff_t>(rest), tags.end()}});
-    bytes += (taken + 1) * sizeof(std::uint64_t);
-    tags.resize(rest);
-    if (rest == 0) snapshot.listings.pop_front();
-  }
-  for (; bytes < page_bytes_ && !snapshot.rows.empty(); snapshot.rows.pop_front()) {
-    bytes += message_bytes(*snapshot.rows.front());
-    page.records.push_back(record_of(*snapshot.rows.front(), now));
-  }
-  page.is_last = snapshot.counts.empty() && snapshot.listings.empty() && snapshot.rows.empty();
-  if (page.is_last) page.sender = snapshot.sender;
-}
 
-Time SyncSource::tick(Time now) {
-  std::erase_if(syncs_, [now](const auto& each) { return each.second.expires_at <= now; });
-  Time next = Time::max();
-  for (const auto& [peer, sync] : syncs_) next = std::min(next, sync.expires_at);
-  return next;
+  void add_counts() {
+    const Span span{fetch_.first, page_.last};
+    CountMap differing;
+    for (const CountMap* side : {&state_.counts().all(), &theirs_}) {
+      for (const auto& [origin, unused] : *side) {
+        Steps ours = state_.counts().of(origin).within(span);
+        if (ours != steps_in(theirs_, origin).within(span)) differing[origin] = std::move(ours);
+      }
+    }
+    page_.counts = list_counts(differing);
+  }
+
+  const State& state_;
+  const Options& options_;
+  const Fetch& fetch_;
+  Time now_;
+  const CountMap theirs_;
+  const std::set<std::uint64_t> parts_;
+  std::uint64_t budget_;
+  Page page_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace
+
+Page answer_fetch(const State& state, const Options& options, const Fetch& fetch, Time now) {
+  if (fetch.is_empty()) return {.id = fetch.id, .is_empty = true};
+  return PageWriter(state, options, fetch, now).write();
 }
 
 }  // namespace bruit::core::keys

@@ -1,5 +1,6 @@
 #include "bruit/core/keys/table.h"
 
+#include <iterator>
 #include <tuple>
 
 #include "bruit/core/check.h"
@@ -35,7 +36,7 @@ void Table::insert(RowRef row) {
   if (siblings.empty()) ++keys_[row->space];
   if (row->expires()) deadlines_.emplace(std::pair(row->deadline, row->serial), &*row);
   ++rows_;
-  bytes_ += row->bytes();
+  bytes_ += row->bytes() - std::min(row->bytes(), bytes_of(siblings));
   digest_ += row->tag;
   bucket.digest += row->tag;
   const std::uint64_t hash = row->hash;
@@ -51,7 +52,9 @@ void Table::erase(const Row& row) {
   if (siblings.size() == 1) --keys_[row.space];
   if (row.expires()) deadlines_.erase({row.deadline, row.serial});
   --rows_;
-  bytes_ -= row.bytes();
+  const std::size_t others =
+      std::max(bytes_of({siblings.begin(), slot}), bytes_of({std::next(slot), siblings.end()}));
+  bytes_ -= row.bytes() - std::min(row.bytes(), others);
   digest_ -= row.tag;
   bucket.digest -= row.tag;
   bucket.slots.erase(slot);  // it may destroy `row`
@@ -87,16 +90,51 @@ const Row* Table::find(const Name& name, Time now) const {
   return best;
 }
 
-std::vector<std::uint64_t> Table::digests(unsigned bits) const {
-  std::vector<std::uint64_t> digests(std::size_t{1} << bits);
-  for (std::size_t i = 0; i < buckets_.size(); ++i) {
-    if (bits <= bits_) {
-      digests[i >> (bits_ - bits)] += buckets_[i].digest;
+std::uint64_t Table::digest_of(Span span) const {
+  std::uint64_t digest = 0;
+  for (std::size_t i = range_of(span.first, bits_); i <= range_of(span.last, bits_); ++i) {
+    const Span hashes = hashes_of(i, bits_);
+    if (span.contains(hashes.first) && span.contains(hashes.last)) {
+      digest += buckets_[i].digest;
       continue;
     }
-    for (const Slot& slot : buckets_[i].slots) digests[range_of(slot.hash, bits)] += slot.row->tag;
+    for (const Slot& slot : buckets_[i].slots) {
+      if (span.contains(slot.hash)) digest += slot.row->tag;
+    }
   }
-  return digests;
+  return digest;
+}
+
+std::size_t Table::bytes_of(std::span<const Slot> rows) {
+  std::size_t largest = 0;
+  for (const Slot& slot : rows) largest = std::max(largest, slot.row->bytes());
+  return largest;
+}
+
+void Table::check_invariants() const {
+  std::array<std::size_t, spaces> keys{};
+  std::size_t rows = 0, bytes = 0, expiring = 0;
+  for (std::size_t i = 0; i < buckets_.size(); ++i) {
+    std::uint64_t digest = 0;
+    const Row* previous = nullptr;
+    for (const Slot& slot : buckets_[i].slots) {
+      const Row& row = *slot.row;
+      BRUIT_CHECK(slot.hash == row.hash && range_of(row.hash, bits_) == i && !row.is_delete());
+      BRUIT_CHECK(previous == nullptr || previous->name() <= row.name());
+      if (previous == nullptr || previous->name() != row.name()) {
+        ++keys[row.space];
+        bytes += bytes_of(rows_of(row.name()));
+      }
+      expiring += deadlines_.count({row.deadline, row.serial});
+      BRUIT_CHECK(row.expires() == deadlines_.contains({row.deadline, row.serial}));
+      digest += row.tag;
+      ++rows;
+      previous = &row;
+    }
+    BRUIT_CHECK(digest == buckets_[i].digest);
+  }
+  BRUIT_CHECK(digest_of({}) == digest_ && expiring == deadlines_.size());
+  BRUIT_CHECK(keys == keys_ && rows == rows_ && bytes == bytes_);
 }
 
 }  // namespace bruit::core::keys

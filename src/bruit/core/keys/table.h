@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "bruit/core/keys/row.h"
+#include "bruit/core/keys/steps.h"
 
 namespace bruit::core::keys {
 
@@ -24,6 +25,10 @@ inline std::uint64_t range_of(std::uint64_t hash, unsigned bits) {
 }
 inline std::uint64_t first_hash_of(std::uint64_t range, unsigned bits) {
   return bits == 0 ? 0 : range << (64 - bits);
+}
+inline Span hashes_of(std::uint64_t range, unsigned bits) {
+  const std::uint64_t first = first_hash_of(range, bits);
+  return {first, first | hash_max >> bits};
 }
 
 class Table {
@@ -53,18 +58,22 @@ class Table {
       }
     }
   }
+  // Calls visit(slots) with all rows of each hash in the span, ascending, until it returns false.
   template <typename Visit>
-  void for_each_in(std::uint64_t range, unsigned bits, Visit&& visit) const {
-    for_each_from(first_hash_of(range, bits), [&](const Slot& slot) {
-      if (range_of(slot.hash, bits) != range) return false;
-      visit(slot.row);
-      return true;
-    });
+  void for_each_hash(Span span, Visit&& visit) const {
+    for (std::size_t i = range_of(span.first, bits_); i <= range_of(span.last, bits_); ++i) {
+      const std::vector<Slot>& slots = buckets_[i].slots;
+      auto at = std::ranges::lower_bound(slots, span.first, {}, &Slot::hash);
+      for (auto end = at; at != slots.end() && at->hash <= span.last; at = end) {
+        while (end != slots.end() && end->hash == at->hash) ++end;
+        if (!visit(std::span<const Slot>(at, end))) return;
+      }
+    }
   }
 
-  // The sum of the tags, of all rows and of each of 2^bits ranges.
+  // The sum of the tags, of all rows and of those in a span.
   std::uint64_t digest() const { return digest_; }
-  std::vector<std::uint64_t> digests(unsigned bits) const;
+  std::uint64_t digest_of(Span span) const;
   // The row with the earliest deadline, or null if none expires.
   const Row* next_to_expire() const {
     return deadlines_.empty() ? nullptr : deadlines_.begin()->second;
@@ -72,7 +81,12 @@ class Table {
 
   std::size_t rows() const { return rows_; }
   std::size_t keys(std::uint32_t space) const { return keys_[space]; }
+  // The sum over the largest row of each key. Hosts that wrote the same keys before they met would
+  // otherwise fill the limit with rows that no client can see.
   std::size_t bytes() const { return bytes_; }
+  // What these rows of one key add to bytes().
+  static std::size_t bytes_of(std::span<const Slot> rows);
+  void check_invariants() const;
 
  private:
   struct Bucket {

@@ -14,15 +14,17 @@ inline constexpr Duration probe_delay = std::chrono::milliseconds(250);
 inline constexpr Duration probe_interval_first = std::chrono::milliseconds(250);
 inline constexpr Duration probe_interval_max = std::chrono::seconds(4);
 
-// A step of a sync is repeated after its peer has sent no byte for this long. The time doubles with
-// each attempt.
-inline constexpr Duration step_timeout = std::chrono::seconds(1);
-// A sync ends after the maximum, or after the minimum if another peer is waiting. The minimum rises
-// with each sync that ends so, until one succeeds. A slow link therefore gets through in the end.
-inline constexpr int step_attempts_min = 2;
-inline constexpr int step_attempts_max = 6;
-// How long a member keeps a snapshot for a peer that asks for nothing.
-inline constexpr Duration snapshot_life = step_timeout * (2 << step_attempts_max);
+// An unanswered fetch is followed by empty ones. Their interval doubles from the first to the
+// maximum, which bounds the delay after an outage.
+inline constexpr Duration empty_fetch_interval_first = std::chrono::milliseconds(250);
+inline constexpr Duration empty_fetch_interval_max = std::chrono::seconds(2);
+// A lap whose fetch is unanswered for this long is *stalled*. It goes on, but the member no longer
+// waits for it or reserves a share of the budget for it.
+inline constexpr Duration lap_stall = std::chrono::seconds(15);
+// A lap whose page has brought rows too late pauses for a multiple of that page's delay. The
+// multiple doubles each time.
+inline constexpr int lap_pause_factor_max = 64;
+inline constexpr Duration lap_pause_max = std::chrono::seconds(10);
 
 // A name may lead to this member first, and to others a moment later (M7).
 inline constexpr Duration own_seed_wait = std::chrono::seconds(1);

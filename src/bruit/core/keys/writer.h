@@ -38,11 +38,12 @@ class Writer {
   void observe_counts(Time now);
   void renew(std::uint64_t entropy);
 
-  // How much the writes would add to bytes(), at most.
-  std::int64_t growth(std::span<const Write> writes, Time now) const;
+  // Whether bytes() would stay within the limit after the writes, or at least would not rise.
+  bool has_room(std::span<const Write> writes, std::size_t bytes_max) const;
   void stage(Write write, Duration wall, Time now);
-  // Adds all staged changes to a transaction that has the state's unstored changes.
-  void describe(Transaction& transaction) const;
+  // Adds all staged changes to a transaction that has the state's unstored changes, and to the
+  // counts that it will store.
+  void describe(Transaction& transaction, CountMap& counts) const;
   // Applies the oldest staged change, which is durable, and returns it.
   Change commit();
   void withdraw(Time now);
@@ -53,23 +54,24 @@ class Writer {
   std::uint64_t origin() const { return origin_; }
   std::size_t staged() const { return staged_.size(); }
   std::size_t staged_bytes() const { return staged_bytes_; }
-  // The size of the rows once the staged changes are durable.
+  // Table::bytes() once the staged changes are durable.
   std::int64_t bytes() const { return static_cast<std::int64_t>(state_.table().bytes()) + growth_; }
+  void check_invariants() const;
 
  private:
   struct Staged {
     Change change;
-    std::vector<std::uint64_t> replaced_serials;
     std::int64_t growth;
   };
 
-  std::int64_t bytes_of(const Name& name, Time now) const;
+  std::int64_t bytes_of(const Name& name) const;
 
   State& state_;
   std::uint64_t origin_;
   std::uint64_t next_number_ = 0;
   std::optional<Duration> clock_offset_;  // of the wall clock at the latest write
   std::deque<Staged> staged_;
+  std::deque<std::uint64_t> replaced_serials_;  // of each id that those replace, in their order
   Latest latest_;
   std::size_t staged_bytes_ = 0;
   std::int64_t growth_ = 0;  // the sum over `staged_`

@@ -43,6 +43,12 @@ StrategyOptions strategy_of(const Member::Options& options,
   return strategy;
 }
 
+roster::Options roster_of(const Member::Options& options, bool has_journal) {
+  roster::Options roster = options.roster;
+  roster.is_in_memory = !has_journal;
+  return roster;
+}
+
 // A change waits at its writer and at the hub, which leaves half of the budget for the network.
 keys::Replica::Timing key_timing(const RoundsOptions& rounds, Duration sweep_interval) {
   const Duration pace_max = rounds.budget.worst / 4;
@@ -86,7 +92,7 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       pending_bytes_max_(options.pending_bytes_max),
       unsynced_bytes_max_(options.unsynced_bytes_max),
       is_durable_(stored.has_value()),
-      node_(options.roster, strategy_of(options, stored), now),
+      node_(roster_of(options, is_durable_), strategy_of(options, stored), now),
       reported_self_(self()),
       feed_(std::move(feed)),
       census_(mix(options.random)),
@@ -179,10 +185,7 @@ void Member::reconnected(NodeId peer, Time now, Output& output) {
   if (node_.roster().is_present(peer)) keys_.reconnected(peer);
 }
 
-void Member::receiving(NodeId peer, Time now) {
-  node_.on_progress(peer, now);
-  keys_.on_progress(peer, now);
-}
+void Member::receiving(NodeId peer, Time now) { node_.on_progress(peer, now); }
 
 void Member::set_address(std::string address, Time now, Output& output) {
   node_.set_address(std::move(address), now, outbox_);
@@ -208,6 +211,13 @@ Time Member::next_settle() const {
                    held_back_ ? held_back_->until : Time::max(), census_.next_deadline(),
                    queue_.next().value_or(Time::max()),
                    may_hang ? writing_->since + write_timeout_ : Time::max()});
+}
+
+void Member::check_invariants() const {
+  keys_.check_invariants();
+  BRUIT_CHECK(std::ranges::is_sorted(key_calls_));
+  BRUIT_CHECK(key_calls_.empty() || key_calls_.back() <= decided_keys_ + keys_.writer().staged());
+  BRUIT_CHECK(writing_.has_value() == queue_.is_writing());
 }
 
 // --- What the strategy has produced ---
@@ -344,7 +354,8 @@ void Member::begin_write(Time now, Output& output) {
   Progress next = progress();
   const bool has_new_id = next.member != stored_.member;
   if (next != stored_ || queue_.size() > 0) {
-    const bool is_urgent = is_stopping_ || has_new_id || keys_.writer().staged() > 0;
+    const bool is_urgent =
+        is_stopping_ || has_new_id || keys_.writer().staged() > 0 || keys_.awaits_journal();
     queue_.request_write(is_urgent ? now : now + JournalQueue::learned_wait);
   }
   const JournalQueue::Batch* batch = queue_.begin_partial(now, node_);
@@ -354,6 +365,7 @@ void Member::begin_write(Time now, Output& output) {
     next.member = stored_.member;
     next.roster_revision = stored_.roster_revision;
   }
+  if (keys_.awaits_journal()) keys_at_ = now;
   Write& write = output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(now)});
   if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;

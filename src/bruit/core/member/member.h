@@ -181,6 +181,9 @@ class Member {
   std::size_t pending_bytes() const { return publishes_.bytes(); }
   // Whether the journal holds everything, or cannot be written.
   bool is_flushed() const;
+  // Recomputes the digests and sums of the log and the keys, and aborts if one differs. It is
+  // linear in the state, so only tests and the simulator call it.
+  void check_invariants() const;
 
  private:
   // What the journal holds of the state that is not in a batch.

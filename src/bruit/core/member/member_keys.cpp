@@ -11,7 +11,7 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
                                                   Time now, Output& output) {
   if (const auto reason = reason_to_refuse(now)) return reason;
   if (keys_.writer().staged_bytes() >= pending_bytes_max_) return Completion::Outcome::slow_journal;
-  if (!keys_.has_room(writes, now)) return Completion::Outcome::keys_full;
+  if (!keys_.has_room(writes)) return Completion::Outcome::keys_full;
   if (!values.empty()) {
     const auto obstacle = submit_at_once(values, now);
     absorb(now, output);

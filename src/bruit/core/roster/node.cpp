@@ -51,7 +51,8 @@ Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
            .run = strategy.incarnation,
            .joined = options.joined,
            .name = options.name,
-           .address = options.address},
+           .address = options.address,
+           .is_in_memory = options.is_in_memory},
       members_{options.self},
       seeds_(options.seeds.begin(), options.seeds.end()),
       dial_interval_(dial_interval_first),
@@ -190,7 +191,7 @@ void Node::merge(NodeId from, const Update& update, Time now, Outbox& outbox) {
       continue;
     }
     const bool was_present = roster_.is_present(record.member);
-    roster_.merge(record, now);
+    merge_other(record, now, outbox);
     if (!was_present && roster_.is_present(record.member)) learned.push_back(record.member);
   }
   if (now >= renew_at_ && !has_left_) renew(now, outbox);

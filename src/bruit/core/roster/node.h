@@ -10,14 +10,17 @@
 //              members whose record has its own address and is older than its start.
 // V5 Leave     A leaving node refuses values and waits for an heir (R8), unless it is sole. It then
 //              marks itself as left, and waits for one confirmation. If all members are leaving,
-//              the one of the highest rank is the heir of the others.
+//              the one of the highest rank is the heir of the others. A node with a journal needs
+//              an heir with one, wherever a staying member has one.
 // V6 Renew     A node renews its record four times per `remove_after`.
 // V8 Sole      A node is sole if it lists no other member, misses none (V7), and either has no seed
 //              but itself or has known another member.
 // V9 Rivals    A node that sees another run with its id names that run in its record, with the time
 //              for which it has been connected, and dials the other's address. When both have seen
 //              each other's record, the one that connected later takes a new id. Of two that
-//              connected within two seconds, either may.
+//              connected within two seconds, either may. A third node that sees one run replace
+//              another at a different address sends both records to that id, and the run that gets
+//              them dials the other.
 //
 // Besides the duties of strategy.h, a driver does this after every call: it dials the addresses of
 // take_dials() and reports each success with reached(). It sends a message over a connection that
@@ -66,6 +69,7 @@ struct Options {
   Duration forget_after = std::chrono::hours(24 * 7);
   // What records() returned in an earlier run. The ages include the time since then.
   std::vector<Record> stored{};
+  bool is_in_memory = false;
 };
 
 class Node final : public Strategy {
@@ -97,7 +101,8 @@ class Node final : public Strategy {
   // Whether the node has known another member, or has no seed other than itself.
   bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
   bool is_sole() const;
-  // The other members that stay, or if there are none, those that are leaving too.
+  // The other members that stay, or if there are none, those that are leaving too. Those in memory
+  // are left out as V5 says.
   std::vector<NodeId> heirs() const;
   // Whether it needs an heir, or has left.
   bool seeks_heir() const { return own_.is_gone() || standing_ == anti_entropy::Standing::leaving; }
@@ -163,6 +168,7 @@ class Node final : public Strategy {
   void mark_left(Time now, Outbox& outbox);
 
   // node_rivals.cpp
+  void merge_other(const Record& record, Time now, Outbox& outbox);
   void check_own_record(const Record& seen, bool is_direct, Time now);
   bool withstand_rival(const Record& seen, bool wins, bool is_direct, Time now);
   void outbid(const Record& seen, Time now);
@@ -170,6 +176,7 @@ class Node final : public Strategy {
   void update_seniority(Time now);
   bool gives_way_to(const Record& rival, Time now) const;
   void meet_rival(const Record& seen, Time now);
+  void dial_rival(const Record& seen, Time now);
   void receive_from_rival(const Update& update, Time now, Outbox& outbox);
   void take_new_id(Record winner, Time now);
   std::uint64_t entropy(Time now) const;
@@ -202,6 +209,7 @@ class Node final : public Strategy {
   std::optional<Time> connected_at_;  // of the first message from another member
   std::string rival_address_;         // at which a process with this id may be running
   int rival_dials_left_ = 0;
+  Incarnation suspected_rival_ = unknown_incarnation;
   Incarnation proven_rival_ = unknown_incarnation;
   Incarnation withstood_rival_ = unknown_incarnation;  // it names this run, which keeps the id
   std::optional<NodeId> former_id_;  // its record is announced with the next renewal

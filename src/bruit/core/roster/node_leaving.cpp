@@ -24,7 +24,11 @@ std::vector<NodeId> Node::heirs() const {
   std::erase(others, own_.member);
   std::vector<NodeId> staying = others;
   std::erase_if(staying, [&](NodeId other) { return roster_.find(other)->state != State::alive; });
-  return staying.empty() ? others : staying;
+  if (staying.empty()) return others;
+  // What is on this node's disk would otherwise be lost in the next crash of its heir.
+  std::vector<NodeId> durable = staying;
+  std::erase_if(durable, [&](NodeId other) { return roster_.find(other)->is_in_memory; });
+  return own_.is_in_memory || durable.empty() ? staying : durable;
 }
 
 // It is safe for any leaving node to act as an heir, because its own handover then starts anew.
@@ -37,6 +41,7 @@ Standing Node::standing() const {
 }
 
 void Node::update_standing(Time now, Outbox& outbox) {
+  if (is_leaving()) rounds_.set_heirs(heirs());
   if (own_.is_gone() || std::exchange(standing_, standing()) == standing()) return;
   rounds_.set_standing(standing_);
   call_rounds(outbox, [&] { rounds_.tick(now, outbox); });

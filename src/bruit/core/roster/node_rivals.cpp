@@ -4,6 +4,7 @@
 // because a wrong clock falsifies ages. A record that answers one of this run can.
 #include <algorithm>
 
+#include "bruit/core/coverage_mark.h"
 #include "bruit/core/fnv.h"
 #include "bruit/core/roster/node.h"
 
@@ -23,6 +24,21 @@ std::uint64_t whole_milliseconds(Duration duration) {
 }
 
 }  // namespace
+
+// Two copies of a data directory may know only a third member. All its messages for their id reach
+// one of them, so the other would wait for its next sweep, and seem ready meanwhile. The third
+// member does not know which one it reaches, so it sends both records.
+void Node::merge_other(const Record& record, Time now, Outbox& outbox) {
+  const Record* known = roster_.find(record.member);
+  std::optional<Record> displaced;
+  if (known != nullptr && !known->is_gone() && known->run != record.run &&
+      known->address != record.address) {
+    displaced = roster_.record_of(record.member, now);
+  }
+  if (!roster_.merge(record, now) || !displaced || !roster_.is_present(record.member)) return;
+  BRUIT_MARK("roster.V9.reports-a-displaced-run");
+  send(record.member, {.records = {*displaced, record}}, outbox);
+}
 
 // `is_direct`: the record came from a process with this id.
 void Node::check_own_record(const Record& seen, bool is_direct, Time now) {
@@ -48,7 +64,11 @@ bool Node::withstand_rival(const Record& seen, bool wins, bool is_direct, Time n
   }
   const bool names_this_run = seen.rival == own_.run && seen.state != State::left;
   const bool is_running = is_direct || names_this_run;
-  if (wins || is_running) meet_rival(seen, now);
+  if (wins || is_running) {
+    meet_rival(seen, now);
+  } else if (!seen.is_gone() && std::exchange(suspected_rival_, seen.run) != seen.run) {
+    dial_rival(seen, now);
+  }
   if (is_running && std::exchange(proven_rival_, seen.run) != seen.run) ++duplicate_ids_;
   if (!names_this_run) return true;
   // After a revert, the undone future of this process may name this run, but has not stayed.
@@ -86,6 +106,10 @@ bool Node::gives_way_to(const Record& rival, Time now) const {
 void Node::meet_rival(const Record& seen, Time now) {
   if (std::exchange(own_.rival, seen.run) == seen.run) return;
   outbid(seen, now);
+  dial_rival(seen, now);
+}
+
+void Node::dial_rival(const Record& seen, Time now) {
   if (seen.address == own_.address) return;
   rival_address_ = seen.address;
   rival_dials_left_ = rival_dials;
@@ -119,7 +143,8 @@ void Node::take_new_id(Record winner, Time now) {
           .run = anti_entropy::incarnation_after(unknown_incarnation, random + 1),
           .joined = joined_,
           .name = own_.name,
-          .address = own_.address};
+          .address = own_.address,
+          .is_in_memory = own_.is_in_memory};
   roster_.merge(own_, now);
   rounds_.rename({own_.member, own_.run});
   members_ = {own_.member};

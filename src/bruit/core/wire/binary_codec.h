@@ -34,7 +34,7 @@
 namespace bruit::core {
 
 // Raised with every change of the form or the meaning of a message.
-inline constexpr std::uint8_t protocol_version = 4;
+inline constexpr std::uint8_t protocol_version = 5;
 
 // The checksum that a message of ten bytes or more must have, whichever it has.
 std::uint32_t checksum_of(std::string_view message);

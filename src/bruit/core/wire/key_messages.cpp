@@ -1,7 +1,6 @@
 #include "bruit/core/wire/key_messages.h"
 
-#include <algorithm>
-#include <bit>
+#include <cstddef>
 
 namespace bruit::core::keys {
 namespace {
@@ -16,11 +15,30 @@ Fault check(NodeId sender, const Members& members) {
   return "its sender must be another member of an open cluster";
 }
 
-Fault check(const std::vector<Count>& counts) {
-  if (std::ranges::all_of(counts, [](const Count& each) { return each.count <= number_max; })) {
-    return std::nullopt;
+Fault check(const std::vector<Step>& steps) {
+  const Step* previous = nullptr;
+  for (const Step& step : steps) {
+    if (step.count > number_max) return "its counts must be at most 2^62";
+    const bool starts_origin = previous == nullptr || step.origin > previous->origin;
+    const bool is_in_order = starts_origin
+                                 ? step.from == 0
+                                 : step.origin == previous->origin && step.from > previous->from;
+    if (!is_in_order) return "its steps must ascend, and start from zero for each origin";
+    previous = &step;
   }
-  return "its counts must be at most 2^62";
+  return std::nullopt;
+}
+
+Fault check_span(const Fetch& fetch) {
+  if (fetch.first > fetch.last || fetch.budget == 0) return "it must have a span and a budget";
+  if (fetch.bits > division_bits_max) return "it must divide the hashes into at most 2^32 ranges";
+  const auto range_of = [&](std::uint64_t hash) { return hash >> 32 >> (32 - fetch.bits); };
+  const std::size_t ranges = fetch.digests.size();
+  if (ranges != range_of(fetch.last) - range_of(fetch.first) + 1 ||
+      ranges > std::size_t{1} << range_bits_max) {
+    return "it must have a digest for each range of its span, and at most 8192";
+  }
+  return std::nullopt;
 }
 
 Fault check(const Record& record) {
@@ -55,10 +73,7 @@ Fault validate(const Receipt& /*receipt*/, NodeId sender, const Members& members
 }
 
 Fault validate(const Fetch& fetch, NodeId sender, const Members& members) {
-  const std::size_t ranges = fetch.digests.size();
-  if (ranges > 0 && (!std::has_single_bit(ranges) || ranges > std::size_t{1} << range_bits_max)) {
-    return "the number of its digests must be a power of two up to 8192";
-  }
+  if (Fault fault = fetch.is_empty() ? Fault() : check_span(fetch)) return fault;
   if (Fault fault = check(fetch.counts)) return fault;
   return check(sender, members);
 }

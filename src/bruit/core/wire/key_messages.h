@@ -2,9 +2,9 @@
 //
 //   updates   member -> neighbour   writes and deletes (M3)
 //   probe     member -> member      asks whether the receiver has all that the sender has (M4)
-//   receipt   member -> member      the reply, and the report of a finished sync
-//   fetch     member -> member      one step of a sync (M5)
-//   page      member -> member      the reply to that step
+//   receipt   member -> member      the reply, and the report of a finished lap
+//   fetch     member -> member      asks for what the sender lacks in a span of hashes (M5)
+//   page      member -> member      the reply, for the start of that span
 #pragma once
 
 #include <chrono>
@@ -25,7 +25,8 @@ namespace bruit::core::keys {
 inline constexpr std::uint32_t spaces = 16;  // equal keys in different spaces are unrelated
 inline constexpr std::size_t key_size_max = 1024;
 inline constexpr Duration ttl_max = std::chrono::hours(24 * 365 * 100);
-inline constexpr unsigned range_bits_max = 13;  // a sync compares at most 2^13 ranges
+inline constexpr unsigned range_bits_max = 13;     // a fetch compares at most 2^13 ranges
+inline constexpr unsigned division_bits_max = 32;  // of at most 2^32 that divide all hashes
 
 // Names a write or a delete. An origin is a random number, under which one process numbers its
 // operations from 0.
@@ -48,6 +49,22 @@ struct Count {
 
   static void describe(auto& self, auto&& field) {
     field("origin", self.origin);
+    field("count", self.count);
+  }
+};
+
+// For the keys whose hash is at least `from`, up to the origin's next step, a member has seen the
+// operations of `origin` below `count`. In a message the steps ascend by origin and then by `from`,
+// and the first step of each origin is from zero.
+struct Step {
+  std::uint64_t origin = 0;
+  std::uint64_t from = 0;
+  std::uint64_t count = 0;
+  friend bool operator==(const Step&, const Step&) = default;
+
+  static void describe(auto& self, auto&& field) {
+    field("origin", self.origin);
+    field("from", self.from);
     field("count", self.count);
   }
 };
@@ -96,6 +113,7 @@ struct Sender {
   // An incomplete sender that has met all its seeds says so, and lists them (M7).
   bool knows_seeds = false;
   std::vector<NodeId> seeds{};
+  std::uint64_t run = 0;  // differs between processes; within one, the counts never fall
 
   static void describe(auto& self, auto&& field) {
     field("revision", self.revision);
@@ -104,6 +122,7 @@ struct Sender {
     field("is_complete", self.is_complete);
     field("knows_seeds", self.knows_seeds);
     field("seeds", self.seeds);
+    field("run", self.run);
   }
 };
 
@@ -112,7 +131,7 @@ struct Probe {
   Sender sender{};
   // The counts that have risen since the receiver's last receipt. Without any, the two members
   // compare their digests.
-  std::vector<Count> counts{};
+  std::vector<Step> counts{};
 
   static void describe(auto& self, auto&& field) {
     field("sender", self.sender);
@@ -135,26 +154,40 @@ struct Receipt {
   }
 };
 
-// The first steps of a sync carry the requester's counts. The last of these also carries the
-// digests, and each later step asks for the next page.
+// Describes what the sender has of the keys whose hashes are from `first` to `last`.
+//
+// A fetch without digests is *empty*. It only asks for an empty page, which shows by its arrival
+// that the page for the earlier fetch with this id is lost.
 struct Fetch {
   static constexpr std::string_view name = "key_fetch";
-  std::uint64_t sync = 0;
-  std::uint64_t step = 0;
-  std::vector<Count> counts{};
-  std::vector<std::uint64_t> digests{};  // of 2^n equal ranges of the keys' hashes
+  std::uint64_t id = 0;
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+  std::uint64_t budget = 0;  // bytes of the page
+  std::vector<Step> counts{};
+  // All hashes are divided into 2^bits equal ranges. There is a digest for each range that the span
+  // touches, of the rows that are in both.
+  std::uint32_t bits = 0;
+  std::vector<std::uint64_t> digests{};
+  std::vector<std::uint64_t> parts{};  // the tags of the rows that partial pages have brought
+
+  bool is_empty() const { return digests.empty(); }
 
   static void describe(auto& self, auto&& field) {
-    field("sync", self.sync);
-    field("step", self.step);
+    field("id", self.id);
+    field("first", self.first);
+    field("last", self.last);
+    field("budget", self.budget);
     field("counts", self.counts);
+    field("bits", self.bits);
     field("digests", self.digests);
+    field("parts", self.parts);
   }
 };
 
 // The rows that the sender holds in a range, of those that the requester has counted.
 struct Listing {
-  std::uint32_t range = 0;
+  std::uint32_t range = 0;  // an index into Fetch::digests
   std::vector<std::uint64_t> tags{};
 
   static void describe(auto& self, auto&& field) {
@@ -163,29 +196,33 @@ struct Listing {
   }
 };
 
-// All pages of a sync are of one snapshot.
+// The sender's state at one instant, for the hashes from the fetch's `first` to its own `last`.
+//
+// The rows of one key must be merged together, but concurrent writes can make them larger than a
+// message may be. A *partial* page carries some of them and nothing else. The requester keeps
+// those, and repeats its fetch.
 struct Page {
   static constexpr std::string_view name = "key_page";
-  std::uint64_t sync = 0;
-  std::uint64_t step = 0;
-  std::uint64_t snapshot = 0;  // names the snapshot; zero in the steps before it
-  bool is_refused = false;     // the sender does not know this sync
-  bool is_last = false;
-  Sender sender{};                  // at the snapshot; only in the last page
-  std::vector<Count> counts{};      // those that differ from the requester's
-  std::vector<Listing> listings{};  // of the ranges in which the counted rows differ
-  std::vector<Record> records{};    // the rows that the requester has not counted
+  std::uint64_t id = 0;  // of the fetch
+  bool is_empty = false;
+  bool is_partial = false;
+  std::uint64_t last = 0;
+  Sender sender{};
+  std::vector<Step> counts{};          // of the origins in which they differ from the requester's
+  std::vector<Listing> listings{};     // of the ranges in which the counted rows differ
+  std::vector<Record> records{};       // the rows that the requester has not counted
+  std::vector<std::uint64_t> parts{};  // those of Fetch::parts that stand for such a record
 
   static void describe(auto& self, auto&& field) {
-    field("sync", self.sync);
-    field("step", self.step);
-    field("snapshot", self.snapshot);
-    field("is_refused", self.is_refused);
-    field("is_last", self.is_last);
+    field("id", self.id);
+    field("is_empty", self.is_empty);
+    field("is_partial", self.is_partial);
+    field("last", self.last);
     field("sender", self.sender);
     field("counts", self.counts);
     field("listings", self.listings);
     field("records", self.records);
+    field("parts", self.parts);
   }
 };
 

@@ -37,6 +37,7 @@ struct Record {
   // when `age` was zero, in milliseconds and with flags. Journals do not store these two.
   Incarnation rival = unknown_incarnation;
   std::uint64_t seniority = 0;
+  bool is_in_memory = false;  // the member has no journal
 
   bool is_gone() const { return state >= State::removed; }
   friend bool operator==(const Record&, const Record&) = default;
@@ -55,6 +56,9 @@ struct Record {
     field("age", self.age);
     field("rival", self.rival);
     field("seniority", self.seniority);
+    std::uint32_t in_memory = self.is_in_memory ? 1 : 0;  // an item of a list cannot have a flag
+    field("is_in_memory", in_memory);
+    if constexpr (!std::is_const_v<Self>) self.is_in_memory = in_memory != 0;
   }
 };
 

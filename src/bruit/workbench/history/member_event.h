@@ -100,7 +100,8 @@ using KeyOperation = std::uint32_t;
 
 // The rows and counts of a process or a disk.
 struct KeyCopy {
-  std::map<std::uint64_t, std::uint64_t> counts{};
+  // By the origin, and by the lowest hash of the keys to which the count applies.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> counts{};
   std::set<KeyOperation> rows{};
   friend bool operator==(const KeyCopy&, const KeyCopy&) = default;
 };
@@ -108,6 +109,7 @@ struct KeyCopy {
 // A process has accepted an operation. They are numbered in the order of these events.
 struct KeyIssued {
   std::uint32_t key = 0;
+  std::uint64_t hash = 0;  // of the key
   bool is_delete = false;
   core::Duration ttl{};
   // The origin and the number. A delete of an absent key has none.

@@ -79,6 +79,7 @@ class Rounds final : public Strategy {
   // For the roster of an open cluster. These three take effect with the next call.
   void on_progress(NodeId peer, Time now) { replica_.on_progress(peer, now); }
   void set_standing(anti_entropy::Standing standing) { replica_.set_standing(standing); }
+  void set_heirs(std::vector<NodeId> heirs) { replica_.set_heirs(std::move(heirs)); }
   // Continues under another member id, alone until set_members().
   void rename(const Origin& origin);
   const anti_entropy::Replica& replica() const { return replica_; }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <variant>
 
 namespace bruit::workbench {
@@ -44,8 +45,11 @@ void KeyChecker::violated(Invariant invariant, std::uint32_t node, Number number
 
 bool KeyChecker::counts(const Copy& copy, const Operation& operation) {
   if (!operation.id) return false;
-  const auto count = copy.counts.find(operation.id->first);
-  return count != copy.counts.end() && operation.id->second < count->second;
+  const auto [origin, number] = *operation.id;
+  const auto next = copy.counts.upper_bound({origin, operation.hash});
+  if (next == copy.counts.begin()) return false;
+  const auto& [place, count] = *std::prev(next);
+  return place.first == origin && number < count;
 }
 
 // --- Processes and disks ---

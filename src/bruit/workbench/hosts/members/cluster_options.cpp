@@ -67,6 +67,14 @@ core::keys::Options draw_key_options(const TestOptions& test) {
   if (random.chance(0.8)) keys.range_rows = draw_magnitude(random, 1, 3);
   if (random.chance(0.5)) keys.probed_counts_max = draw_magnitude(random, 1, 3);
   if (random.chance(0.2)) keys.bytes_max = draw_magnitude(random, 1024, 2);
+  // A row of the workload has about 35 bytes, so most laps take many pages, and faults interrupt
+  // them.
+  if (random.chance(0.8)) {
+    keys.page_bytes_min = draw_magnitude(random, 16, 3);
+    keys.page_bytes_max = keys.page_bytes_min * draw_magnitude(random, 1, 2);
+  }
+  if (random.chance(0.4)) keys.unstored_bytes_max = draw_magnitude(random, 16, 4);
+  if (random.chance(0.4)) keys.unconfirmed_bytes_max = draw_magnitude(random, 32, 5);
   return keys;
 }
 

@@ -20,7 +20,8 @@ class KeyDisk {
       if (row->expires()) stored.deadline = row->deadline - transaction.epoch;
     }
     for (const std::uint64_t serial : transaction.dropped) rows_.erase(serial);
-    for (const auto& [origin, count] : transaction.counts) counts_[origin] = count;
+    for (const auto& [origin, count] : transaction.counts) counts_[origin] = {{0, count}};
+    for (const auto& [origin, from, count] : transaction.steps) counts_.at(origin)[from] = count;
     running_time_ = transaction.running_time;
     is_complete_ = transaction.is_complete;
   }
@@ -32,7 +33,12 @@ class KeyDisk {
       if (!row.deadline) continue;
       stored.rows.back().record.ttl = std::max(*row.deadline - running_time_, core::Duration(1));
     }
-    for (const auto& [origin, count] : counts_) stored.counts.push_back({origin, count});
+    for (const auto& [origin, steps] : counts_) {
+      stored.counts.push_back({origin, steps.at(0)});
+      for (const auto& [from, count] : steps) {
+        if (from > 0) stored.steps.push_back({origin, from, count});
+      }
+    }
     return stored;
   }
 
@@ -42,8 +48,8 @@ class KeyDisk {
     std::optional<core::Duration> deadline;  // in running time
   };
 
-  std::map<std::uint64_t, Row> rows_;  // by serial
-  std::map<std::uint64_t, std::uint64_t> counts_;
+  std::map<std::uint64_t, Row> rows_;                                       // by serial
+  std::map<std::uint64_t, std::map<std::uint64_t, std::uint64_t>> counts_;  // by origin and hash
   core::Duration running_time_{};
   bool is_complete_ = false;
 };

@@ -232,6 +232,7 @@ void MemberHost::settle(std::uint32_t node, Time now) {
     carry_out(node, std::exchange(output_, {}), now);
   } while (has_input_);
   input(node, now, [](Member& member, Time time, auto&) { member.trim_feed(time); });
+  process.member->check_invariants();
   observe(node, now);
   machines_[node].arm(node, std::max(process.member->next_settle(), shown(node, now)), context_,
                       now);

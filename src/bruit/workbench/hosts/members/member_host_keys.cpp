@@ -26,6 +26,7 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
   for (std::size_t i = 0; i < writes.size(); ++i) {
     member_event::KeyIssued issued{
         .key = KeyWorkload::key_of(writes[i]),
+        .hash = core::keys::Name::of(writes[i].space, writes[i].key).hash,
         .is_delete = !writes[i].value,
         .ttl = writes[i].ttl,
         .clock_offset = since_1970 - shown(node, now).time_since_epoch()};
@@ -53,8 +54,10 @@ void MemberHost::complete_keys(std::uint32_t node, core::Completion::Outcome out
 void MemberHost::report_keys(std::uint32_t node, Time now) {
   Process& process = process_of(node);
   const core::keys::Replica& replica = process.member->keys();
-  member_event::KeysHeld held{.copy = {.counts = replica.state().counts().all()},
-                              .is_complete = replica.is_complete()};
+  member_event::KeysHeld held{.is_complete = replica.is_complete()};
+  for (const auto& [origin, from, count] : list_counts(replica.state().counts().all())) {
+    held.copy.counts[{origin, from}] = count;
+  }
   replica.state().table().for_each_from(0, [&](const core::keys::Table::Slot& slot) {
     held.copy.rows.insert(KeyWorkload::number_in(slot.row->value));
     return true;
@@ -73,7 +76,8 @@ void MemberHost::report_keys(std::uint32_t node, Time now) {
 void MemberHost::report_stored_keys(std::uint32_t node, Time now) {
   const core::keys::Stored stored = machines_[node].disk.keys().read();
   member_event::KeysStored event;
-  for (const auto& [origin, count] : stored.counts) event.copy.counts[origin] = count;
+  for (const auto& [origin, count] : stored.counts) event.copy.counts[{origin, 0}] = count;
+  for (const auto& [origin, from, count] : stored.steps) event.copy.counts[{origin, from}] = count;
   for (const auto& [serial, record] : stored.rows) {
     event.copy.rows.insert(KeyWorkload::number_in(record.value));
   }
