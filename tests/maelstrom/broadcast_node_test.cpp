@@ -182,6 +182,19 @@ TEST_F(BroadcastNodeTest, ABudgetThatCannotBeKeptIsLoggedOnce) {
   EXPECT_THAT(node.take_log(), HasSubstr("the latency budget is met again"));
 }
 
+// Maelstrom crashes on a message to a node that it has not started yet.
+TEST(BroadcastNodeWithRounds, SendsNothingUntilAMessageFollowsInit) {
+  for (const char* members : {R"(["n1","n2","n3"])", R"(["n0","n1","n2"])"}) {  // hub, follower
+    for (const char* second : {R"("type":"topology","topology":{})", R"("type":"read")"}) {
+      DrivenNode node(broadcast_application(core::StrategyOptions{.incarnation = 1}));
+      EXPECT_EQ(node.init(members), from_n1("c0", R"("type":"init_ok","in_reply_to":1)"));
+      EXPECT_EQ(node.wait(1h), "");
+      node.give("c1", second);
+      EXPECT_THAT(node.wait(1s), HasSubstr(R"("dest":"n)")) << "it must fetch what it lacks";
+    }
+  }
+}
+
 // With the real thing, so that the seam is tested from the other side as well.
 TEST(BroadcastNodeWithFlood, PassesOnWhatIsNew) {
   core::StrategyOptions options;

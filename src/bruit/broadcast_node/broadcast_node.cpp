@@ -41,13 +41,18 @@ BroadcastNode::BroadcastNode(Node& node, const StrategyFactory& factory,
     strategy_ = factory(members, node_.now(), std::nullopt, nullptr);
   }
 
-  node_.on("broadcast", [this](const Message& request) { broadcast(request); });
-  node_.on("read", [this](const Message& request) { read(request); });
-  node_.on("topology", [this](const Message& request) { topology(request); });
-  for (const auto type : broadcast_message_types()) {
-    node_.on(std::string(type), [this](const Message& message) { from_peer(message); });
-  }
-  arm();
+  handle("broadcast", &BroadcastNode::broadcast);
+  handle("read", &BroadcastNode::read);
+  handle("topology", &BroadcastNode::topology);
+  for (const auto type : broadcast_message_types()) handle(type, &BroadcastNode::from_peer);
+}
+
+// The strategy sends only when it is called, so its timer starts with the first message.
+void BroadcastNode::handle(std::string_view type, void (BroadcastNode::*handler)(const Message&)) {
+  node_.on(std::string(type), [this, handler](const Message& message) {
+    arm();
+    (this->*handler)(message);
+  });
 }
 
 void BroadcastNode::broadcast(const Message& request) {

@@ -5,6 +5,9 @@
 // followed: strategies compute their own from the member list, which every node sorts in natural
 // order.
 //
+// The node sends nothing to a peer until a message has followed `init`. Maelstrom starts its nodes
+// in parallel, and stops reading from a node that sends to one that does not exist yet.
+//
 // With a journal the answer to a `broadcast` waits until the value is on the disk, and everything
 // else goes on meanwhile. A node that is killed begins with its journal.
 //
@@ -20,6 +23,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -84,6 +88,7 @@ class BroadcastNode {
   const core::Strategy& strategy() const { return *strategy_; }
 
  private:
+  void handle(std::string_view type, void (BroadcastNode::*handler)(const Message&));
   void broadcast(const Message& request);
   void read(const Message& request);
   void topology(const Message& request);
