@@ -86,6 +86,15 @@ TEST(Conduct, OfANodeThatKeepsTheRulesIsNotMentioned) {
   EXPECT_GE(results.at_pointer("/answer-times/broadcast/1").as_double(), 0);
 }
 
+TEST(Conduct, AMessageThatCanCrashMaelstromGetsANote) {
+  BruitCommand command("test", {"-w", "echo", "--bin", bad_node("greets-early"), "--node-count",
+                                "2", "--time-limit", "1", "--strict"});
+  const Finished finished = command.finish();
+  EXPECT_EQ(finished.code, 0);
+  EXPECT_THAT(finished.err, HasSubstr("note: n1 sent 1 message to peers too soon after `init`"));
+  EXPECT_THAT(finished.err, HasSubstr("Invalid dest"));
+}
+
 TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
   const TemporaryFolder folder;
   const auto path = folder.path() / "processes";

@@ -261,5 +261,33 @@ TEST(ConductLog, CountsBadAnswersAndKeepsTheFirstWithItsTime) {
                   "`sleep`"));
 }
 
+TEST(ConductLog, NotesOnlyMessagesToPeersThatMayNotExistYet) {
+  TestOptions options;
+  options.nodes = {"n0", "n1", "n2"};
+  ConductLog log(options);
+  const auto node = Endpoint::node;
+  const auto pass = [&](Endpoint source, Endpoint destination) {
+    const Packet packet{.source = source,
+                        .destination = destination,
+                        .sent_at = {},
+                        .deadline = {},
+                        .payload = json_body({{"type", "hello"}})};
+    log.on_sent(packet);
+    log.on_received(packet, {});
+    std::uint64_t count = 0;
+    for (const Finding& finding : log.findings().sorted()) count += finding.count;
+    return count;
+  };
+  pass(Endpoint::client(cluster_of(options).init_client(0)), node(0));
+  EXPECT_EQ(pass(node(0), node(0)), 0U);
+  EXPECT_EQ(pass(node(0), node(1)), 1U);
+  EXPECT_EQ(pass(node(1), node(0)), 1U) << "a reply is safe";
+  EXPECT_EQ(pass(node(1), node(2)), 2U) << "passing the message on is not";
+  pass(Endpoint::client(cluster_of(options).topology_client(0)), node(0));
+  EXPECT_EQ(pass(node(0), node(2)), 2U);
+  pass(node(0), node(1));
+  EXPECT_EQ(pass(node(1), node(2)), 2U) << "n0 had its topology, so all nodes exist";
+}
+
 }  // namespace
 }  // namespace bruit::workbench::conduct_log_test

@@ -172,7 +172,7 @@ struct Wording {
   std::string_view after;
 };
 
-constexpr std::array<Wording, 36> wordings{{
+constexpr std::array<Wording, 37> wordings{{
     {"duplicate", "returned a value more than once in", "read(s); the first: "},
     {"phantom", "returned a value that was never broadcast in", "read(s); the first: "},
     {"vanished", "no longer returned", "value(s) that earlier reads had returned; the first: "},
@@ -219,6 +219,7 @@ constexpr std::array<Wording, 36> wordings{{
     {"message-storm", "sent", "message(s) to other nodes: "},
     {"error-answer", "replied to", "request(s) with an error; the first: "},
     {"process-left-behind", "left", "process(es) behind; the first: "},
+    {"early-message", "sent", "message(s) to peers too soon after `init`; the first: "},
 }};
 
 const Wording& wording(Conduct conduct) { return wordings[static_cast<std::size_t>(conduct)]; }

@@ -65,6 +65,7 @@ enum class Conduct : std::uint8_t {
   message_storm,         // so many messages to others that something must go round and round
   error_answer,          // "not-supported" and its like: the node does not know what it is asked
   process_left_behind,   // something that the node had started ran still when the test ended
+  early_message,         // to a peer that Maelstrom may not have started yet
 };
 
 // "duplicate", "acknowledgement-held-back", ...: as results.edn has it.

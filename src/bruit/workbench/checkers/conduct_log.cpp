@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/quantile.h"
 #include "bruit/workbench/network/client_codec.h"
@@ -73,6 +74,7 @@ void ConductLog::on_sent(const Packet& packet) {
     if (packet.source.is_service()) return;
     Node& node = nodes_[packet.source.index()];
     ++node.sent_to_others;
+    if (!node.knows_peers_exist) note_early_message(packet);
     const auto* body = std::get_if<JsonBody>(&packet.payload);
     if (packet.destination == packet.source && body != nullptr && in_reply_to_of(*body)) {
       node.answers_itself = true;
@@ -83,7 +85,34 @@ void ConductLog::on_sent(const Packet& packet) {
   if (worker != nullptr && worker->asking) worker->answered_at = packet.sent_at;
 }
 
+void ConductLog::note_early_message(const Packet& packet) {
+  const auto* body = std::get_if<JsonBody>(&packet.payload);
+  const auto peer = packet.destination.node_index();
+  const std::uint32_t sender = packet.source.index();
+  if (body == nullptr || !peer || peer == sender) return;
+  if (nodes_[sender].early_senders.contains(*peer)) return;
+  findings_.add(Conduct::early_message, sender, [&] {
+    return fmt::format(
+        "{} to {}. Maelstrom may not have started that node yet, and then fails with \"Invalid "
+        "dest\". Wait for a second message, such as `topology`, before sending to peers",
+        excerpt(body->text), names_[*peer]);
+  });
+}
+
+void ConductLog::learn_of_peers(const Packet& packet) {
+  const auto receiver = packet.destination.node_index();
+  if (!receiver || nodes_[*receiver].knows_peers_exist) return;
+  Node& node = nodes_[*receiver];
+  if (packet.source.is_client()) {
+    node.knows_peers_exist = packet.source.index() != cluster_.init_client(*receiver);
+  } else if (const auto sender = packet.source.node_index()) {
+    node.knows_peers_exist = nodes_[*sender].knows_peers_exist;
+    node.early_senders.insert(*sender);
+  }
+}
+
 void ConductLog::on_received(const Packet& packet, Time now) {
+  learn_of_peers(packet);
   if (!packet.source.is_client()) return;
   Worker* const worker = worker_of(packet.source);
   if (worker != nullptr && worker->asking) worker->received_at = now;

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -76,9 +77,15 @@ class ConductLog final : public EventLog {
     std::optional<Time> strayed_at;    // its latest answer that nobody waited for
     std::uint64_t sent_to_others = 0;  // messages to nodes and services
     bool answers_itself = false;       // it sent itself what looks like an answer
+    // Under Maelstrom a node knows that all peers exist once a client has sent it a request other
+    // than `init`, or such a peer has sent it a message. Until then it knows only `early_senders`.
+    bool knows_peers_exist = false;
+    std::set<std::uint32_t> early_senders{};
   };
 
   Worker* worker_of(Endpoint client);
+  void note_early_message(const Packet& packet);
+  void learn_of_peers(const Packet& packet);
   // The test itself had killed or frozen the node at some time in between. After the first
   // operation.
   bool was_down(std::uint32_t node, Time begun, Time ended) const;
