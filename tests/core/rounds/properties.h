@@ -66,14 +66,13 @@ inline void scramble(rounds::Rounds& node, std::uint32_t count, Time now, Dice& 
             time(),
             now - duration(),
             id(),
-            flag(),
+            static_cast<rounds::Peer::Role>(dice.below(3)),
             timer(),
             timer(),
             time(),
-            flag(),
-            flag(),
-            flag(),
-            flag()};
+            static_cast<rounds::Peer::Health>(dice.below(3)),
+            static_cast<rounds::Peer::Replies>(dice.below(2)),
+            static_cast<rounds::Peer::Gather>(dice.below(2))};
   }
   peers = {peers.peers,      id(),       ids(),  ids(), ids(), time(), timer(), dice.next(), id(),
            now - duration(), duration(), flag(), flag()};

@@ -119,7 +119,7 @@ void Follower::on_scatter(const Scatter& scatter, Time now) {
   for (const Sent& sent : state.sent) expected -= digest_of(sent.item.entry);
   if (expected == scatter.digest) {
     state.agreed_digest = expected;
-    peers_.at(peers_.hub()).agreement_due = timing::never;
+    peers_.on_agreement(peers_.hub());
   } else {
     BRUIT_MARK("rounds.F5.finds-a-different-digest");
     peers_.check(peers_.hub(), now);

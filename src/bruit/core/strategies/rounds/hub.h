@@ -53,7 +53,7 @@ class Hub {
  private:
   void skip_round();
   void account_for_median(Time now);
-  void expect_ack(Peer& peer, Time now);
+  void expect_ack(NodeId node, Time now);
 
   const RoundsOptions& options_;
   const anti_entropy::Store& store_;

@@ -17,43 +17,48 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
 Peers::Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start)
     : options_(options), members_(members), start_(start) {
   const auto parent = layout().parent({members.rank_of(self())});
-  state.hub = parent ? members.at(parent->index) : self();
-  state.search_turn = mix(seed) >> 8;
-  state.news_at = start;
+  state_.hub = parent ? members.at(parent->index) : self();
+  state_.search_turn = mix(seed) >> 8;
+  state_.news_at = start;
   on_new_members();
-  if (!is_root()) at(hub()).agreement_due = start + timeout(at(hub()));  // P3
+  if (!is_root()) expect_agreement(hub(), start);  // P3
 }
 
 void Peers::on_new_members() {
-  std::erase_if(state.peers, [&](const auto& peer) { return !members_.contains(peer.first); });
+  std::erase_if(state_.peers, [&](const auto& peer) { return !members_.contains(peer.first); });
   const NodeId rank{members_.rank_of(self())};
   presume_followers(layout().first_child(rank), layout().child_count(rank));
-  state.is_changed = true;
+  state_.is_changed = true;
+}
+
+void Peers::reset() {
+  state_ = {};
+  state_.hub = self();
 }
 
 void Peers::presume_followers(std::uint32_t first, std::uint32_t count) {
   for (std::uint32_t rank = first; rank - first < count && rank < members_.count(); ++rank) {
-    Peer& peer = at(members_.at(rank));
-    peer.follows = true;
+    Peer& peer = entry(members_.at(rank));
+    peer.role = Peer::Role::presumed_follower;
     peer.hub.reset();
   }
 }
 
-Peer& Peers::at(NodeId node) {
-  const auto found = state.peers.find(node);
-  if (found != state.peers.end()) return found->second;
-  return state.peers.emplace(node, Peer{RoundTrip(2 * options_.latency_hint)}).first->second;
+Peer& Peers::entry(NodeId node) {
+  const auto found = state_.peers.find(node);
+  if (found != state_.peers.end()) return found->second;
+  return state_.peers.emplace(node, Peer{RoundTrip(2 * options_.latency_hint)}).first->second;
 }
 
 bool Peers::is_suspected(NodeId node) const {
-  const auto found = state.peers.find(node);
-  return found != state.peers.end() && found->second.is_suspected;
+  const auto found = state_.peers.find(node);
+  return found != state_.peers.end() && found->second.is_suspected();
 }
 
 Hop Peers::hop() const {
   Hop slowest{.is_assumed = true};
   std::optional<Duration> fastest;
-  for (const auto& [node, peer] : state.peers) {
+  for (const auto& [node, peer] : state_.peers) {
     const RoundTrip& trip = peer.round_trip;
     if (!trip.known() || (node != hub() && !peer.is_served())) continue;
     // An unconfirmed estimate may come from a paused peer, so only the fastest of them counts.
@@ -72,14 +77,14 @@ Hop Peers::hop() const {
 }
 
 Duration Peers::timeout(const Peer& peer) const {
-  const Duration usual = std::max(peer.round_trip.timeout(), state.patience);
-  return peer.sends_bulk ? usual + timing::catch_up_step : usual;
+  const Duration usual = std::max(peer.round_trip.timeout(), state_.patience);
+  return peer.sends_bulk() ? usual + timing::catch_up_step : usual;
 }
 
 bool Peers::is_unsettled() const {
-  return std::ranges::any_of(state.peers, [](const auto& known) {
+  return std::ranges::any_of(state_.peers, [](const auto& known) {
     const Peer& peer = known.second;
-    return peer.is_suspected || std::min(peer.reply_due, peer.agreement_due) != timing::never;
+    return peer.is_suspected() || std::min(peer.reply_due, peer.agreement_due) != timing::never;
   });
 }
 
@@ -89,58 +94,63 @@ Header Peers::header_for(NodeId to, Time now) {
 }
 
 void Peers::on_message(NodeId from, const Header& header, Time now) {
-  Peer& peer = at(from);
+  Peer& peer = entry(from);
   if (header.echo && *header.echo >= start_ && *header.echo <= now) {
     peer.round_trip.add(*header.echo, now, header.echo_held);
     peer.sample = std::max(now - *header.echo - header.echo_held, Duration::zero());
-    state.patience = std::min(peer.sample + peer.sample / 8, timing::patience_max);
+    state_.patience = std::min(peer.sample + peer.sample / 8, timing::patience_max);
   }
   // A message that was overtaken must not make the node stop serving its sender.
   const bool follows = header.hub == self();
   if ((follows || header.sent_at >= peer.stamp) && peer.hub != header.hub) {
     peer.hub = header.hub;
-    peer.follows = follows;
-    state.is_changed = true;
+    peer.role = follows ? Peer::Role::follower : Peer::Role::independent;
+    state_.is_changed = true;
   }
   peer.stamp = header.sent_at;
   peer.stamp_arrived = now;
-  if (peer.is_suspected) check(from, now);
+  if (peer.is_suspected()) check(from, now);
 }
 
 void Peers::on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now) {
-  Peer& peer = at(from);
-  peer.sends_bulk = exchange.more && !exchange.entries.empty();
+  Peer& peer = entry(from);
+  const bool is_bulk = exchange.more && !exchange.entries.empty();
+  peer.replies = is_bulk ? Peer::Replies::bulk : Peer::Replies::small;
   if (exchange.requested_at && peer.is_served()) peer.agreement_due = timing::never;
   if (!exchange.reply_to) return;
-  peer.is_last_chance = false;
   if (exchange.reply_to >= peer.requested_at) peer.reply_due = timing::never;
   // The timer may be that of the request just answered. The latest one gets its own time.
   if (peer.requested_at)
     peer.reply_due = std::max(peer.reply_due, *peer.requested_at + timeout(peer));
-  if (!std::exchange(peer.is_suspected, false)) return;
+  if (std::exchange(peer.health, Peer::Health::trusted) != Peer::Health::suspected) return;
   BRUIT_MARK("rounds.P5.probes-all-after-a-heal");
-  state.is_changed = true;
+  state_.is_changed = true;
   peer.agreement_due = timing::never;
-  for (const auto& [node, other] : state.peers) {
-    if (other.is_suspected) check(node, now);
+  for (const auto& [node, other] : state_.peers) {
+    if (other.is_suspected()) check(node, now);
   }
 }
 
 void Peers::on_request_sent(NodeId to, Time now) {
-  Peer& peer = at(to);
+  Peer& peer = entry(to);
   peer.requested_at = now;
   peer.agreement_due = timing::never;
-  if (!peer.is_suspected) peer.reply_due = std::min(peer.reply_due, now + timeout(peer));
+  if (!peer.is_suspected()) peer.reply_due = std::min(peer.reply_due, now + timeout(peer));
 }
 
 void Peers::on_unreachable(const Shared<std::vector<NodeId>>& reported) {
-  if (reported ? *reported == state.unreachable : state.unreachable.empty()) return;
-  state.unreachable = reported ? *reported : std::vector<NodeId>();
-  state.is_changed = true;
+  if (reported ? *reported == state_.unreachable : state_.unreachable.empty()) return;
+  state_.unreachable = reported ? *reported : std::vector<NodeId>();
+  state_.is_changed = true;
+}
+
+void Peers::expect_agreement(NodeId node, Time sent_by) {
+  Peer& peer = entry(node);
+  peer.agreement_due = std::min(peer.agreement_due, sent_by + timeout(peer));
 }
 
 void Peers::check(NodeId node, Time now) {
-  Peer& peer = at(node);
+  Peer& peer = entry(node);
   if (peer.reply_due != timing::never) return;
   const Time earliest = peer.requested_at ? *peer.requested_at + timeout(peer) : now;
   peer.agreement_due = std::min(peer.agreement_due, earliest);
@@ -148,13 +158,14 @@ void Peers::check(NodeId node, Time now) {
 
 std::size_t Peers::settle(Time now) {
   std::size_t retries = 0;
-  for (auto& [node, peer] : state.peers) {
+  for (auto& [node, peer] : state_.peers) {
     if (peer.reply_due <= now) {
       peer.reply_due = timing::never;
-      if (std::exchange(peer.is_last_chance, true)) {
+      if (peer.health != Peer::Health::trusted) {
         suspect(node, peer);
         continue;
       }
+      peer.health = Peer::Health::doubted;
       BRUIT_MARK("rounds.P1.retries-a-request");
       ++retries;
       request(node);
@@ -163,15 +174,15 @@ std::size_t Peers::settle(Time now) {
       request(node);
     }
   }
-  if (state.search_at <= now) search(now);
-  if (std::exchange(state.is_changed, false)) {
+  if (state_.search_at <= now) search(now);
+  if (std::exchange(state_.is_changed, false)) {
     choose_hub();
     update_search(now);
   }
-  if (state.bridge && at(*state.bridge).reply_due == timing::never) {
+  if (state_.bridge && at(*state_.bridge).reply_due == timing::never) {
     BRUIT_MARK("rounds.P7.polls-a-bridge");
-    const Duration idle = std::min(now - state.news_at, timing::search_interval_max);
-    Time& due = at(*state.bridge).agreement_due;
+    const Duration idle = std::min(now - state_.news_at, timing::search_interval_max);
+    Time& due = entry(*state_.bridge).agreement_due;
     due = std::min(due, now + std::max(idle, options_.budget.median / 2));
   }
   return retries;
@@ -179,11 +190,11 @@ std::size_t Peers::settle(Time now) {
 
 void Peers::suspect(NodeId node, Peer& peer) {
   BRUIT_MARK("rounds.P1.suspects-a-peer");
-  peer.is_suspected = true;
+  peer.health = Peer::Health::suspected;
   peer.agreement_due = timing::never;
-  peer.sends_bulk = false;
-  state.is_changed = true;
-  if (!peer.follows || members_.rank_of(node) <= members_.rank_of(self())) return;
+  peer.replies = Peer::Replies::small;
+  state_.is_changed = true;
+  if (!peer.follows() || members_.rank_of(node) <= members_.rank_of(self())) return;
   const NodeId rank{members_.rank_of(node)};  // its own followers may be too quiet to notice
   presume_followers(layout().first_child(rank), layout().child_count(rank));
 }
@@ -199,15 +210,15 @@ void Peers::for_each_candidate(Visit&& visit) const {
 }
 
 void Peers::choose_hub() {
-  const NodeId before = std::exchange(state.hub, self());
-  state.skipped.clear();
+  const NodeId before = std::exchange(state_.hub, self());
+  state_.skipped.clear();
   for_each_candidate([&](NodeId candidate) {
-    if (is_suspected(candidate)) state.skipped.push_back(candidate);
-    if (!is_suspected(candidate)) state.hub = candidate;
+    if (is_suspected(candidate)) state_.skipped.push_back(candidate);
+    if (!is_suspected(candidate)) state_.hub = candidate;
     return is_root();
   });
   if (hub() == before) return;
-  state.unreachable.clear();
+  state_.unreachable.clear();
   if (is_root()) {
     BRUIT_MARK("rounds.P3.becomes-a-root");
     presume_followers(members_.rank_of(self()) + 1, options_.fan_out);
@@ -217,19 +228,22 @@ void Peers::choose_hub() {
   if (is_suspected(before)) probe_next_candidates();
   if (before != self()) return;
   const NodeId own{members_.rank_of(self())};
-  for (auto& [node, peer] : state.peers) {
-    if (!peer.hub && layout().parent({members_.rank_of(node)}) != own) peer.follows = false;
+  for (auto& [node, peer] : state_.peers) {
+    const bool is_presumed = peer.role == Peer::Role::presumed_follower;
+    if (is_presumed && layout().parent({members_.rank_of(node)}) != own) {
+      peer.role = Peer::Role::independent;
+    }
   }
 }
 
 // The number of candidates doubles with each step, so a search takes logarithmic time.
 void Peers::probe_next_candidates() {
   BRUIT_MARK("rounds.P3.probes-the-next-candidates");
-  std::size_t left = std::max<std::size_t>(3, state.skipped.size());
+  std::size_t left = std::max<std::size_t>(3, state_.skipped.size());
   for_each_candidate([&](NodeId candidate) {
-    Peer& peer = at(candidate);
-    if (peer.is_suspected) return true;
-    peer.is_last_chance = true;
+    Peer& peer = entry(candidate);
+    if (peer.is_suspected()) return true;
+    peer.health = Peer::Health::doubted;
     if (candidate != hub() && peer.reply_due == timing::never) request(candidate);
     return --left > 0;
   });
@@ -239,53 +253,57 @@ void Peers::probe_next_candidates() {
 std::vector<NodeId> Peers::review_suspicions() {
   const bool has_hub = !is_root() && at(hub()).reply_due == timing::never && requests_.empty();
   std::vector<NodeId> targets;
-  state.has_followers = false;
-  for (auto& [node, peer] : state.peers) {
-    const bool is_wanted = is_root() || peer.follows || has(state.skipped, node);
-    if (!members_.contains(node) || (has_hub && !is_wanted)) peer.is_suspected = false;
-    if (peer.is_suspected && is_wanted) targets.push_back(node);
-    state.has_followers = state.has_followers || peer.is_served();
+  state_.has_followers = false;
+  for (auto& [node, peer] : state_.peers) {
+    const bool is_wanted = is_root() || peer.follows() || has(state_.skipped, node);
+    if (peer.is_suspected() && (!members_.contains(node) || (has_hub && !is_wanted))) {
+      peer.health = Peer::Health::doubted;
+    }
+    if (peer.is_suspected() && is_wanted) targets.push_back(node);
+    state_.has_followers = state_.has_followers || peer.is_served();
   }
   return targets;
 }
 
 std::optional<NodeId> Peers::find_bridge() const {
-  for (const auto& [node, peer] : state.peers) {
-    const bool may_bridge = node != hub() && (is_root() || has(state.unreachable, node));
-    if (may_bridge && !peer.is_suspected && peer.hub && has(state.skipped, *peer.hub)) return node;
+  for (const auto& [node, peer] : state_.peers) {
+    const bool may_bridge = node != hub() && (is_root() || has(state_.unreachable, node));
+    if (may_bridge && !peer.is_suspected() && peer.hub && has(state_.skipped, *peer.hub)) {
+      return node;
+    }
   }
   return std::nullopt;
 }
 
 void Peers::update_search(Time now) {
   std::vector<NodeId> targets = review_suspicions();
-  state.bridge = find_bridge();
+  state_.bridge = find_bridge();
   if (is_root()) {
-    state.unreachable = state.bridge ? std::vector<NodeId>() : targets;
+    state_.unreachable = state_.bridge ? std::vector<NodeId>() : targets;
   } else {
-    for (const NodeId node : state.unreachable) {
+    for (const NodeId node : state_.unreachable) {
       if (node != self() && members_.contains(node) && !has(targets, node)) targets.push_back(node);
     }
     std::ranges::sort(targets);
   }
-  const bool has_new_target = !std::ranges::includes(state.targets, targets);
-  state.targets = std::move(targets);
+  const bool has_new_target = !std::ranges::includes(state_.targets, targets);
+  state_.targets = std::move(targets);
   if (!has_new_target) return;
-  state.search_began = now;
-  state.search_at = std::min(state.search_at, now + timeout(at(state.targets.front())));
+  state_.search_began = now;
+  state_.search_at = std::min(state_.search_at, now + timeout(at(state_.targets.front())));
 }
 
 void Peers::search(Time now) {
-  state.search_at = timing::never;
-  if (state.targets.empty()) return;
-  const NodeId target = state.targets[++state.search_turn % state.targets.size()];
+  state_.search_at = timing::never;
+  if (state_.targets.empty()) return;
+  const NodeId target = state_.targets[++state_.search_turn % state_.targets.size()];
   request(target);
-  Peer& peer = at(target);
-  if (!peer.is_suspected && target != hub()) {
+  Peer& peer = entry(target);
+  if (!peer.is_suspected() && target != hub()) {
     BRUIT_MARK("rounds.P6.probes-for-the-root");
-    peer.is_last_chance = true;
+    peer.health = Peer::Health::doubted;
   }
-  const Duration elapsed = now - state.search_began;
+  const Duration elapsed = now - state_.search_began;
   Duration wait = std::max(elapsed, timeout(peer));
   if (is_root()) {
     BRUIT_MARK("rounds.P4.probes-a-suspected-peer");
@@ -293,12 +311,12 @@ void Peers::search(Time now) {
                                      timing::search_interval_max));
   }
   // At a slower pace the sweep does the same.
-  if (is_root() || wait < options_.sweep_interval) state.search_at = now + wait;
+  if (is_root() || wait < options_.sweep_interval) state_.search_at = now + wait;
 }
 
 Time Peers::next_tick() const {
-  Time next = state.search_at;
-  for (const auto& [node, peer] : state.peers) {
+  Time next = state_.search_at;
+  for (const auto& [node, peer] : state_.peers) {
     next = std::min({next, peer.reply_due, peer.agreement_due});
   }
   return next;

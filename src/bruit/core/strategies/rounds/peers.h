@@ -17,25 +17,49 @@
 
 namespace bruit::core::rounds {
 
+// Only Peers changes a Peer. Other classes read it, and report events to Peers.
 struct Peer {
+  // P1. A missed reply moves the peer one step down, and any reply makes it trusted.
+  enum class Health : std::uint8_t {
+    trusted,
+    doubted,  // it becomes suspected when `reply_due` passes
+    suspected,
+  };
+  enum class Role : std::uint8_t {
+    independent,
+    presumed_follower,  // by the layout, until it reports its hub
+    follower,           // it reported this node as its hub
+  };
+  enum class Replies : std::uint8_t {
+    small,
+    bulk,  // a catch-up, whose replies may take long
+  };
+  enum class Gather : std::uint8_t {
+    confirmed,
+    awaits_scatter,  // it sends a request if the next scatter does not arrive
+  };
+
   RoundTrip round_trip;
   Duration sample{};            // the RTT that its latest message measured
   std::optional<Time> stamp{};  // `sent_at` of its latest message, to be echoed
   Time stamp_arrived{};
   std::optional<NodeId> hub{};  // as it last reported
-  bool follows = false;         // it reported this node as its hub, or is presumed to
+  Role role = Role::independent;
 
   // Two timers that end in a request. Only the reply to the latest request clears the first. Only
   // proof that the peer has this node's entries, or will ask for them, clears the second.
   Time reply_due = timing::never;
   Time agreement_due = timing::never;
   std::optional<Time> requested_at{};
-  bool is_last_chance = false;  // it becomes suspected when `reply_due` passes
-  bool is_suspected = false;
-  bool sends_bulk = false;      // its replies are large, and may take long
-  bool awaits_scatter = false;  // it sends a request if the next scatter does not arrive
+  Health health = Health::trusted;
+  Replies replies = Replies::small;
+  Gather gather = Gather::confirmed;
 
-  bool is_served() const { return follows && !is_suspected; }
+  bool is_suspected() const { return health == Health::suspected; }
+  bool follows() const { return role != Role::independent; }
+  bool is_served() const { return follows() && !is_suspected(); }
+  bool sends_bulk() const { return replies == Replies::bulk; }
+  bool awaits_scatter() const { return gather == Gather::awaits_scatter; }
 };
 
 class Peers {
@@ -55,16 +79,20 @@ class Peers {
     Duration patience{};  // the minimum timeout, from the latest RTT to any peer
     bool has_followers = false;
     bool is_changed = false;  // settle() has work to do
-  } state;
+  };
 
   // `options` and `members` outlive it. `seed` spreads the searches of different nodes.
   Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t seed, Time start);
   void on_new_members();
+  // Forgets all peers, after this node has taken another id.
+  void reset();
 
+  const State& state() const { return state_; }
+  State& soft_state() { return state_; }  // for tests
   NodeId self() const { return members_.self(); }
-  NodeId hub() const { return state.hub; }
-  bool is_root() const { return state.hub == self(); }
-  Peer& at(NodeId node);
+  NodeId hub() const { return state_.hub; }
+  bool is_root() const { return state_.hub == self(); }
+  const Peer& at(NodeId node) { return entry(node); }
   Layout layout() const { return {members_.count(), options_.fan_out}; }
   // The slowest hop that this node's rounds use.
   Hop hop() const;
@@ -77,6 +105,13 @@ class Peers {
   void on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now);
   void on_request_sent(NodeId to, Time now);
   void on_unreachable(const Shared<std::vector<NodeId>>& reported);
+  void on_news(Time now) { state_.news_at = now; }
+  // A gather of a served peer has brought new entries; a scatter or an exchange has confirmed it.
+  void on_new_gather(NodeId from) { entry(from).gather = Peer::Gather::awaits_scatter; }
+  void on_gather_confirmed(NodeId to) { entry(to).gather = Peer::Gather::confirmed; }
+  // Has a request sent unless on_agreement() follows within a timeout after `sent_by`.
+  void expect_agreement(NodeId node, Time sent_by);
+  void on_agreement(NodeId node) { entry(node).agreement_due = timing::never; }
   void request(NodeId node) {
     if (node != self() && std::ranges::count(requests_, node) == 0) requests_.push_back(node);
   }
@@ -92,6 +127,7 @@ class Peers {
   // Calls visit(candidate) in the order of preference, until it returns false.
   template <typename Visit>
   void for_each_candidate(Visit&& visit) const;
+  Peer& entry(NodeId node);  // adds the peer if it is unknown
   bool is_suspected(NodeId node) const;
   void presume_followers(std::uint32_t first, std::uint32_t count);
   void suspect(NodeId node, Peer& peer);
@@ -105,6 +141,7 @@ class Peers {
   const RoundsOptions& options_;
   const Ranking& members_;
   Time start_;
+  State state_;
   std::vector<NodeId> requests_;
 };
 

@@ -72,8 +72,7 @@ void Rounds::rename(const Origin& origin) {
   members_ = Members::open(origin.node);
   ranking_ = Ranking(members_);
   replica_.publisher().rename(origin);
-  peers_.state = {};
-  peers_.state.hub = origin.node;
+  peers_.reset();
   hub_.state = {};
   follower_.state = {};
 }
@@ -144,11 +143,11 @@ Rounds::Route Rounds::on(NodeId from, const Push& push, Time now) {
 }
 
 Rounds::Route Rounds::on(NodeId from, const Exchange& exchange, Time now) {
-  const bool was_bulk = peers_.at(from).sends_bulk;
+  const bool was_bulk = peers_.at(from).sends_bulk();
   replica_.receive(from, exchange.body, now);
   peers_.on_exchange(from, exchange.body, now);
   if (from == peers_.hub()) follower_.on_exchange(exchange.body, now);
-  return was_bulk || peers_.at(from).sends_bulk ? Route::bulk : Route::exchange;
+  return was_bulk || peers_.at(from).sends_bulk() ? Route::bulk : Route::exchange;
 }
 
 void Rounds::settle(Route route, Time now, Outbox& outbox, std::optional<NodeId> from) {
@@ -181,7 +180,7 @@ void Rounds::change_hub() {
 
 void Rounds::forward(Route route, bool is_from_hub, Time now, Outbox& outbox) {
   if (effects_.accepted.empty() && effects_.gaps.empty()) return;
-  peers_.state.news_at = now;
+  peers_.on_news(now);
   if (hub_.state.is_direct && route == Route::gather && !effects_.accepted.empty() &&
       effects_.accepted.front().source == Item::Source::client) {
     push(now, outbox);
@@ -200,7 +199,7 @@ void Rounds::forward(Route route, bool is_from_hub, Time now, Outbox& outbox) {
     return;
   }
   for (const Item& item : effects_.accepted) {
-    if (peers_.state.has_followers) hub_.add(item, route == Route::exchange, now);
+    if (peers_.state().has_followers) hub_.add(item, route == Route::exchange, now);
     if (goes_up) follower_.add(item, now);
   }
 }
@@ -245,7 +244,7 @@ Time Rounds::poll_for_release(Time now) {
   }
   // A root polls its followers in turn, because the disk of any one of them may be full.
   std::optional<NodeId> chosen;
-  for (const auto& [node, peer] : peers_.state.peers) {
+  for (const auto& [node, peer] : peers_.state().peers) {
     if (peers_.is_root() ? !peer.is_served() : node != peers_.hub()) continue;
     if (peer.reply_due != timing::never) return timing::never;
     if (!chosen || peer.requested_at < peers_.at(*chosen).requested_at) chosen = node;
@@ -265,7 +264,7 @@ void Rounds::send_exchanges(Time now, Outbox& outbox) {
   for (auto& [to, exchange] : effects_.sends) {
     if (exchange.requested_at) peers_.on_request_sent(to, now);
     if (to == peers_.hub()) follower_.attach(exchange, now);
-    peers_.at(to).awaits_scatter = false;  // the vector confirms its gather
+    peers_.on_gather_confirmed(to);  // the vector confirms its gather
     outbox.send(to, Exchange{peers_.header_for(to, now), std::move(exchange)});
   }
   effects_.sends.clear();
@@ -285,8 +284,8 @@ void Rounds::note_age(Duration age, Time now) {
 }
 
 std::optional<Duration> Rounds::round_trip(NodeId peer) const {
-  const auto found = peers_.state.peers.find(peer);
-  if (found == peers_.state.peers.end() || !found->second.round_trip.known()) return std::nullopt;
+  const auto found = peers_.state().peers.find(peer);
+  if (found == peers_.state().peers.end() || !found->second.round_trip.known()) return std::nullopt;
   return found->second.round_trip.smoothed();
 }
 
@@ -301,7 +300,7 @@ std::size_t Rounds::unreplicated_bytes() const {
 Status Rounds::status(Time now) const {
   const anti_entropy::Store& store = replica_.store();
   return {.hub = peers_.hub(),
-          .suspected = peers_.state.targets,
+          .suspected = peers_.state().targets,
           .retained_entries = store.size(),
           .retained_bytes = store.bytes(),
           .oldest_age = store.size() > 0 ? now - store.oldest_born() : Duration::zero(),
@@ -310,8 +309,9 @@ Status Rounds::status(Time now) const {
 
 void Rounds::list_neighbours(std::vector<NodeId>& neighbours) const {
   neighbours.clear();
-  for (const auto& [node, peer] : peers_.state.peers) {
-    const bool is_linked = peer.is_served() || node == peers_.hub() || node == peers_.state.bridge;
+  for (const auto& [node, peer] : peers_.state().peers) {
+    const bool is_linked =
+        peer.is_served() || node == peers_.hub() || node == peers_.state().bridge;
     if (is_linked && node != ranking_.self()) neighbours.push_back(node);
   }
 }
@@ -323,7 +323,7 @@ std::size_t Rounds::pending() const {
 }
 
 bool Rounds::budget_met() const {
-  const Peers::State& peers = peers_.state;
+  const Peers::State& peers = peers_.state();
   const bool is_cut_off = !peers.targets.empty() && peers.news_at >= peers.search_began;
   return ranking_.count() == 1 ||
          (late_until_ == timing::never && !is_cut_off && hub_.plan().budget_met);

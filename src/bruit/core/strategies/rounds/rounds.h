@@ -90,7 +90,7 @@ class Rounds final : public Strategy {
 
   // For tests, which overwrite the soft state and then call tick().
   std::tuple<Peers::State&, Hub::State&, Follower::State&> soft_state() {
-    return {peers_.state, hub_.state, follower_.state};
+    return {peers_.soft_state(), hub_.state, follower_.state};
   }
 
  private:
