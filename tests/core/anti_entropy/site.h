@@ -120,6 +120,7 @@ inline std::vector<Exchange> settle(Site& one, Site& other, Time now = start) {
     }
   }
   EXPECT_LT(messages.size(), 100'000U) << "the exchange does not end";
+  for (const Site* site : {&one, &other}) site->store().check_invariants();
   return messages;
 }
 

@@ -1,5 +1,6 @@
 // Store: the rows of all origins, and the log. It implements R1, R2, R5 and R7 of replica.h, and
-// the waiting of R4. store_journal.cpp has the part that serves a journal.
+// the waiting of R4. store_journal.cpp has the part that serves a journal, and
+// store_invariants.cpp the check of its state.
 #pragma once
 
 #include <algorithm>
@@ -92,6 +93,9 @@ class Store {
   std::size_t unreplicated_bytes() const { return kept_bytes_; }
   Time oldest_born() const { return arrival_[0]->second.held[0].born; }  // the log is not empty
   bool is_blocked() const { return is_blocked_; }  // trim() has stopped at a kept entry
+  // Recomputes the digests, byte counts and lists, and aborts on a difference. It takes time
+  // linear in the rows and entries, so it is for tests and simulations.
+  void check_invariants() const;
 
  private:
   bool has_reached(const Origin& origin, const OriginLink& link) const;

@@ -109,6 +109,8 @@ class Node final : public Strategy {
   const rounds::Rounds& rounds() const { return rounds_; }
   bool is_catching_up() const { return !own_.is_gone() && rounds_.replica().is_catching_up(); }
   std::size_t retained_entries() const { return rounds_.replica().store().size(); }
+  // See anti_entropy::Store::check_invariants().
+  void check_invariants() const { rounds_.replica().store().check_invariants(); }
   std::optional<Duration> round_trip(NodeId peer) const { return rounds_.round_trip(peer); }
 
   const Roster& roster() const { return roster_; }
