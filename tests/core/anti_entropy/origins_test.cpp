@@ -354,6 +354,18 @@ TEST_P(R8Leave, ALeavingMemberIsNoHeirAndConfirmsNothing) {
   EXPECT_FALSE(leaver_.replica.has_handed_over()) << "it may have become an heir itself";
 }
 
+// Quiet rows are not listed, so the reply describes them only by the digest of a range.
+TEST_P(R8Leave, ALeavingMemberIsNoHeirOfQuietRowsEither) {
+  exchange(heir_, leaver_, now_);
+  heir_.sync();
+  for (int period = 0; period < 3; ++period) exchange(heir_, leaver_, now_ += 48h);
+  leave(heir_);
+  leave(leaver_);
+  EXPECT_FALSE(polls_with_success());
+  heir_.replica.set_standing(Standing::staying);
+  EXPECT_TRUE(polls_with_success());
+}
+
 TEST_P(R8Leave, AReplyFromBeforeTheLeavingDoesNotCount) {
   exchange(heir_, leaver_, now_);
   heir_.sync();
