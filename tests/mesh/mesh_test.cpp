@@ -99,6 +99,21 @@ TEST_F(MeshTest, RefusesValuesThatNoOtherMemberConfirms) {
   EXPECT_TRUE(a.publish("t", value));
 }
 
+TEST_F(MeshTest, TheBacklogOfAMemberThatIsAloneFollowsTheRetention) {
+  Options large = options();
+  large.retain_bytes = 80 << 20;
+  large.publish_timeout = 50ms;
+  Mesh a(large);
+  {
+    const Mesh b(options(&a));
+    ASSERT_TRUE(eventually([&] { return a.status().members == 2; }));
+  }
+  const std::string value(1'000'000, 'x');
+  std::size_t accepted = 0;
+  while (accepted < 100 && a.publish("t", value)) ++accepted;
+  EXPECT_EQ(accepted, large.retain_bytes / 2 / value.size());
+}
+
 TEST_F(MeshTest, ASoleMemberWithASmallLogDoesNotWaitForATimerBetweenBatches) {
   Options limited = options();
   limited.unreplicated_bytes_max = 64 << 10;  // one value

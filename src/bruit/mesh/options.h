@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <limits>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -66,8 +67,8 @@ struct Options {
   std::size_t value_size_max = value_size_limit;
 
   // Publishing waits while this many bytes of the member's own values are held by no other member.
-  // At least 64 KiB. Half of `retain_bytes` caps it.
-  std::size_t unreplicated_bytes_max = 32 << 20;
+  // At least 64 KiB. Half of `retain_bytes` caps it, and is therefore the limit by default.
+  std::size_t unreplicated_bytes_max = std::numeric_limits<std::size_t>::max();
   // A value that has waited this long is refused. Up to 1 hour.
   Duration publish_timeout = std::chrono::seconds(10);
   // async_publish() refuses a value while this many bytes await completion.
