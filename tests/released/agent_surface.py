@@ -27,7 +27,8 @@ HERE = Path(__file__).resolve().parent
 PATIENCE = 90  # Seconds. Only a failing test waits this long.
 
 # The arguments without which a command rejects its line before it looks at the flags.
-REQUIRED = {"publish": "topic value", "subscribe": "topic", "remove": "name", "completion": "bash"}
+REQUIRED = {"publish": "topic value", "subscribe": "topic", "remove": "name", "completion": "bash",
+            "set": "key value", "get": "key", "del": "key", "watch": "pattern"}
 ROUTES = ["/metrics", "/ready"]
 # Every command runs in a temporary directory, and never uses the socket of an agent that is installed on the machine.
 ENVIRONMENT = {**{name: value for name, value in os.environ.items() if not name.startswith("BRUIT_AGENT_")},
@@ -119,6 +120,10 @@ def outputs():
         agent("publish", "topic", "value")
         with in_background("subscribe", "topic", "--from", "start", "--json") as wait_for_value:
             printed = {"subscribe": json.loads(wait_for_value(r"(\{.*\})\n")[1])}
+        agent("set", "key", "value", "--ttl", "1h")
+        printed["list"] = json.loads(agent("list", "--json").stdout)
+        with in_background("watch", "key", "--json") as wait_for_event:
+            printed["watch"] = json.loads(wait_for_event(r'(\{.*"value".*\})\n')[1])
         printed["status"] = json.loads(agent("status", "--json").stdout)
         printed["members"] = json.loads(agent("members", "--json").stdout)[0]
         lines = set(served(address))

@@ -36,6 +36,7 @@ LOSSY = f"{SMALL} --strategy flood --faults loss=0.5 --seed 1"
 COMMANDS = [
     f"sim {SMALL} --strategy tree --challenge 3c --nemesis-interval 1 --seeds 1..2 --json sim.json --csv sim.csv",
     f"sim {SMALL} --strategy tree --faults chaos --nemesis-interval 1 --seed 1 --trace trace.jsonl",
+    f"sim {SMALL} --keys --seed 1 --json keys+sim.json",
     f"sweep {SMALL} --strategy batched-tree --flush-interval 50ms,100ms,200ms --seeds 0..1"
     " --fit flush-interval --lower-bound --json sweep.json --csv sweep.csv",
     f"sweep {SMALL} --strategy tree --topology line,grid --seeds 0..1 --csv topology.csv",
