@@ -33,3 +33,31 @@ jobs:
         with:
           name: hunt ${{ matrix.nodes }}
           path: store/hunt
+
+  # Open clusters under all faults. Each run of the workflow has a range of seeds of its own.
+  simulate:
+    name: simulate ${{ matrix.cluster }}
+    runs-on: ubuntu-latest
+    container: debian:12
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { cluster: open clusters, arguments: "" }
+          - { cluster: open clusters with keys, arguments: --keys }
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build'
+      - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+      - run: cmake --build build/release --target bruit
+      - run: |
+          first=$((GITHUB_RUN_NUMBER * 1000000))
+          build/release/bin/bruit sim --random-options --faults all ${{ matrix.arguments }} \
+            --seeds "$first..$((first + 9999))" --report failures
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: simulate ${{ matrix.cluster }}
+          path: failures
