@@ -214,6 +214,7 @@ Time Member::next_settle() const {
 }
 
 void Member::check_invariants() const {
+  node_.check_invariants();
   keys_.check_invariants();
   BRUIT_CHECK(std::ranges::is_sorted(key_calls_));
   BRUIT_CHECK(key_calls_.empty() || key_calls_.back() <= decided_keys_ + keys_.writer().staged());
