@@ -60,6 +60,23 @@ class Copies(AgentTest):
     def test_the_copy_of_the_running_hub_takes_a_new_id(self):
         self.check_a_copy_of_a_running_agent(is_hub=True)
 
+    def test_copies_that_know_only_a_third_member_separate_before_any_sweep(self):
+        for attempt in range(4):
+            self.agent(f"image{attempt}").stop()
+            seed = self.agent(f"seed{attempt}")
+            copies = []
+            for name in f"x{attempt}", f"y{attempt}":
+                shutil.copytree(self.directory / f"image{attempt}", self.directory / name)
+                copies.append(self.agent(name, "--join", seed.listen))
+            started = time.monotonic()
+            self.wait_for_roster(seed, *copies)
+            self.assertLess(time.monotonic() - started, 20)
+            values = seed.publish(numbered("v", 3))
+            for copy in copies:
+                self.assert_delivers(copy, values)
+            for agent in seed, *copies:
+                agent.kill()
+
     def test_a_moved_data_directory_keeps_its_id(self):
         a, b = self.cluster("ab")
         former_id = b.status()["id"]

@@ -1,14 +1,17 @@
 // A preloaded library that stands in for the clocks, the disk, the resolver and the hypervisor of
 // one agent. Files in the directory $BRUIT_TEST_HOST control it; host.py writes them.
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <netdb.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -46,19 +49,40 @@ int fdatasync(int file) {
   return REAL(fdatasync)(file);
 }
 
-// Only the journal writes at offsets. As on a copy-on-write file system, overwriting fails too.
-static int is_disk_full(void) {
-  if (!control("disk_is_full")) return 0;
-  errno = ENOSPC;
-  return 1;
+// Returns the size of all files in the directory of `file`.
+static long directory_bytes(int file) {
+  char link[32], path[4096] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  DIR* directory = readlink(link, path, sizeof path - 1) > 0 ? opendir(dirname(path)) : NULL;
+  if (directory == NULL) abort();
+  long bytes = 0;
+  struct stat status;
+  for (const struct dirent* entry; (entry = readdir(directory)) != NULL;) {
+    const int found = fstatat(dirfd(directory), entry->d_name, &status, 0) == 0;
+    if (found && S_ISREG(status.st_mode)) bytes += status.st_size;
+  }
+  closedir(directory);
+  return bytes;
+}
+
+// Only the journal writes at offsets. With "disk_is_full" even overwriting fails, as on a
+// copy-on-write file system. With "disk_bytes" the data directory has a disk of that size.
+static int is_disk_full(int file, long end) {
+  const long disk_bytes = control("disk_bytes");
+  struct stat status;
+  const long growth = disk_bytes > 0 && fstat(file, &status) == 0 ? end - status.st_size : 0;
+  const int is_full =
+      control("disk_is_full") || (growth > 0 && directory_bytes(file) + growth > disk_bytes);
+  if (is_full) errno = ENOSPC;
+  return is_full;
 }
 
 ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
-  return is_disk_full() ? -1 : REAL(pwrite)(file, bytes, size, offset);
+  return is_disk_full(file, offset + (long)size) ? -1 : REAL(pwrite)(file, bytes, size, offset);
 }
 
 ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
-  return is_disk_full() ? -1 : REAL(pwrite64)(file, bytes, size, offset);
+  return is_disk_full(file, offset + (long)size) ? -1 : REAL(pwrite64)(file, bytes, size, offset);
 }
 
 // Every name below .test is loopback. Its lookup waits while the control of that name is set.

@@ -152,7 +152,7 @@ struct StalledWatch {
   Subscription subscription;
 };
 
-TEST_F(MeshTest, AWatchListsEachKeyOnceAndPassesTheChangesBehindItsWalkAfterSynced) {
+TEST_F(MeshTest, AWatchRefreshesTheKeysBehindItsWalkAndPassesTheirDeletesAfterSynced) {
   boost::asio::io_context context;
   Mesh a = start_on(context, options());
   const auto write_all = [&](const std::string& value) {
@@ -172,21 +172,25 @@ TEST_F(MeshTest, AWatchListsEachKeyOnceAndPassesTheChangesBehindItsWalkAfterSync
   a.resume_watches();
   context.poll();
 
+  // One client takes every event, and the other only the first `set` of a key before `synced`.
+  std::map<std::string, std::string> latest, first, expected;
+  for (int i = 1; i < 100; i += 2) expected[std::to_string(i)] = "new";
   const auto synced = std::ranges::find(watch.events, "synced");
-  std::map<std::string, std::string> state;
   for (auto event = watch.events.begin() + 1; event != watch.events.end(); ++event) {
-    if (event == synced) continue;
     const std::size_t equals = event->find('=');
-    if (equals == std::string::npos) {
-      EXPECT_TRUE(event > synced && state.erase(event->substr(1)) == 1) << *event;
+    const std::string name = event->substr(0, equals);
+    if (event == synced) {
+      EXPECT_THAT(latest, testing::IsSupersetOf(expected));
+    } else if (equals == std::string::npos) {
+      EXPECT_TRUE(event > synced &&
+                  latest.erase(name.substr(1)) + first.erase(name.substr(1)) == 2);
     } else {
-      const bool is_new = state.insert_or_assign(event->substr(0, equals), *event).second;
-      EXPECT_EQ(is_new, event < synced) << *event;
+      latest[name] = event->substr(equals + 1);
+      if (event > synced || !first.contains(name)) first[name] = latest[name];
     }
   }
-  EXPECT_EQ(watch.events.end() - synced, 1 + 40);
-  EXPECT_EQ(state.size(), 50U);
-  for (const auto& [name, event] : state) EXPECT_EQ(event, name + "=new");
+  EXPECT_EQ(latest, expected);
+  EXPECT_EQ(first, expected);
 }
 
 TEST_F(MeshTest, StalledWatchesTogetherRememberABoundedAmountOfNames) {

@@ -43,17 +43,19 @@ struct KeyEntry {
   std::optional<Duration> ttl{};
 };
 
-// A watch passes `reset`, a `set` for each key, `synced`, and then the changes. Changes of one key
-// may coalesce, and a `set` or an `erase` may change nothing. A watch that has fallen behind by
-// more keys than there are, and by at least 65,536, starts again with `reset`. So does the one that
-// is furthest behind when all watches together remember more names than 80 MiB, or than the size of
-// the keys if that is more.
+// A watch passes `reset`, at least one `set` for each key, `synced`, and then the changes. A key
+// that is deleted during the listing gets its `erase` after `synced`. Changes of one key may
+// coalesce, and a `set` or an `erase` may change nothing.
+//
+// A watch that has fallen behind by more keys than there are, and by at least 65,536, starts again
+// with `reset`. So does the one that is furthest behind when the names of all watches together
+// exceed both 80 MiB and the size of the keys.
 struct KeyEvent {
   enum class Kind {
     reset,   // forget the earlier events; the whole state follows
     set,     // the key has this value now
     erase,   // the key was deleted or has expired
-    synced,  // each key has been passed as it was at some time since `reset`
+    synced,  // the whole state has been passed
   };
   Kind kind = Kind::reset;
   KeyEntry entry{};

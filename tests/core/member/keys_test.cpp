@@ -402,6 +402,24 @@ TEST_F(MemberKeys, ASyncIsStoredInSmallTransactionsAndContinuesAfterARestartWith
   EXPECT_LE(records, 1040U);
 }
 
+TEST_F(MemberKeys, ASyncContinuesWithinSecondsAfterAnOutageOfAnyLength) {
+  for (const Duration outage : {Duration(3s), Duration(34s), Duration(10min)}) {
+    cluster = {};
+    cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+    cluster.options.keys = {.page_bytes_min = 400, .page_bytes_max = 400};
+    cluster.start("a", {});
+    for (int i = 0; i < 200; ++i) set("a", std::to_string(1000 + i), "four");
+    cluster.start("b", {"a"});
+    while (cluster.member("b").keys().state().table().rows() < 100) cluster.run(1ms);
+    cluster.isolate("b");
+    cluster.run(outage);
+    ASSERT_FALSE(is_complete("b"));
+    cluster.heal();
+    cluster.run(2500ms);
+    EXPECT_TRUE(is_complete("b"));
+  }
+}
+
 TEST_F(MemberKeys, WhenAllLeaveTheLastOneHasEveryKey) {
   start_three(cluster);
   cluster.is_cut = [](auto&, auto&) { return true; };

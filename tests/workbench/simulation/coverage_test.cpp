@@ -68,7 +68,7 @@ void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std
 }
 
 // Forks, links between runs and leaving need an open cluster.
-void simulate_members(std::uint64_t seed) {
+void simulate_members(std::uint64_t seed, bool has_keys = false) {
   SimulationOptions options;
   TestOptions& test = options.test;
   test.latency = milliseconds(20);
@@ -78,7 +78,19 @@ void simulate_members(std::uint64_t seed) {
   test.seed = seed;
   test.faults = all_faults();
   test.partition = test.random_options = true;
+  test.keys = has_keys;
   simulate(options);
+}
+
+TEST(CoverageSlow, OfTheKeysAndTheRosterIsCompleteUnderAllFaults) {
+  core::forget_coverage();
+  for (const char* prefix : {"keys.", "roster."}) {
+    for (std::uint64_t seed = 0; seed < 200 && !core::marks_not_reached(prefix).empty(); ++seed) {
+      simulate_members(seed, true);
+    }
+    EXPECT_THAT(core::coverage_marks(prefix), Not(IsEmpty()));
+    EXPECT_THAT(core::marks_not_reached(prefix), IsEmpty());
+  }
 }
 
 TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {

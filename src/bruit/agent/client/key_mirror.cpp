@@ -77,7 +77,7 @@ void KeyMirror::take_state(Connection& connection) {
        push = receive_push(connection)) {
     if (push[0].text == "del") fail_unexpected_reply();
     if (push[0].text == "reset") state.clear();
-    if (push[0].text == "set") state.emplace(std::move(push[1].text), std::move(push[2].text));
+    if (push[0].text == "set") state[std::move(push[1].text)] = std::move(push[2].text);
   }
   for (const auto& [key, value] : state) {
     const auto held = keys_.extract(key);

@@ -25,7 +25,7 @@ bool KeyWatch::selects(const core::keys::Row& row) const {
 }
 
 bool KeyWatch::has_passed(const core::keys::Row& row) const {
-  if (phase_ == Phase::following) return true;
+  if (phase_ > Phase::listing) return true;
   return cursor_ && row.name() <= core::keys::Name{cursor_->hash, cursor_->space, cursor_->key};
 }
 
@@ -54,14 +54,14 @@ bool KeyWatch::next(const OnKeyEvent& on_event) {
     on_event({KeyEvent::Kind::reset});
   } else if (phase_ == Phase::listing) {
     list_next(on_event);
+  } else if (phase_ == Phase::refreshing) {
+    refresh_next(on_event);
   } else {
     follow_next(on_event);
   }
   return true;
 }
 
-// The changes behind the cursor follow `synced`. A client may take the first `set` of a key before
-// that for the only one, and would then keep an old value.
 void KeyWatch::list_next(const OnKeyEvent& on_event) {
   const core::keys::Table& table = keys_.state().table();
   const core::keys::Row* next = nullptr;
@@ -70,12 +70,26 @@ void KeyWatch::list_next(const OnKeyEvent& on_event) {
     return next == nullptr;
   });
   if (next == nullptr) {
-    phase_ = Phase::following;
+    phase_ = Phase::refreshing;
     cursor_.reset();
-    return on_event({KeyEvent::Kind::synced});
+    refreshed_ = 0;
+    refresh_end_ = changed_.size();
+    return;
   }
   cursor_ = {next->hash, next->space, next->key};
   if (selects(*next)) pass_value(next->key, on_event);
+}
+
+// Passes the keys that were written behind the cursor, so that none is older than the end of the
+// walk. Their names stay, and are passed again after `synced`. That brings the deletes, which may
+// not precede `synced`, and corrects a client that takes only the first `set` of a key until then.
+void KeyWatch::refresh_next(const OnKeyEvent& on_event) {
+  if (refreshed_ < refresh_end_) {
+    pass_value(changed_[refreshed_++], on_event);
+    return;
+  }
+  phase_ = Phase::following;
+  on_event({KeyEvent::Kind::synced});
 }
 
 void KeyWatch::follow_next(const OnKeyEvent& on_event) {

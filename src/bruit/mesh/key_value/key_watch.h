@@ -37,7 +37,7 @@ class KeyWatch {
   void start_again();
 
  private:
-  enum class Phase : std::uint8_t { starting, listing, following };
+  enum class Phase : std::uint8_t { starting, listing, refreshing, following };
   // The latest name that the walk has passed.
   struct Cursor {
     std::uint64_t hash;
@@ -48,6 +48,7 @@ class KeyWatch {
   bool selects(const core::keys::Row& row) const;
   bool has_passed(const core::keys::Row& row) const;
   void list_next(const OnKeyEvent& on_event);
+  void refresh_next(const OnKeyEvent& on_event);
   void follow_next(const OnKeyEvent& on_event);
   bool pass_value(std::string_view key, const OnKeyEvent& on_event) const;
 
@@ -58,6 +59,7 @@ class KeyWatch {
   std::deque<std::string> changed_;             // oldest first
   std::unordered_set<std::string_view> known_;  // the same keys
   std::size_t bytes_ = 0;
+  std::size_t refreshed_ = 0, refresh_end_ = 0;  // indices into `changed_`, while refreshing
 };
 
 // Makes the watches with the most memory start again, until all together are within the limit.
