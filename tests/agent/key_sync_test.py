@@ -40,7 +40,8 @@ class Disks(AgentTest):
         host.set("disk_bytes", 1.5 * 20_000 * 1000)
         b = self.agent("b", "--join", a.listen, environment=host.environment)
         wait_for(lambda: b.call("DBSIZE") == 20_000)
-        self.assertEqual(b.call("SET", "ban", 1), "+OK")
+        for _ in range(200):
+            self.assertEqual(b.call("SET", "ban", "x" * 20_000), "+OK")
         b.kill()
         a.kill()
         b.start()
@@ -106,34 +107,38 @@ class Links(AgentTest):
         wait_for(lambda: a.call("GET", "ban") == "1")
         self.assertLess(a.call("DBSIZE"), 500)
 
-    def check_a_key_passes_a_flood(self, *command):
-        a, link = self.behind_a_link("a", bytes_per_second=2_000_000)
-        b = self.join_through(link, "b")
-        b.wait_for_status(members=2, ready=True)
-        is_over = threading.Event()
+    def flood(self, agent, *command):
+        """Sends five times what a link of 2 MB/s carries, until the test ends."""
+        client, is_over = agent.client(), threading.Event()
 
-        def flood(client):
+        def send():
             while not is_over.wait(0.02):
                 client.call(*command, "x" * 200_000)
 
-        thread = threading.Thread(target=flood, args=[a.client()])
+        thread = threading.Thread(target=send)
         thread.start()
-        try:
-            wait_for(lambda: link.carried > 6 * MIB, "a full link")
-            for number in range(3):
-                carried = link.carried
-                a.call("SET", "ban", number)
-                wait_for(lambda number=number: b.call("GET", "ban") == str(number), "the ban")
-                self.assertLess(link.carried - carried, 12 * MIB)
-        finally:
-            is_over.set()
-            thread.join()
+        self.addCleanup(thread.join)
+        self.addCleanup(is_over.set)
 
     def test_a_key_that_changes_faster_than_the_link_freezes_no_other(self):
-        self.check_a_key_passes_a_flood("SET", "routes")
+        a, link = self.behind_a_link("a", bytes_per_second=2_000_000)
+        b = self.join_through(link, "b")
+        b.wait_for_status(members=2, ready=True)
+        self.flood(a, "SET", "routes")
+        wait_for(lambda: link.carried > 6 * MIB, "a full link")
+        for number in range(3):
+            carried = link.carried
+            a.call("SET", "ban", number)
+            wait_for(lambda number=number: b.call("GET", "ban") == str(number), "the ban")
+            self.assertLess(link.carried - carried, 12 * MIB)
 
-    def test_a_topic_that_fills_the_link_freezes_no_key(self):
-        self.check_a_key_passes_a_flood("PUBLISH", "t")
+    def test_a_sync_gets_its_share_of_a_link_that_a_topic_fills(self):
+        a, link = self.behind_a_link("a", bytes_per_second=2_000_000)
+        fill(a, "key", 400, 10_000)
+        self.flood(a, "PUBLISH", "t")
+        b = self.join_through(link, "b")
+        wait_for(lambda: b.call("DBSIZE") == 400)
+        self.assertLess(link.carried, 24_000_000)
 
     def test_a_sync_keeps_its_progress_when_its_member_is_killed_again_and_again(self):
         a, link = self.behind_a_link("a", bytes_per_second=2_000_000)
