@@ -378,6 +378,25 @@ a GET k
 a SET k v
 a PEXPIREAT k 1
 a EXISTS k
+a GETEX none
+a GETEX none EX 0
+a SET k v
+a GETEX k
+a GETEX k EX 5000
+a TTL k
+a GETEX k px 6000000
+a TTL k
+a GETEX k PERSIST
+a TTL k
+a GETEX k EX 0
+a GETEX k EX x
+a GETEX k EX
+a GETEX k EX 1 PERSIST
+a GETEX k EX 1 PX 1
+a GETEX k KEEPTTL
+a GETEX k EXAT 4000000000
+a GETEX k PXAT 1
+a EXISTS k
 a MSET a 1 b 2 a 3
 a MSET a 1 b
 a MSET a

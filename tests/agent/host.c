@@ -31,6 +31,7 @@ static long control(const char* name) {
 int clock_gettime(clockid_t clock, struct timespec* time) {
   const int result = REAL(clock_gettime)(clock, time);
   if (clock == CLOCK_REALTIME) time->tv_sec += control("clock_offset");
+  if (clock == CLOCK_BOOTTIME) time->tv_sec += control("resumed_seconds");
   if (clock == CLOCK_MONOTONIC) time->tv_sec -= control("suspended_seconds");
   return result;
 }

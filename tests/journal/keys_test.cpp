@@ -55,6 +55,30 @@ TEST_F(JournalKeys, RowsCountsAndTheRunningTimeSurvive) {
   EXPECT_EQ(stored.rows[2].record.ttl, 1ns);
 }
 
+TEST_F(JournalKeys, TouchesAndWallDeadlinesSurvive) {
+  const std::vector<core::keys::Record> records{
+      {.id = {origin, 0}, .space = 15, .value = "v", .stamp = 7, .ttl = 9s, .wall_deadline = 5h},
+      {.id = {origin, 1},
+       .space = 15,
+       .stamp = 8,
+       .ttl = 3s,
+       .wall_deadline = 6h,
+       .target = {origin, 0}},
+      {.id = {origin, 2}, .stamp = 9, .target = {origin, 0}}};
+  core::keys::Transaction keys{.counts = {{origin, 3}}};
+  for (const auto& record : records)
+    keys.added.push_back(make_row(record, record.id.number + 1, {}));
+  open().commit({.keys = &keys});
+  const core::keys::Stored stored = read();
+  ASSERT_EQ(stored.rows.size(), records.size());
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const core::keys::Record& record = stored.rows[i].record;
+    EXPECT_EQ(make_row(record, 0, {})->tag, keys.added[i]->tag);
+    EXPECT_EQ(std::pair(record.ttl, record.wall_deadline),
+              std::pair(records[i].ttl, records[i].wall_deadline));
+  }
+}
+
 TEST_F(JournalKeys, TheStepsOfACountSurviveUntilALaterCountReplacesThem) {
   const std::uint64_t hash = row(0)->hash;
   const std::vector<core::keys::Step> steps{{1, 9, 0}, {origin, hash, 1}, {origin, hash + 1, 0}};

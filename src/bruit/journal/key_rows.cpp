@@ -10,26 +10,37 @@
 namespace bruit::journal::schema {
 namespace {
 
-// The deadline is in nanoseconds of running time, and is left out if the row does not expire.
+// A row of a touch has this added to its space.
+constexpr std::uint64_t touch_mark = core::keys::spaces;
+
+// A touch has its target after its empty value. The deadlines are in nanoseconds, of running time
+// and of the wall clock. Each is left out if the row has none, as rows of format 3 have no second.
 void write_key(Encoder& out, const core::keys::Row& row, core::Time epoch) {
-  out.number(row.id.origin).number(row.id.number).number(row.stamp).number(row.space);
-  out.text(row.key).text(row.value);
-  if (row.expires()) out.signed_number((row.deadline - epoch).count());
+  out.number(row.id.origin).number(row.id.number).number(row.stamp);
+  out.number(row.space + (row.is_touch() ? touch_mark : 0)).text(row.key).text(row.value);
+  if (row.is_touch()) out.number(row.target.origin).number(row.target.number);
+  if (!row.expires()) return;
+  out.signed_number((row.deadline - epoch).count());
+  if (row.wall_deadline != core::Duration::zero()) out.signed_number(row.wall_deadline.count());
 }
 
 core::keys::Record read_key(std::string_view bytes, core::Duration running_time) {
+  using core::keys::ttl_max;
   Decoder in(bytes);
   core::keys::Record record{.id = {in.number(), in.number()}, .stamp = in.number()};
   const std::uint64_t space = in.number();
-  if (space >= core::keys::spaces || record.stamp == 0) throw Damage("it holds an invalid key");
-  record.space = static_cast<std::uint32_t>(space);
+  if (space >= 2 * touch_mark || record.stamp == 0) throw Damage("it holds an invalid key");
+  record.space = static_cast<std::uint32_t>(space % touch_mark);
   record.key = in.text();
   record.value = in.text();
-  if (!in.at_end()) {
-    const core::Duration deadline(in.signed_number());
-    record.ttl = deadline > running_time ? std::min(deadline - running_time, core::keys::ttl_max)
-                                         : core::Duration(1);
-  }
+  if (space >= touch_mark) record.target = {in.number(), in.number()};
+  if (in.at_end()) return record;
+  const core::Duration deadline(in.signed_number());
+  record.ttl =
+      deadline > running_time ? std::min(deadline - running_time, ttl_max) : core::Duration(1);
+  if (in.at_end()) return record;
+  record.wall_deadline =
+      std::clamp(core::Duration(in.signed_number()), {}, core::keys::wall_max + ttl_max);
   return record;
 }
 

@@ -24,6 +24,11 @@ void Batch::erase(std::string_view key, Space space) {
   bytes_ += key.size();
 }
 
+void Batch::expire(std::string_view key, std::optional<std::chrono::nanoseconds> ttl, Space space) {
+  keys_.push_back({space, std::string(key), std::nullopt, ttl, true});
+  bytes_ += key.size();
+}
+
 void Batch::clear() {
   keys_.clear();
   values_.clear();

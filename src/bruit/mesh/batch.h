@@ -34,12 +34,15 @@ class Batch {
   void set(std::string_view key, std::string_view value,
            std::optional<std::chrono::nanoseconds> ttl = {}, Space space = 0);
   void erase(std::string_view key, Space space = 0);
+  // Sets the time to live of the key's present value, or removes it. This *touch* carries no value,
+  // so it never undoes a concurrent write or delete. It does nothing if the key is absent.
+  void expire(std::string_view key, std::optional<std::chrono::nanoseconds> ttl, Space space = 0);
   // Makes the batch complete after this member's pending writes of keys, and fail if they do. A
   // batch that writes a key does that in any case.
   void await_pending_keys() { awaits_keys_ = true; }
 
   std::size_t values() const { return values_.size(); }
-  std::size_t key_writes() const { return keys_.size(); }  // including the deletes
+  std::size_t key_writes() const { return keys_.size(); }  // including the deletes and touches
   // Counted as in batch_size_max.
   std::size_t bytes() const { return bytes_; }
   // Whether it writes keys or awaits them.
@@ -60,8 +63,9 @@ class Batch {
   struct KeyWrite {
     Space space;
     std::string key;
-    std::optional<std::string> value;  // nothing in a delete
+    std::optional<std::string> value;  // nothing in a delete or a touch
     std::optional<std::chrono::nanoseconds> ttl;
+    bool is_touch = false;
   };
 
   std::vector<Publish> values_;

@@ -87,12 +87,15 @@ core::Member::Options Engine::member_options(
           .write_timeout = limits::write_timeout,
           .keys = {.bytes_max = options_.key_bytes_max,
                    .accepts_incomplete = options_.accept_incomplete_keys,
-                   .message_bytes = limits::message_bytes}};
+                   .message_bytes = limits::message_bytes},
+          .wall = clocks_.wall};
 }
 
 void Engine::start() {
   std::vector<Key> keys = read_key_file(options_.key_file);
-  const core::Time now = member_now();
+  clocks_ = Clocks::read();
+  suspended_before_ = clocks_.suspended;
+  const core::Time now = clocks_.now;
   journal::DataDirectory::Restored restored = restore(now);
   for (const std::string& warning : restored.warnings) options_.log(LogLevel::warning, warning);
   Transport::Observer& observer = *this;
@@ -136,9 +139,19 @@ void Engine::stop() {
 
 // --- Events ---
 
+core::Time Engine::read_clocks() {
+  // A suspend takes longer than this, and a step of the wall clock can wait that long.
+  if (const core::Time now = member_now(); now - clocks_.now < Clocks::precision) return now;
+  clocks_ = Clocks::read();
+  if (member_->set_clocks(clocks_.wall, clocks_.suspended - suspended_before_, clocks_.now)) {
+    request_settle();
+  }
+  return clocks_.now;
+}
+
 template <typename Input>
 void Engine::pass(Input&& input) {
-  const core::Time now = member_now();
+  const core::Time now = read_clocks();
   input(now);
   carry_out(now);
   request_settle();
@@ -204,7 +217,7 @@ void Engine::request_settle() {
 // Waits up to `write_wait` for the end of a running write.
 void Engine::settle_member(Duration write_wait) {
   const auto written = is_writing_ ? directory_->take_written(write_wait) : std::nullopt;
-  const core::Time now = member_now();
+  const core::Time now = read_clocks();
   if (written) {
     using Result = core::Member::WriteResult;
     const Result failure = written->is_there_perhaps ? Result::unknown : Result::failed;

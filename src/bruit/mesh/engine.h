@@ -19,6 +19,7 @@
 
 #include "bruit/core/member/member.h"
 #include "bruit/journal/data_directory.h"
+#include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/publish_calls.h"
 #include "bruit/mesh/readers.h"
 #include "bruit/mesh/reporter.h"
@@ -49,9 +50,10 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
   const TopicFeed& feed() const { return *feed_; }
+  const core::Member& member() const { return *member_; }
   const core::keys::Replica& keys() const { return member_->keys(); }
   // Throws KeysLoading or std::out_of_range.
-  core::keys::View view_keys(const KeyOptions& options, core::Time now) const;
+  core::keys::View view_keys(const KeyOptions& options);
 
   std::vector<Member> members() const;
   bool remove(MemberId id);
@@ -75,6 +77,8 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
 
   journal::DataDirectory::Restored restore(core::Time now);
   core::Member::Options member_options(const journal::DataDirectory::Restored& restored) const;
+  // Returns the time for the member's next input, and reports the other clocks to it.
+  core::Time read_clocks();
   // Calls input(now), which passes an event to the member, and carries out the result.
   template <typename Input>
   void pass(Input&& input);
@@ -120,6 +124,8 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::uint64_t pumped_end_ = 0;
   std::vector<Leaver> leavers_;
 
+  Clocks clocks_{};              // as last reported to the member
+  Duration suspended_before_{};  // the member's start
   boost::asio::steady_timer timer_;
   core::Time timer_at_ = core::Time::max();  // on clock_now(), which is the timer's clock
   bool is_settle_due_ = false, is_writing_ = false, is_stopped_ = false;

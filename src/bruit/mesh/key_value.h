@@ -59,6 +59,7 @@ struct KeyEvent {
   };
   Kind kind = Kind::reset;
   KeyEntry entry{};
+  bool has_expired = false;  // in an `erase`: the latest change was the end of its time to live
 };
 
 struct WatchOptions {

@@ -109,7 +109,7 @@ class Driver {
     require_key_space(options.space);
     if (!on_event) return nullptr;
     return call([&](Engine& engine) {
-      auto watch = std::make_unique<KeyWatch>(engine.keys(), std::move(options));
+      auto watch = std::make_unique<KeyWatch>(engine.member(), std::move(options));
       return add_reader({{}, {}, {}, std::move(watch), std::move(on_event)});
     });
   }
@@ -342,6 +342,12 @@ PublishResult Mesh::erase(std::string_view key, Space space) {
   return commit(batch);
 }
 
+PublishResult Mesh::expire(std::string_view key, std::optional<Duration> ttl, Space space) {
+  Batch batch;
+  batch.expire(key, ttl, space);
+  return commit(batch);
+}
+
 bool Mesh::has_all_keys() const {
   return driver_->call([](Engine& engine) { return engine.keys().is_readable(); });
 }
@@ -352,28 +358,26 @@ bool Mesh::has_pending_keys() const {
 
 std::optional<KeyValue> Mesh::get(std::string_view key, const KeyOptions& options) const {
   return driver_->call([&](Engine& engine) -> std::optional<KeyValue> {
-    const core::Time now = detail::member_now();
-    const core::keys::Row* row = engine.view_keys(options, now).find(options.space, key);
+    const core::keys::View view = engine.view_keys(options);
+    const core::keys::Row* row = view.find(options.space, key);
     if (row == nullptr) return std::nullopt;
-    return KeyValue{row->value, detail::entry_of(*row, now).ttl};
+    return KeyValue{row->value, view.ttl(*row)};
   });
 }
 
 std::uint64_t Mesh::scan(std::uint64_t cursor, std::size_t effort, const OnKey& on_key,
                          const KeyOptions& options) const {
   return driver_->call([&](Engine& engine) {
-    const core::Time now = detail::member_now();
-    return engine.view_keys(options, now)
-        .scan(options.space, cursor, effort, [&](const core::keys::Row& row) {
-          if (on_key) on_key(detail::entry_of(row, now));
-        });
+    const core::keys::View view = engine.view_keys(options);
+    return view.scan(options.space, cursor, effort, [&](const core::keys::Row& row) {
+      if (on_key) on_key({row.key, row.value, view.ttl(row)});
+    });
   });
 }
 
 std::size_t Mesh::count_keys(const KeyOptions& options) const {
-  return driver_->call([&](Engine& engine) {
-    return engine.view_keys(options, detail::member_now()).size(options.space);
-  });
+  return driver_->call(
+      [&](Engine& engine) { return engine.view_keys(options).size(options.space); });
 }
 
 Subscription Mesh::watch(OnKeyEvent on_event, WatchOptions options) {

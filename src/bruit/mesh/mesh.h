@@ -121,7 +121,7 @@ enum class RefusalCause {
   leaving,        // the member is leaving or has left; publish on another member
   stopped,        // the Mesh is being destroyed
   keys_full,      // the keys would exceed Options::key_bytes_max; delete some
-  keys_loading,   // a delete needs the whole state; see Mesh::has_all_keys()
+  keys_loading,   // a delete or a touch needs the whole state; see Mesh::has_all_keys()
 };
 
 struct PublishResult {
@@ -240,6 +240,9 @@ class Mesh {
   [[nodiscard]] PublishResult set(std::string_view key, std::string_view value,
                                   std::optional<Duration> ttl = {}, Space space = 0);
   [[nodiscard]] PublishResult erase(std::string_view key, Space space = 0);
+  // Short for commit() of one Batch::expire().
+  [[nodiscard]] PublishResult expire(std::string_view key, std::optional<Duration> ttl,
+                                     Space space = 0);
 
   // Whether the member has the whole state of the keys, or Options::accept_incomplete_keys is set.
   // It never becomes false again. Until then, the three reads below throw KeysLoading. They and

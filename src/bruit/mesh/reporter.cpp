@@ -236,8 +236,10 @@ Status Reporter::status(core::Time now) const {
     status.keys += keys.state().table().keys(space);
   }
   status.key_bytes = keys.state().table().bytes();
+  status.expired_key_bytes = keys.state().table().lives().expired_bytes();
+  status.keys_dropped_early = keys.state().dropped_early();
   if (!keys.is_complete() || (keys.state().digest() != 0 && !node.is_sole())) {
-    status.key_sync_age = now - keys.synced_at().value_or(started_);
+    status.key_sync_age = now - member_.keys_synced_at().value_or(started_);
   }
   return status;
 }

@@ -107,6 +107,10 @@ struct Status {
   // Since the member last found that it has all keys of some peer. It counts from the start until
   // the first sync, and is zero while no key was ever written or there is no other member.
   Duration key_sync_age{};
+  // Expired keys stay until the member knows that no other has extended them. They do not count as
+  // `key_bytes`. Beyond an eighth of Options::key_bytes_max the oldest are dropped early.
+  std::size_t expired_key_bytes = 0;
+  std::uint64_t keys_dropped_early = 0;
 };
 
 }  // namespace bruit::mesh

@@ -122,7 +122,7 @@ TEST(KeyLaps, AReconnectionRepeatsTheFetchAtOnce) {
   Site a(1), b(2, small);
   a.fill(100);
   const Fetch lost = step(b, a, begin_lap(b, a));
-  b.replica.reconnected(a.id);
+  b.replica.reconnected(a.id, b.now);
   const Fetch repeated = b.sent<Fetch>().at(0);
   EXPECT_EQ(repeated.first, lost.first);
   EXPECT_EQ(repeated.budget, 200U);
@@ -256,7 +256,7 @@ class KeyInParts : public testing::Test {
 
 TEST_F(KeyInParts, AppearsOnlyWithItsLastPart) {
   std::size_t partial = 0, records = 0;
-  site.replica.reconnected(source.id);
+  site.replica.reconnected(source.id, site.now);
   meet(site, source, [&](const Message& message) {
     const auto* page = std::get_if<Page>(&message);
     if (page == nullptr) return;

@@ -88,7 +88,7 @@ class World {
     Machine& machine = machines_[node];
     machine.replica =
         std::make_unique<Replica>(options_, Replica::Timing{5s, 0ms, 0ms}, machine.disk.read(),
-                                  random_(), now_, machine.effects);
+                                  random_(), now_, Duration(), machine.effects);
     std::vector<NodeId> others, neighbours;
     for (std::uint32_t other = 0; other < nodes; ++other) {
       if (other != node) others.push_back({other});

@@ -193,7 +193,7 @@ TEST(KeyReplica, ANeighbourGetsUpdatesOnlyWhileItsReceiptsCoverTheEarlierOnes) {
   talk(a, b);
   EXPECT_EQ(b.digest(), a.digest());
   EXPECT_EQ(write(7), "u uc u uc u uc d ");
-  a.replica.reconnected(b.id);
+  a.replica.reconnected(b.id, a.now);
   EXPECT_EQ(write(1), "ud ");
 }
 
@@ -266,22 +266,6 @@ TEST(KeyReplica, AStateThatWasMergedNeedsNoSecondSync) {
   const std::vector<Send> sends = b.sent();
   ASSERT_EQ(sends.size(), 1U);
   EXPECT_EQ(std::get<Receipt>(sends[0].message).covered, 7U);
-}
-
-TEST(KeyReplica, ARowExpiresByRunningTimeAndASyncSpreadsThat) {
-  Site a(1), b(2), c(3);
-  a.write("k", "1", 10s);
-  a.now += 4s;
-  meet(a, b);
-  meet(a, c);
-  b.wall += 1000h;
-  EXPECT_EQ(b.replica.view(false, b.now).find(0, "k")->deadline, b.now + 6s);
-  EXPECT_EQ(b.replica.tick(b.now), b.now + 6s);
-  b.now += 6s;
-  b.sent();
-  EXPECT_EQ(b.rows(), 0U);
-  meet(c, b);
-  EXPECT_EQ(c.rows(), 0U);
 }
 
 TEST(KeyReplica, OnlyAStepOfTheWallClockStartsANewOrigin) {
@@ -436,6 +420,13 @@ TEST(KeyMessages, InvalidOnesAreRefusedWithTheReason) {
   EXPECT_THAT(fault(update({.key = std::string(1025, 'k')})), HasSubstr("1024"));
   EXPECT_THAT(fault(update({.stamp = ~0ULL})), HasSubstr("2^62"));
   EXPECT_THAT(fault(update({.ttl = -1ns})), HasSubstr("to live"));
+  EXPECT_EQ(fault(update({.wall_deadline = wall_max + ttl_max, .wall_sent = wall_max})), "");
+  for (const Duration wall : {-1ns, wall_max + ttl_max + 1ns}) {
+    EXPECT_THAT(fault(update({.wall_deadline = wall})), HasSubstr("wall clocks"));
+    EXPECT_THAT(fault(update({.wall_sent = wall})), HasSubstr("wall clocks"));
+  }
+  EXPECT_THAT(fault(update({.target = {1, 0}})), HasSubstr("touches"));
+  EXPECT_THAT(fault(update({.value = "v", .stamp = 1, .target = {1, 0}})), HasSubstr("touches"));
   EXPECT_THAT(fault(Probe{.counts = {{1, 0, ~0ULL}}}), HasSubstr("2^62"));
   EXPECT_EQ(fault(Probe{.counts = {{1, 0, 1}, {1, 5, 2}, {2, 0, 1}}}), "");
   for (const Step& second : {Step{1, 0, 2}, Step{2, 5, 1}, Step{0, 0, 1}, Step{0, 5, 1}}) {

@@ -19,7 +19,7 @@ class Site {
   explicit Site(std::uint32_t number, const Options& options = {}, std::uint64_t random = 0)
       : id{number},
         replica(options, {1min, 0ms, 0ms}, Stored{.is_complete = true},
-                random != 0 ? random : number * 100, now, effects) {
+                random != 0 ? random : number * 100, now, wall + now.time_since_epoch(), effects) {
     replica.set_members(id, {}, {}, false, now);
   }
 
@@ -30,6 +30,10 @@ class Site {
   }
   void write(const std::string& key, std::optional<std::string> value, Duration ttl = {}) {
     replica.stage({{0, key, std::move(value), ttl}}, wall + now.time_since_epoch(), now);
+    flush();
+  }
+  void touch(const std::string& key, Duration ttl) {
+    replica.stage({{0, key, std::nullopt, ttl, true}}, wall + now.time_since_epoch(), now);
     flush();
   }
   void fill(int count, const std::string& prefix = "k") {
@@ -45,6 +49,7 @@ class Site {
   void link(std::initializer_list<NodeId> neighbours) { replica.set_neighbours(neighbours); }
 
   std::vector<Send> sent() {
+    replica.set_wall(wall + now.time_since_epoch(), now);
     replica.tick(now);
     replica.check_invariants();
     return std::exchange(effects.sends, {});
@@ -86,8 +91,8 @@ inline std::size_t talk(Site& a, Site& b, const std::function<void(const Message
 }
 
 inline std::size_t meet(Site& a, Site& b, const std::function<void(const Message&)>& before = {}) {
-  a.replica.reconnected(b.id);
-  b.replica.reconnected(a.id);
+  a.replica.reconnected(b.id, a.now);
+  b.replica.reconnected(a.id, b.now);
   return talk(a, b, before);
 }
 

@@ -36,8 +36,10 @@ TEST(KeyTable, AReadTakesTheHighestStampAndThenTheHighestIdThatHasNotExpired) {
   EXPECT_EQ(table.find(name, start + 2s)->value, "v2");
   EXPECT_EQ(table.find(Name::of(1, "k"), start), nullptr);
   EXPECT_EQ(table.keys(0), 1U);
-  table.erase(*table.next_to_expire());
-  EXPECT_EQ(table.next_to_expire()->value, "v3");
+  table.advance(start + 2s, [](const RowRef&) {});
+  EXPECT_EQ(table.lives().first_expired()->value, "v1");
+  table.erase(*table.lives().first_expired());
+  EXPECT_EQ(table.lives().first_expired()->value, "v3");
   EXPECT_EQ(table.keys(0), 1U);
 }
 

@@ -29,7 +29,7 @@ class MemberKeys : public testing::Test {
   std::string get(const std::string& addresses, const std::string& key) {
     std::string values;
     for (const char address : addresses) {
-      const keys::Row* row = cluster.member({address}).keys().view(false, cluster.now).find(0, key);
+      const keys::Row* row = cluster.member({address}).view_keys(false, cluster.now).find(0, key);
       values += row != nullptr ? row->value : "-";
     }
     return values;
@@ -227,7 +227,56 @@ TEST_F(MemberKeys, ASlowDiskBoundsTheStagedWrites) {
   EXPECT_EQ(commit("a", {{0, "k", "1"}}), Outcome::slow_journal);
 }
 
-TEST_F(MemberKeys, DowntimeDoesNotCountAndACrashLosesLittleRunningTime) {
+TEST_F(MemberKeys, DowntimeCountsOnTheWallClock) {
+  cluster.start_durable("a");
+  set("a", "k", "1", 100s);
+  cluster.run(10s);
+  const Disk disk = cluster["a"].disk.value();
+  cluster.kill("a");
+  cluster.run(80s);
+  cluster.start("a", {}, disk);
+  cluster.run(10s - 1ms);
+  EXPECT_EQ(get("a", "k"), "1");
+  cluster.run(1ms);
+  EXPECT_EQ(get("a", "k"), "-");
+}
+
+TEST_F(MemberKeys, ASuspendHidesAKeyButIsNoRunningTime) {
+  cluster.start("a", {});
+  set("a", "k", "1", 20min);
+  cluster.now += 30min;
+  cluster.call("a", [&](Member& at, auto&) {
+    EXPECT_TRUE(at.set_clocks(cluster.now.time_since_epoch(), 30min, cluster.now));
+    EXPECT_FALSE(at.set_clocks(cluster.now.time_since_epoch(), 29min, cluster.now));
+  });
+  const keys::Table& table = cluster.member("a").keys().state().table();
+  EXPECT_EQ(get("a", "k"), "-");
+  cluster.run(20min - 1ms);
+  EXPECT_EQ(table.rows(), 1U);
+  cluster.run(1ms);
+  EXPECT_EQ(table.rows(), 0U);
+}
+
+TEST_F(MemberKeys, ExpiredRowsWaitForAMissingMemberAndGoWithoutOne) {
+  start_three(cluster);
+  set("a", "k", "1", 10s);
+  cluster.run(1s);
+  set("c", "early", "1", 1s);
+  cluster.run(1s);
+  cluster.isolate("c");
+  EXPECT_EQ(commit("c", {{0, "k", std::nullopt, 1h, true}}), std::nullopt);
+  cluster.run(5min);
+  EXPECT_EQ(get("abc", "k"), "--1");
+  EXPECT_EQ(stored_rows("a"), 2U);
+  cluster.heal();
+  cluster.run(1min);
+  EXPECT_EQ(get("abc", "k"), "111");
+  EXPECT_EQ(cluster.member("a").keys().state().table().rows_of(keys::Name::of(0, "early")).size(),
+            0U);
+}
+
+TEST_F(MemberKeys, WithAWallClockThatIsBehindDowntimeDoesNotCountAndACrashLosesLittleRunningTime) {
+  cluster.has_wall_clocks = false;
   cluster.options.roster.remove_after = cluster.options.roster.forget_after;
   cluster.start_durable("a");
   cluster.run(1s);

@@ -62,6 +62,7 @@ class MemberCluster {
     return false;
   };
   Time now{1000h};
+  bool has_wall_clocks = true;  // otherwise a member starts in 1970
   std::size_t messages = 0;
 
   Process& operator[](const std::string& address) { return processes_.at(address); }
@@ -83,6 +84,7 @@ class MemberCluster {
     own.roster.self = disk ? disk->member : new_id();
     own.roster.name = own.roster.address = address;
     own.roster.seeds = std::move(seeds);
+    if (has_wall_clocks) own.wall = now.time_since_epoch();
     std::optional<Member::Stored> stored;
     keys::Stored keys;
     if (disk) {

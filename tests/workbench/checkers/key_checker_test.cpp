@@ -11,6 +11,7 @@ using namespace std::chrono_literals;
 using testing::Contains;
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 namespace event = member_event;
 
 // Two members with journals. All operations are of one key, and of the origin 1.
@@ -23,15 +24,36 @@ class Keys : public testing::Test {
   void on(std::uint32_t node, std::initializer_list<MemberEvent> events) {
     for (const MemberEvent& each : events) checker_.on_event(node, each, now);
   }
-  void start(std::uint32_t node) { on(node, {event::Started{{}, true}, event::RosterChanged{1}}); }
+  void start(std::uint32_t node) {
+    on(node, {event::Started{{node}, true}, event::RosterChanged{1}});
+  }
   void issue(std::uint64_t number, event::KeyIssued issued = {}) {
     issued.id = {1, number};
     on(0, {issued});
   }
+  // The process holds `rows`, and a read returns the first of them, or nothing.
+  void show(std::uint32_t node, std::uint64_t count, const std::set<event::KeyOperation>& rows,
+            std::optional<core::Duration> ttl, std::uint64_t dropped_early = 0) {
+    event::KeysHeld held{.copy = {{{{1, 0}, count}}, rows},
+                         .dropped_early = dropped_early,
+                         .clock = now,
+                         .others = {core::NodeId{1 - node}}};
+    if (ttl) held.reads[0] = {*rows.begin(), now + *ttl};
+    on(node, {held, event::KeysStored{held.copy}});
+  }
+  // Both members hold a write of 2 s. After `delay`, the first touches it for an hour.
+  void touch_after(core::Duration delay) {
+    issue(0, {.ttl = 2s});
+    for (const std::uint32_t node : {0, 1}) show(node, 1, {0}, 2s);
+    now += delay;
+    issue(1, {.ttl = 1h, .is_touch = true, .target = 0});
+    show(0, 2, {0, 1}, 1h);
+    on(0, {event::KeyCompleted{1, true}});
+  }
   void hold(std::uint32_t node, std::uint64_t count, const std::set<event::KeyOperation>& rows) {
     event::KeysHeld held{.copy = {.rows = rows}, .clock = now};
     if (count > 0) held.copy.counts[{1, 0}] = count;
-    if (!rows.empty()) held.reads[0] = *rows.rbegin();
+    if (!rows.empty()) held.reads[0] = {*rows.rbegin()};
     on(node, {event::KeysStored{held.copy}, held});
   }
   void write_first(event::KeyIssued issued = {}) {
@@ -78,11 +100,73 @@ TEST_F(Keys, ACountedWriteMustBeHeldUntilItMayHaveExpired) {
   EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));
 }
 
-TEST_F(Keys, AWriteMustExpire) {
-  write_first({.ttl = 2s});
-  now += 3s;
-  hold(0, 1, {0});
+TEST_F(Keys, AWriteShowsOnlyForItsTimeToLiveAndItsTransit) {
+  issue(0, {.ttl = 2s});
+  now += 1s;
+  on(1, {event::KeyTravelled{{1, 0}, 500ms}});
+  show(1, 1, {0}, 1500ms);
+  EXPECT_THAT(finish(), Not(Contains(HasSubstr("after its time to live"))));
+  show(1, 1, {0}, 1600ms);
   EXPECT_THAT(finish(), Contains(HasSubstr("after its time to live")));
+}
+
+TEST_F(Keys, AfterAStepOfAClockAWriteStillExpiresInRunningTime) {
+  issue(0, {.ttl = 2s});
+  on(0, {event::WallClockStepped{}});
+  now += 10s;
+  show(1, 1, {0}, 2s);
+  EXPECT_THAT(finish(), Not(Contains(HasSubstr("after its time to live"))));
+  now += 1s;
+  show(1, 1, {0}, 2s);
+  EXPECT_THAT(finish(), Contains(HasSubstr("after its time to live")));
+}
+
+TEST_F(Keys, OnlyAStepOfItsReadersOrWritersClockMayHideAWrite) {
+  issue(0, {.ttl = 1h});
+  on(1, {event::WallClockStepped{}});
+  show(0, 1, {0}, 1h);
+  show(1, 1, {0}, {});
+  EXPECT_THAT(finish(), IsEmpty());
+  EXPECT_EQ(excused(Exception::key_hidden_by_clock), 1U);
+  show(0, 1, {0}, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("a read does not find it")));
+}
+
+TEST_F(Keys, NoStepOfAClockMayDropAWrite) {
+  issue(0, {.ttl = 1h});
+  on(1, {event::WallClockStepped{}});
+  show(1, 1, {}, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));
+}
+
+TEST_F(Keys, AnExpiredWriteMustWaitForTouches) {
+  issue(0, {.ttl = 2s});
+  now += 6s;
+  show(1, 1, {}, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("without waiting for touches")));
+}
+
+TEST_F(Keys, ATouchOfAListedMemberMustNotBeLost) {
+  touch_after(1s);
+  now += 1min;
+  show(1, 1, {}, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("dropped its write without it")));
+}
+
+TEST_F(Keys, AWriteMustStayForATouchThatIsCounted) {
+  touch_after(1s);
+  now += 1min;
+  show(1, 2, {}, {});
+  EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));
+}
+
+TEST_F(Keys, ATouchMayBeLostIfItsWriteIsDroppedForRoom) {
+  touch_after(1s);
+  now += 2s;
+  show(1, 1, {}, {}, 1);
+  for (const std::uint32_t node : {0, 1}) show(node, 2, {}, {}, node);
+  EXPECT_THAT(finish(), IsEmpty());
+  EXPECT_EQ(excused(Exception::key_touch_lost), 1U);
 }
 
 TEST_F(Keys, ADeletedWriteMustNotBeHeldBesideItsDelete) {

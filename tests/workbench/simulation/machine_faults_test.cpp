@@ -283,8 +283,9 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
     }
   }
   const auto runs = summarise(results).exceptions.value_or(SimulationSummary::Exceptions{}).runs;
-  for (const Exception each : {Exception::key_destroyed, Exception::key_given_up,
-                               Exception::key_renumbered, Exception::key_shown_again}) {
+  for (const Exception each :
+       {Exception::key_destroyed, Exception::key_given_up, Exception::key_renumbered,
+        Exception::key_shown_again, Exception::key_hidden_by_clock, Exception::key_touch_lost}) {
     EXPECT_GT(runs.at(static_cast<std::size_t>(each)), 0U);
   }
 }
@@ -295,7 +296,8 @@ TEST(MachineFaults, KeysOnJournalsNeedNoExceptionButOldStateAfterACrash) {
   const Replay replay("2s kill n1\n3s clock n0 step +1000h\n9s restart n1\n12s leave n2", options);
   EXPECT_GT(replay.nodes_with<member_event::KeyCompleted>().size(), 50U);
   EXPECT_EQ(replay.excused(Exception::key_destroyed) + replay.excused(Exception::key_given_up) +
-                replay.excused(Exception::key_renumbered),
+                replay.excused(Exception::key_renumbered) +
+                replay.excused(Exception::key_touch_lost),
             0U);
 }
 

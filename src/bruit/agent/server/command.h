@@ -41,6 +41,7 @@ struct Stage {
   bool is_transaction = false;
   bool writes_keys = false;  // some command of the batch may
   StagedKeys keys{};
+  std::size_t staged_key_bytes = 0;  // of the values that `keys` has copied and the batch has not
 };
 
 // The kinds of reply that staging can arrange.

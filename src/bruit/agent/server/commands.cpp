@@ -107,6 +107,7 @@ constexpr auto commands = std::to_array<Command>({
     key_write<key_expire>("expireat", 3, any_number, Effect::dependent),
     key_write<key_expire>("pexpireat", 3, any_number, Effect::dependent),
     key_write<key_persist>("persist", 2, 2, Effect::dependent),
+    key_write<key_getex>("getex", 2, any_number, Effect::dependent),
 
     {.name = "multi", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_multi},
     {.name = "exec", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_exec},

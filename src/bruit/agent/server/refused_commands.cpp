@@ -16,10 +16,9 @@ constexpr std::string_view not_atomic_reason =
     "locks, counters and scripts in Redis, etcd or a database";
 
 constexpr auto not_atomic = std::to_array<std::string_view>(
-    {"setnx",  "msetnx",      "getset", "getdel",   "getex",  "incr",    "incrby",
-     "decr",   "incrbyfloat", "decrby", "append",   "setbit", "rename",  "renamenx",
-     "move",   "copy",        "watch",  "setrange", "eval",   "evalsha", "eval_ro",
-     "script", "evalsha_ro",  "fcall",  "function"});
+    {"setnx",    "msetnx", "getset",  "getdel",  "incr",     "incrby",     "decr",  "incrbyfloat",
+     "decrby",   "append", "setbit",  "rename",  "renamenx", "move",       "copy",  "watch",
+     "setrange", "eval",   "evalsha", "eval_ro", "script",   "evalsha_ro", "fcall", "function"});
 
 constexpr auto other_types = std::to_array<std::string_view>(
     {"hset",      "hsetnx",  "hmset", "hget",       "hmget",  "hgetall", "hdel",

@@ -72,8 +72,10 @@ class Execution : public std::enable_shared_from_this<Execution> {
       if (const auto* known = std::get_if<KnownReply>(&staged_.back().reply)) {
         reply_bytes += known->bytes.size();
       }
-      // EXPIRE copies its key's value, so a short queue can make a huge batch.
-      if (reply_bytes > key_reply_bytes_max || batch.bytes() > queued_bytes_max) {
+      // EXPIRE copies its key's value for the later commands, so a short queue can need much
+      // memory.
+      if (reply_bytes > key_reply_bytes_max ||
+          batch.bytes() + stage.staged_key_bytes > queued_bytes_max) {
         throw CommandError(abort_error(refusal_code::too_large,
                                        "Its replies or writes have too many bytes. Split it."));
       }

@@ -94,7 +94,7 @@ Fetch Laps::make_fetch(const Lap& lap, std::size_t share) {
 
 // --- Pages ---
 
-std::optional<Sender> Laps::receive(NodeId from, const Page& page, Time now) {
+std::optional<Laps::Claim> Laps::receive(NodeId from, const Page& page, Time now) {
   const auto found = laps_.find(from);
   if (found == laps_.end()) return std::nullopt;
   Lap& lap = found->second;
@@ -119,21 +119,21 @@ std::optional<Sender> Laps::receive(NodeId from, const Page& page, Time now) {
 
   // A peer that has restarted may have lost what it had at the first page, in the spans that
   // follow. Its pages are still true, but the claim needs a whole lap within one of its runs.
-  if (!lap.peer_at_begin || lap.peer_at_begin->run != page.sender.run) {
-    if (lap.peer_at_begin) BRUIT_MARK("keys.M5.outlasts-a-run-of-its-peer");
-    lap.peer_at_begin = page.sender;
+  if (!lap.claim || lap.claim->peer.run != page.sender.run) {
+    if (lap.claim) BRUIT_MARK("keys.M5.outlasts-a-run-of-its-peer");
+    lap.claim = {page.sender, lap.sent_at};
     lap.begin = fetch.first;
   }
   lap.next = page.last + 1;
   if (lap.next != lap.begin) return std::nullopt;
 
-  std::optional<Sender> covered = std::move(lap.peer_at_begin);
+  std::optional<Claim> claim = std::move(lap.claim);
   laps_.erase(found);
   // The laps that have paused for this one are probably about to find no difference.
   for (auto& [peer, other] : laps_) {
     if (!other.fetch) other.due_at = now;
   }
-  return covered;
+  return claim;
 }
 
 // Returns the page's records, and those of the lap's parts that the peer still holds.

@@ -22,6 +22,12 @@ namespace bruit::core::keys {
 
 class Laps {
  public:
+  // This member has all that the peer had when it described itself, which was after `asked_at`.
+  struct Claim {
+    Sender peer;
+    Time asked_at;
+  };
+
   // `state` and `options` outlive the laps.
   Laps(State& state, const Options& options, std::uint64_t random)
       : state_(state), options_(options), random_(random) {}
@@ -32,9 +38,8 @@ class Laps {
   void forget(NodeId peer) { laps_.erase(peer); }
   // Messages to or from the peer may have been lost.
   void reconnected(NodeId peer);
-  // Merges the page, if a lap awaits it. If that ends the lap, returns the peer's state at the
-  // lap's first page. This member then has all that the peer had at that time.
-  std::optional<Sender> receive(NodeId from, const Page& page, Time now);
+  // Merges the page, if a lap awaits it. If that ends the lap, returns the claim of its first page.
+  std::optional<Claim> receive(NodeId from, const Page& page, Time now);
   // Sends the fetches that are due, and returns when it must be called next. It must also be called
   // when a transaction has begun. `members` are the other members.
   Time tick(std::span<const NodeId> members, Time now, std::vector<Send>& sends);
@@ -48,7 +53,7 @@ class Laps {
   struct Lap {
     std::uint64_t begin = 0;  // the hash of its first page
     std::uint64_t next = 0;   // the first hash that it has not covered
-    std::optional<Sender> peer_at_begin{};
+    std::optional<Claim> claim{};
     std::vector<RowRef> parts{};  // from partial pages
 
     std::optional<Fetch> fetch{};  // while it is unanswered

@@ -13,6 +13,9 @@ struct Options {
   // A client's write is refused if it makes the keys larger than this. Each key counts with its
   // largest row. Rows of peers always enter.
   std::size_t bytes_max = std::size_t{256} << 20;
+  // Expired rows wait for the touches of other members (M6), and do not count for `bytes_max`. The
+  // oldest are dropped all the same when they exceed one part in this many of it.
+  std::size_t expired_share = 8;
   // An incomplete member answers reads all the same, and tells no peer that it is complete.
   bool accepts_incomplete = false;
   // The size at which a message of updates is full.

@@ -104,7 +104,7 @@ Time Relay::flush(Links& links, Duration pace, Time now, std::vector<Send>& send
     std::size_t bytes = 0;
     for (; end != queue_.end() && bytes < options_.message_bytes; ++end) {
       bytes += message_bytes(*end->change.row);
-      updates.push_back({record_of(*end->change.row, now), std::move(end->change.replaces)});
+      updates.push_back({state_.record_of(*end->change.row, now), std::move(end->change.replaces)});
     }
     const Shared<std::vector<Update>> shared(std::move(updates));
     for (const NodeId to : neighbours) {

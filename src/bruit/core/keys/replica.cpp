@@ -11,12 +11,12 @@
 namespace bruit::core::keys {
 
 Replica::Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
-                 std::uint64_t random, Time start, Effects& effects)
+                 std::uint64_t random, Time start, Duration wall, Effects& effects)
     : options_(options),
       timing_(timing),
       effects_(effects),
       has_journal_(stored.has_value()),
-      state_(has_journal_, options.probed_counts_max, mix(random + 1)),
+      state_(has_journal_, options.probed_counts_max, mix(random + 1), start, wall),
       writer_(state_, mix(random + 2)),
       relay_(state_, options_),
       links_(state_.counts(), options_),
@@ -35,6 +35,7 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
 // --- Clients ---
 
 void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
+  state_.set_wall(wall, now);
   writer_.observe_clock(wall, now);
   for (Write& write : writes) writer_.stage(std::move(write), wall, now);
 }
@@ -69,9 +70,13 @@ void Replica::on(NodeId from, const Probe& probe, Time now) {
   } else {
     laps_.want(from);
   }
-  effects_.sends.push_back({from, Receipt{.sender = describe_self(),
-                                          .covered = is_covered ? probe.sender.revision : 0,
-                                          .compares_digests = probe.counts.empty()}});
+  Receipt receipt{.sender = describe_self(), .covered = is_covered ? probe.sender.revision : 0};
+  if (probe.counts.empty()) {
+    receipt.compares_digests = true;
+    receipt.probe_run = probe.sender.run;
+    receipt.probe_sent_at = probe.sent_at;
+  }
+  effects_.sends.push_back({from, std::move(receipt)});
 }
 
 void Replica::on(NodeId from, const Receipt& receipt, Time now) {
@@ -81,7 +86,9 @@ void Replica::on(NodeId from, const Receipt& receipt, Time now) {
     BRUIT_MARK("keys.M9.finds-an-heir");
     has_heir_ = true;
   }
-  if (receipt.compares_digests) compare_digests(from, receipt.sender, now);
+  if (!receipt.compares_digests || !compare_digests(from, receipt.sender, now)) return;
+  // A receipt can be of any age, after a pause for example. Only the own probe dates its digest.
+  if (receipt.probe_run == run_) horizon_.on_covered(from, std::min(receipt.probe_sent_at, now));
 }
 
 void Replica::on(NodeId from, const Fetch& fetch, Time now) {
@@ -91,14 +98,15 @@ void Replica::on(NodeId from, const Fetch& fetch, Time now) {
 }
 
 void Replica::on(NodeId from, const Page& page, Time now) {
-  const std::optional<Sender> covered = laps_.receive(from, page, now);
+  const std::optional<Laps::Claim> claim = laps_.receive(from, page, now);
   relay_.admit_held();
-  if (!covered) return;
+  if (!claim) return;
   // An update that is still held may wait for one that no member has any more.
   if (laps_.is_idle(now)) relay_.forget_held();
-  merged_digest_ = covered->digest;
-  note_covered(from, *covered, now);
-  effects_.sends.push_back({from, Receipt{describe_self(), covered->revision}});
+  merged_digest_ = claim->peer.digest;
+  note_covered(from, claim->peer, now);
+  horizon_.on_covered(from, claim->asked_at);
+  effects_.sends.push_back({from, Receipt{describe_self(), claim->peer.revision}});
 }
 
 // Returns true if this member has all that the peer has. Otherwise a lap follows.
@@ -119,7 +127,7 @@ void Replica::note_covered(NodeId peer, const Sender& sender, Time now) {
 
 void Replica::report_changes(Time now) {
   writer_.observe_counts(now);
-  for (RowRef& row : state_.take_changed()) effects_.changed.push_back(std::move(row));
+  for (Changed& each : state_.take_changed()) effects_.changed.push_back(std::move(each));
 }
 
 // --- Probes ---
@@ -133,12 +141,12 @@ Sender Replica::describe_self() const {
   return self;
 }
 
-void Replica::probe(NodeId peer, std::vector<Step> counts) {
-  effects_.sends.push_back({peer, Probe{describe_self(), std::move(counts)}});
+void Replica::probe(NodeId peer, Time now, std::vector<Step> counts) {
+  effects_.sends.push_back({peer, Probe{describe_self(), std::move(counts), now}});
 }
 
-void Replica::probe_next(const std::vector<NodeId>& candidates) {
-  if (!candidates.empty()) probe(candidates[rotation_++ % candidates.size()]);
+void Replica::probe_next(const std::vector<NodeId>& candidates, Time now) {
+  if (!candidates.empty()) probe(candidates[rotation_++ % candidates.size()], now);
 }
 
 void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<NodeId> heirs,
@@ -156,6 +164,7 @@ void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<N
   for (const NodeId former : others_) {
     if (!present.contains(former)) laps_.forget(former);
   }
+  if (others != others_) horizon_.set_members(others);
   others_ = std::move(others);
   heirs_ = std::move(heirs);
   is_leaving_ = is_leaving;
@@ -163,9 +172,9 @@ void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<N
   seek_interval_ = timing::probe_interval_first;
 }
 
-void Replica::reconnected(NodeId peer) {
+void Replica::reconnected(NodeId peer, Time now) {
   laps_.reconnected(peer);
-  if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete())) probe(peer);
+  if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete())) probe(peer, now);
 }
 
 // A probe lists counts whose updates must have left before it.
@@ -177,7 +186,7 @@ Time Replica::probe_neighbours(Time now) {
   const Time flush_at = relay_.flush(links_, pace, now, effects_.sends);
   for (Links::Due& each : links_.take_due(now)) {
     if (each.is_silent) effects_.silent.push_back(each.peer);
-    probe(each.peer, std::move(each.counts));
+    probe(each.peer, now, std::move(each.counts));
   }
   return std::min(links_.schedule(now), flush_at);
 }
@@ -188,7 +197,7 @@ Time Replica::sweep(Time now) {
   if (state_.counts().all().empty()) return Time::max();
   if (now >= sweep_at_) {
     sweep_at_ = now + timing_.sweep_interval;
-    probe_next(others_);
+    probe_next(others_, now);
   }
   return sweep_at_;
 }
@@ -199,9 +208,9 @@ Time Replica::seek(Time now) {
   const bool seeks_state = (!is_complete() || !synced_at_) && laps_.is_idle(now);
   if (others_.empty() || (!seeks_heir && !seeks_state)) return Time::max();
   if (now < seek_at_) return seek_at_;
-  probe_next(seeks_heir ? heirs_ : others_);
+  probe_next(seeks_heir ? heirs_ : others_, now);
   if (!is_complete()) {
-    for (const NodeId member : completeness_.awaited(self_)) probe(member);
+    for (const NodeId member : completeness_.awaited(self_)) probe(member, now);
   }
   seek_at_ = now + seek_interval_;
   const Duration longest = seeks_heir ? Duration() : timing_.sweep_interval;
@@ -220,17 +229,18 @@ void Replica::answer_leaving_members() {
 }
 
 Time Replica::tick(Time now) {
-  state_.expire(now);
+  const Time expire_at =
+      state_.expire(now, horizon_.at(now), options_.bytes_max / options_.expired_share);
   report_changes(now);
   const Time sync_at = laps_.tick(others_, now, effects_.sends);
   if (laps_.is_idle(now)) completeness_.conclude(self_);
   answer_leaving_members();
   Time write_at = Time::max();
-  if (has_journal_ && !must_write_ && state_.next_expiry() != Time::max()) {
+  if (has_journal_ && !must_write_ && has_deadlines()) {
     write_at = written_at_ + timing::running_time_interval;
     must_write_ = now >= write_at;
   }
-  return std::min({state_.next_expiry(), sync_at, probe_neighbours(now), sweep(now), seek(now),
+  return std::min({expire_at, sync_at, probe_neighbours(now), sweep(now), seek(now),
                    must_write_ ? Time::max() : write_at});
 }
 
@@ -249,7 +259,7 @@ std::uint64_t Replica::journal_revision() const {
 }
 
 void Replica::note_running_time() {
-  if (state_.next_expiry() != Time::max()) must_write_ = true;
+  if (has_deadlines()) must_write_ = true;
 }
 
 Transaction Replica::begin_write(Time now) {

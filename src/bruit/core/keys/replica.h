@@ -9,7 +9,8 @@
 // M1 Write     A write or a delete takes the next number of the member's origin, and replaces the
 //              rows of its key that the member holds. Its stamp is the wall clock, but above those
 //              rows. It takes effect when it is durable. (writer.h)
-// M2 Read      A read returns the row with the highest stamp, and then the highest id. (table.h)
+// M2 Read      Of the values that are not hidden, a read returns the one with the highest stamp,
+//              and then the highest id. (lives.h)
 // M3 Update    Change number n raises its origin's count wherever that is exactly n. If this
 //              includes its key, it changes the rows, but first waits until all that it replaces is
 //              counted. It is held while any span lags. The member passes it to its neighbours in
@@ -24,13 +25,21 @@
 //              counts but lacks, adds the uncounted ones, and raises its counts. (sync.h) A *lap*
 //              goes once through all hashes. Within one run of the peer, it covers what the peer
 //              had at the first page. (laps.h)
-// M6 Expire    A member drops a row when its time to live has passed in running time. (state.h)
+// M6 Expire    A value is hidden when the running clock or the wall clock has passed its deadline.
+//              A member drops it only when it has all that each other member had after the deadline
+//              in running time, or when the expired rows are too many. (lives.h, horizon.h)
 // M7 Complete  A new member is complete when it has all that a complete member has. It also is when
 //              it has all that its seeds have, and their seeds, and so on. (completeness.h)
 // M8 Renew     A member starts a new origin in each process, when its wall clock has stepped, and
 //              when a peer counts more of its origin than it has written. (writer.h)
 // M9 Leave     A leaving member waits for one of its heirs (roster/node.h) that is staying and
 //              durably has all that it has.
+// M10 Touch    A touch is a row without a value that names the write that shows. It replaces that
+//              write's earlier touches, and the values that rank below it. A touched value lasts
+//              while any of its touches does. M3 waits until the named write is counted, and a
+//              touch goes when its value is gone. (writer.h)
+//
+// All times here are on the *running clock*, which stands still while the host is suspended.
 //
 // Convergence. To a member, each write is unknown, held or gone, and it only moves in that order. A
 // sync gives each write the later of its two states. So members that keep comparing digests become
@@ -45,6 +54,7 @@
 #include <vector>
 
 #include "bruit/core/keys/completeness.h"
+#include "bruit/core/keys/horizon.h"
 #include "bruit/core/keys/laps.h"
 #include "bruit/core/keys/links.h"
 #include "bruit/core/keys/relay.h"
@@ -55,8 +65,8 @@ namespace bruit::core::keys {
 // What calls of the replica have caused. The caller carries it out and clears it.
 struct Effects {
   std::vector<Send> sends;
-  std::vector<RowRef> changed;  // rows that were added or dropped; a read of their keys may differ
-  std::vector<NodeId> silent;   // neighbours that have left a probe unanswered
+  std::vector<Changed> changed;
+  std::vector<NodeId> silent;  // neighbours that have left a probe unanswered
 };
 
 class Replica {
@@ -68,11 +78,14 @@ class Replica {
   };
 
   // A replica without `stored` runs in memory. `effects` outlives it. Every batch of calls ends
-  // with tick().
+  // with tick(). `wall` is the wall clock at the start, since 1970.
   Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
-          std::uint64_t random, Time start, Effects& effects);
+          std::uint64_t random, Time start, Duration wall, Effects& effects);
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
+
+  // Reports the wall clock, before any other call of a batch. Returns whether it has stepped.
+  bool set_wall(Duration wall, Time now) { return state_.set_wall(wall, now); }
 
   // --- Clients ---
 
@@ -92,6 +105,8 @@ class Replica {
   // that is leaving has no staged change.
   void set_members(NodeId self, std::vector<NodeId> others, std::vector<NodeId> heirs,
                    bool is_leaving, Time now);
+  // Whether members may exist that set_members() does not list: missing ones, or those of a seed.
+  void set_has_unlisted(bool has_unlisted) { horizon_.set_has_unlisted(has_unlisted); }
   void set_neighbours(std::span<const NodeId> neighbours) { links_.assign(neighbours); }
   // See Completeness::set_seeds().
   void set_seeds(std::optional<std::vector<NodeId>> seeds) {
@@ -99,7 +114,7 @@ class Replica {
   }
   // Returns false if the message is not one of the keys.
   bool receive(NodeId from, const Message& message, Time now);
-  void reconnected(NodeId peer);
+  void reconnected(NodeId peer, Time now);
   // Runs the timers, and returns when it must be called next.
   Time tick(Time now);
 
@@ -146,12 +161,13 @@ class Replica {
   void report_changes(Time now);
 
   Sender describe_self() const;
-  void probe(NodeId peer, std::vector<Step> counts = {});
-  void probe_next(const std::vector<NodeId>& candidates);
+  void probe(NodeId peer, Time now, std::vector<Step> counts = {});
+  void probe_next(const std::vector<NodeId>& candidates, Time now);
   Time probe_neighbours(Time now);
   Time sweep(Time now);
   Time seek(Time now);
   void answer_leaving_members();
+  bool has_deadlines() const { return state_.table().lives().next_change() != Time::max(); }
 
   Options options_;
   Timing timing_;
@@ -163,6 +179,7 @@ class Replica {
   Links links_;
   Laps laps_;
   Completeness completeness_;
+  Horizon horizon_;
 
   NodeId self_;
   std::uint64_t run_;

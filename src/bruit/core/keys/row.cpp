@@ -16,7 +16,9 @@ Name Name::of(std::uint32_t space, std::string_view key) {
 
 RowRef make_row(Record record, std::uint64_t serial, Time now) {
   const std::uint64_t hash = Name::of(record.space, record.key).hash;
-  const std::uint64_t seed = mix(mix(hash + record.id.origin) + record.id.number) + record.stamp;
+  std::uint64_t seed = mix(mix(hash + record.id.origin) + record.id.number) + record.stamp;
+  if (record.target != WriteId{})
+    seed = mix(mix(seed) + record.target.origin) + record.target.number;
   return RowRef({.id = record.id,
                  .stamp = record.stamp,
                  .deadline = record.ttl == Duration::zero() ? Time::max() : now + record.ttl,
@@ -25,16 +27,21 @@ RowRef make_row(Record record, std::uint64_t serial, Time now) {
                  .serial = serial,
                  .space = record.space,
                  .key = std::move(record.key),
-                 .value = std::move(record.value)});
+                 .value = std::move(record.value),
+                 .wall_deadline = record.wall_deadline,
+                 .target = record.target});
 }
 
-Record record_of(const Row& row, Time now) {
+Record record_of(const Row& row, Time now, Duration wall) {
   return {.id = row.id,
           .space = row.space,
           .key = row.key,
           .value = row.value,
           .stamp = row.stamp,
-          .ttl = row.expires() ? std::max(row.deadline - now, Duration(1)) : Duration::zero()};
+          .ttl = row.expires() ? std::max(row.deadline - now, Duration(1)) : Duration::zero(),
+          .wall_deadline = row.wall_deadline,
+          .wall_sent = row.wall_deadline != Duration::zero() ? wall : Duration::zero(),
+          .target = row.target};
 }
 
 }  // namespace bruit::core::keys

@@ -1,4 +1,5 @@
-// Row: one write of a key. A key has several rows only after concurrent writes.
+// Row: one write of a key, or one *touch*, which has no value and sets the deadline of a write. A
+// key has several rows only after concurrent writes or a touch.
 #pragma once
 
 #include <compare>
@@ -28,30 +29,33 @@ struct Name {
 struct Row {
   WriteId id{};
   std::uint64_t stamp = 0;      // zero in a delete, which no table holds
-  Time deadline = Time::max();  // on this member's clock
+  Time deadline = Time::max();  // on this member's running clock
   std::uint64_t hash = 0;       // of the name
-  std::uint64_t tag = 0;        // a hash of all but the deadline; it names the row in a sync
+  std::uint64_t tag = 0;        // a hash of all but the deadlines; it names the row in a sync
   std::uint64_t serial = 0;     // names the row in this member's journal
   std::uint32_t space = 0;
   std::string key{};
   std::string value{};
+  Duration wall_deadline{};  // on this member's wall clock; see Record
+  WriteId target{};          // see Record
 
   Name name() const { return {hash, space, key}; }
   bool is_delete() const { return stamp == 0; }
+  bool is_touch() const { return target != WriteId{}; }
   bool expires() const { return deadline != Time::max(); }
   std::size_t bytes() const { return key.size() + value.size() + row_overhead; }
 };
 using RowRef = Shared<Row>;
 
-// A write or a delete.
+// A write, a delete or a touch.
 struct Change {
   RowRef row;
   std::vector<WriteId> replaces{};
 };
 
 RowRef make_row(Record record, std::uint64_t serial, Time now);
-// A row whose deadline has passed gets the shortest time to live.
-Record record_of(const Row& row, Time now);
+// A row whose deadline has passed gets the shortest time to live. `wall` is the wall clock.
+Record record_of(const Row& row, Time now, Duration wall = {});
 // About the size of the row's record in a message.
 inline std::size_t message_bytes(const Row& row) { return row.key.size() + row.value.size() + 32; }
 

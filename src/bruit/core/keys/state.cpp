@@ -8,7 +8,11 @@
 namespace bruit::core::keys {
 namespace {
 
-constexpr std::size_t expiries_per_call = 10'000;
+constexpr std::size_t drops_per_call = 10'000;
+
+bool is_orphan(const Table& table, const Row& row) {
+  return row.is_touch() && table.held(row.name(), row.target) == nullptr;
+}
 
 }  // namespace
 
@@ -18,15 +22,30 @@ void State::restore(Stored stored, Time now) {
   for (const Step& step : stored.steps) counts[step.origin].append(step.from, step.count);
   for (const auto& [origin, steps] : counts) counts_.raise(origin, steps);
   if (!stored.steps.empty()) BRUIT_MARK("keys.M5.restarts-during-a-lap");
+  std::vector<RowRef> touches;
   for (Stored::Item& item : stored.rows) {
     next_serial_ = std::max(next_serial_, item.serial + 1);
     RowRef row = make_row(std::move(item.record), item.serial, now);
     BRUIT_CHECK(has_counted(*row));
+    if (row->is_touch()) touches.push_back(row);
     table_.insert(std::move(row));
   }
+  // A staged change is stored before it is applied, so its orphans leave one transaction later.
+  for (const RowRef& touch : touches) drop_orphans(*touch);
 }
 
-// A row that arrived after the change that replaces it would stay forever, hence the wait.
+// The wall deadline moves later by as much as this member's clock is ahead of the sender's. With
+// the sender's deadline as it is, no member would ever show the keys of a clock that is slow.
+RowRef State::make(Record record, Time now) {
+  if (record.wall_deadline != Duration::zero()) {
+    const Duration ahead = std::max(wall(now) - record.wall_sent, Duration::zero());
+    record.wall_deadline += std::min(ahead, wall_max + ttl_max - record.wall_deadline);
+  }
+  return make_row(std::move(record), next_serial_++, now);
+}
+
+// A row that arrived after the change that replaces it would stay forever, and a touch that arrived
+// before its value would be dropped as an orphan. Hence the wait.
 bool State::offer(const Change& change) {
   const Row& row = *change.row;
   if (counts_.of(row.id.origin).at(row.hash) != row.id.number) {
@@ -35,7 +54,8 @@ bool State::offer(const Change& change) {
     return has_advanced;
   }
   const auto is_counted = [&](const WriteId& id) { return includes(counts_.all(), id, row.hash); };
-  if (!std::ranges::all_of(change.replaces, is_counted)) {
+  if (!std::ranges::all_of(change.replaces, is_counted) ||
+      (row.is_touch() && !is_counted(row.target))) {
     BRUIT_MARK("keys.M3.waits-for-what-it-replaces");
     return false;
   }
@@ -46,18 +66,17 @@ bool State::offer(const Change& change) {
 void State::apply(const Change& change, Journalled journalled) {
   const Row& row = *change.row;
   for (const WriteId& id : change.replaces) {
-    const auto rows = table_.rows_of(row.name());
-    const auto held = std::ranges::find(rows, id, [](const auto& slot) { return slot.row->id; });
-    if (held != rows.end()) drop(held->row, journalled);
+    if (const RowRef* held = table_.held(row.name(), id)) drop(*held, journalled);
   }
   if (!row.is_delete()) add(change.row, journalled);
   advance(row.id, journalled);
+  drop_orphans(row);
 }
 
 void State::drop(const RowRef& row, Journalled journalled) {
-  const Row& dropped = *changed_.emplace_back(row);  // `row` may be the table's own reference
-  if (has_journal_ && journalled == Journalled::no) unstored_.drop(dropped.serial);
-  table_.erase(dropped);
+  RowRef dropped = row;  // `row` may be the table's own reference
+  if (has_journal_ && journalled == Journalled::no) unstored_.drop(dropped->serial);
+  if (table_.erase(*dropped)) changed_.push_back({std::move(dropped)});
 }
 
 void State::add(const RowRef& row, Journalled journalled) {
@@ -66,8 +85,17 @@ void State::add(const RowRef& row, Journalled journalled) {
     return;
   }
   if (has_journal_ && journalled == Journalled::no) unstored_.add(row);
-  changed_.push_back(row);
-  table_.insert(row);
+  if (table_.insert(row)) changed_.push_back({row});
+}
+
+void State::drop_orphans(const Row& row) {
+  if (!table_.has_touches()) return;
+  std::vector<RowRef> orphans;
+  for (const Slot& slot : table_.rows_of(row.name())) {
+    if (is_orphan(table_, *slot.row)) orphans.push_back(slot.row);
+  }
+  if (!orphans.empty()) BRUIT_MARK("keys.M10.drops-a-touch-with-its-value");
+  for (const RowRef& orphan : orphans) drop(orphan);
 }
 
 void State::raise(std::uint64_t origin, const Steps& steps, Span span) {
@@ -80,17 +108,26 @@ bool State::advance(const WriteId& id, Journalled journalled) {
   return true;
 }
 
-void State::expire(Time now) {
-  for (std::size_t left = expiries_per_call; left > 0 && next_expiry() <= now; --left) {
-    const Row* row = table_.next_to_expire();
-    const auto rows = table_.rows_of(row->name());
-    drop(std::ranges::find(rows, row, [](const auto& slot) { return &*slot.row; })->row);
-  }
-}
+bool State::set_wall(Duration wall, Time now) { return table_.set_wall(wall, now, note_expiry()); }
 
-Time State::next_expiry() const {
-  const Row* row = table_.next_to_expire();
-  return row != nullptr ? row->deadline : Time::max();
+Time State::expire(Time now, Time horizon, std::size_t expired_bytes_max) {
+  table_.advance(now, note_expiry());
+  const Lives& lives = table_.lives();
+  for (std::size_t done = 0; lives.first_expired() != nullptr; ++done) {
+    const bool is_early = lives.first_expired_at() > horizon;
+    if (is_early && lives.expired_bytes() <= expired_bytes_max) break;
+    if (done == drops_per_call) return now;
+    if (is_early) {
+      BRUIT_MARK("keys.M6.drops-a-value-early");
+      ++dropped_early_;
+    } else {
+      BRUIT_MARK("keys.M6.drops-a-value-behind-the-horizon");
+    }
+    const RowRef value = *table_.held(lives.first_expired()->name(), lives.first_expired()->id);
+    drop(value);
+    drop_orphans(*value);
+  }
+  return std::max(lives.next_change(), now);
 }
 
 void State::check_invariants() const {
@@ -99,6 +136,7 @@ void State::check_invariants() const {
   unstored_.check_invariants();
   table_.for_each_from(0, [this](const Table::Slot& slot) {
     BRUIT_CHECK(has_counted(*slot.row) && slot.row->serial < next_serial_);
+    BRUIT_CHECK(!is_orphan(table_, *slot.row));
     return true;
   });
 }

@@ -1,7 +1,7 @@
 // State: the rows and counts of a member, and every way in which they change.
 //
 // "Counted" always means at the hash of the key. Invariant: every row is counted. A row enters only
-// while it is uncounted, so one that has left never returns.
+// while it is uncounted, so one that has left never returns. Every touch has its value.
 #pragma once
 
 #include <cstddef>
@@ -16,20 +16,29 @@
 
 namespace bruit::core::keys {
 
+// A read of the row's key may have a new result.
+struct Changed {
+  RowRef row;
+  bool is_expiry = false;  // a clock is the cause, and not an operation
+};
+
 class State {
  public:
   // Whether the journal holds a change already.
   enum class Journalled : std::uint8_t { no, yes };
 
   // Only with `has_journal` does it keep track of unstored().
-  State(bool has_journal, std::size_t recent_max, std::uint64_t random)
-      : has_journal_(has_journal), counts_(recent_max, random) {}
+  State(bool has_journal, std::size_t recent_max, std::uint64_t random, Time now = {},
+        Duration wall = {})
+      : has_journal_(has_journal), table_(now, wall), counts_(recent_max, random) {}
   void restore(Stored stored, Time now);
 
-  RowRef make(Record record, Time now) { return make_row(std::move(record), next_serial_++, now); }
+  // From and to the record in a message.
+  RowRef make(Record record, Time now);
+  Record record_of(const Row& row, Time now) const { return keys::record_of(row, now, wall(now)); }
 
   // M3: takes a peer's change wherever it is the next of its origin. Returns false if that is
-  // nowhere, or if it has to wait for a row that it replaces.
+  // nowhere, or if it has to wait for a row that it replaces or touches.
   bool offer(const Change& change);
   // Takes a change whose predecessors are counted at its key.
   void apply(const Change& change, Journalled journalled);
@@ -37,9 +46,17 @@ class State {
   void drop(const RowRef& row, Journalled journalled = Journalled::no);
   void add(const RowRef& row, Journalled journalled = Journalled::no);
   void raise(std::uint64_t origin, const Steps& steps, Span span);
-  // M6: drops expired rows, but not so many that it stalls the member.
-  void expire(Time now);
-  Time next_expiry() const;
+  // M10: drops the touches of this row's key whose value is gone. It follows those three steps.
+  void drop_orphans(const Row& row);
+
+  // M6. Returns whether the wall clock has stepped.
+  bool set_wall(Duration wall, Time now);
+  Duration wall(Time now) const { return table_.lives().wall(now); }
+  // Hides values, and drops those that had expired at `horizon`. It drops further ones while they
+  // exceed `expired_bytes_max`. Returns when it must be called next with the same horizon.
+  Time expire(Time now, Time horizon, std::size_t expired_bytes_max);
+  // The values that it has dropped before the horizon.
+  std::uint64_t dropped_early() const { return dropped_early_; }
 
   const Table& table() const { return table_; }
   const Counts& counts() const { return counts_; }
@@ -48,20 +65,23 @@ class State {
   void restart_revisions(std::uint64_t random) { counts_.restart_revisions(random); }
   Unstored& unstored() { return unstored_; }
   const Unstored& unstored() const { return unstored_; }
-  // The rows that were added or dropped since the last call.
-  std::vector<RowRef> take_changed() { return std::exchange(changed_, {}); }
+  // Returns the changes since the last call.
+  std::vector<Changed> take_changed() { return std::exchange(changed_, {}); }
   // Recomputes every digest and sum, and aborts if one differs. Linear in the rows and origins.
   void check_invariants() const;
 
  private:
   bool advance(const WriteId& id, Journalled journalled);
+  Lives::OnChange note_expiry() {
+    return [this](const RowRef& row) { changed_.push_back({row, true}); };
+  }
 
   bool has_journal_;
   Table table_;
   Counts counts_;
   Unstored unstored_;
-  std::vector<RowRef> changed_;
-  std::uint64_t next_serial_ = 1;
+  std::vector<Changed> changed_;
+  std::uint64_t next_serial_ = 1, dropped_early_ = 0;
 };
 
 }  // namespace bruit::core::keys

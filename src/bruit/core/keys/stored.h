@@ -1,7 +1,7 @@
 // What a journal stores of the keys.
 //
-// Deadlines are in *running time*: the time for which the journal's member has run, in all its
-// processes together. No wall clock can therefore expire a key.
+// A row has a deadline in *running time*: the time for which the journal's member has run, in all
+// its processes together, and without suspends. It also has one on the wall clock.
 #pragma once
 
 #include <cstdint>

@@ -93,7 +93,8 @@ std::size_t merge_page(State& state, const Fetch& fetch, const Page& page,
                        std::span<const RowRef> rows) {
   const Span span{fetch.first, page.last};
   const PeerRows peer(fetch, page, rows);
-  for (const RowRef& row : find_dropped(state.table(), fetch, page, peer)) state.drop(row);
+  const std::vector<RowRef> dropped = find_dropped(state.table(), fetch, page, peer);
+  for (const RowRef& row : dropped) state.drop(row);
   std::size_t late_bytes = 0;
   for (const RowRef& row : rows) {
     if (state.has_counted(*row)) late_bytes += message_bytes(*row);
@@ -101,6 +102,8 @@ std::size_t merge_page(State& state, const Fetch& fetch, const Page& page,
     if (span.contains(row->hash) && peer.counts(*row)) state.add(row);
   }
   for (const auto& [origin, steps] : peer.differing_counts()) state.raise(origin, steps, span);
+  for (const RowRef& row : dropped) state.drop_orphans(*row);
+  for (const RowRef& row : rows) state.drop_orphans(*row);
   return late_bytes;
 }
 

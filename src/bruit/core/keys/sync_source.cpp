@@ -94,7 +94,7 @@ class PageWriter {
       page_.is_partial = true;
     } else {
       bytes_ += message_bytes(row);
-      page_.records.push_back(record_of(row, now_));
+      page_.records.push_back(state_.record_of(row, now_));
     }
   }
 

@@ -1,7 +1,6 @@
 #include "bruit/core/keys/table.h"
 
-#include <iterator>
-#include <tuple>
+#include <utility>
 
 #include "bruit/core/check.h"
 
@@ -27,37 +26,46 @@ auto slots_of(Slots& slots, const Name& name) {
 
 }  // namespace
 
-void Table::insert(RowRef row) {
+bool Table::insert(RowRef row) {
   BRUIT_CHECK(!row->is_delete());
   if (rows_ >= buckets_.size() * bucket_rows_max) split_buckets();
   Bucket& bucket = buckets_[range_of(row->hash, bits_)];
   const auto siblings = slots_of(bucket.slots, row->name());
   for (const Slot& sibling : siblings) BRUIT_CHECK(sibling.row->id != row->id);
-  if (siblings.empty()) ++keys_[row->space];
-  if (row->expires()) deadlines_.emplace(std::pair(row->deadline, row->serial), &*row);
+  const bool has_shown = lives_.leave(siblings);
   ++rows_;
-  bytes_ += row->bytes() - std::min(row->bytes(), bytes_of(siblings));
+  if (row->is_touch()) ++touches_;
   digest_ += row->tag;
   bucket.digest += row->tag;
   const std::uint64_t hash = row->hash;
-  bucket.slots.insert(siblings.end(), {hash, std::move(row)});
+  const std::ptrdiff_t count = std::ssize(siblings);
+  const auto last = bucket.slots.insert(siblings.end(), {hash, std::move(row)});
+  return lives_.enter({last - count, last + 1}) || has_shown;
 }
 
-void Table::erase(const Row& row) {
+bool Table::erase(const Row& row) {
   Bucket& bucket = buckets_[range_of(row.hash, bits_)];
   const auto siblings = slots_of(bucket.slots, row.name());
   const auto slot =
       std::ranges::find_if(siblings, [&](const Slot& sibling) { return &*sibling.row == &row; });
   BRUIT_CHECK(slot != siblings.end());
-  if (siblings.size() == 1) --keys_[row.space];
-  if (row.expires()) deadlines_.erase({row.deadline, row.serial});
+  const bool has_shown = lives_.leave(siblings);
   --rows_;
-  const std::size_t others =
-      std::max(bytes_of({siblings.begin(), slot}), bytes_of({std::next(slot), siblings.end()}));
-  bytes_ -= row.bytes() - std::min(row.bytes(), others);
+  if (row.is_touch()) --touches_;
   digest_ -= row.tag;
   bucket.digest -= row.tag;
+  const auto first = static_cast<std::size_t>(siblings.begin() - bucket.slots.begin());
+  const std::size_t count = siblings.size();
   bucket.slots.erase(slot);  // it may destroy `row`
+  return lives_.enter(KeyRows(bucket.slots).subspan(first, count - 1)) || has_shown;
+}
+
+void Table::advance(Time now, const Lives::OnChange& on_change) {
+  lives_.advance(now, row_finder(), on_change);
+}
+
+bool Table::set_wall(Duration wall, Time now, const Lives::OnChange& on_change) {
+  return lives_.set_wall(wall, now, row_finder(), on_change);
 }
 
 void Table::split_buckets() {
@@ -73,21 +81,15 @@ void Table::split_buckets() {
   buckets_ = std::move(halves);
 }
 
-std::span<const Table::Slot> Table::rows_of(const Name& name) const {
+KeyRows Table::rows_of(const Name& name) const {
   const auto found = slots_of(buckets_[range_of(name.hash, bits_)].slots, name);
   return {found.begin(), found.end()};
 }
 
-const Row* Table::find(const Name& name, Time now) const {
-  const Row* best = nullptr;
-  for (const Slot& slot : rows_of(name)) {
-    const Row& row = *slot.row;
-    if (row.deadline <= now) continue;
-    if (best == nullptr || std::tie(row.stamp, row.id) > std::tie(best->stamp, best->id)) {
-      best = &row;
-    }
-  }
-  return best;
+const RowRef* Table::held(const Name& name, const WriteId& id) const {
+  const KeyRows rows = rows_of(name);
+  const auto found = std::ranges::find(rows, id, [](const Slot& slot) { return slot.row->id; });
+  return found != rows.end() ? &found->row : nullptr;
 }
 
 std::uint64_t Table::digest_of(Span span) const {
@@ -105,15 +107,9 @@ std::uint64_t Table::digest_of(Span span) const {
   return digest;
 }
 
-std::size_t Table::bytes_of(std::span<const Slot> rows) {
-  std::size_t largest = 0;
-  for (const Slot& slot : rows) largest = std::max(largest, slot.row->bytes());
-  return largest;
-}
-
 void Table::check_invariants() const {
-  std::array<std::size_t, spaces> keys{};
-  std::size_t rows = 0, bytes = 0, expiring = 0;
+  Lives lives = lives_.emptied();
+  std::size_t rows = 0, touches = 0;
   for (std::size_t i = 0; i < buckets_.size(); ++i) {
     std::uint64_t digest = 0;
     const Row* previous = nullptr;
@@ -121,20 +117,15 @@ void Table::check_invariants() const {
       const Row& row = *slot.row;
       BRUIT_CHECK(slot.hash == row.hash && range_of(row.hash, bits_) == i && !row.is_delete());
       BRUIT_CHECK(previous == nullptr || previous->name() <= row.name());
-      if (previous == nullptr || previous->name() != row.name()) {
-        ++keys[row.space];
-        bytes += bytes_of(rows_of(row.name()));
-      }
-      expiring += deadlines_.count({row.deadline, row.serial});
-      BRUIT_CHECK(row.expires() == deadlines_.contains({row.deadline, row.serial}));
+      if (previous == nullptr || previous->name() != row.name()) lives.enter(rows_of(row.name()));
+      if (row.is_touch()) ++touches;
       digest += row.tag;
       ++rows;
       previous = &row;
     }
     BRUIT_CHECK(digest == buckets_[i].digest);
   }
-  BRUIT_CHECK(digest_of({}) == digest_ && expiring == deadlines_.size());
-  BRUIT_CHECK(keys == keys_ && rows == rows_ && bytes == bytes_);
+  BRUIT_CHECK(digest_of({}) == digest_ && rows == rows_ && touches == touches_ && lives == lives_);
 }
 
 }  // namespace bruit::core::keys

@@ -1,4 +1,4 @@
-// Table: rows in the order of their names, with the digests of ranges of hashes and the deadlines.
+// Table: rows in the order of their names, with the digests of ranges of hashes and their lives.
 //
 // It is a hash table whose buckets are the leading bits of the hash, so that a lookup takes
 // constant time and a scan needs no state. A bucket is sorted, which keeps colliding keys cheap to
@@ -6,15 +6,12 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <span>
-#include <utility>
 #include <vector>
 
-#include "bruit/core/keys/row.h"
+#include "bruit/core/keys/lives.h"
 #include "bruit/core/keys/steps.h"
 
 namespace bruit::core::keys {
@@ -33,20 +30,26 @@ inline Span hashes_of(std::uint64_t range, unsigned bits) {
 
 class Table {
  public:
-  struct Slot {
-    std::uint64_t hash;
-    RowRef row;
-  };
+  using Slot = keys::Slot;
 
-  // `row` is not a delete, and the table does not hold it yet.
-  void insert(RowRef row);
+  // `wall` is the wall clock at `now`.
+  explicit Table(Time now = {}, Duration wall = {}) : lives_(now, wall) {}
+
+  // `row` is not a delete, and the table does not hold it yet. These two return whether the key has
+  // a value that shows, before or afterwards.
+  bool insert(RowRef row);
   // The table holds `row`.
-  void erase(const Row& row);
+  bool erase(const Row& row);
+  // See Lives.
+  void advance(Time now, const Lives::OnChange& on_change);
+  bool set_wall(Duration wall, Time now, const Lives::OnChange& on_change);
 
-  // Includes rows whose deadline has passed. The span lasts until the table changes.
-  std::span<const Slot> rows_of(const Name& name) const;
+  // Includes touches and hidden values. The span lasts until the table changes.
+  KeyRows rows_of(const Name& name) const;
+  // The row with this id, or null.
+  const RowRef* held(const Name& name, const WriteId& id) const;
   // M2: the row that a read returns, or null.
-  const Row* find(const Name& name, Time now) const;
+  const Row* find(const Name& name, Time now) const { return lives_.shown(rows_of(name), now); }
   // Calls visit(slot) for the rows from this hash on, ascending, until it returns false.
   template <typename Visit>
   void for_each_from(std::uint64_t hash, Visit&& visit) const {
@@ -74,18 +77,12 @@ class Table {
   // The sum of the tags, of all rows and of those in a span.
   std::uint64_t digest() const { return digest_; }
   std::uint64_t digest_of(Span span) const;
-  // The row with the earliest deadline, or null if none expires.
-  const Row* next_to_expire() const {
-    return deadlines_.empty() ? nullptr : deadlines_.begin()->second;
-  }
 
+  const Lives& lives() const { return lives_; }
   std::size_t rows() const { return rows_; }
-  std::size_t keys(std::uint32_t space) const { return keys_[space]; }
-  // The sum over the largest row of each key. Hosts that wrote the same keys before they met would
-  // otherwise fill the limit with rows that no client can see.
-  std::size_t bytes() const { return bytes_; }
-  // What these rows of one key add to bytes().
-  static std::size_t bytes_of(std::span<const Slot> rows);
+  bool has_touches() const { return touches_ > 0; }
+  std::size_t keys(std::uint32_t space) const { return lives_.keys(space); }
+  std::size_t bytes() const { return lives_.bytes(); }
   void check_invariants() const;
 
  private:
@@ -95,12 +92,14 @@ class Table {
   };
 
   void split_buckets();
+  Lives::FindRows row_finder() const {
+    return [this](const Row& row) { return rows_of(row.name()); };
+  }
 
   unsigned bits_ = 0;
-  std::vector<Bucket> buckets_ = std::vector<Bucket>(1);            // 2^bits_ of them
-  std::map<std::pair<Time, std::uint64_t>, const Row*> deadlines_;  // by deadline and serial
-  std::array<std::size_t, spaces> keys_{};                          // the names that have a row
-  std::size_t rows_ = 0, bytes_ = 0;
+  std::vector<Bucket> buckets_ = std::vector<Bucket>(1);  // 2^bits_ of them
+  Lives lives_;
+  std::size_t rows_ = 0, touches_ = 0;
   std::uint64_t digest_ = 0;
 };
 

@@ -28,8 +28,14 @@ inline constexpr Duration lap_pause_max = std::chrono::seconds(10);
 
 // A name may lead to this member first, and to others a moment later (M7).
 inline constexpr Duration own_seed_wait = std::chrono::seconds(1);
-// While keys expire, the journal records the running time this often. A crash lengthens a time to
-// live by up to this much.
+// A peer can still touch a value for as long as the value took to reach it, and the touch then
+// needs a write of its journal. So a member drops a value only if it has all that the peers had
+// this long after its own deadline (M6).
+inline constexpr Duration touch_margin = std::chrono::seconds(5);
+// A smaller step of the wall clock is ignored, because each step has a cost for every deadline.
+inline constexpr Duration wall_tolerance = std::chrono::milliseconds(10);
+// While keys expire, the journal records the running time this often. A crash lengthens a deadline
+// in running time by up to this much.
 inline constexpr Duration running_time_interval = std::chrono::seconds(10);
 
 }  // namespace bruit::core::keys::timing

@@ -16,13 +16,21 @@ const Row* View::find(const Name& name) const {
   return staged_ != nullptr ? staged_->find(name, now_) : table_.find(name, now_);
 }
 
+std::optional<Duration> View::ttl(const Row& value) const {
+  const Lives& lives = table_.lives();
+  const Time end = staged_ != nullptr     ? staged_->hides_at(value)
+                   : table_.has_touches() ? lives.hides_at(value, table_.rows_of(value.name()))
+                                          : lives.hides_at(value);
+  return end != Time::max() ? std::optional(end - now_) : std::nullopt;
+}
+
 std::size_t View::size(std::uint32_t space) const {
   std::size_t size = table_.keys(space);
   if (staged_ == nullptr) return size;
   for (const auto& [name, row] : staged_->latest()) {
     if (name.space != space) continue;
     if (!row->is_delete()) ++size;
-    if (!table_.rows_of(name).empty()) --size;
+    if (table_.lives().counts(table_.rows_of(name))) --size;
   }
   return size;
 }

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "bruit/core/keys/writer.h"
@@ -21,6 +22,8 @@ class View {
   const Row* find(std::uint32_t space, std::string_view key) const {
     return find(Name::of(space, key));
   }
+  // What is left of the time to live of a row that this view has returned, if it expires.
+  std::optional<Duration> ttl(const Row& value) const;
   // The number of keys. It may include some that expired a moment ago.
   std::size_t size(std::uint32_t space) const;
   // Looks at about `effort` rows of all spaces, and visits the keys of `space` among them. A scan

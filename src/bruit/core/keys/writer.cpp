@@ -54,7 +54,8 @@ void Writer::renew(std::uint64_t entropy) {
 std::int64_t Writer::bytes_of(const Name& name) const {
   const auto latest = latest_.find(name);
   if (latest != latest_.end()) return bytes_after(*latest->second);
-  return static_cast<std::int64_t>(Table::bytes_of(state_.table().rows_of(name)));
+  const Table& table = state_.table();
+  return static_cast<std::int64_t>(table.lives().bytes_of(table.rows_of(name)));
 }
 
 bool Writer::has_room(std::span<const Write> writes, std::size_t bytes_max) const {
@@ -64,7 +65,9 @@ bool Writer::has_room(std::span<const Write> writes, std::size_t bytes_max) cons
   if (std::cmp_less_equal(bytes() + growth, bytes_max)) return true;
 
   std::map<Name, std::int64_t> sizes;
-  for (const Write& write : writes) sizes[Name::of(write.space, write.key)] = bytes_after(write);
+  for (const Write& write : writes) {
+    if (!write.is_touch) sizes[Name::of(write.space, write.key)] = bytes_after(write);
+  }
   growth = 0;
   for (const auto& [name, size] : sizes) growth += size - bytes_of(name);
   return growth <= 0 || std::cmp_less_equal(bytes() + growth, bytes_max);
@@ -73,38 +76,83 @@ bool Writer::has_room(std::span<const Write> writes, std::size_t bytes_max) cons
 void Writer::stage(Write write, Duration wall, Time now) {
   BRUIT_CHECK(write.space < spaces && write.key.size() <= key_size_max);
   BRUIT_CHECK(write.ttl >= Duration::zero() && write.ttl <= ttl_max);
+  BRUIT_CHECK(!write.is_touch || !write.value);
+  if (write.is_touch) {
+    stage_touch(std::move(write), wall, now);
+  } else {
+    stage_value(std::move(write), wall, now);
+  }
+}
+
+void Writer::stage_value(Write write, Duration wall, Time now) {
   const Name name = Name::of(write.space, write.key);
-  const std::span<const Table::Slot> held = state_.table().rows_of(name);
+  const KeyRows held = state_.table().rows_of(name);
   auto latest = latest_.lower_bound(name);
   const Row* previous =
       latest != latest_.end() && latest->first == name ? &*latest->second : nullptr;
 
   Staged staged{.change = {}, .growth = bytes_after(write)};
-  staged.growth -= previous != nullptr ? bytes_after(*previous)
-                                       : static_cast<std::int64_t>(Table::bytes_of(held));
+  staged.growth -= previous != nullptr
+                       ? bytes_after(*previous)
+                       : static_cast<std::int64_t>(state_.table().lives().bytes_of(held));
   std::uint64_t stamp = stamp_of(wall);
-  const auto replace = [&](const Row& row) {
-    staged.change.replaces.push_back(row.id);
-    replaced_serials_.push_back(row.serial);
-    stamp = std::max(stamp, row.stamp + 1);
+  const auto outrank = [&](const Row& row) {
+    replace(row, staged);
+    if (!row.is_touch()) stamp = std::max(stamp, row.stamp + 1);
   };
-  for (const Table::Slot& slot : held) replace(*slot.row);
-  if (previous != nullptr && !previous->is_delete()) replace(*previous);
+  for (const Slot& slot : held) outrank(*slot.row);
+  if (previous != nullptr && !previous->is_delete()) outrank(*previous);
   if (!write.value && staged.change.replaces.empty()) return;
   if (previous != nullptr) latest = latest_.erase(latest);
+  touches_.erase(name);  // it goes with its value
 
-  const bool is_delete = !write.value;
-  const RowRef& row = staged.change.row =
-      state_.make({.id = {origin_, next_number_++},
-                   .space = write.space,
-                   .key = std::move(write.key),
-                   .value = std::move(write.value).value_or(std::string()),
-                   .stamp = is_delete ? 0 : stamp,
-                   .ttl = write.ttl},
-                  now);
-  latest_.emplace_hint(latest, row->name(), row);
+  if (!write.value) stamp = 0;
+  staged.change.row = state_.make(number(std::move(write), stamp, wall, now), now);
+  latest_.emplace_hint(latest, staged.change.row->name(), staged.change.row);
+  push(std::move(staged));
+}
+
+// A touch replaces the earlier touches of the value that shows. It also replaces the values that
+// rank below that, which would otherwise show when it expires.
+void Writer::stage_touch(Write write, Duration wall, Time now) {
+  const Name name = Name::of(write.space, write.key);
+  const Row* value = find(name, now);
+  if (value == nullptr) return;
+  Staged staged{.change = {}, .growth = 0};
+  for (const Slot& slot : state_.table().rows_of(name)) {
+    const Row& row = *slot.row;
+    if (row.is_touch() ? row.target == value->id : ranks_below(row, *value)) replace(row, staged);
+  }
+  if (const Row* previous = staged_touch_of(*value)) replace(*previous, staged);
+  touches_.erase(name);
+
+  Record record = number(std::move(write), stamp_of(wall), wall, now);
+  record.target = value->id;
+  staged.change.row = state_.make(std::move(record), now);
+  touches_.emplace(staged.change.row->name(), staged.change.row);
+  push(std::move(staged));
+}
+
+Record Writer::number(Write write, std::uint64_t stamp, Duration wall, Time now) {
+  const bool expires = write.ttl != Duration::zero();
+  return {.id = {origin_, next_number_++},
+          .space = write.space,
+          .key = std::move(write.key),
+          .value = std::move(write.value).value_or(std::string()),
+          .stamp = stamp,
+          .ttl = write.ttl,
+          .wall_deadline = expires ? std::clamp(wall, {}, wall_max) + write.ttl : Duration::zero(),
+          .wall_sent = state_.wall(now)};
+}
+
+void Writer::replace(const Row& row, Staged& staged) {
+  staged.change.replaces.push_back(row.id);
+  replaced_serials_.push_back(row.serial);
+}
+
+void Writer::push(Staged staged) {
   growth_ += staged.growth;
-  staged_bytes_ += row->bytes();
+  staged_bytes_ += staged.change.row->bytes();
   staged_.push_back(std::move(staged));
 }
 
@@ -129,8 +177,9 @@ Change Writer::commit() {
   replaced_serials_.erase(replaced_serials_.begin(),
                           replaced_serials_.begin() + std::ssize(staged.change.replaces));
   const Row& row = *staged.change.row;
-  const auto latest = latest_.find(row.name());
-  if (&*latest->second == &row) latest_.erase(latest);
+  Latest& index = row.is_touch() ? touches_ : latest_;
+  const auto latest = index.find(row.name());
+  if (latest != index.end() && &*latest->second == &row) index.erase(latest);
   growth_ -= staged.growth;
   staged_bytes_ -= row.bytes();
   state_.apply(staged.change, State::Journalled::yes);
@@ -141,6 +190,7 @@ Change Writer::commit() {
 void Writer::withdraw(Time now) {
   if (staged_.empty()) return;
   latest_.clear();
+  touches_.clear();
   staged_.clear();
   replaced_serials_.clear();
   staged_bytes_ = 0;
@@ -148,24 +198,42 @@ void Writer::withdraw(Time now) {
   renew(now.time_since_epoch().count());
 }
 
+const Row* Writer::staged_touch_of(const Row& value) const {
+  const auto touch = touches_.find(value.name());
+  return touch != touches_.end() && touch->second->target == value.id ? &*touch->second : nullptr;
+}
+
+Time Writer::hides_at(const Row& value) const {
+  const Table& table = state_.table();
+  if (const Row* touch = staged_touch_of(value)) return table.lives().hides_at(*touch);
+  return table.lives().hides_at(value, table.rows_of(value.name()));
+}
+
 const Row* Writer::find(const Name& name, Time now) const {
-  const auto latest = latest_.find(name);
-  if (latest == latest_.end()) return state_.table().find(name, now);
-  const Row& row = *latest->second;
-  return row.is_delete() || row.deadline <= now ? nullptr : &row;
+  if (const auto latest = latest_.find(name); latest != latest_.end()) {
+    const Row& row = *latest->second;
+    return row.is_delete() || hides_at(row) <= now ? nullptr : &row;
+  }
+  const auto touch = touches_.find(name);
+  const Row* shown = state_.table().find(name, now);
+  if (touch == touches_.end()) return shown;
+  // The touch will replace the values below its own, but not one that has arrived above it.
+  const RowRef* touched = state_.table().held(name, touch->second->target);
+  if (touched == nullptr || (shown != nullptr && ranks_below(**touched, *shown))) return shown;
+  return hides_at(**touched) > now ? &**touched : nullptr;
 }
 
 void Writer::check_invariants() const {
   std::size_t bytes = 0, replaced = 0;
   std::int64_t growth = 0;
   for (const Staged& staged : staged_) {
-    BRUIT_CHECK(latest_.contains(staged.change.row->name()));
+    BRUIT_CHECK(staged.change.row->is_touch() || latest_.contains(staged.change.row->name()));
     bytes += staged.change.row->bytes();
     replaced += staged.change.replaces.size();
     growth += staged.growth;
   }
   BRUIT_CHECK(bytes == staged_bytes_ && growth == growth_ && replaced == replaced_serials_.size());
-  BRUIT_CHECK(latest_.size() <= staged_.size());
+  BRUIT_CHECK(latest_.size() + touches_.size() <= staged_.size());
 }
 
 }  // namespace bruit::core::keys

@@ -1,4 +1,4 @@
-// Writer: numbers the writes and deletes of this member's clients. It implements M1 and M8.
+// Writer: numbers the operations of this member's clients. It implements M1, M8 and M10.
 //
 // A change is *staged* until it is durable. Neither a peer nor a plain read sees it, so a change
 // whose transaction fails can be withdrawn.
@@ -23,6 +23,7 @@ struct Write {
   std::string key{};                   // at most key_size_max bytes
   std::optional<std::string> value{};  // nothing deletes the key
   Duration ttl{};                      // up to ttl_max; zero if the key does not expire
+  bool is_touch = false;               // it has no value, and only sets the time to live
 };
 
 class Writer {
@@ -50,7 +51,11 @@ class Writer {
 
   // The row that a read returns once the staged changes are durable, or null.
   const Row* find(const Name& name, Time now) const;
+  // When that row is hidden.
+  Time hides_at(const Row& value) const;
   const Latest& latest() const { return latest_; }
+  // The latest staged touch of each name, unless a write or a delete follows it.
+  const Latest& touches() const { return touches_; }
   std::uint64_t origin() const { return origin_; }
   std::size_t staged() const { return staged_.size(); }
   std::size_t staged_bytes() const { return staged_bytes_; }
@@ -65,6 +70,12 @@ class Writer {
   };
 
   std::int64_t bytes_of(const Name& name) const;
+  void stage_value(Write write, Duration wall, Time now);
+  void stage_touch(Write write, Duration wall, Time now);
+  Record number(Write write, std::uint64_t stamp, Duration wall, Time now);
+  void replace(const Row& row, Staged& staged);
+  void push(Staged staged);
+  const Row* staged_touch_of(const Row& value) const;
 
   State& state_;
   std::uint64_t origin_;
@@ -72,7 +83,7 @@ class Writer {
   std::optional<Duration> clock_offset_;  // of the wall clock at the latest write
   std::deque<Staged> staged_;
   std::deque<std::uint64_t> replaced_serials_;  // of each id that those replace, in their order
-  Latest latest_;
+  Latest latest_, touches_;
   std::size_t staged_bytes_ = 0;
   std::int64_t growth_ = 0;  // the sum over `staged_`
 };

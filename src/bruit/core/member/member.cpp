@@ -97,7 +97,7 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       feed_(std::move(feed)),
       census_(mix(options.random)),
       keys_(options.keys, key_timing(options.rounds, node_.rounds().sweep_interval()),
-            take_keys(stored), options.random, now, key_effects_),
+            take_keys(stored), options.random, now, options.wall, key_effects_),
       keys_at_(now),
       own_seed_settled_at_(now + keys::timing::own_seed_wait),
       stored_{.member = self()} {
@@ -168,7 +168,7 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
     if (validate(*update, from, Members::open(self()))) return;  // the node has counted it
     return census_.receive(from, *update, output.outbox, output.censuses);
   }
-  if (keys_.receive(from, message, now)) return;
+  if (receive_keys(from, message, now)) return;
   absorb(now, output);
 }
 
@@ -182,7 +182,7 @@ void Member::reconnected(NodeId peer, Time now, Output& output) {
   node_.synchronize(peer, now, outbox_);
   absorb(now, output);
   census_.repeat(peer, output.outbox);
-  if (node_.roster().is_present(peer)) keys_.reconnected(peer);
+  if (node_.roster().is_present(peer)) keys_.reconnected(peer, running_clock(now));
 }
 
 void Member::receiving(NodeId peer, Time now) { node_.on_progress(peer, now); }
@@ -367,7 +367,8 @@ void Member::begin_write(Time now, Output& output) {
     next.roster_revision = stored_.roster_revision;
   }
   if (keys_.awaits_journal()) keys_at_ = now;
-  Write& write = output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(now)});
+  Write& write =
+      output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(running_clock(now))});
   if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;
   writing_ = {next, batch->own, now};

@@ -55,6 +55,7 @@ class Member {
     // A census waits this long for answers.
     Duration census_timeout = std::chrono::milliseconds(500);
     keys::Options keys{};
+    Duration wall{};  // the wall clock at the start, since 1970
   };
 
   // What a journal holds. It is read during the construction only.
@@ -100,7 +101,7 @@ class Member {
     std::vector<Census::Result> censuses;  // one for each begin_census(), in any order
     // One for each successful commit(), in their order. They do not wait for `completions`.
     std::vector<Completion::Outcome> key_completions;
-    std::vector<keys::RowRef> changed_keys;  // see keys::Effects::changed; set by settle() only
+    std::vector<keys::Changed> changed_keys;  // set by settle() only
     std::vector<Event> events;
     std::optional<Write> write;  // set by settle() only
 
@@ -119,9 +120,9 @@ class Member {
   // Queues a batch of at least one value. Its values get the same outcome, consecutive sequence
   // numbers and one write, so a restart finds all or none. Peers may receive a part of it first.
   bool publish_all(std::span<const Value> batch, Time now);
-  // Writes and deletes keys, and publishes `values`, which may be none, in the same transaction.
-  // `wall` is the wall clock, since 1970. It never waits: it returns why it refuses all of that, or
-  // else a key completion follows, and a completion for each value.
+  // Writes, deletes and touches keys, and publishes `values`, which may be none, in the same
+  // transaction. `wall` is the wall clock, since 1970. It never waits: it returns why it refuses
+  // all of that, or else a key completion follows, and a completion for each value.
   std::optional<Completion::Outcome> commit(std::vector<keys::Write> writes,
                                             std::span<const Value> values, Duration wall, Time now,
                                             Output& output);
@@ -156,6 +157,10 @@ class Member {
 
   // --- Time ---
 
+  // Reports the wall clock, since 1970, and for how much of the time since the start the host was
+  // suspended. It precedes the other inputs and the reads of keys whenever either may have jumped.
+  // Returns whether settle() is due.
+  bool set_clocks(Duration wall, Duration suspended, Time now);
   // Runs the timers, passes waiting values on, and starts a write if one is due.
   void settle(Time now, Output& output);
   // Drops from the feed what the log has dropped. Subscribers should read first.
@@ -172,7 +177,14 @@ class Member {
   const roster::Node& node() const { return node_; }
   std::string_view address_of(NodeId member) const { return node_.address_of(member); }
   bool has_left() const { return node_.has_left(); }
+  // The times of the keys are on the running clock.
   const keys::Replica& keys() const { return keys_; }
+  Time running_clock(Time now) const { return now - suspended_; }
+  keys::View view_keys(bool with_staged, Time now) const {
+    return keys_.view(with_staged, running_clock(now));
+  }
+  // See keys::Replica::synced_at(). This one is on the member's clock.
+  std::optional<Time> keys_synced_at() const { return keys_synced_at_; }
   const Feed& feed() const { return feed_; }
   // Subscribers read the feed up to this position. During a catch-up it stays before the gaps at
   // the end for a moment, so that they reach a subscriber as one.
@@ -210,6 +222,7 @@ class Member {
 
   // member_keys.cpp
   std::optional<Completion::Outcome> submit_at_once(std::span<const Value> values, Time now);
+  bool receive_keys(NodeId from, const Message& message, Time now);
   void settle_keys(Time now, Output& output);
   void describe_cluster_to_keys(Time now);
   void describe_keys_to_node(Time now, Output& output);
@@ -243,7 +256,9 @@ class Member {
 
   keys::Effects key_effects_;  // empty after settle()
   keys::Replica keys_;
+  Duration suspended_{};
   Time keys_at_;
+  std::optional<Time> keys_synced_at_;
   Time own_seed_settled_at_;
   // What the keys last learned of the cluster: the roster's revision, and whether it is leaving.
   std::optional<std::pair<std::uint64_t, bool>> described_;

@@ -17,7 +17,7 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
     absorb(now, output);
     if (obstacle) return obstacle;
   }
-  keys_.stage(std::move(writes), wall, now);
+  keys_.stage(std::move(writes), wall, running_clock(now));
   key_calls_.push_back(decided_keys_ + keys_.writer().staged());
   keys_at_ = now;
   return std::nullopt;
@@ -41,14 +41,30 @@ std::optional<Completion::Outcome> Member::submit_at_once(std::span<const Value>
   return std::nullopt;
 }
 
+// Linux can take the length of a suspend from the hardware clock. If that counted as running time,
+// one host that resumes with a wrong clock would expire the keys of all members.
+bool Member::set_clocks(Duration wall, Duration suspended, Time now) {
+  suspended_ = std::max(suspended_, suspended);
+  if (!keys_.set_wall(wall, running_clock(now))) return false;
+  keys_at_ = std::min(keys_at_, now);
+  return true;
+}
+
+bool Member::receive_keys(NodeId from, const Message& message, Time now) {
+  if (!keys_.receive(from, message, running_clock(now))) return false;
+  if (keys_.synced_at() == running_clock(now)) keys_synced_at_ = now;
+  return true;
+}
+
 void Member::settle_keys(Time now, Output& output) {
   if (!is_durable_ && keys_.writer().staged() > 0) {
-    keys_.begin_write(now);
+    keys_.begin_write(running_clock(now));
     end_key_write(WriteResult::durable, now, output);
   }
   complete_key_calls(decided_keys_, Completion::Outcome::published, output);
   describe_cluster_to_keys(now);
-  keys_at_ = keys_.tick(now);
+  const Time tick_at = keys_.tick(running_clock(now));
+  keys_at_ = tick_at == Time::max() ? tick_at : tick_at + suspended_;
   if (!keys_.is_complete() && now < own_seed_settled_at_) {
     keys_at_ = std::min(keys_at_, own_seed_settled_at_);
   }
@@ -60,8 +76,8 @@ void Member::settle_keys(Time now, Output& output) {
   describe_keys_to_node(now, output);
   for (Send& send : key_effects_.sends) output.outbox.sends.push_back(std::move(send));
   key_effects_.sends.clear();
-  for (keys::RowRef& row : std::exchange(key_effects_.changed, {})) {
-    output.changed_keys.push_back(std::move(row));
+  for (keys::Changed& changed : std::exchange(key_effects_.changed, {})) {
+    output.changed_keys.push_back(std::move(changed));
   }
 }
 
@@ -72,8 +88,9 @@ void Member::describe_cluster_to_keys(Time now) {
     described_ = cluster;
     std::vector<NodeId> others = is_present ? node_.roster().by_rank() : std::vector<NodeId>();
     std::erase(others, self());
-    keys_.set_members(self(), std::move(others), node_.heirs(), is_leaving, now);
+    keys_.set_members(self(), std::move(others), node_.heirs(), is_leaving, running_clock(now));
   }
+  keys_.set_has_unlisted(!is_present || node_.may_have_unlisted());
   if (is_present && keys_.state().digest() != 0) {
     node_.rounds().list_neighbours(neighbours_);
   } else {
@@ -94,12 +111,12 @@ void Member::end_key_write(WriteResult result, Time now, Output& output) {
   using enum Completion::Outcome;
   keys_at_ = now;
   if (result == WriteResult::durable) {
-    decided_keys_ += keys_.confirm_write(now);
+    decided_keys_ += keys_.confirm_write(running_clock(now));
     complete_key_calls(decided_keys_, published, output);
     return;
   }
   const std::size_t staged = keys_.writer().staged();
-  const std::size_t written = keys_.fail_write(now);
+  const std::size_t written = keys_.fail_write(running_clock(now));
   if (result == WriteResult::unknown) complete_key_calls(decided_keys_ + written, unknown, output);
   decided_keys_ += staged;
   complete_key_calls(decided_keys_, broken_journal, output);

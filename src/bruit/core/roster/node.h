@@ -100,7 +100,9 @@ class Node final : public Strategy {
   bool has_left() const { return has_left_; }
   // Whether the node has known another member, or has no seed other than itself.
   bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
-  bool is_sole() const;
+  bool is_sole() const { return members_.size() == 1 && !may_have_unlisted(); }
+  // Whether a member is missing, or the node has yet to meet its cluster.
+  bool may_have_unlisted() const;
   // The other members that stay, or if there are none, those that are leaving too. Those in memory
   // are left out as V5 says.
   std::vector<NodeId> heirs() const;

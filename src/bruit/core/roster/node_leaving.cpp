@@ -14,9 +14,9 @@ constexpr Duration leave_poll_max = std::chrono::seconds(10);
 
 }  // namespace
 
-bool Node::is_sole() const {
+bool Node::may_have_unlisted() const {
   const bool knows_its_cluster = has_joined() || roster_.size() > 1;
-  return members_.size() == 1 && knows_its_cluster && roster_.count_missing() == 0;
+  return !knows_its_cluster || roster_.count_missing() > 0;
 }
 
 std::vector<NodeId> Node::heirs() const {

@@ -50,6 +50,13 @@ Fault check(const Record& record) {
   if (record.ttl < Duration::zero() || record.ttl > ttl_max) {
     return "its times to live must be from 0 to 100 years";
   }
+  if (record.wall_sent < Duration::zero() || record.wall_sent > wall_max ||
+      record.wall_deadline < Duration::zero() || record.wall_deadline > wall_max + ttl_max) {
+    return "its wall clocks must be within their range";
+  }
+  if (record.target != WriteId{} && (record.stamp == 0 || !record.value.empty())) {
+    return "its touches must have a stamp and no value";
+  }
   return std::nullopt;
 }
 

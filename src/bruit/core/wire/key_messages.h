@@ -25,11 +25,13 @@ namespace bruit::core::keys {
 inline constexpr std::uint32_t spaces = 16;  // equal keys in different spaces are unrelated
 inline constexpr std::size_t key_size_max = 1024;
 inline constexpr Duration ttl_max = std::chrono::hours(24 * 365 * 100);
+// Wall clocks count from 1970. A later reading counts as this one, so that no deadline overflows.
+inline constexpr Duration wall_max{std::int64_t{1} << 62};
 inline constexpr unsigned range_bits_max = 13;     // a fetch compares at most 2^13 ranges
 inline constexpr unsigned division_bits_max = 32;  // of at most 2^32 that divide all hashes
 
-// Names a write or a delete. An origin is a random number, under which one process numbers its
-// operations from 0.
+// Names a write, a delete or a touch. An origin is a random number, under which one process numbers
+// its operations from 0.
 struct WriteId {
   std::uint64_t origin = 0;
   std::uint64_t number = 0;
@@ -76,6 +78,11 @@ struct Record {
   std::string value{};
   std::uint64_t stamp = 0;  // orders concurrent writes; zero marks a delete
   Duration ttl{};           // what is left of it; zero if the row does not expire
+  // The deadline on the sender's wall clock. It is zero if the row does not expire, or was written
+  // by release 0.4.
+  Duration wall_deadline{};
+  Duration wall_sent{};  // that clock when it made the record; a journal does not store it
+  WriteId target{};      // the write whose deadline a touch sets; the default in any other record
 
   static void describe(auto& self, auto&& field) {
     field("id", self.id);
@@ -84,6 +91,9 @@ struct Record {
     field("value", self.value);
     field("stamp", self.stamp);
     field("ttl", self.ttl);
+    field("wall_deadline", self.wall_deadline);
+    field("wall_sent", self.wall_sent);
+    field("target", self.target);
   }
 };
 
@@ -132,10 +142,12 @@ struct Probe {
   // The counts that have risen since the receiver's last receipt. Without any, the two members
   // compare their digests.
   std::vector<Step> counts{};
+  Time sent_at{};  // on the sender's clock
 
   static void describe(auto& self, auto&& field) {
     field("sender", self.sender);
     field("counts", self.counts);
+    field("sent_at", self.sent_at);
   }
 };
 
@@ -145,12 +157,17 @@ struct Receipt {
   std::uint64_t covered = 0;      // the sender has all that the receiver had at this revision
   bool is_heir = false;           // it has that durably, and it stays
   bool compares_digests = false;  // it replies to a probe without counts
+  // Of that probe. They show its sender that the digest is not older than that time (M6).
+  std::uint64_t probe_run = 0;
+  Time probe_sent_at{};
 
   static void describe(auto& self, auto&& field) {
     field("sender", self.sender);
     field("covered", self.covered);
     field("is_heir", self.is_heir);
     field("compares_digests", self.compares_digests);
+    field("probe_run", self.probe_run);
+    field("probe_sent_at", self.probe_sent_at);
   }
 };
 

@@ -6,7 +6,6 @@
 
 #include "bruit/mesh/engine.h"
 #include "bruit/mesh/limits.h"
-#include "bruit/mesh/member_clock.h"
 
 namespace bruit::mesh::detail {
 namespace {
@@ -42,7 +41,7 @@ PublishResult Engine::check_keys(const Batch& batch) const {
       return too_large("value", write.value->size(), options_.value_size_max,
                        "Store a reference to it instead.");
     }
-    // A delete would miss the rows that have not arrived.
+    // A delete or a touch would miss the rows that have not arrived.
     if (!write.value && !member_->keys().is_readable()) {
       return {PublishError::refused, {}, loading_text, RefusalCause::keys_loading};
     }
@@ -55,10 +54,12 @@ void Engine::submit_keys(const Batch& batch, OnPublished done) {
   std::vector<core::keys::Write> writes;
   writes.reserve(batch.keys_.size());
   for (const Batch::KeyWrite& write : batch.keys_) {
-    writes.push_back({write.space, write.key, write.value, write.ttl.value_or(Duration())});
+    writes.push_back(
+        {write.space, write.key, write.value, write.ttl.value_or(Duration()), write.is_touch});
   }
-  const core::Time now = member_now();
-  const auto refusal = member_->commit(std::move(writes), values_, wall_clock_now(), now, output_);
+  const core::Time now = read_clocks();
+  const Duration wall = clocks_.wall + (now - clocks_.now);
+  const auto refusal = member_->commit(std::move(writes), values_, wall, now, output_);
   values_.clear();
   if (refusal) {
     calls_of(batch).add_decided(batch.values(), reporter_->result_of({*refusal}), std::move(done));
@@ -81,10 +82,10 @@ void Engine::note_changed_keys() {
   limit_watches(watches, std::max(limits::watched_bytes, keys().state().table().bytes()));
 }
 
-core::keys::View Engine::view_keys(const KeyOptions& options, core::Time now) const {
+core::keys::View Engine::view_keys(const KeyOptions& options) {
   require_key_space(options.space);
   if (!member_->keys().is_readable()) throw KeysLoading(loading_text);
-  return member_->keys().view(options.includes_pending, now);
+  return member_->view_keys(options.includes_pending, read_clocks());
 }
 
 }  // namespace bruit::mesh::detail

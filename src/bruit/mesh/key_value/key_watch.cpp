@@ -14,12 +14,6 @@ constexpr std::size_t name_overhead = 96;
 
 }  // namespace
 
-KeyEntry entry_of(const core::keys::Row& row, core::Time now) {
-  KeyEntry entry{row.key, row.value};
-  if (row.expires()) entry.ttl = std::max(row.deadline - now, Duration(1));
-  return entry;
-}
-
 bool KeyWatch::selects(const core::keys::Row& row) const {
   return row.space == options_.space && (!options_.filter || options_.filter(row.key));
 }
@@ -29,25 +23,30 @@ bool KeyWatch::has_passed(const core::keys::Row& row) const {
   return cursor_ && row.name() <= core::keys::Name{cursor_->hash, cursor_->space, cursor_->key};
 }
 
-void KeyWatch::note_changes(std::span<const core::keys::RowRef> rows) {
-  for (const core::keys::RowRef& row : rows) {
-    if (!has_passed(*row) || !selects(*row) || known_.contains(row->key)) continue;
-    known_.insert(changed_.emplace_back(row->key));
+void KeyWatch::note_changes(std::span<const core::keys::Changed> changes) {
+  for (const auto& [row, is_expiry] : changes) {
+    if (!has_passed(*row) || !selects(*row)) continue;
+    if (const auto known = known_.find(row->key); known != known_.end()) {
+      known->second = is_expiry;
+      continue;
+    }
+    known_.emplace(changed_.emplace_back(row->key), is_expiry);
     bytes_ += row->key.size() + name_overhead;
   }
-  if (changed_.size() > std::max(changed_keys_max, keys_.state().table().rows())) start_again();
+  const std::size_t rows = member_.keys().state().table().rows();
+  if (changed_.size() > std::max(changed_keys_max, rows)) start_again();
 }
 
 void KeyWatch::start_again() {
   phase_ = Phase::starting;
   cursor_.reset();
-  known_ = std::unordered_set<std::string_view>();  // clear() would keep the buckets
+  known_ = std::unordered_map<std::string_view, bool>();  // clear() would keep the buckets
   changed_.clear();
   bytes_ = 0;
 }
 
 bool KeyWatch::next(const OnKeyEvent& on_event) {
-  if (phase_ == Phase::following ? changed_.empty() : !keys_.is_readable()) return false;
+  if (phase_ == Phase::following ? changed_.empty() : !member_.keys().is_readable()) return false;
   if (options_.has_room && !options_.has_room()) return false;
   if (phase_ == Phase::starting) {
     phase_ = Phase::listing;
@@ -63,7 +62,7 @@ bool KeyWatch::next(const OnKeyEvent& on_event) {
 }
 
 void KeyWatch::list_next(const OnKeyEvent& on_event) {
-  const core::keys::Table& table = keys_.state().table();
+  const core::keys::Table& table = member_.keys().state().table();
   const core::keys::Row* next = nullptr;
   table.for_each_from(cursor_ ? cursor_->hash : 0, [&](const core::keys::Table::Slot& slot) {
     if (!has_passed(*slot.row)) next = &*slot.row;
@@ -93,21 +92,21 @@ void KeyWatch::refresh_next(const OnKeyEvent& on_event) {
 }
 
 void KeyWatch::follow_next(const OnKeyEvent& on_event) {
-  known_.erase(changed_.front());
+  const bool has_expired = known_.extract(changed_.front()).mapped();
   const std::string key = std::move(changed_.front());
   changed_.pop_front();
   bytes_ -= key.size() + name_overhead;
-  if (!pass_value(key, on_event)) on_event({KeyEvent::Kind::erase, {key}});
+  if (!pass_value(key, on_event)) on_event({KeyEvent::Kind::erase, {key}, has_expired});
 }
 
 // Returns false, and passes nothing, if the key is absent.
 bool KeyWatch::pass_value(std::string_view key, const OnKeyEvent& on_event) const {
-  const core::Time now = member_now();
-  const core::keys::Row* held = keys_.view(false, now).find(options_.space, key);
+  const core::keys::View view = member_.view_keys(false, member_now());
+  const core::keys::Row* held = view.find(options_.space, key);
   if (held == nullptr) return false;
   // The callback may change the keys, so the event's views point into a copy.
   const core::keys::Row row = *held;
-  on_event({KeyEvent::Kind::set, entry_of(row, now)});
+  on_event({KeyEvent::Kind::set, {row.key, row.value, view.ttl(*held)}});
   return true;
 }
 

@@ -11,23 +11,21 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_set>
+#include <unordered_map>
 #include <utility>
 
-#include "bruit/core/keys/replica.h"
+#include "bruit/core/member/member.h"
 #include "bruit/mesh/key_value.h"
 
 namespace bruit::mesh::detail {
 
-KeyEntry entry_of(const core::keys::Row& row, core::Time now);
-
 class KeyWatch {
  public:
-  // `keys` outlives the watch.
-  KeyWatch(const core::keys::Replica& keys, WatchOptions options)
-      : keys_(keys), options_(std::move(options)) {}
+  // `member` outlives the watch.
+  KeyWatch(const core::Member& member, WatchOptions options)
+      : member_(member), options_(std::move(options)) {}
 
-  void note_changes(std::span<const core::keys::RowRef> rows);
+  void note_changes(std::span<const core::keys::Changed> changes);
   // Looks at one key, and passes its event if it has one. Returns false if there is nothing to do.
   bool next(const OnKeyEvent& on_event);
 
@@ -52,12 +50,13 @@ class KeyWatch {
   void follow_next(const OnKeyEvent& on_event);
   bool pass_value(std::string_view key, const OnKeyEvent& on_event) const;
 
-  const core::keys::Replica& keys_;
+  const core::Member& member_;
   WatchOptions options_;
   Phase phase_ = Phase::starting;
-  std::optional<Cursor> cursor_;                // set only while listing
-  std::deque<std::string> changed_;             // oldest first
-  std::unordered_set<std::string_view> known_;  // the same keys
+  std::optional<Cursor> cursor_;     // set only while listing
+  std::deque<std::string> changed_;  // oldest first
+  // The same keys, and whether the latest change of each was an expiry.
+  std::unordered_map<std::string_view, bool> known_;
   std::size_t bytes_ = 0;
   std::size_t refreshed_ = 0, refresh_end_ = 0;  // indices into `changed_`, while refreshing
 };

@@ -95,7 +95,7 @@ struct DiskCloned {
 
 // --- Keys ---
 
-// Numbers the writes and deletes of a run. The value of a write is its number.
+// Numbers the writes, deletes and touches of a run. The value of a write is its number.
 using KeyOperation = std::uint32_t;
 
 // The rows and counts of a process or a disk.
@@ -112,24 +112,42 @@ struct KeyIssued {
   std::uint64_t hash = 0;  // of the key
   bool is_delete = false;
   core::Duration ttl{};
-  // The origin and the number. A delete of an absent key has none.
+  // The origin and the number. A delete or a touch of an absent key has none.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> id{};
-  std::optional<KeyOperation> staged{};  // the latest write of the key that is not durable yet
-  core::Duration clock_offset{};         // the wall clock, less the process's clock
+  // The latest write of the key that is not durable yet. In a touch, the latest such touch.
+  std::optional<KeyOperation> staged{};
+  core::Duration clock_offset{};  // the wall clock, less the process's running clock
+  std::uint64_t stamp = 0;
+  bool is_touch = false;
+  std::optional<KeyOperation> target{};  // of a touch that has an id
 };
 // An operation may also have neither outcome.
 struct KeyCompleted {
   KeyOperation operation = 0;
   bool is_acknowledged = false;  // otherwise it is refused
 };
+// What a read returns.
+struct KeyShown {
+  KeyOperation write = 0;
+  std::optional<core::Time> until{};  // on the running clock
+  friend bool operator==(const KeyShown&, const KeyShown&) = default;
+};
 // It follows the start of a process, and every change.
 struct KeysHeld {
   KeyCopy copy{};
-  std::map<std::uint32_t, KeyOperation> reads{};  // what a read of each present key returns
+  std::map<std::uint32_t, KeyShown> reads{};  // by present key
   bool is_complete = false;
-  core::Time clock{};  // of the process
+  std::uint64_t dropped_early = 0;     // the values that the process has dropped for room
+  core::Time clock{};                  // the running clock of the process
+  std::vector<core::NodeId> others{};  // the members that it lists
   friend bool operator==(const KeysHeld&, const KeysHeld&) = default;
 };
+// A message with the row of an operation has arrived.
+struct KeyTravelled {
+  std::pair<std::uint64_t, std::uint64_t> id{};
+  core::Duration transit{};
+};
+struct WallClockStepped {};
 struct KeysStored {
   KeyCopy copy{};
 };
@@ -153,6 +171,7 @@ using MemberEvent =
                  member_event::WriteStored, member_event::Deleted, member_event::DiskErased,
                  member_event::BackupRestored, member_event::DiskCloned,
                  member_event::SnapshotTaken, member_event::Reverted, member_event::KeyIssued,
-                 member_event::KeyCompleted, member_event::KeysHeld, member_event::KeysStored>;
+                 member_event::KeyCompleted, member_event::KeysHeld, member_event::KeysStored,
+                 member_event::KeyTravelled, member_event::WallClockStepped>;
 
 }  // namespace bruit::workbench

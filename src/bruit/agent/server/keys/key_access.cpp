@@ -68,6 +68,14 @@ void KeyAccess::erase(std::string_view key) {
   stage_->keys[{options_.space, std::string(key)}].reset();
 }
 
+void KeyAccess::expire(std::string_view key, mesh::KeyValue present,
+                       std::optional<mesh::Duration> ttl) {
+  stage_->batch.expire(key, ttl, options_.space);
+  if (!stage_->is_transaction) return;
+  stage_->staged_key_bytes += present.value.size();
+  stage_->keys[{options_.space, std::string(key)}] = mesh::KeyValue{std::move(present.value), ttl};
+}
+
 void run_key_command(KeyCommand command, Server& server, Session& session, Arguments arguments) {
   KeyAccess keys(server.mesh(), session.state().database);
   Writer reply = session.reply();

@@ -28,6 +28,8 @@ class KeyAccess {
   // These need a stage.
   void set(std::string_view key, std::string_view value, std::optional<mesh::Duration> ttl);
   void erase(std::string_view key);
+  // `present` is what get() has returned.
+  void expire(std::string_view key, mesh::KeyValue present, std::optional<mesh::Duration> ttl);
 
  private:
   const StagedKeys::mapped_type* find_staged(std::string_view key) const;

@@ -6,6 +6,7 @@
 #include <array>
 #include <chrono>
 #include <limits>
+#include <utility>
 
 #include "bruit/agent/server/refused_commands.h"
 
@@ -38,7 +39,7 @@ const Expiry* find_expiry(std::string_view word, std::string_view Expiry::*name)
 }
 
 // Returns the time to live, which is not above zero if the time has passed. It refuses the numbers
-// that overflow in Redis. Only here does the wall clock have a part in an expiry.
+// that overflow in Redis.
 mesh::Duration ttl_of(const Expiry& expiry, std::int64_t number, std::string_view command) {
   using Limits = std::numeric_limits<std::int64_t>;
   const std::int64_t now = std::max<std::int64_t>(
@@ -59,9 +60,10 @@ mesh::Duration positive_ttl_of(const Expiry& expiry, std::string_view text,
   return ttl_of(expiry, number, command);
 }
 
-void set_or_expire(KeyAccess& keys, std::string_view key, std::string_view value,
-                   std::optional<mesh::Duration> ttl) {
-  ttl == mesh::Duration::zero() ? keys.erase(key) : keys.set(key, value, ttl);
+// A time to live that has passed deletes the key.
+void touch_or_erase(KeyAccess& keys, std::string_view key, mesh::KeyValue present,
+                    std::optional<mesh::Duration> ttl) {
+  ttl == mesh::Duration::zero() ? keys.erase(key) : keys.expire(key, std::move(present), ttl);
 }
 
 void refuse_conditions(std::string_view command, std::string_view word,
@@ -72,29 +74,43 @@ void refuse_conditions(std::string_view command, std::string_view word,
   }
 }
 
-}  // namespace
-
-void key_set(KeyAccess& keys, Arguments arguments, Writer& reply) {
+// The options of SET or GETEX: at most one way to expire, or else the command's `flag`.
+struct ExpiryOptions {
   const Expiry* expiry = nullptr;
-  std::string_view time;
-  bool keeps_ttl = false;
-  for (std::size_t i = 3; i < arguments.size(); ++i) {
-    refuse_conditions("set", arguments[i], {"nx", "xx", "get", "ifeq"});
-    const Expiry* named = find_expiry(arguments[i], &Expiry::option);
-    if (is_word(arguments[i], "keepttl") && expiry == nullptr) {
-      keeps_ttl = true;
-    } else if (named != nullptr && !keeps_ttl && (expiry == nullptr || expiry == named) &&
-               i + 1 < arguments.size()) {
-      expiry = named;
-      time = arguments[++i];
+  std::string_view time{};
+  bool has_flag = false;
+};
+
+ExpiryOptions expiry_options(Arguments words, std::string_view command, std::string_view flag,
+                             std::initializer_list<std::string_view> conditions) {
+  ExpiryOptions options;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    refuse_conditions(command, words[i], conditions);
+    const Expiry* named = find_expiry(words[i], &Expiry::option);
+    const bool may_expire =
+        !options.has_flag && (options.expiry == nullptr || options.expiry == named);
+    if (is_word(words[i], flag) && options.expiry == nullptr) {
+      options.has_flag = true;
+    } else if (named != nullptr && may_expire && i + 1 < words.size()) {
+      options.expiry = named;
+      options.time = words[++i];
     } else {
       throw CommandError(syntax_error);
     }
   }
+  return options;
+}
+
+}  // namespace
+
+void key_set(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const auto [expiry, time, keeps_ttl] =
+      expiry_options(arguments.subspan(3), "set", "keepttl", {"nx", "xx", "get", "ifeq"});
   std::optional<mesh::Duration> ttl;
   if (expiry != nullptr) ttl = positive_ttl_of(*expiry, time, "set");
   if (keeps_ttl) ttl = keys.get(arguments[1]).value_or(mesh::KeyValue{}).ttl;
-  set_or_expire(keys, arguments[1], arguments[2], ttl);
+  ttl == mesh::Duration::zero() ? keys.erase(arguments[1])
+                                : keys.set(arguments[1], arguments[2], ttl);
   reply.simple("OK");
 }
 
@@ -130,16 +146,28 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
   }
   const mesh::Duration ttl =
       ttl_of(expiry, strict_integer_argument(arguments[2]), expiry.expire_command);
-  const auto found = keys.get(arguments[1]);
-  if (found) set_or_expire(keys, arguments[1], found->value, ttl);
+  auto found = keys.get(arguments[1]);
   reply.integer(found ? 1 : 0);
+  if (found) touch_or_erase(keys, arguments[1], std::move(*found), ttl);
 }
 
 void key_persist(KeyAccess& keys, Arguments arguments, Writer& reply) {
-  const auto found = keys.get(arguments[1]);
+  auto found = keys.get(arguments[1]);
   const bool expires = found && found->ttl;
-  if (expires) keys.set(arguments[1], found->value, std::nullopt);
+  if (expires) keys.expire(arguments[1], std::move(*found), std::nullopt);
   reply.integer(expires ? 1 : 0);
+}
+
+// As in Redis 7.0, the time is checked only if the key exists.
+void key_getex(KeyAccess& keys, Arguments arguments, Writer& reply) {
+  const auto [expiry, time, persists] =
+      expiry_options(arguments.subspan(2), "getex", "persist", {});
+  auto found = keys.get(arguments[1]);
+  if (!found) return reply.null_bulk();
+  std::optional<mesh::Duration> ttl;
+  if (expiry != nullptr) ttl = positive_ttl_of(*expiry, time, "getex");
+  reply.bulk(found->value);
+  if (ttl || (persists && found->ttl)) touch_or_erase(keys, arguments[1], std::move(*found), ttl);
 }
 
 }  // namespace bruit::agent

@@ -12,5 +12,6 @@ void key_del(KeyAccess& keys, Arguments arguments, Writer& reply);
 // Also PEXPIRE, EXPIREAT and PEXPIREAT.
 void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply);
 void key_persist(KeyAccess& keys, Arguments arguments, Writer& reply);
+void key_getex(KeyAccess& keys, Arguments arguments, Writer& reply);
 
 }  // namespace bruit::agent

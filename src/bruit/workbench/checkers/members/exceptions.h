@@ -15,11 +15,13 @@ enum class Exception : std::uint8_t {
   unordered,             // the value came after a newer one of its member, across a restoration
   sole_seed,             // a seed that knew no other member dropped the only copy, or left with it
   sole_survivor,         // so did a member whose peers had all left or been removed by an operator
-  // These count writes and deletes of keys.
+  // These count operations on keys.
   key_destroyed,    // a fault destroyed its last copy
   key_given_up,     // a sole member left with its last copy
   key_renumbered,   // a machine that was reverted without a step of its clock used its number again
   key_shown_again,  // a member that had lost state showed the replaced write again, until it synced
+  key_hidden_by_clock,  // the wall clock of its writer or its reader had stepped, and hid it early
+  key_touch_lost,       // its value was dropped by a member that could not know of the touch
 };
 
 struct ExceptionName {
@@ -27,7 +29,7 @@ struct ExceptionName {
   std::string_view text;  // in a summary
 };
 // In the order of the enumeration.
-inline constexpr std::array<ExceptionName, 10> exception_names{{
+inline constexpr std::array<ExceptionName, 12> exception_names{{
     {"fork_without_witness", "in a fork whose last witness vanished"},
     {"fork_hidden_by_skip", "in a fork that a skip hid"},
     {"redelivered", "delivered again after a loss of state"},
@@ -38,6 +40,8 @@ inline constexpr std::array<ExceptionName, 10> exception_names{{
     {"key_given_up", "keys: a sole member left with the last copy"},
     {"key_renumbered", "keys: a silent revert used the number again"},
     {"key_shown_again", "keys: shown again after a loss of state"},
+    {"key_hidden_by_clock", "keys: hidden early after a step of a clock"},
+    {"key_touch_lost", "keys: a touch came too late for its value"},
 }};
 
 // The number of values to which each exception applied, by its place in the enumeration.

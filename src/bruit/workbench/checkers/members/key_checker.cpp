@@ -12,8 +12,6 @@ namespace {
 
 // docs/keys.md: a member notices a revert if its wall clock steps by this much.
 constexpr core::Duration noticed_step = std::chrono::seconds(1);
-// A write with a shorter time to live expires before the run ends.
-constexpr core::Duration short_ttl_max = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -37,10 +35,10 @@ void KeyChecker::violated(Invariant invariant, std::uint32_t node, Number number
                           const std::string& what) {
   if (!reported_.insert(number).second) return;
   const Operation& operation = operations_[number];
+  const char* const kind = operation.is_touch ? "touch" : operation.is_delete ? "delete" : "write";
   findings_.push_back(
       {invariant, now_,
-       fmt::format("{} {} of key {}: {} {}", operation.is_delete ? "delete" : "write", number,
-                   operation.key, names_[node], what)});
+       fmt::format("{} {} of key {}: {} {}", kind, number, operation.key, names_[node], what)});
 }
 
 bool KeyChecker::counts(const Copy& copy, const Operation& operation) {
@@ -57,6 +55,7 @@ bool KeyChecker::counts(const Copy& copy, const Operation& operation) {
 void KeyChecker::on(std::uint32_t node, const member_event::Started& event) {
   State& machine = machines_[node];
   machine = {.disk = machine.disk,
+             .member = event.id,
              .is_running = true,
              .has_journal = event.has_journal,
              .has_other_seed = event.has_other_seed};
@@ -98,6 +97,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::BackupRestored& /*ev
 void KeyChecker::on(std::uint32_t node, const member_event::DiskCloned& event) {
   destroy_safe_copy(node, machines_[event.original].disk);
   machines_[node].disk = machines_[event.original].disk;
+  machines_[node].forgot_at = machines_[event.original].forgot_at = core::Time::max();
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::SnapshotTaken& /*event*/) {
@@ -112,6 +112,11 @@ void KeyChecker::on(std::uint32_t node, const member_event::Reverted& /*event*/)
   for (const Number number : machine.pending) operations_[number].is_replayed = true;
 }
 
+void KeyChecker::on(std::uint32_t node, const member_event::TookNewId& event) {
+  machines_[node].member = event.id;
+  machines_[node].forgot_at = std::max(machines_[node].forgot_at, now_);
+}
+
 const KeyChecker::Copy& KeyChecker::safe_copy(const State& machine) {
   return machine.has_journal ? machine.disk : machine.held.copy;
 }
@@ -119,7 +124,8 @@ const KeyChecker::Copy& KeyChecker::safe_copy(const State& machine) {
 // A leaving member may have found its heir already, so its copy protects nothing. The end of a
 // member that has left is no fault.
 void KeyChecker::destroy_safe_copy(std::uint32_t node, const Copy& remaining) {
-  const Machine& victim = machines_[node];
+  Machine& victim = machines_[node];
+  victim.forgot_at = std::max(victim.forgot_at, now_);
   if (victim.has_left && !victim.was_sole) return;
   for (Operation& operation : operations_) {
     if (!counts(safe_copy(victim), operation) || counts(remaining, operation)) continue;
@@ -133,20 +139,33 @@ void KeyChecker::destroy_safe_copy(std::uint32_t node, const Copy& remaining) {
 
 // --- Operations ---
 
+// A write or a delete replaces all rows of its key. A touch replaces the other touches of its
+// write, and the writes below that.
+std::vector<KeyChecker::Number> KeyChecker::seen_by(const Machine& machine,
+                                                    const Operation& operation) const {
+  std::vector<Number> seen(machine.held.copy.rows.begin(), machine.held.copy.rows.end());
+  if (operation.staged) seen.push_back(*operation.staged);
+  std::erase_if(seen, [&](Number number) {
+    const Operation& row = operations_[number];
+    if (row.key != operation.key || !operation.is_touch) return row.key != operation.key;
+    if (!operation.target) return true;
+    return row.is_touch ? row.target != operation.target
+                        : !ranks_below(row, operations_[*operation.target]);
+  });
+  return seen;
+}
+
 void KeyChecker::on(std::uint32_t node, const member_event::KeyIssued& event) {
   Machine& machine = machines_[node];
   const auto number = static_cast<Number>(operations_.size());
-  operations_.push_back({event, now_});
+  operations_.push_back({event, now_, node, machine.member});
   machine.pending.insert(number);
-  std::vector<Number> seen;
-  for (const Number row : machine.held.copy.rows) {
-    if (operations_[row].key == event.key) seen.push_back(row);
-  }
-  if (event.staged) seen.push_back(*event.staged);
+  const std::vector<Number> seen = seen_by(machine, operations_.back());
   for (const Number row : seen) operations_[row].seen_by.push_back(number);
-  if (event.id.has_value() != (!event.is_delete || !seen.empty())) {
+  if (!event.is_touch && event.id.has_value() != (!event.is_delete || !seen.empty())) {
     violated(Invariant::validity, node, number, event.id ? "numbered it" : "did not number it");
   }
+  if (event.target) operations_[*event.target].touches.push_back(number);
 
   const auto offset = std::exchange(machine.clock_offset, event.clock_offset);
   if (!offset || std::chrono::abs(*offset - event.clock_offset) >= noticed_step) {
@@ -164,6 +183,11 @@ void KeyChecker::on(std::uint32_t node, const member_event::KeyCompleted& event)
   Operation& operation = operations_[event.operation];
   machine.pending.erase(event.operation);
   (event.is_acknowledged ? operation.is_acknowledged : operation.is_refused) = true;
+  operation.acknowledged_at = now_;
+  // A process that has dropped the write before could not wait for this touch.
+  if (event.is_acknowledged && operation.target && operations_[*operation.target].has_expired) {
+    excused_[Exception::key_touch_lost].insert(event.operation);
+  }
   if (event.is_acknowledged && operation.id && !counts(safe_copy(machine), operation)) {
     violated(Invariant::no_loss, node, event.operation, "acknowledged it before it was durable");
   }
@@ -175,11 +199,6 @@ bool KeyChecker::is_replaced(const Copy& copy, const Operation& operation) const
   return std::ranges::any_of(operation.seen_by, [&](Number later) {
     return !operations_[later].shares_its_id && counts(copy, operations_[later]);
   });
-}
-
-bool KeyChecker::may_have_expired(const Operation& operation) const {
-  const core::Duration age = now_ - operation.issued_at + std::chrono::microseconds(1);
-  return operation.ttl > core::Duration::zero() && age * (1 + drift_) >= operation.ttl;
 }
 
 void KeyChecker::check_copy(std::uint32_t node, const Copy& copy, const std::string& place) {
@@ -196,49 +215,39 @@ void KeyChecker::check_copy(std::uint32_t node, const Copy& copy, const std::str
           Invariant::validity, node, number,
           "holds it " + place + (is_counted ? " after it was replaced" : " without its count"));
     }
-    if (is_held || !is_counted || operation.is_delete) continue;
-    if (is_replaced(copy, operation) || may_have_expired(operation)) continue;
-    if (operation.shares_its_id) {
-      excused_[Exception::key_renumbered].insert(number);
-    } else if (std::ranges::none_of(operation.seen_by, [&](Number later) {
-                 return counts(copy, operations_[later]);
-               })) {
-      violated(Invariant::no_loss, node, number, "lacks it " + place + ", but nothing replaced it");
-    }
+    if (is_counted && !is_held && !operation.is_delete) check_absent(node, copy, number, place);
   }
 }
 
-void KeyChecker::check_reads(std::uint32_t node) {
-  const member_event::KeysHeld& held = machines_[node].held;
-  for (const Number row : held.copy.rows) {
-    if (!held.reads.contains(operations_[row].key)) {
-      violated(Invariant::no_loss, node, row, "holds it, but a read finds nothing");
-    }
-  }
-  for (const auto& [key, row] : held.reads) {
-    if (!held.copy.rows.contains(row) || operations_[row].key != key) {
-      violated(Invariant::validity, node, row, fmt::format("returns it for key {}", key));
-    }
+void KeyChecker::check_absent(std::uint32_t node, const Copy& copy, Number number,
+                              const std::string& place) {
+  const Operation& operation = operations_[number];
+  if (operation.has_expired || is_replaced(copy, operation)) return;
+  if (operation.target && !copy.rows.contains(*operation.target)) return;
+  if (operation.shares_its_id) {
+    excused_[Exception::key_renumbered].insert(number);
+  } else if (std::ranges::none_of(operation.seen_by,
+                                  [&](Number later) { return counts(copy, operations_[later]); })) {
+    violated(Invariant::no_loss, node, number, "lacks it " + place + ", but nothing replaced it");
   }
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::KeysHeld& event) {
   Machine& machine = machines_[node];
+  const bool has_dropped_early = event.dropped_early > machine.held.dropped_early;
   const Copy before = std::exchange(machine.held, event).copy;
   for (const Number row : before.rows) {
     if (is_replaced(event.copy, operations_[row])) machine.dropped.insert(row);
   }
   for (const Number row : event.copy.rows) {
-    const auto [since, is_new] = machine.held_since.emplace(row, event.clock);
-    const core::Duration ttl = operations_[row].ttl;
+    const bool is_new = machine.held_since.emplace(row, event.clock).second;
     if (!is_new && !before.rows.contains(row)) {
       violated(Invariant::validity, node, row, "holds it again after dropping it");
-    } else if (ttl > core::Duration::zero() && event.clock - since->second > ttl) {
-      violated(Invariant::validity, node, row, "holds it after its time to live");
     } else if (machine.dropped.contains(row)) {
       excused_[Exception::key_shown_again].insert(row);
     }
   }
+  check_drops(node, has_dropped_early);
   check_copy(node, event.copy, "in memory");
   check_reads(node);
 }
@@ -262,8 +271,13 @@ std::optional<std::pair<std::uint32_t, std::uint32_t>> KeyChecker::find_differen
   const std::vector<std::uint32_t> nodes = survivors();
   for (const std::uint32_t node : nodes) {
     const member_event::KeysHeld &first = machines_[nodes[0]].held, &other = machines_[node].held;
-    if (first.copy != other.copy || first.reads != other.reads ||
-        first.is_complete != other.is_complete) {
+    const auto is_same_read = [](const auto& one, const auto& another) {
+      return one.second.write == another.second.write;
+    };
+    // After a step of a clock, check_reads() has judged each read by itself.
+    if (first.copy.counts != other.copy.counts || first.is_complete != other.is_complete ||
+        lasting_rows(first.copy) != lasting_rows(other.copy) ||
+        (!has_any_stepped() && !std::ranges::equal(first.reads, other.reads, is_same_read))) {
       return std::pair(nodes[0], node);
     }
   }
@@ -272,9 +286,7 @@ std::optional<std::pair<std::uint32_t, std::uint32_t>> KeyChecker::find_differen
 
 bool KeyChecker::has_converged() const {
   const auto is_changing = [this](std::uint32_t node) {
-    return std::ranges::any_of(machines_[node].held.copy.rows, [this](Number row) {
-      return operations_[row].ttl > core::Duration::zero() && operations_[row].ttl < short_ttl_max;
-    });
+    return shows_short_lived(machines_[node]);
   };
   return !find_difference() && std::ranges::none_of(survivors(), is_changing);
 }

@@ -135,6 +135,8 @@ class MemberChecker {
   static void on(std::uint32_t /*node*/, const member_event::KeyCompleted& /*event*/) {}
   static void on(std::uint32_t /*node*/, const member_event::KeysHeld& /*event*/) {}
   static void on(std::uint32_t /*node*/, const member_event::KeysStored& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::KeyTravelled& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::WallClockStepped& /*event*/) {}
 
   Value& value_of(ElementId value);
   // `what` is a predicate whose subject is the node.

@@ -23,10 +23,14 @@ std::vector<core::keys::Write> KeyWorkload::draw() {
   std::vector<core::keys::Write> writes;
   for (const std::uint32_t key : chosen) {
     core::keys::Write write{space_of(key), name_of(key)};
-    const std::uint64_t kind = random_.below(8);
-    if (kind >= 2) write.value = std::to_string(next_number_ + writes.size());
-    if (kind == 2) write.ttl = std::chrono::milliseconds(100 + random_.below(2900));
-    if (kind == 3) write.ttl = std::chrono::hours(24);
+    // Of twelve, two are deletes, six are writes and four are touches.
+    const std::uint64_t kind = random_.below(12);
+    write.is_touch = kind >= 8;
+    if (kind >= 2 && !write.is_touch) write.value = std::to_string(next_number_ + writes.size());
+    if (kind == 2 || kind == 3 || kind == 8 || kind == 9) {
+      write.ttl = std::chrono::milliseconds(100 + random_.below(2900));
+    }
+    if (kind == 4 || kind == 10) write.ttl = std::chrono::hours(24);
     writes.push_back(std::move(write));
   }
   return writes;

@@ -1,7 +1,7 @@
-// KeyWorkload: generates the writes and deletes of a simulated cluster's clients.
+// KeyWorkload: generates the writes, deletes and touches of a simulated cluster's clients.
 //
-// There are few keys, so that operations conflict. Some writes expire within the run, and others
-// only if a member mistakes a step of its wall clock for the passing of time.
+// There are few keys, so that operations conflict. Some values expire within the run, and others
+// only on a wall clock that has stepped.
 #pragma once
 
 #include <cstdint>

@@ -46,6 +46,14 @@ WallTime MemberHost::wall(std::uint32_t node, Time now) const {
   return WallTime(wall_clock_start + machines_[node].wall_offset + now.time_since_epoch());
 }
 
+Duration MemberHost::count_suspension(std::uint32_t node, Time now) {
+  Process& process = process_of(node);
+  const Time time = shown(node, now);
+  process.suspended += time - process.suspended_since.value_or(time);
+  process.suspended_since = machines_[node].is_suspended ? std::optional(time) : std::nullopt;
+  return process.suspended;
+}
+
 // --- Starting and stopping ---
 
 Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
@@ -62,7 +70,8 @@ Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
   return {.roster = std::move(roster),
           .rounds = options_.machines[node].rounds,
           .random = random_.next(),
-          .keys = options_.keys.value_or(core::keys::Options{})};
+          .keys = options_.keys.value_or(core::keys::Options{}),
+          .wall = wall(node, now).time_since_epoch()};
 }
 
 void MemberHost::start(std::uint32_t node, Time now) {
@@ -159,6 +168,7 @@ void MemberHost::handle(std::uint32_t node, const Packet& packet, Time now) {
     context_.on_member(node, member_event::Connected{}, now);
   }
   note_contact(node, *from, source, now);
+  report_travelled_keys(node, packet, now);
   input(node, now,
         [from = *from, message = std::get<core::Message>(packet.payload)](
             Member& member, Time time, auto& out) { member.receive(from, message, time, out); });
@@ -429,9 +439,10 @@ void MemberHost::store(std::uint32_t node, const MemberDisk::Transaction& transa
 
 void MemberHost::pause(std::uint32_t node, Time /*now*/) { machines_[node].pause(); }
 
-void MemberHost::suspend(std::uint32_t node, Time /*now*/) {
+void MemberHost::suspend(std::uint32_t node, Time now) {
   machines_[node].pause();
   machines_[node].is_suspended = true;
+  if (machines_[node].process) count_suspension(node, now);
   connections_.close(node);
 }
 
@@ -448,7 +459,8 @@ void MemberHost::set_clock_rate(std::uint32_t node, std::int64_t parts_per_milli
   if (machine.process && !machine.paused()) settle(node, now);
 }
 
-void MemberHost::step_clock(std::uint32_t node, Duration by, Time /*now*/) {
+void MemberHost::step_clock(std::uint32_t node, Duration by, Time now) {
+  if (options_.keys) context_.on_member(node, member_event::WallClockStepped{}, now);
   Duration& offset = machines_[node].wall_offset;
   offset = std::clamp(offset + by, -wall_clock_start, wall_clock_start);
 }

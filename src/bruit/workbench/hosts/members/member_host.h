@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -89,6 +90,8 @@ class MemberHost final : public SimulatedHost {
     std::vector<bool> is_visible{};
     std::size_t entries = 0;  // that the log holds unless it has dropped some
     std::optional<std::uint64_t> roster_revision{};
+    Duration suspended{};                   // in all, on its clock
+    std::optional<Time> suspended_since{};  // on its clock, while that is not in the sum
     bool has_connected = false;
     bool has_left = false;
     bool is_disk_wiped = false;
@@ -115,13 +118,18 @@ class MemberHost final : public SimulatedHost {
   Process& process_of(std::uint32_t node);
   Time shown(std::uint32_t node, Time now) const { return machines_[node].clock.shown(now); }
   WallTime wall(std::uint32_t node, Time now) const;
+  // Returns for how long the process has been suspended in all.
+  Duration count_suspension(std::uint32_t node, Time now);
   // Calls call(member, time on its clock, output). `call` owns what it passes to the member.
   template <typename Input>
   auto input(std::uint32_t node, Time now, Input call) {
     has_input_ = true;
     return process_of(node).member.apply(
-        [call = std::move(call), time = shown(node, now)](
-            core::Member& member, core::Member::Output& out) { return call(member, time, out); },
+        [call = std::move(call), time = shown(node, now), wall = wall(node, now).time_since_epoch(),
+         suspended = count_suspension(node, now)](core::Member& member, core::Member::Output& out) {
+          member.set_clocks(wall, suspended, time);
+          return call(member, time, out);
+        },
         output_);
   }
 
@@ -151,6 +159,8 @@ class MemberHost final : public SimulatedHost {
   void complete_keys(std::uint32_t node, core::Completion::Outcome outcome, Time now);
   void report_keys(std::uint32_t node, Time now);
   void report_stored_keys(std::uint32_t node, Time now);
+  void report_travelled_keys(std::uint32_t node, const Packet& packet, Time now);
+  member_event::KeyOperation number_of(const core::keys::Row& row) const;
 
   // Adds an address to `dials` if another member answers there.
   void send(std::uint32_t node, core::Send message, std::vector<std::string>& dials, Time now);
@@ -166,6 +176,7 @@ class MemberHost final : public SimulatedHost {
   bool records_;
   Random random_;
   KeyWorkload key_workload_;
+  std::map<std::uint64_t, member_event::KeyOperation> touches_;  // by tag, as they have no value
   std::vector<Machine> machines_;
   Connections connections_;
   core::Member::Output output_;  // empty between events
