@@ -81,6 +81,7 @@ core::keys::Stored load_keys(Rows& rows, KeyLog& log) {
     Decoder in(*part);
     stored.running_time = core::Duration(in.signed_number());
     stored.is_complete = in.number() != 0;
+    if (!in.at_end()) stored.synced_wall = core::Duration(in.signed_number());
   }
   if (!rows.has_key_tables()) return stored;
   core::keys::CountMap counts;
@@ -103,6 +104,7 @@ core::keys::Stored load_keys(Rows& rows, KeyLog& log) {
 void put_keys(Rows& rows, KeyLog::Writer& log, const core::keys::Transaction& transaction) {
   Encoder out;
   out.signed_number(transaction.running_time.count()).number(transaction.is_complete ? 1 : 0);
+  out.signed_number(transaction.synced_wall.count());
   rows.put(Table::parts, part::keys, out.bytes());
   if (!transaction.counts.empty() && !rows.has_key_tables()) rows.create_key_tables();
   for (const core::keys::RowRef& row : transaction.added) {

@@ -36,7 +36,12 @@ Connection::Connection(boost::asio::io_context& context, const TlsContext& tls,
 
 void Connection::dial(const Address& address) {
   dialer_ = std::make_shared<Dialer>(
-      context_, [this] { advanced_at_ = clock_now(); },
+      context_,
+      [this](const std::vector<Tcp::endpoint>& endpoints) {
+        const auto self = shared_from_this();
+        advanced_at_ = clock_now();
+        observer_->on_resolved(endpoints);
+      },
       [this](Tcp::socket* socket, const std::string& error) {
         const auto self = shared_from_this();
         if (socket == nullptr) {

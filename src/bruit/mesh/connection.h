@@ -31,6 +31,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   class Observer {
    public:
     virtual ~Observer() = default;
+    virtual void on_resolved(const std::vector<Tcp::endpoint>& endpoints) = 0;  // a dialled name
     virtual void on_secured() = 0;  // the peer has proved that it holds a key
     virtual void on_frame(std::string_view frame) = 0;
     virtual void on_failure(Failure failure, const std::string& cause) = 0;  // it is closed

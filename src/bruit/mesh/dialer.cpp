@@ -16,7 +16,7 @@ constexpr auto lookup_timeout = std::chrono::seconds(60);
 
 }  // namespace
 
-Dialer::Dialer(boost::asio::io_context& context, std::function<void()> on_resolved, Done done)
+Dialer::Dialer(boost::asio::io_context& context, OnResolved on_resolved, Done done)
     : context_(context),
       on_resolved_(std::move(on_resolved)),
       done_(std::move(done)),
@@ -50,7 +50,8 @@ void Dialer::take_endpoints(NameLookup::Result result) {
     finish(nullptr, result.error);
     return;
   }
-  on_resolved_();
+  on_resolved_(endpoints_);
+  if (!done_) return;
   choose_first();
   attempt();
 }

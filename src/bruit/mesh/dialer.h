@@ -23,8 +23,10 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   // Receives the connected socket, or null and the cause.
   using Done = std::function<void(Tcp::socket* socket, const std::string& error)>;
 
-  // `on_resolved` is called when a name has been looked up and the first attempt starts.
-  Dialer(boost::asio::io_context& context, std::function<void()> on_resolved, Done done);
+  // Receives the addresses of a name, before the first attempt starts.
+  using OnResolved = std::function<void(const std::vector<Tcp::endpoint>&)>;
+
+  Dialer(boost::asio::io_context& context, OnResolved on_resolved, Done done);
 
   // Tries until an attempt succeeds, every address of the host has failed, or cancel() is called.
   // `done` is never called within this call.
@@ -45,7 +47,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   void finish(Tcp::socket* socket, const std::string& error);
 
   boost::asio::io_context& context_;
-  std::function<void()> on_resolved_;
+  OnResolved on_resolved_;
   Done done_;
   std::optional<NameLookup> lookup_;
   boost::asio::steady_timer timer_;

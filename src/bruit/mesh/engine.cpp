@@ -164,6 +164,10 @@ void Engine::on_message(core::NodeId from, const core::Message& message) {
   });
 }
 
+void Engine::on_resolved(const std::string& name, const std::vector<std::string>& addresses) {
+  pass([&](core::Time now) { member_->resolved(name, addresses, now, output_); });
+}
+
 void Engine::on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) {
   pass([&](core::Time now) { member_->reached(address, peer, run, now, output_); });
 }
@@ -195,6 +199,7 @@ void Engine::carry_out(core::Time now) {
   }
   if (!output_.changed_keys.empty()) note_changed_keys();
   for (core::Census::Result& result : output_.censuses) counted_.push_back(std::move(result));
+  copied_.insert(copied_.end(), output_.copies.begin(), output_.copies.end());
   if (output_.write) start_write(*output_.write, now);
   output_.clear();
 }
@@ -343,7 +348,7 @@ void Engine::complete_calls() {
   key_calls_.complete(uncounted);
 }
 
-// --- Subscriber counts ---
+// --- Censuses ---
 
 void Engine::set_subscriber_count(Space space, std::string_view topic, std::uint32_t count) {
   if (is_valid_topic_size(topic.size())) member_->set_tally(label_of(space, topic), count);
@@ -365,7 +370,23 @@ void Engine::count_subscribers(Space space, const std::vector<std::string>& topi
   });
 }
 
+void Engine::await_copies(const CopyOptions& options, OnCopies done) {
+  if (!done) return;
+  if (is_stopped_) {
+    boost::asio::post(context_, [done = std::move(done)] { done(0); });
+    return;
+  }
+  const Duration timeout = std::clamp(options.timeout, Duration(), core::Retention::longest);
+  pass([&](core::Time now) {
+    const core::Copies::Wanted wanted{options.members, options.is_durable, now + timeout};
+    awaiting_copies_.emplace(member_->await_copies(wanted, output_), std::move(done));
+  });
+}
+
 void Engine::complete_counts() {
+  for (const auto& [number, members] : std::exchange(copied_, {})) {
+    awaiting_copies_.extract(number).mapped()(members);
+  }
   for (core::Census::Result& result : std::exchange(counted_, {})) {
     const OnCounted done = std::move(counting_.extract(result.number).mapped());
     if (done) done({std::move(result.sums), result.is_complete});

@@ -28,6 +28,7 @@
 namespace bruit::mesh::detail {
 
 using OnCounted = std::function<void(const SubscriberCounts&)>;
+using OnCopies = std::function<void(std::size_t)>;
 
 // Throws std::out_of_range.
 void require_key_space(Space space);
@@ -47,6 +48,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void commit(const Batch& batch, OnPublished done) { submit(batch, true, std::move(done)); }
   void set_subscriber_count(Space space, std::string_view topic, std::uint32_t count);
   void count_subscribers(Space space, const std::vector<std::string>& topics, OnCounted done);
+  void await_copies(const CopyOptions& options, OnCopies done);
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
   const TopicFeed& feed() const { return *feed_; }
@@ -70,6 +72,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   };
 
   void on_message(core::NodeId from, const core::Message& message) override;
+  void on_resolved(const std::string& name, const std::vector<std::string>& addresses) override;
   void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) override;
   void on_reconnected(core::NodeId peer) override;
   void on_receiving(core::NodeId peer) override;
@@ -115,11 +118,13 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::unique_ptr<Reporter> reporter_;
 
   PublishCalls publishes_;
-  PublishCalls key_calls_;                       // one for each call that writes keys
-  Batch single_;                                 // holds the value of publish()
-  std::vector<core::Value> values_;              // empty between calls
-  std::map<std::uint64_t, OnCounted> counting_;  // by the number of the census
-  std::vector<core::Census::Result> counted_;    // their callbacks have not run yet
+  PublishCalls key_calls_;                             // one for each call that writes keys
+  Batch single_;                                       // holds the value of publish()
+  std::vector<core::Value> values_;                    // empty between calls
+  std::map<std::uint64_t, OnCounted> counting_;        // by the number of the census
+  std::vector<core::Census::Result> counted_;          // their callbacks have not run yet
+  std::map<std::uint64_t, OnCopies> awaiting_copies_;  // likewise
+  std::vector<core::Copies::Result> copied_;
   std::vector<std::shared_ptr<Reader>> readers_;
   std::uint64_t pumped_end_ = 0;
   std::vector<Leaver> leavers_;

@@ -70,6 +70,8 @@ struct WatchOptions {
   // For a member on an executor, whose callbacks must not block: while this returns false, the
   // watch passes no event. Mesh::resume_watches() makes it ask again.
   std::function<bool()> has_room{};
+  // Begins with the changes, at once. A `reset` then means that the watch has fallen behind.
+  bool skips_state = false;
 };
 
 using OnKey = std::function<void(const KeyEntry&)>;

@@ -329,6 +329,18 @@ void Mesh::async_count_subscribers(const std::vector<std::string>& topics, Space
   driver_->call([&](Engine& engine) { engine.count_subscribers(space, topics, std::move(done)); });
 }
 
+std::size_t Mesh::await_copies(const CopyOptions& options) {
+  driver_->require_other_thread("await_copies");
+  const auto promise = std::make_shared<std::promise<std::size_t>>();
+  auto future = promise->get_future();
+  async_await_copies(options, [promise](std::size_t members) { promise->set_value(members); });
+  return future.get();
+}
+
+void Mesh::async_await_copies(const CopyOptions& options, std::function<void(std::size_t)> done) {
+  driver_->call([&](Engine& engine) { engine.await_copies(options, std::move(done)); });
+}
+
 PublishResult Mesh::set(std::string_view key, std::string_view value, std::optional<Duration> ttl,
                         Space space) {
   Batch batch;

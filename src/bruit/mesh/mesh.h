@@ -141,6 +141,13 @@ struct SubscriberCounts {
   bool is_complete = true;              // every member that was asked has answered in time
 };
 
+// What Mesh::await_copies() waits for.
+struct CopyOptions {
+  std::size_t members = 1;  // other than this one
+  bool is_durable = false;  // only copies on disk count, so a member in memory never does
+  Duration timeout = std::chrono::seconds(10);
+};
+
 namespace detail {
 class Driver;
 class Reader;
@@ -191,6 +198,13 @@ class Mesh {
   // part of them first. An empty batch succeeds.
   [[nodiscard]] PublishResult commit(const Batch& batch);
   void async_commit(const Batch& batch, std::function<void(const PublishResult&)> done);
+
+  // Waits until other members hold all values and writes of keys that have completed on this Mesh.
+  // Returns how many have confirmed that, which is fewer than was asked for after the timeout. The
+  // writes stay in either case. Throws std::logic_error on the member's thread.
+  [[nodiscard]] std::size_t await_copies(const CopyOptions& options = {});
+  // Like await_copies(), but calls `done` on the member's thread, never within this call.
+  void async_await_copies(const CopyOptions& options, std::function<void(std::size_t)> done);
 
   // Calls `on_value` for each value of `topic` after `cursor`, in order per publisher, and `on_gap`
   // where values may be missing. The callbacks may call the Mesh.

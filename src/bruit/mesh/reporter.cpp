@@ -241,7 +241,18 @@ Status Reporter::status(core::Time now) const {
   if (!keys.is_complete() || (keys.state().digest() != 0 && !node.is_sole())) {
     status.key_sync_age = now - member_.keys_synced_at().value_or(started_);
   }
+  status.is_settled = keys.is_settled();
+  if (!keys.is_ready()) list_awaited(status, now);
   return status;
+}
+
+void Reporter::list_awaited(Status& status, core::Time now) const {
+  status.awaited_addresses = member_.node().seeds(now).silent;
+  for (const core::NodeId id : member_.keys().awaited()) {
+    const Record* record = member_.node().roster().find(id);
+    status.awaited_members.push_back(record != nullptr ? record->name
+                                                       : format_member_id(id.bits()));
+  }
 }
 
 }  // namespace bruit::mesh::detail

@@ -34,6 +34,7 @@ class Reporter {
   void report_gaps(const std::vector<core::Gap>& gaps, core::Time now);
   void report_roster(core::Time now);
   void report_journal();
+  void list_awaited(Status& status, core::Time now) const;
 
   const Options& options_;
   const core::Member& member_;

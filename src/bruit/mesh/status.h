@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "bruit/mesh/options.h"
 
@@ -104,13 +105,22 @@ struct Status {
   bool has_all_keys = false;  // see Mesh::has_all_keys()
   std::size_t keys = 0;       // of all spaces
   std::size_t key_bytes = 0;  // counted as in Options::key_bytes_max
-  // Since the member last found that it has all keys of some peer. It counts from the start until
-  // the first sync, and is zero while no key was ever written or there is no other member.
+  // Since the member last found that it has all keys of some peer, also in an earlier run. Before
+  // that it counts from the start. It is zero while no key was ever written or there is no other
+  // member.
   Duration key_sync_age{};
   // Expired keys stay until the member knows that no other has extended them. They do not count as
   // `key_bytes`. Beyond an eighth of Options::key_bytes_max the oldest are dropped early.
   std::size_t expired_key_bytes = 0;
   std::uint64_t keys_dropped_early = 0;
+
+  // Since its start, the member has synced with a ready one, or with all that answer within 15 s.
+  // It is ready when it also `has_all_keys`. Only then should a rollout stop the next member.
+  bool is_settled = false;
+  // While it is not ready: the addresses of seeds at which no member has answered, and the names of
+  // the members whose keys it lacks. Without either, it waits to be dialled.
+  std::vector<std::string> awaited_addresses{};
+  std::vector<std::string> awaited_members{};
 };
 
 }  // namespace bruit::mesh

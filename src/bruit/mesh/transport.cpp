@@ -215,6 +215,20 @@ void Transport::dial(const std::string& address) {
                     });
 }
 
+// A member with addresses of both families listens on one of them, presumably as this one does.
+void Transport::report_addresses(const std::string& name,
+                                 const std::vector<Tcp::endpoint>& endpoints) {
+  const bool has_own_family =
+      std::ranges::count(endpoints, bound_.protocol(), &Tcp::endpoint::protocol) > 0;
+  const Tcp family = has_own_family ? bound_.protocol() : endpoints.front().protocol();
+  std::vector<std::string> addresses;
+  for (const Tcp::endpoint& endpoint : endpoints) {
+    if (endpoint.protocol() != family) continue;
+    addresses.push_back(to_string(Address{endpoint.address().to_string(), endpoint.port()}));
+  }
+  observer_->on_resolved(name, addresses);
+}
+
 void Transport::expect_silence(const std::string& address) {
   if (std::ranges::count(options_.seeds, address) == 0) silent_address_ = address;
 }
@@ -263,6 +277,11 @@ void Transport::flush() {
 }
 
 // --- Events of a connection ---
+
+void Transport::Link::on_resolved(const std::vector<Tcp::endpoint>& endpoints) {
+  const auto alive = shared_from_this();
+  transport->report_addresses(dialled, endpoints);
+}
 
 void Transport::Link::on_secured() {
   const auto alive = shared_from_this();

@@ -27,6 +27,9 @@ class Transport : public std::enable_shared_from_this<Transport> {
    public:
     virtual ~Observer() = default;
     virtual void on_message(core::NodeId from, const core::Message& message) = 0;
+    // A name that is being dialled has these addresses, all of one family.
+    virtual void on_resolved(const std::string& name,
+                             const std::vector<std::string>& addresses) = 0;
     // dial() has reached the process `run` of `peer`, which may be this one.
     virtual void on_reached(const std::string& address, core::NodeId peer, std::uint64_t run) = 0;
     // There is a connection with `peer` again, after messages to it may have been lost.
@@ -78,6 +81,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
     bool reports_reached = false;
     std::vector<Waiting> waiting;  // for the TLS handshake
 
+    void on_resolved(const std::vector<Tcp::endpoint>& endpoints) override;
     void on_secured() override;
     void on_frame(std::string_view frame) override;
     void on_failure(Connection::Failure failure, const std::string& cause) override;
@@ -89,6 +93,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
   Link& add_link(TlsSession::Role role);
   Link* dial_link(const std::string& address);
   void transmit(Link& link, core::NodeId to, const core::Message& message);
+  void report_addresses(const std::string& name, const std::vector<Tcp::endpoint>& endpoints);
   void secure(Link& link);
   void send_waiting(Link& holder, Link& carrier, core::NodeId to);
   void greet(Link& link, std::string_view frame);

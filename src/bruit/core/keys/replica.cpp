@@ -21,7 +21,7 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
       relay_(state_, options_),
       links_(state_.counts(), options_),
       laps_(state_, options_, mix(random + 3)),
-      completeness_(stored && stored->is_complete),
+      readiness_(stored && stored->is_complete, options.accepts_incomplete, start),
       run_(mix(random + 5)),
       rotation_(mix(random + 4) >> 1),
       sweep_at_(start + timing.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 512)),
@@ -46,6 +46,7 @@ bool Replica::receive(NodeId from, const Message& message, Time now) {
   return std::visit(
       [&](const auto& received) {
         if constexpr (requires { this->on(from, received, now); }) {
+          readiness_.on_heard(from, now);
           if (!validate(received, from, Members::open(self_))) on(from, received, now);
           report_changes(now);
           return true;
@@ -121,7 +122,7 @@ bool Replica::compare_digests(NodeId peer, const Sender& sender, Time now) {
 
 void Replica::note_covered(NodeId peer, const Sender& sender, Time now) {
   synced_at_ = now;
-  completeness_.on_covered(peer, sender);
+  readiness_.on_covered(peer, sender);
   if (sender.is_leaving) inheritances_.insert({peer, {sender.revision, journal_revision()}});
 }
 
@@ -137,11 +138,12 @@ Sender Replica::describe_self() const {
               .digest = state_.digest(),
               .is_leaving = is_leaving_,
               .run = run_};
-  completeness_.describe(self);
+  readiness_.describe(self);
   return self;
 }
 
 void Replica::probe(NodeId peer, Time now, std::vector<Step> counts) {
+  if (counts.empty()) readiness_.on_probed(peer, now);
   effects_.sends.push_back({peer, Probe{describe_self(), std::move(counts), now}});
 }
 
@@ -174,7 +176,8 @@ void Replica::set_members(NodeId self, std::vector<NodeId> others, std::vector<N
 
 void Replica::reconnected(NodeId peer, Time now) {
   laps_.reconnected(peer);
-  if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete())) probe(peer, now);
+  if (!links_.reset(peer) && (state_.digest() != 0 || !is_complete() || !is_settled()))
+    probe(peer, now);
 }
 
 // A probe lists counts whose updates must have left before it.
@@ -202,15 +205,17 @@ Time Replica::sweep(Time now) {
   return sweep_at_;
 }
 
-// A member that has just started or wants to leave does not wait for a sweep.
+// A member that has just started or wants to leave does not wait for a sweep. It first tries one
+// peer, because a ready one suffices.
 Time Replica::seek(Time now) {
   const bool seeks_heir = is_leaving_ && !has_handed_over();
-  const bool seeks_state = (!is_complete() || !synced_at_) && laps_.is_idle(now);
+  const bool seeks_state = (!is_complete() || !is_settled() || !synced_at_) && laps_.is_idle(now);
   if (others_.empty() || (!seeks_heir && !seeks_state)) return Time::max();
   if (now < seek_at_) return seek_at_;
   probe_next(seeks_heir ? heirs_ : others_, now);
-  if (!is_complete()) {
-    for (const NodeId member : completeness_.awaited(self_)) probe(member, now);
+  const bool has_sought = std::exchange(has_sought_, true);
+  for (const NodeId member : has_sought ? awaited() : readiness_.awaited(self_, {})) {
+    probe(member, now);
   }
   seek_at_ = now + seek_interval_;
   const Duration longest = seeks_heir ? Duration() : timing_.sweep_interval;
@@ -233,14 +238,16 @@ Time Replica::tick(Time now) {
       state_.expire(now, horizon_.at(now), options_.bytes_max / options_.expired_share);
   report_changes(now);
   const Time sync_at = laps_.tick(others_, now, effects_.sends);
-  if (laps_.is_idle(now)) completeness_.conclude(self_);
+  const Time seek_at = seek(now);
+  const Time settle_at =
+      laps_.is_idle(now) ? readiness_.conclude(self_, others_, now) : Time::max();
   answer_leaving_members();
   Time write_at = Time::max();
   if (has_journal_ && !must_write_ && has_deadlines()) {
     write_at = written_at_ + timing::running_time_interval;
     must_write_ = now >= write_at;
   }
-  return std::min({expire_at, sync_at, probe_neighbours(now), sweep(now), seek(now),
+  return std::min({expire_at, sync_at, probe_neighbours(now), sweep(now), seek_at, settle_at,
                    must_write_ ? Time::max() : write_at});
 }
 
@@ -258,8 +265,8 @@ std::uint64_t Replica::journal_revision() const {
   return begun_revision_ + (has_news ? 1 : 0);
 }
 
-void Replica::note_running_time() {
-  if (has_deadlines()) must_write_ = true;
+void Replica::note_times() {
+  if (has_deadlines() || (synced_at_ && state_.digest() != 0)) must_write_ = true;
 }
 
 Transaction Replica::begin_write(Time now) {
@@ -289,7 +296,11 @@ Transaction Replica::begin_write(Time now) {
 std::size_t Replica::confirm_write(Time now) {
   durable_revision_ = begun_revision_;
   state_.unstored().confirm();
-  for (std::size_t i = 0; i < writing_; ++i) relay_.publish(writer_.commit());
+  for (std::size_t i = 0; i < writing_; ++i) {
+    Change change = writer_.commit();
+    committed_[change.row->id.origin] = change.row->id.number + 1;
+    relay_.publish(std::move(change));
+  }
   report_changes(now);
   return std::exchange(writing_, 0);
 }

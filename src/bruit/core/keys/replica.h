@@ -29,7 +29,7 @@
 //              A member drops it only when it has all that each other member had after the deadline
 //              in running time, or when the expired rows are too many. (lives.h, horizon.h)
 // M7 Complete  A new member is complete when it has all that a complete member has. It also is when
-//              it has all that its seeds have, and their seeds, and so on. (completeness.h)
+//              it is settled and has all that its seeds have, and their seeds, and so on.
 // M8 Renew     A member starts a new origin in each process, when its wall clock has stepped, and
 //              when a peer counts more of its origin than it has written. (writer.h)
 // M9 Leave     A leaving member waits for one of its heirs (roster/node.h) that is staying and
@@ -38,6 +38,10 @@
 //              write's earlier touches, and the values that rank below it. A touched value lasts
 //              while any of its touches does. M3 waits until the named write is counted, and a
 //              touch goes when its value is gone. (writer.h)
+// M11 Settle   After each start, a member is *settled* when it has all that a ready member has, or
+//              when it has all of each member and seed that has not been silent for 15 s. Alone,
+//              and with itself as its seed, it waits that long to be dialled. It is *ready* when it
+//              is settled, and complete or told to accept less. (readiness.h)
 //
 // All times here are on the *running clock*, which stands still while the host is suspended.
 //
@@ -50,13 +54,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
-#include "bruit/core/keys/completeness.h"
 #include "bruit/core/keys/horizon.h"
 #include "bruit/core/keys/laps.h"
 #include "bruit/core/keys/links.h"
+#include "bruit/core/keys/readiness.h"
 #include "bruit/core/keys/relay.h"
 #include "bruit/core/keys/view.h"
 
@@ -108,10 +113,9 @@ class Replica {
   // Whether members may exist that set_members() does not list: missing ones, or those of a seed.
   void set_has_unlisted(bool has_unlisted) { horizon_.set_has_unlisted(has_unlisted); }
   void set_neighbours(std::span<const NodeId> neighbours) { links_.assign(neighbours); }
-  // See Completeness::set_seeds().
-  void set_seeds(std::optional<std::vector<NodeId>> seeds) {
-    completeness_.set_seeds(std::move(seeds));
-  }
+  void set_seeds(Readiness::Seeds seeds) { readiness_.set_seeds(std::move(seeds)); }
+  // A part of a message of `peer` has arrived.
+  void receiving(NodeId peer, Time now) { readiness_.on_heard(peer, now); }
   // Returns false if the message is not one of the keys.
   bool receive(NodeId from, const Message& message, Time now);
   void reconnected(NodeId peer, Time now);
@@ -122,10 +126,12 @@ class Replica {
 
   // Rises when there is something new to store.
   std::uint64_t journal_revision() const;
+  // The highest of those that is stored.
+  std::uint64_t durable_revision() const { return durable_revision_; }
   // Whether syncs wait for the next transaction. They go on at the first tick() after its start.
   bool awaits_journal() const { return laps_.awaits_journal(); }
-  // Has the running time stored, if a key expires.
-  void note_running_time();
+  // Has the running time stored if a key expires, and the time of the last sync if there is one.
+  void note_times();
   // The transaction has all changes so far. A replica in memory returns none, but is confirmed too.
   Transaction begin_write(Time now);
   // Returns how many staged changes it has committed.
@@ -136,8 +142,14 @@ class Replica {
   // --- State ---
 
   const State& state() const { return state_; }
-  bool is_complete() const { return completeness_.is_complete(); }
-  bool is_readable() const { return is_complete() || options_.accepts_incomplete; }
+  bool is_complete() const { return readiness_.is_complete(); }
+  bool is_readable() const { return readiness_.is_readable(); }
+  bool is_settled() const { return readiness_.is_settled(); }
+  bool is_ready() const { return readiness_.is_ready(); }
+  // See Readiness::awaited().
+  std::set<NodeId> awaited() const { return readiness_.awaited(self_, others_); }
+  // The counts that include exactly the changes that this process has committed.
+  const std::map<std::uint64_t, std::uint64_t>& committed() const { return committed_; }
   // Whether a leaving member may stop.
   bool has_handed_over() const { return has_heir_ || state_.counts().all().empty(); }
   // When it last found that it has all that some peer has.
@@ -178,7 +190,7 @@ class Replica {
   Relay relay_;
   Links links_;
   Laps laps_;
-  Completeness completeness_;
+  Readiness readiness_;
   Horizon horizon_;
 
   NodeId self_;
@@ -189,7 +201,7 @@ class Replica {
   Duration seek_interval_ = timing::probe_interval_first;
   std::optional<Time> synced_at_;
   std::uint64_t merged_digest_ = 0;  // of the state that the latest lap covered; it needs no other
-  bool is_leaving_ = false, has_heir_ = false;
+  bool is_leaving_ = false, has_heir_ = false, has_sought_ = false;
   std::map<NodeId, Inheritance> inheritances_;  // by leaving member
 
   Time epoch_;  // when the running time was zero
@@ -197,6 +209,7 @@ class Replica {
   bool is_stored_complete_, must_write_ = false;
   std::uint64_t begun_revision_ = 0, durable_revision_ = 0;
   std::size_t writing_ = 0;  // the staged changes that the running transaction has
+  std::map<std::uint64_t, std::uint64_t> committed_;
 };
 
 }  // namespace bruit::core::keys

@@ -23,6 +23,7 @@ struct Stored {
   bool is_complete = false;
   // Where an unfinished sync has left a count different from that, by ascending origin and hash.
   std::vector<Step> steps{};
+  Duration synced_wall{};  // the wall clock at the last sync, since 1970; zero if it is unknown
 };
 
 // The part of a transaction that belongs to the keys. A journal applies the lists in this order.
@@ -34,6 +35,7 @@ struct Transaction {
   Duration running_time{};
   bool is_complete = false;
   std::vector<Step> steps{};  // as in Stored; they replace all steps of the origins in `counts`
+  Duration synced_wall{};
 };
 
 }  // namespace bruit::core::keys

@@ -1,4 +1,5 @@
-// The timers of the keys. They affect messages and latency, but never what members end with.
+// The timers of the keys. They affect messages, latency and readiness, but never what connected
+// members end with.
 #pragma once
 
 #include <chrono>
@@ -26,8 +27,9 @@ inline constexpr Duration lap_stall = std::chrono::seconds(15);
 inline constexpr int lap_pause_factor_max = 64;
 inline constexpr Duration lap_pause_max = std::chrono::seconds(10);
 
-// A name may lead to this member first, and to others a moment later (M7).
-inline constexpr Duration own_seed_wait = std::chrono::seconds(1);
+// A member that has just started gives up on an address or a member after this much silence (M11).
+// It exceeds roster::dial_interval_max, within which a running cluster dials its seeds.
+inline constexpr Duration settle_silence = std::chrono::seconds(15);
 // A peer can still touch a value for as long as the value took to reach it, and the touch then
 // needs a write of its journal. So a member drops a value only if it has all that the peers had
 // this long after its own deadline (M6).

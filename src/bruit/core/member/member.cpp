@@ -62,6 +62,13 @@ std::optional<keys::Stored> take_keys(const std::optional<Member::Stored>& store
   return stored->keys != nullptr ? std::move(*stored->keys) : keys::Stored{};
 }
 
+std::optional<Time> stored_sync(const std::optional<Member::Stored>& stored, Duration wall,
+                                Time now) {
+  const Duration at = stored && stored->keys != nullptr ? stored->keys->synced_wall : Duration();
+  if (at <= Duration::zero() || at > wall) return std::nullopt;
+  return now - std::min(wall - at, Retention::longest);
+}
+
 template <typename T>
 void move_all(std::vector<T>& from, std::vector<T>& to) {
   if (to.empty()) {
@@ -78,6 +85,7 @@ void Member::Output::clear() {
   dials.clear();
   completions.clear();
   censuses.clear();
+  copies.clear();
   key_completions.clear();
   changed_keys.clear();
   events.clear();
@@ -96,10 +104,12 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       reported_self_(self()),
       feed_(std::move(feed)),
       census_(mix(options.random)),
+      wall_offset_(options.wall - now.time_since_epoch()),
+      keys_synced_at_(stored_sync(stored, options.wall, now)),
       keys_(options.keys, key_timing(options.rounds, node_.rounds().sweep_interval()),
             take_keys(stored), options.random, now, options.wall, key_effects_),
+      copies_(node_, keys_, is_durable_, mix(options.random + 6)),
       keys_at_(now),
-      own_seed_settled_at_(now + keys::timing::own_seed_wait),
       stored_{.member = self()} {
   describe_cluster_to_keys(now);
   // The first write shows whether the journal works.
@@ -131,6 +141,12 @@ std::uint64_t Member::begin_census(std::span<const std::string> names, Time now,
   return number;
 }
 
+std::uint64_t Member::await_copies(const Copies::Wanted& wanted, Output& output) {
+  const std::uint64_t number = copies_.begin(wanted);
+  if (is_stopping_) copies_.end_due(Time::max(), output.copies);
+  return number;
+}
+
 void Member::leave(Time now, Output& output) {
   submit_values(now, output);
   describe_keys_to_node(now, output);
@@ -155,8 +171,9 @@ bool Member::remove(NodeId member, Time now, Output& output) {
 
 void Member::stop(Time now, Output& output) {
   is_stopping_ = true;
-  keys_.note_running_time();
+  keys_.note_times();
   census_.end_due(Time::max(), output.censuses);
+  copies_.end_due(Time::max(), output.copies);
   submit_values(now, output);
 }
 
@@ -166,6 +183,7 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
   const auto* update = std::get_if<roster::Update>(&message);
   if (update != nullptr && update->is_of_census()) {
     if (validate(*update, from, Members::open(self()))) return;  // the node has counted it
+    if (update->is_of_copies) return copies_.receive(from, *update, now);
     return census_.receive(from, *update, output.outbox, output.censuses);
   }
   if (receive_keys(from, message, now)) return;
@@ -178,14 +196,24 @@ void Member::reached(std::string_view address, NodeId peer, Incarnation run, Tim
   absorb(now, output);
 }
 
+void Member::resolved(std::string_view name, std::span<const std::string> addresses, Time now,
+                      Output& output) {
+  node_.resolved(name, addresses, now, outbox_);
+  absorb(now, output);
+}
+
 void Member::reconnected(NodeId peer, Time now, Output& output) {
   node_.synchronize(peer, now, outbox_);
   absorb(now, output);
   census_.repeat(peer, output.outbox);
+  copies_.repeat(peer, output.outbox);
   if (node_.roster().is_present(peer)) keys_.reconnected(peer, running_clock(now));
 }
 
-void Member::receiving(NodeId peer, Time now) { node_.on_progress(peer, now); }
+void Member::receiving(NodeId peer, Time now) {
+  node_.on_progress(peer, now);
+  keys_.receiving(peer, running_clock(now));
+}
 
 void Member::set_address(std::string address, Time now, Output& output) {
   node_.set_address(std::move(address), now, outbox_);
@@ -201,6 +229,7 @@ void Member::settle(Time now, Output& output) {
   watch_write(now, output);
   submit_values(now, output);
   settle_keys(now, output);
+  copies_.settle(now, output.outbox, output.copies);
   if (held_back_ && (!node_.is_catching_up() || now >= held_back_->until)) held_back_.reset();
   if (is_durable_) begin_write(now, output);
 }
@@ -209,7 +238,7 @@ Time Member::next_settle() const {
   const bool may_hang = writing_ && health_ != JournalHealth::hanging;
   return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_, keys_at_,
                    held_back_ ? held_back_->until : Time::max(), census_.next_deadline(),
-                   queue_.next().value_or(Time::max()),
+                   copies_.next_settle(), queue_.next().value_or(Time::max()),
                    may_hang ? writing_->since + write_timeout_ : Time::max()});
 }
 
@@ -329,6 +358,7 @@ void Member::confirm_values(std::size_t count, Time now, Output& output) {
   for (; count > 0 && position < feed_.end(); ++position) {
     const Entry* entry = feed_.at(position).entry();
     if (entry == nullptr || !publishes_.is_oldest_submitted(*entry)) continue;
+    copies_.note_published(entry->origin);
     publishes_.decide({Outcome::published, feed_.cursor_at(position)});
     --count;
   }
@@ -355,8 +385,8 @@ void Member::begin_write(Time now, Output& output) {
   Progress next = progress();
   const bool has_new_id = next.member != stored_.member;
   if (next != stored_ || queue_.size() > 0) {
-    const bool is_urgent =
-        is_stopping_ || has_new_id || keys_.writer().staged() > 0 || keys_.awaits_journal();
+    const bool is_urgent = is_stopping_ || has_new_id || keys_.writer().staged() > 0 ||
+                           keys_.awaits_journal() || copies_.awaits_journal();
     queue_.request_write(is_urgent ? now : now + JournalQueue::learned_wait);
   }
   const JournalQueue::Batch* batch = queue_.begin_partial(now, node_);
@@ -369,6 +399,7 @@ void Member::begin_write(Time now, Output& output) {
   if (keys_.awaits_journal()) keys_at_ = now;
   Write& write =
       output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(running_clock(now))});
+  if (keys_synced_at_) write.keys.synced_wall = keys_synced_at_->time_since_epoch() + wall_offset_;
   if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;
   writing_ = {next, batch->own, now};

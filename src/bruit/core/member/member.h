@@ -33,6 +33,7 @@
 #include "bruit/core/journal_queue.h"
 #include "bruit/core/keys/replica.h"
 #include "bruit/core/member/census.h"
+#include "bruit/core/member/copies.h"
 #include "bruit/core/member/publishes.h"
 #include "bruit/core/roster/node.h"
 
@@ -99,6 +100,7 @@ class Member {
     std::vector<std::string> dials;        // each success is to be reported with reached()
     std::vector<Completion> completions;   // one for each queued value, in their order
     std::vector<Census::Result> censuses;  // one for each begin_census(), in any order
+    std::vector<Copies::Result> copies;    // one for each await_copies(), in any order
     // One for each successful commit(), in their order. They do not wait for `completions`.
     std::vector<Completion::Outcome> key_completions;
     std::vector<keys::Changed> changed_keys;  // set by settle() only
@@ -131,6 +133,9 @@ class Member {
   // Sums the tallies of this member and of all that are present and not suspected. Returns the
   // number of the result, which follows within Options::census_timeout, perhaps in this call.
   std::uint64_t begin_census(std::span<const std::string> names, Time now, Output& output);
+  // Waits until other members hold all values and key writes that have completed here. Returns the
+  // number of the result, which follows by the deadline, perhaps in this call.
+  std::uint64_t await_copies(const Copies::Wanted& wanted, Output& output);
   // Refuses further values and hands the log over (rule R8), until has_left().
   void leave(Time now, Output& output);
   // Leaves at once, and gives up the values that only this member holds.
@@ -147,6 +152,9 @@ class Member {
   void receive(NodeId from, const Message& message, Time now, Output& output);
   // The dial of `address` has reached the process `run` of the member `peer`, perhaps this one.
   void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Output& output);
+  // The lookup for a dial of `name` has returned these addresses. It precedes reached().
+  void resolved(std::string_view name, std::span<const std::string> addresses, Time now,
+                Output& output);
   // There is a connection with `peer` again, after messages to it may have been lost.
   void reconnected(NodeId peer, Time now, Output& output);
   // Bytes of an unfinished message of `peer` have arrived. A driver that reports this a few times
@@ -183,7 +191,7 @@ class Member {
   keys::View view_keys(bool with_staged, Time now) const {
     return keys_.view(with_staged, running_clock(now));
   }
-  // See keys::Replica::synced_at(). This one is on the member's clock.
+  // See keys::Replica::synced_at(). This one is on the member's clock, and may precede its start.
   std::optional<Time> keys_synced_at() const { return keys_synced_at_; }
   const Feed& feed() const { return feed_; }
   // Subscribers read the feed up to this position. During a catch-up it stays before the gaps at
@@ -255,11 +263,12 @@ class Member {
   Census census_;
 
   keys::Effects key_effects_;  // empty after settle()
+  Duration wall_offset_;       // the wall clock, less the member's clock
+  std::optional<Time> keys_synced_at_;
   keys::Replica keys_;
+  Copies copies_;
   Duration suspended_{};
   Time keys_at_;
-  std::optional<Time> keys_synced_at_;
-  Time own_seed_settled_at_;
   // What the keys last learned of the cluster: the roster's revision, and whether it is leaving.
   std::optional<std::pair<std::uint64_t, bool>> described_;
   std::vector<NodeId> neighbours_;

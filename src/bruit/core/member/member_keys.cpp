@@ -45,6 +45,7 @@ std::optional<Completion::Outcome> Member::submit_at_once(std::span<const Value>
 // one host that resumes with a wrong clock would expire the keys of all members.
 bool Member::set_clocks(Duration wall, Duration suspended, Time now) {
   suspended_ = std::max(suspended_, suspended);
+  wall_offset_ = wall - now.time_since_epoch();
   if (!keys_.set_wall(wall, running_clock(now))) return false;
   keys_at_ = std::min(keys_at_, now);
   return true;
@@ -65,9 +66,6 @@ void Member::settle_keys(Time now, Output& output) {
   describe_cluster_to_keys(now);
   const Time tick_at = keys_.tick(running_clock(now));
   keys_at_ = tick_at == Time::max() ? tick_at : tick_at + suspended_;
-  if (!keys_.is_complete() && now < own_seed_settled_at_) {
-    keys_at_ = std::min(keys_at_, own_seed_settled_at_);
-  }
   // The fast path finds out whether a silent neighbour has failed, and then changes the tree.
   for (const NodeId peer : std::exchange(key_effects_.silent, {})) {
     node_.synchronize(peer, now, outbox_);
@@ -97,9 +95,9 @@ void Member::describe_cluster_to_keys(Time now) {
     neighbours_.clear();
   }
   keys_.set_neighbours(neighbours_);
-  if (keys_.is_complete()) return;
-  const bool may_reach_more = node_.has_dialled_itself() && now < own_seed_settled_at_;
-  keys_.set_seeds(may_reach_more ? std::nullopt : node_.seed_members(now));
+  if (keys_.is_complete() && keys_.is_settled()) return;
+  roster::Seeds::Findings seeds = node_.seeds(now);
+  keys_.set_seeds({std::move(seeds.members), !seeds.silent.empty(), seeds.lead_only_to_self});
 }
 
 void Member::describe_keys_to_node(Time now, Output& output) {

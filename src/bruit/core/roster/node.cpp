@@ -54,7 +54,7 @@ Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
            .address = options.address,
            .is_in_memory = options.is_in_memory},
       members_{options.self},
-      seeds_(options.seeds.begin(), options.seeds.end()),
+      seeds_(options.seeds, options.address),
       dial_interval_(dial_interval_first),
       started_(start),
       renewed_(start),
@@ -63,7 +63,6 @@ Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
       dial_at_(start) {
   BRUIT_CHECK(own_.member != Roster::forgotten && !validate(own_));
   rounds_.set_standing(standing_);
-  seeds_.erase(own_.address);
   for (const Record& record : options.stored) {
     if (record.member != own_.member) {
       roster_.restore(record, start);
@@ -268,9 +267,9 @@ std::string_view Node::address_of(NodeId member) const {
 
 // Dials every seed and one removed member, except at addresses of present members.
 void Node::dial(Time now) {
-  std::set<std::string, std::less<>> seeds = seeds_;
-  std::set<std::string> removed;
   const std::vector<Record> records = roster_.records(now);
+  std::set<std::string, std::less<>> seeds = seeds_.to_dial(records);
+  std::set<std::string> removed;
   for (const Record& record : records) {
     const bool was_removed = record.is_gone() && record.state != State::left;
     if (was_removed && !record.address.empty()) removed.insert(record.address);
@@ -293,36 +292,23 @@ void Node::dial(Time now) {
   dial_at_ = now + dial_interval_;
 }
 
-// A seed that has dialled first is not dialled, so the addresses of the roster count too.
-std::optional<std::vector<NodeId>> Node::seed_members(Time now) const {
-  const std::vector<Record> records = roster_.records(now);
-  std::set<NodeId> members;
-  for (const std::string& seed : seeds_) {
-    const auto reached = reached_seeds_.find(seed);
-    bool is_known = own_seeds_.contains(seed);
-    for (const Record& record : records) {
-      const bool has_answered =
-          reached != reached_seeds_.end() && reached->second.contains(record.member);
-      if (record.is_gone() || (record.address != seed && !has_answered)) continue;
-      is_known = true;
-      if (record.member != own_.member) members.insert(record.member);
-    }
-    if (!is_known) return std::nullopt;
+void Node::resolved(std::string_view name, std::span<const std::string> addresses, Time now,
+                    Outbox& outbox) {
+  if (has_left_ || !seeds_.resolved(name, addresses)) return;
+  for (std::string& address : seeds(now).silent) {
+    if (address != name) dials_.push_back(std::move(address));
   }
-  return std::vector(members.begin(), members.end());
+  apply_roster(now, outbox);
+  update_standing(now, outbox);
 }
 
 void Node::reached(std::string_view address, NodeId peer, Incarnation run, Time now,
                    Outbox& outbox) {
   if (has_left_) return;
   if (address == rival_address_) rival_dials_left_ = 0;
-  if (const auto seed = seeds_.find(address); seed != seeds_.end() && peer != own_.member) {
-    std::set<NodeId>& members = reached_seeds_[*seed];
-    std::erase_if(members, [this](NodeId member) { return !roster_.is_present(member); });
-    members.insert(peer);
-  }
+  if (peer != own_.member) seeds_.reached(address, peer, roster_);
   if (peer == own_.member && run == own_.run) {
-    if (seeds_.contains(address)) own_seeds_.emplace(address);
+    seeds_.reached_self(address);
     apply_roster(now, outbox);
     update_standing(now, outbox);
   } else if (peer == own_.member) {

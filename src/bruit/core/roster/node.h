@@ -7,11 +7,12 @@
 //              third node.
 // V4 Join      A node dials its seeds and the last addresses of removed members, for as long as it
 //              runs, and exchanges rosters with the member that it reaches there. It removes other
-//              members whose record has its own address and is older than its start.
+//              members whose record has its own address and is older than its start. (seeds.h)
 // V5 Leave     A leaving node refuses values and waits for an heir (R8), unless it is sole. It then
 //              marks itself as left, and waits for one confirmation. If all members are leaving,
 //              the one of the highest rank is the heir of the others. A node with a journal needs
-//              an heir with one, wherever a staying member has one.
+//              an heir with one, wherever a staying member has one. A sole node with keys
+//              first dials its seeds once more.
 // V6 Renew     A node renews its record four times per `remove_after`.
 // V8 Sole      A node is sole if it lists no other member, misses none (V7), and either has no seed
 //              but itself or has known another member.
@@ -41,6 +42,7 @@
 #include <vector>
 
 #include "bruit/core/roster/roster.h"
+#include "bruit/core/roster/seeds.h"
 #include "bruit/core/strategies/rounds/rounds.h"
 
 namespace bruit::core::roster {
@@ -84,6 +86,9 @@ class Node final : public Strategy {
   std::vector<std::string> take_dials() { return std::exchange(dials_, {}); }
   // Reports that the dial of `address` has reached the process `run` of `peer`, perhaps this one.
   void reached(std::string_view address, NodeId peer, Incarnation run, Time now, Outbox& outbox);
+  // Reports the addresses of a name that was dialled. It precedes reached() for that dial.
+  void resolved(std::string_view name, std::span<const std::string> addresses, Time now,
+                Outbox& outbox);
   // Returns the member's last known address, or an empty one. The view lasts until the next call.
   std::string_view address_of(NodeId member) const;
   void on_progress(NodeId peer, Time now) { rounds_.on_progress(peer, now); }
@@ -99,7 +104,7 @@ class Node final : public Strategy {
   // From then on the node only replies to requests for its roster.
   bool has_left() const { return has_left_; }
   // Whether the node has known another member, or has no seed other than itself.
-  bool has_joined() const { return has_joined_ || seeds_ == own_seeds_; }
+  bool has_joined() const { return has_joined_ || seeds_.are_all_self(); }
   bool is_sole() const { return members_.size() == 1 && !may_have_unlisted(); }
   // Whether a member is missing, or the node has yet to meet its cluster.
   bool may_have_unlisted() const;
@@ -110,9 +115,7 @@ class Node final : public Strategy {
   bool seeks_heir() const { return own_.is_gone() || standing_ == anti_entropy::Standing::leaving; }
   // Reports the state of the keys, for which V5 waits as it does for the log.
   void set_keys(bool has_staged, bool has_handed_over, Time now, Outbox& outbox);
-  // The other members that its seeds lead to, or nothing while a seed leads to no present member.
-  std::optional<std::vector<NodeId>> seed_members(Time now) const;
-  bool has_dialled_itself() const { return !own_seeds_.empty(); }
+  Seeds::Findings seeds(Time now) const { return seeds_.findings(records(now), self()); }
   const rounds::Rounds& rounds() const { return rounds_; }
   bool is_catching_up() const { return !own_.is_gone() && rounds_.replica().is_catching_up(); }
   std::size_t retained_entries() const { return rounds_.replica().store().size(); }
@@ -194,17 +197,13 @@ class Node final : public Strategy {
   std::uint64_t applied_revision_ = 0;
   std::map<NodeId, Time> requested_;  // recent requests, by peer
 
-  std::set<std::string, std::less<>> seeds_;
-  // The seeds that have led to this node. They are still dialled, since a name can have several
-  // addresses, or get another.
-  std::set<std::string, std::less<>> own_seeds_;
-  std::map<std::string, std::set<NodeId>, std::less<>> reached_seeds_;  // and whom they led to
+  Seeds seeds_;
   std::vector<std::string> dials_;
   Duration dial_interval_;
   std::uint64_t rotation_ = 0;
 
   Time started_, renewed_, renew_at_, expire_at_, dial_at_;
-  Time leaving_since_{}, poll_at_ = Time::max();
+  Time leaving_since_{}, sole_leave_at_{}, poll_at_ = Time::max();
   std::uint64_t polls_ = 0;
   anti_entropy::Standing standing_ = anti_entropy::Standing::staying;  // as `rounds` knows it
   bool has_joined_ = false, has_left_ = false;

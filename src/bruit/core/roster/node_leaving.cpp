@@ -11,6 +11,8 @@ using anti_entropy::Standing;
 // A leaving node polls at an eighth of the time that it has waited, within these limits.
 constexpr Duration leave_poll_min = std::chrono::milliseconds(50);
 constexpr Duration leave_poll_max = std::chrono::seconds(10);
+// For a lookup, a handshake and an exchange of rosters.
+constexpr Duration last_dial_wait = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -51,7 +53,11 @@ void Node::update_standing(Time now, Outbox& outbox) {
 void Node::leave(Time now, Outbox& outbox) {
   if (is_leaving()) return;
   own_.state = State::leaving;
-  leaving_since_ = now;
+  leaving_since_ = sole_leave_at_ = now;
+  if (is_sole() && !has_handed_keys_over_) {
+    dial(now);
+    if (!dials_.empty()) sole_leave_at_ += last_dial_wait;
+  }
   renew(now, outbox);
   apply_roster(now, outbox);
   end_handover(now, outbox);
@@ -86,7 +92,8 @@ void Node::set_keys(bool has_staged, bool has_handed_over, Time now, Outbox& out
 void Node::end_handover(Time now, Outbox& outbox) {
   if (own_.state != State::leaving || rounds_.replica().publisher().pending() > 0) return;
   const bool has_heirs = rounds_.replica().has_handed_over() && has_handed_keys_over_;
-  if (has_staged_keys_ || (standing_ != Standing::sole && !has_heirs)) return;
+  const bool may_leave = standing_ == Standing::sole ? now >= sole_leave_at_ : has_heirs;
+  if (has_staged_keys_ || !may_leave) return;
   mark_left(now, outbox);
   poll_at_ = now;
 }

@@ -124,6 +124,7 @@ struct Sender {
   bool knows_seeds = false;
   std::vector<NodeId> seeds{};
   std::uint64_t run = 0;  // differs between processes; within one, the counts never fall
+  bool is_ready = false;
 
   static void describe(auto& self, auto&& field) {
     field("revision", self.revision);
@@ -133,6 +134,7 @@ struct Sender {
     field("knows_seeds", self.knows_seeds);
     field("seeds", self.seeds);
     field("run", self.run);
+    field("is_ready", self.is_ready);
   }
 };
 

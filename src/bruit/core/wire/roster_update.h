@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bruit/core/entry.h"
+#include "bruit/core/wire/key_messages.h"
 
 namespace bruit::core::roster {
 
@@ -74,6 +75,20 @@ struct Tally {
   }
 };
 
+// The values of an origin below `count`.
+struct Prefix {
+  Origin origin{};
+  std::uint64_t count = 0;
+  std::uint64_t checksum = 0;
+  friend bool operator==(const Prefix&, const Prefix&) = default;
+
+  static void describe(auto& self, auto&& field) {
+    field("origin", self.origin);
+    field("count", self.count);
+    field("checksum", self.checksum);
+  }
+};
+
 // A request and a reply carry the sender's whole roster. An announcement, which is neither, carries
 // the records that the sender has changed.
 //
@@ -88,6 +103,11 @@ struct Update {
   std::uint64_t question = 0;  // the number of a census of the sender
   std::uint64_t answer = 0;    // the number of a census of the receiver
   std::vector<Tally> tallies{};
+  // This census asks who holds `values` and `key_writes` (member/copies.h), and has no tallies.
+  bool is_of_copies = false;
+  bool is_durable = false;  // the asker waits for a disk, or the answer is about one
+  std::vector<Prefix> values{};
+  std::vector<keys::Count> key_writes{};
 
   bool is_of_census() const { return question != 0 || answer != 0; }
 
@@ -100,6 +120,10 @@ struct Update {
     field("question", self.question);
     field("answer", self.answer);
     field("tallies", self.tallies);
+    field("is_of_copies", self.is_of_copies);
+    field("is_durable", self.is_durable);
+    field("values", self.values);
+    field("key_writes", self.key_writes);
   }
 };
 

@@ -23,7 +23,9 @@ class KeyWatch {
  public:
   // `member` outlives the watch.
   KeyWatch(const core::Member& member, WatchOptions options)
-      : member_(member), options_(std::move(options)) {}
+      : member_(member),
+        options_(std::move(options)),
+        phase_(options_.skips_state ? Phase::following : Phase::starting) {}
 
   void note_changes(std::span<const core::keys::Changed> changes);
   // Looks at one key, and passes its event if it has one. Returns false if there is nothing to do.
@@ -52,7 +54,7 @@ class KeyWatch {
 
   const core::Member& member_;
   WatchOptions options_;
-  Phase phase_ = Phase::starting;
+  Phase phase_;
   std::optional<Cursor> cursor_;     // set only while listing
   std::deque<std::string> changed_;  // oldest first
   // The same keys, and whether the latest change of each was an expiry.

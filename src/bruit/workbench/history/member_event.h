@@ -25,6 +25,7 @@ struct Started {
   bool has_journal = false;
   bool has_other_seed = true;
   core::Retention retention{};
+  bool has_seed_of_all = false;  // its seed is a name that lists every running process
 };
 struct Stopped {};
 // The process has received its first message from another member.
@@ -140,6 +141,7 @@ struct KeysHeld {
   std::uint64_t dropped_early = 0;     // the values that the process has dropped for room
   core::Time clock{};                  // the running clock of the process
   std::vector<core::NodeId> others{};  // the members that it lists
+  bool is_ready = false;
   friend bool operator==(const KeysHeld&, const KeysHeld&) = default;
 };
 // A message with the row of an operation has arrived.

@@ -59,6 +59,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::Started& event) {
              .is_running = true,
              .has_journal = event.has_journal,
              .has_other_seed = event.has_other_seed};
+  if (event.has_seed_of_all) begin_debt(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::Stopped& /*event*/) {
@@ -66,6 +67,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::Stopped& /*event*/) 
   if (!machine.has_journal) destroy_safe_copy(node, {});
   machine.is_running = false;
   machine.held = {};
+  end_witness(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::RosterChanged& event) {
@@ -82,6 +84,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::BeganLeaving& /*even
 
 void KeyChecker::on(std::uint32_t node, const member_event::Left& /*event*/) {
   machines_[node].has_left = true;
+  end_witness(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::DiskErased& /*event*/) {
@@ -110,6 +113,8 @@ void KeyChecker::on(std::uint32_t node, const member_event::Reverted& /*event*/)
   static_cast<State&>(machine) = machine.snapshot;
   machine.may_reuse_ids = true;
   for (const Number number : machine.pending) operations_[number].is_replayed = true;
+  end_witness(node);
+  check_readiness(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::TookNewId& event) {
@@ -250,6 +255,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::KeysHeld& event) {
   check_drops(node, has_dropped_early);
   check_copy(node, event.copy, "in memory");
   check_reads(node);
+  check_readiness(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::KeysStored& event) {

@@ -12,8 +12,10 @@
 //                write, for no longer than its time to live. While no wall clock has stepped, that
 //                time counts from the write, and only its transit lengthens it. A refused operation
 //                takes no effect.
+//   readiness    A process whose seed lists all processes is ready only when it counts what every
+//                ready one has counted since its start, if one of those has run all that time.
 //
-// key_expiry.cpp has the parts that concern deadlines.
+// key_expiry.cpp has the parts that concern deadlines, and key_readiness.cpp the last guarantee.
 //
 // Only the cases of exceptions.h are excused, and they are counted.
 #pragma once
@@ -75,7 +77,14 @@ class KeyChecker {
     bool is_sole = false, is_leaving = false, has_left = false;
     bool was_sole = false;  // at some time since it began to leave
   };
+  // What a process that is not ready yet has to count.
+  struct Debt {
+    std::vector<Number> operations{};
+    std::set<std::uint32_t> witnesses{};  // the processes that were ready at its start
+    std::optional<core::Time> since{};    // on its running clock
+  };
   struct Machine : State {
+    Debt debt;
     State snapshot;
     std::set<Number> dropped;  // by any process on this machine, because they were replaced
     bool has_stepped = false;  // its wall clock
@@ -132,6 +141,11 @@ class KeyChecker {
   std::set<Number> lasting_rows(const Copy& copy) const;
   bool shows_short_lived(const Machine& machine) const;
   bool has_any_stepped() const;
+
+  // key_readiness.cpp
+  void begin_debt(std::uint32_t node);
+  void end_witness(std::uint32_t node);
+  void check_readiness(std::uint32_t node);
 
   std::vector<std::string> names_;
   std::vector<Machine> machines_;

@@ -84,6 +84,8 @@ ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOption
   if (test.random_options) {
     ClusterOptions cluster = draw_cluster_options(test, rounds);
     if (test.keys) cluster.keys = draw_key_options(test);
+    constexpr std::uint64_t seeds_stream = 59;
+    cluster.shares_one_name = test.keys && Random(test.seed, seeds_stream).chance(0.4);
     return cluster;
   }
   const ClusterOptions::Machine machine{.rounds = rounds, .journal_sync = test.journal_sync};

@@ -19,6 +19,9 @@ namespace bruit::workbench {
 
 class Connections {
  public:
+  // It stands for the addresses of all machines on which a process runs.
+  static constexpr std::string_view shared_name = "members";
+
   explicit Connections(std::uint32_t node_count);
 
   // Returns the name of the machine, which is also its first address.

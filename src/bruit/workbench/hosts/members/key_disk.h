@@ -24,10 +24,12 @@ class KeyDisk {
     for (const auto& [origin, from, count] : transaction.steps) counts_.at(origin)[from] = count;
     running_time_ = transaction.running_time;
     is_complete_ = transaction.is_complete;
+    synced_wall_ = transaction.synced_wall;
   }
 
   core::keys::Stored read() const {
-    core::keys::Stored stored{.running_time = running_time_, .is_complete = is_complete_};
+    core::keys::Stored stored{
+        .running_time = running_time_, .is_complete = is_complete_, .synced_wall = synced_wall_};
     for (const auto& [serial, row] : rows_) {
       stored.rows.push_back({serial, row.record});
       if (!row.deadline) continue;
@@ -50,7 +52,7 @@ class KeyDisk {
 
   std::map<std::uint64_t, Row> rows_;                                       // by serial
   std::map<std::uint64_t, std::map<std::uint64_t, std::uint64_t>> counts_;  // by origin and hash
-  core::Duration running_time_{};
+  core::Duration running_time_{}, synced_wall_{};
   bool is_complete_ = false;
 };
 

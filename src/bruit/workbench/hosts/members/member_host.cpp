@@ -66,6 +66,7 @@ Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
       .joined = unix_milliseconds(wall(node, now)),
       .seeds = {Connections::host_name(0), Connections::host_name(std::max(node, 1U) - 1)},
       .remove_after = options_.remove_after};
+  if (options_.shares_one_name) roster.seeds = {std::string(Connections::shared_name)};
   roster.forget_after = std::max(roster.forget_after, roster.remove_after);
   return {.roster = std::move(roster),
           .rounds = options_.machines[node].rounds,
@@ -100,7 +101,10 @@ void MemberHost::start(std::uint32_t node, Time now) {
                         records_);
   machine.process.emplace(Process{.member = std::move(member), .entries = stored.entries.size()});
   open_session(node);
-  context_.on_member(node, member_event::Started{id, has_journal, node > 0, retention}, now);
+  context_.on_member(node,
+                     member_event::Started{id, has_journal, node > 0 && !options_.shares_one_name,
+                                           retention, options_.shares_one_name},
+                     now);
   for (const core::Feed::Item& item : stored.uncounted) {
     report_entry(node, *item.entry(), Source::journal, now);
   }
@@ -365,8 +369,21 @@ void MemberHost::send(std::uint32_t node, core::Send message, std::vector<std::s
   note_contact(node, message.to, *peer, now);
 }
 
+// Reports the addresses of the shared name, and returns the one that the dial goes to.
+std::string MemberHost::look_up(std::uint32_t node, Time now) {
+  std::vector<std::string> addresses;
+  for (std::uint32_t each = 0; each < machines_.size(); ++each) {
+    if (machines_[each].process) addresses.push_back(connections_.address_of(each));
+  }
+  input(node, now, [addresses](Member& member, Time time, auto& out) {
+    member.resolved(Connections::shared_name, addresses, time, out);
+  });
+  return addresses[random_.below(addresses.size())];
+}
+
 void MemberHost::dial(std::uint32_t node, const std::string& address, Time now) {
-  const std::optional<std::uint32_t> peer = connections_.listener(address);
+  const std::optional<std::uint32_t> peer =
+      connections_.listener(address == Connections::shared_name ? look_up(node, now) : address);
   if (!peer || machines_[*peer].paused() || !context_.are_linked(node, *peer)) return;
   const core::NodeId id = machines_[*peer].latest_id;
   if (*peer != node) connections_.connect(node, *peer);

@@ -4,7 +4,7 @@
 // A member keeps its id across a restart only if it has a journal. The first id of a member is its
 // node's position with the number of members that the node has had, so the first members rank in
 // the order of the nodes. The seeds of a node are the names of the first node and of its
-// predecessor.
+// predecessor, or else one name that lists every running process.
 //
 // A dial succeeds at once if a process runs at the address and no cut lies between the two nodes.
 // The network decides about the messages that follow.
@@ -164,6 +164,7 @@ class MemberHost final : public SimulatedHost {
 
   // Adds an address to `dials` if another member answers there.
   void send(std::uint32_t node, core::Send message, std::vector<std::string>& dials, Time now);
+  std::string look_up(std::uint32_t node, Time now);
   void dial(std::uint32_t node, const std::string& address, Time now);
   void note_contact(std::uint32_t node, core::NodeId peer, std::uint32_t peer_node, Time now);
 

@@ -70,7 +70,8 @@ void MemberHost::report_keys(std::uint32_t node, Time now) {
   Process& process = process_of(node);
   const core::keys::Replica& replica = process.member->keys();
   member_event::KeysHeld held{.is_complete = replica.is_complete(),
-                              .dropped_early = replica.state().dropped_early()};
+                              .dropped_early = replica.state().dropped_early(),
+                              .is_ready = replica.is_ready()};
   for (const auto& [origin, from, count] : list_counts(replica.state().counts().all())) {
     held.copy.counts[{origin, from}] = count;
   }

@@ -1,0 +1,92 @@
+#include "bruit/core/keys/readiness.h"
+
+#include <algorithm>
+
+#include "bruit/core/coverage_mark.h"
+#include "bruit/core/keys/timing.h"
+
+namespace bruit::core::keys {
+
+Readiness::Readiness(bool is_complete, bool accepts_incomplete, Time start)
+    : is_complete_(is_complete), accepts_incomplete_(accepts_incomplete), start_(start) {}
+
+// The operator of a member that accepts an incomplete state has given its silent seeds up.
+void Readiness::describe(Sender& self) const {
+  self.is_complete = is_complete_;
+  self.is_ready = is_ready();
+  self.knows_seeds = !is_complete_ && (!seeds_.has_silent || is_ready());
+  if (self.knows_seeds) self.seeds = seeds_.members;
+}
+
+void Readiness::on_probed(NodeId peer, Time now) {
+  if (!is_settled_) silent_since_.try_emplace(peer, now);
+}
+
+void Readiness::on_heard(NodeId peer, Time now) {
+  if (is_settled_) return;
+  if (const auto found = silent_since_.find(peer); found != silent_since_.end()) {
+    found->second = now;
+  }
+}
+
+void Readiness::on_covered(NodeId peer, const Sender& sender) {
+  is_settled_ = is_settled_ || sender.is_ready;
+  if (!is_settled_) covered_.insert(peer);
+  is_complete_ = is_complete_ || sender.is_complete;
+  if (is_complete_) {
+    seeds_of_.clear();
+  } else if (sender.knows_seeds) {
+    seeds_of_[peer] = sender.seeds;
+  }
+}
+
+// A seed that is itself loading the state from its own seed proves nothing.
+std::set<NodeId> Readiness::uncovered_seeds(NodeId self) const {
+  std::set<NodeId> uncovered;
+  std::set<NodeId> seen{self};
+  for (std::vector<NodeId> next = seeds_.members; !next.empty();) {
+    const NodeId member = next.back();
+    next.pop_back();
+    if (!seen.insert(member).second) continue;
+    const auto known = seeds_of_.find(member);
+    if (known == seeds_of_.end()) {
+      uncovered.insert(member);
+    } else {
+      next.insert(next.end(), known->second.begin(), known->second.end());
+    }
+  }
+  return uncovered;
+}
+
+std::set<NodeId> Readiness::awaited(NodeId self, std::span<const NodeId> others) const {
+  std::set<NodeId> awaited = is_complete_ ? std::set<NodeId>() : uncovered_seeds(self);
+  for (const NodeId other : others) {
+    if (!is_settled_ && !covered_.contains(other)) awaited.insert(other);
+  }
+  return awaited;
+}
+
+// The members of a running cluster dial their seeds, so one whose seeds are itself waits for that.
+Time Readiness::settles_at(std::span<const NodeId> others) const {
+  const bool waits = seeds_.has_silent || (seeds_.lead_only_to_self && others.empty());
+  Time at = waits ? start_ + timing::settle_silence : start_;
+  for (const NodeId other : others) {
+    if (covered_.contains(other)) continue;
+    const auto silent = silent_since_.find(other);
+    if (silent == silent_since_.end()) return Time::max();
+    at = std::max(at, silent->second + timing::settle_silence);
+  }
+  return at;
+}
+
+Time Readiness::conclude(NodeId self, std::span<const NodeId> others, Time now) {
+  if (!is_settled_) {
+    if (const Time at = settles_at(others); now < at) return at;
+    BRUIT_MARK("keys.M11.settles-without-a-ready-member");
+    is_settled_ = true;
+  }
+  is_complete_ = is_complete_ || (!seeds_.has_silent && uncovered_seeds(self).empty());
+  return Time::max();
+}
+
+}  // namespace bruit::core::keys
