@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/agent/client/wait.h"
+
 namespace bruit::agent {
 
 inline constexpr int exit_failed = 1;
@@ -23,7 +25,7 @@ void print(std::string_view text);
 
 // Publishes `value`, or each line of standard input.
 int publish(const std::string& socket, const std::string& topic,
-            const std::optional<std::string>& value);
+            const std::optional<std::string>& value, const WaitOptions& wait);
 
 struct SubscribeOptions {
   std::string topic;
@@ -37,9 +39,11 @@ int subscribe(const std::string& socket, const SubscribeOptions& options);
 
 // Without a value, it takes all of standard input.
 int set_key(const std::string& socket, int database, const std::string& key,
-            const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl);
+            const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl,
+            const WaitOptions& wait);
 int get_key(const std::string& socket, int database, const std::string& key);
-int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys);
+int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys,
+                const WaitOptions& wait);
 int list_keys(const std::string& socket, int database, const std::string& pattern, bool json);
 
 struct WatchOptions {

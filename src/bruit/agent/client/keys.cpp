@@ -52,17 +52,20 @@ int send_write(Connection& connection, const std::vector<std::string>& words) {
 }  // namespace
 
 int set_key(const std::string& socket, int database, const std::string& key,
-            const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl) {
+            const std::optional<std::string>& value, std::optional<std::chrono::nanoseconds> ttl,
+            const WaitOptions& wait) {
   std::vector<std::string> words{"SET", key, value ? *value : read_whole_input()};
   if (ttl) {
     words.emplace_back("PX");
     words.push_back(std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*ttl).count()));
   }
   Connection connection = connect_to_database(socket, database);
-  return send_write(connection, words);
+  const int status = send_write(connection, words);
+  return status != 0 ? status : await_copies(connection, wait);
 }
 
-int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys) {
+int delete_keys(const std::string& socket, int database, const std::vector<std::string>& keys,
+                const WaitOptions& wait) {
   constexpr std::size_t keys_per_request = 1000;
   Connection connection = connect_to_database(socket, database);
   std::vector<std::string> words{"DEL"};
@@ -75,7 +78,7 @@ int delete_keys(const std::string& socket, int database, const std::vector<std::
     if (const int status = send_write(connection, words); status != 0) return status;
     words.resize(1);
   }
-  return 0;
+  return await_copies(connection, wait);
 }
 
 int get_key(const std::string& socket, int database, const std::string& key) {

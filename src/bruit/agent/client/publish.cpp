@@ -18,8 +18,8 @@ namespace {
 // Publishes in batches, so that one write to the journal serves many values.
 class Publisher {
  public:
-  Publisher(const std::string& socket, std::string_view topic)
-      : socket_(socket), connection_(socket), topic_(topic) {}
+  Publisher(const std::string& socket, std::string_view topic, const WaitOptions& wait)
+      : socket_(socket), connection_(socket), topic_(topic), wait_(wait) {}
 
   // `line` is 0 for a value that is not from standard input.
   void add(std::string_view value, std::size_t line) {
@@ -48,6 +48,7 @@ class Publisher {
         return exit_unknown_outcome;
       }
     }
+    if (status == 0) status = await_copies(connection_, wait_);
     if (status != 0 && lines_.back() != 0) {
       report(fmt::format("stopped after line {}; the lines not listed above are published",
                          lines_.back()));
@@ -75,6 +76,7 @@ class Publisher {
   std::string socket_;
   Connection connection_;
   std::string_view topic_;
+  WaitOptions wait_;
   std::string requests_;
   std::vector<std::size_t> lines_;
 };
@@ -124,8 +126,8 @@ int publish_lines(Publisher& publisher) {
 }  // namespace
 
 int publish(const std::string& socket, const std::string& topic,
-            const std::optional<std::string>& value) {
-  Publisher publisher(socket, topic);
+            const std::optional<std::string>& value, const WaitOptions& wait) {
+  Publisher publisher(socket, topic, wait);
   if (!value) {
     if (::isatty(STDIN_FILENO) != 0) report("reading one value per line; Ctrl-D ends the input");
     return publish_lines(publisher);

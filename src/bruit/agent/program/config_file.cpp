@@ -46,7 +46,9 @@ const Setting& setting_named(std::string_view typed) {
   std::string key(typed);
   std::ranges::replace(key, '_', '-');
   const auto known = all_settings();
-  const auto found = std::ranges::find(known, key, &Setting::name);
+  const auto found = std::ranges::find_if(known, [&](const Setting& setting) {
+    return setting.name == key || (!key.empty() && setting.alias == key);
+  });
   if (found != known.end()) return *found;
   throw std::invalid_argument(
       "is not a setting. The keys are the flags of `bruit-agent run --help`, outside any [table]");

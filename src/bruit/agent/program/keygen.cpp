@@ -5,12 +5,39 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <filesystem>
+#include <fstream>
 #include <stdexcept>
 
+#include "bruit/agent/client/commands.h"
 #include "bruit/agent/client/system_calls.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
+namespace {
+
+// The service of the package runs as a user of its own. getpwnam() does not work in a static
+// program, so this reads the file of users.
+bool has_service_user() {
+  std::ifstream users("/etc/passwd");
+  for (std::string line; std::getline(users, line);) {
+    if (line.starts_with("bruit-agent:")) return true;
+  }
+  return false;
+}
+
+void warn_if_unreadable_for_service(const std::string& path) {
+  std::error_code ignored;
+  const bool is_for_service =
+      std::filesystem::absolute(path, ignored).parent_path().filename() == "bruit-agent";
+  if (::geteuid() != 0 || (!is_for_service && !has_service_user())) return;
+  report(fmt::format(
+      "warning: only root can read {0}, but the service runs as the user bruit-agent. Run: "
+      "chgrp bruit-agent {0} && chmod g+r {0}",
+      path));
+}
+
+}  // namespace
 
 void create_key_file(const std::string& path) {
   const std::string line = mesh::generate_key() + "\n";
@@ -26,7 +53,7 @@ void create_key_file(const std::string& path) {
   errno = ENOSPC;  // a short write sets none
   if (::write(file.get(), line.data(), line.size()) == std::ssize(line) &&
       ::fsync(file.get()) == 0) {
-    return;
+    return warn_if_unreadable_for_service(path);
   }
   const std::string error = last_error();
   ::unlink(path.c_str());

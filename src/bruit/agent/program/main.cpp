@@ -39,8 +39,9 @@ constexpr const char* program_footer =
 constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
 --key-file is key-file and BRUIT_AGENT_KEY_FILE. A flag overrides the variable,
-which overrides the file. SIGHUP reloads the keys and the password. SIGTERM
-stops the agent, which remains a member if it has a data directory.)";
+which overrides the file. SIGHUP reloads the secret and the password. SIGTERM
+stops the agent. One with a data directory remains a member, unless it has
+--leave-on-stop.)";
 
 constexpr const char* subscribe_footer =
     R"(A command runs in /bin/sh, with the value on its standard input and with
@@ -64,13 +65,13 @@ const CLI::Validator& is_not_empty() {
   return validator;
 }
 
-std::chrono::nanoseconds ttl_of(const std::string& typed) {
+std::chrono::nanoseconds duration_of(std::string_view option, const std::string& typed) {
   try {
-    const std::chrono::nanoseconds ttl = core::parse_duration(typed);
-    if (ttl.count() <= 0) throw std::invalid_argument("expected a duration above zero");
-    return ttl;
+    const std::chrono::nanoseconds duration = core::parse_duration(typed);
+    if (duration.count() <= 0) throw std::invalid_argument("expected a duration above zero");
+    return duration;
   } catch (const std::invalid_argument& error) {
-    throw UsageError(fmt::format("invalid value \"{}\" for --ttl: {}", typed, error.what()));
+    throw UsageError(fmt::format("invalid value \"{}\" for {}: {}", typed, option, error.what()));
   }
 }
 
@@ -162,9 +163,10 @@ class CommandLine {
 
  private:
   void add_keygen() {
-    CLI::App* command = app_.add_subcommand("keygen", "Create a new cluster key");
-    command->add_option("file", key_file_,
-                        "Create this file, which only you can read, instead of printing the key");
+    CLI::App* command = app_.add_subcommand("keygen", "Create a new cluster secret");
+    command->add_option(
+        "file", key_file_,
+        "Create this file, which only you can read, instead of printing the secret");
     command->callback([this] {
       if (key_file_ == "-") {
         print(mesh::generate_key() + "\n");
@@ -190,8 +192,9 @@ class CommandLine {
             ->group(std::string(setting.group));
         continue;
       }
+      const std::string alias = setting.alias.empty() ? "" : fmt::format(",--{}", setting.alias);
       command
-          ->add_option(fmt::format("--{}", setting.name), flags_[setting.name],
+          ->add_option(fmt::format("--{}{}", setting.name, alias), flags_[setting.name],
                        std::string(setting.description))
           ->group(std::string(setting.group))
           ->type_name(std::string(setting.value_name))
@@ -218,8 +221,30 @@ class CommandLine {
     return command;
   }
 
+  CLI::App* add_wait(CLI::App* command) {
+    const auto add = [&](const std::string& name, std::size_t& members, const std::string& text) {
+      return command->add_option(name, members, text)
+          ->type_name("N")
+          ->check(CLI::Range(1, 1'000'000).description(""));
+    };
+    CLI::Option* in_memory = add("--wait", wait_members_, "Wait until N other members hold it");
+    add("--wait-durable", wait_disks_, "Wait until N other members have it on disk")
+        ->excludes(in_memory);
+    command
+        ->add_option("--wait-timeout", wait_timeout_, "Exit with status 2 after waiting this long")
+        ->type_name("DURATION")
+        ->capture_default_str();
+    return command;
+  }
+
+  WaitOptions wait() const {
+    return {std::max(wait_members_, wait_disks_), wait_disks_ > 0,
+            duration_of("--wait-timeout", wait_timeout_)};
+  }
+
   void add_publish() {
-    CLI::App* command = add_client("publish", "Publish a value, or each line of standard input");
+    CLI::App* command =
+        add_wait(add_client("publish", "Publish a value, or each line of standard input"));
     command->add_option("topic", subscription_.topic, "Publish to this topic")->required();
     const CLI::Option* value = command->add_option("value", value_,
                                                    "Publish this value, or standard input for -; "
@@ -229,8 +254,8 @@ class CommandLine {
         throw UsageError("the topic is missing. Write: bruit-agent publish TOPIC -");
       }
       const bool has_value = value->count() > 0 && !names_input(value_);
-      status_ =
-          publish(socket(), subscription_.topic, has_value ? std::optional(value_) : std::nullopt);
+      status_ = publish(socket(), subscription_.topic,
+                        has_value ? std::optional(value_) : std::nullopt, wait());
     });
   }
 
@@ -275,7 +300,7 @@ class CommandLine {
   }
 
   void add_set() {
-    CLI::App* command = add_key_client("set", "Write a key on every member");
+    CLI::App* command = add_wait(add_key_client("set", "Write a key on every member"));
     command->add_option("key", key_, "Write this key")->required();
     command
         ->add_option("value", value_,
@@ -286,9 +311,10 @@ class CommandLine {
         command->add_option("--ttl", argument_, "Let the key expire after this time, such as 10m")
             ->type_name("DURATION");
     command->callback([this, ttl] {
-      status_ = set_key(socket(), watch_.database, key_,
-                        names_input(value_) ? std::nullopt : std::optional(value_),
-                        ttl->count() > 0 ? std::optional(ttl_of(argument_)) : std::nullopt);
+      status_ = set_key(
+          socket(), watch_.database, key_,
+          names_input(value_) ? std::nullopt : std::optional(value_),
+          ttl->count() > 0 ? std::optional(duration_of("--ttl", argument_)) : std::nullopt, wait());
     });
   }
 
@@ -297,8 +323,8 @@ class CommandLine {
         ->callback([this] { status_ = get_key(socket(), watch_.database, key_); })
         ->add_option("key", key_, "Read this key")
         ->required();
-    add_key_client("del", "Delete keys on every member")
-        ->callback([this] { status_ = delete_keys(socket(), watch_.database, keys_); })
+    add_wait(add_key_client("del", "Delete keys on every member"))
+        ->callback([this] { status_ = delete_keys(socket(), watch_.database, keys_, wait()); })
         ->add_option("key", keys_, "Delete these keys; an absent one is no error")
         ->required();
     CLI::App* list = add_key_client("list", "Print keys with their values")->footer(list_footer);
@@ -374,6 +400,8 @@ class CommandLine {
   std::string pattern_ = "*";
   std::string value_;
   std::string argument_;  // of an administrative command, or of --ttl
+  std::size_t wait_members_ = 0, wait_disks_ = 0;
+  std::string wait_timeout_ = "10s";
   std::string shell_;
   bool json_ = false;
   int status_ = 0;

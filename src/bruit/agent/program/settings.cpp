@@ -83,8 +83,8 @@ constexpr auto settings = std::to_array<Setting>({
     {"join", "Cluster", "HOST:PORT", "",
      "Join through this agent (default port: 7400); may be repeated, and may name the agent itself",
      [](Config& config, Text text) { config.mesh.seeds.push_back(with_port(text, default_port)); }},
-    {"key-file", "Cluster", "FILE", "", "Read the cluster's keys from this file (required)",
-     [](Config& config, Text text) { config.mesh.key_file = text; }},
+    {"key-file", "Cluster", "FILE", "", "Read the cluster secret from this file (required)",
+     [](Config& config, Text text) { config.mesh.key_file = text; }, "secret-file"},
     {"cluster", "Cluster", "NAME", "bruit", "Refuse agents that have another cluster name",
      [](Config& config, Text text) { config.mesh.cluster = text; }},
     {"max-latency", "Cluster", "DURATION", "100ms",
@@ -96,6 +96,9 @@ constexpr auto settings = std::to_array<Setting>({
     {"remove-after", "Cluster", "DURATION", "1h",
      "Remove a member that has been unreachable for this long",
      [](Config& config, Text text) { config.mesh.remove_after = duration_value(text); }},
+    {"leave-on-stop", "Cluster", "", "",
+     "Hand over and leave the cluster on SIGTERM, if the data directory will be discarded",
+     [](Config& config, Text text) { config.leaves_on_stop = switch_value(text); }},
     {"data-dir", "Storage", "DIR", "", "Keep values in this directory (default: in memory only)",
      [](Config& config, Text text) { config.mesh.data_dir = text; }},
     {"retain-for", "Storage", "DURATION", "24h", "Drop values that are older than this",
@@ -109,7 +112,7 @@ constexpr auto settings = std::to_array<Setting>({
      [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
     {"map-bytes", "Storage", "SIZE", "256MiB",
      "Refuse writes that make the keys larger than this; nothing is evicted",
-     [](Config& config, Text text) { config.mesh.key_bytes_max = size_value(text); }},
+     [](Config& config, Text text) { config.mesh.key_bytes_max = size_value(text); }, "key-bytes"},
     {"map-accept-incomplete", "Storage", "", "",
      "Answer reads of keys without the whole state, if an address of --join will not return",
      [](Config& config, Text text) { config.mesh.accept_incomplete_keys = switch_value(text); }},
@@ -129,9 +132,9 @@ constexpr auto settings = std::to_array<Setting>({
 
 constexpr std::string_view variable_prefix = "BRUIT_AGENT_";
 
-std::string variable_of(const Setting& setting) {
+std::string variable_of(std::string_view setting) {
   std::string name(variable_prefix);
-  for (const char letter : setting.name) {
+  for (const char letter : setting) {
     name += letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
   }
   return name;
@@ -149,9 +152,10 @@ Choice choose(const Setting& setting, const SettingValues& flags, const SettingV
   if (const auto flag = flags.find(setting.name); flag != flags.end() && !flag->second.empty()) {
     return {flag->second, fmt::format("--{}", setting.name)};
   }
-  const std::string variable = variable_of(setting);
-  if (const char* const text = std::getenv(variable.c_str()); text != nullptr && *text != '\0') {
-    return {{std::string(trimmed(text))}, variable};
+  for (const std::string_view name : {setting.name, setting.alias}) {
+    const std::string variable = variable_of(name);
+    const char* const text = name.empty() ? nullptr : std::getenv(variable.c_str());
+    if (text != nullptr && *text != '\0') return {{std::string(trimmed(text))}, variable};
   }
   if (const auto key = file_values.find(setting.name); key != file_values.end()) {
     return {key->second, fmt::format("{} in {}", setting.name, file),
@@ -197,7 +201,10 @@ std::vector<std::string> unknown_variables(const char* const* environment) {
     const std::string_view entry = *environment;
     const std::string_view name = entry.substr(0, entry.find('='));
     const bool has_prefix = is_word(name.substr(0, variable_prefix.size()), "bruit_agent_");
-    const auto is_named = [&](const Setting& setting) { return variable_of(setting) == name; };
+    const auto is_named = [&](const Setting& setting) {
+      return variable_of(setting.name) == name ||
+             (!setting.alias.empty() && variable_of(setting.alias) == name);
+    };
     if (has_prefix && name != config_variable && std::ranges::none_of(settings, is_named)) {
       unknown.push_back(one_line(name));
     }

@@ -30,6 +30,7 @@ struct Setting {
   std::string_view default_value;
   std::string_view description;
   void (*apply)(Config&, const std::string&);  // Throws std::invalid_argument.
+  std::string_view alias{};                    // It works wherever `name` does.
 
   bool is_repeatable() const { return name == "join"; }
   // Its flag needs no value.

@@ -10,4 +10,9 @@ namespace bruit::agent {
 // of the two lengths.
 bool glob_matches(std::string_view pattern, std::string_view text);
 
+// The start of `pattern` that has no special character.
+inline std::string_view literal_prefix(std::string_view pattern) {
+  return pattern.substr(0, pattern.find_first_of("*?[\\"));
+}
+
 }  // namespace bruit::agent

@@ -89,9 +89,7 @@ std::string describe_loss(const mesh::Mesh& mesh, bool has_handed_over) {
 }
 
 void end_leave(Server& server, Session& session, bool has_handed_over, Format format) {
-  const std::string loss = describe_loss(server.mesh(), has_handed_over);
-  log_event(loss.empty() ? mesh::LogLevel::info : mesh::LogLevel::warning,
-            "left the cluster" + loss);
+  const std::string loss = log_departure(server.mesh(), has_handed_over);
   if (!has_handed_over) server.mesh().force_leave();
   const std::string_view json_loss = loss.empty() ? "" : R"(,"handed_over":false)";
   session.reply().verbatim(format == Format::json
@@ -105,10 +103,10 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
   const Format format = format_argument(rest.subspan(is_forced ? 1 : 0));
   log_event(mesh::LogLevel::info, "leaving; the agent refuses publishes and hands its values over" +
                                       mention_missing(server.mesh()));
-  session.state().awaits_leave = true;
+  session.state().awaits_cluster = true;
   const auto reply = [&server, client = session.shared_from_this(), format,
                       is_forced](bool has_left) {
-    client->state().awaits_leave = false;
+    client->state().awaits_cluster = false;
     client->schedule_turn();
     if (has_left || is_forced) return end_leave(server, *client, has_left, format);
     client->reply().error(
@@ -138,6 +136,13 @@ mesh::Cursor named_cursor(const mesh::Mesh& mesh, Arguments rest) {
 }
 
 }  // namespace
+
+std::string log_departure(const mesh::Mesh& mesh, bool has_handed_over) {
+  std::string loss = describe_loss(mesh, has_handed_over);
+  log_event(loss.empty() ? mesh::LogLevel::info : mesh::LogLevel::warning,
+            "left the cluster" + loss);
+  return loss;
+}
 
 void run_bruit(Server& server, Session& session, Arguments arguments) {
   const std::string_view action = arguments[1];

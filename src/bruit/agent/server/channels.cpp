@@ -7,15 +7,12 @@
 #include "bruit/agent/protocol/fields.h"
 #include "bruit/agent/protocol/glob.h"
 #include "bruit/agent/server/command.h"
+#include "bruit/agent/server/keys/keyspace_events.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
 namespace bruit::agent {
 namespace {
-
-std::string_view literal_prefix(std::string_view pattern) {
-  return pattern.substr(0, pattern.find_first_of("*?[\\"));
-}
 
 TopicSet& names_of(Session& session, Channels::Kind kind) {
   Subscriptions& subscriptions = session.state().subscriptions;
@@ -75,21 +72,23 @@ void Channels::for_each_match(mesh::Space space, std::string_view topic, const V
 
 void Channels::subscribe(Session& session, Kind kind, Arguments names) {
   if (kind == Kind::shard && session.state().is_executing) {
-    return session.reply().error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
+    throw CommandError("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
   }
-  if (!std::ranges::all_of(names, is_topic)) return session.reply().error(invalid_topic_error());
+  if (!std::ranges::all_of(names, is_topic)) throw CommandError(invalid_topic_error());
   const TopicSet& existing = names_of(session, kind);
   const std::size_t limit = kind == Kind::pattern ? patterns_max : subscriptions_max;
   const auto added =
       std::ranges::count_if(names, [&](std::string_view name) { return !existing.contains(name); });
   if (existing.size() + static_cast<std::size_t>(added) > limit) {
-    return session.reply().error(
+    throw CommandError(
         fmt::format("ERR a client can have at most {} subscriptions of this kind", limit));
   }
   for (const std::string_view name : names) {
     add(session, kind, name);
     confirm_subscription(session, kind, "subscribe", name);
   }
+  if (std::ranges::any_of(names, is_keyspace_subscription))
+    update_keyspace_watches(server_, session);
 }
 
 void Channels::unsubscribe(Session& session, Kind kind, Arguments names) {
@@ -102,9 +101,12 @@ void Channels::unsubscribe(Session& session, Kind kind, Arguments names) {
     remove(session, kind, name);
     confirm_subscription(session, kind, "unsubscribe", name);
   }
+  if (std::ranges::any_of(ending, is_keyspace_subscription))
+    update_keyspace_watches(server_, session);
 }
 
 void Channels::forget(Session& session) {
+  session.state().subscriptions.keyspace_watches.clear();
   for (const Kind kind : {Kind::topic, Kind::pattern, Kind::shard}) {
     for (const std::string& name : TopicSet(names_of(session, kind))) remove(session, kind, name);
   }

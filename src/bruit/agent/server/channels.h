@@ -23,6 +23,7 @@ struct Subscriptions {
   // Set while the client reads too slowly to be sent values as they arrive: the last value that it
   // was sent. Its requests wait until it has caught up.
   std::optional<mesh::Cursor> behind;
+  std::map<mesh::Space, mesh::Subscription> keyspace_watches;  // By database.
 
   bool empty() const { return topics.empty() && patterns.empty() && shards.empty(); }
 };

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
 namespace bruit::agent {
@@ -10,6 +11,11 @@ namespace {
 constexpr const char* integer_error = "ERR value is not an integer or out of range";
 
 }  // namespace
+
+std::string full_name(const Command& command) {
+  return fmt::format("{}{}{}", command.name, command.subcommand.empty() ? "" : "|",
+                     command.subcommand);
+}
 
 std::string invalid_topic_error() {
   return fmt::format("ERR a topic or pattern must have 1 to {} bytes", topic_bytes_max);
@@ -45,6 +51,7 @@ void run_and_reply(const Command& command, Server& server, Session& session, Arg
   try {
     command.run(server, session, arguments);
   } catch (const CommandError& error) {
+    server.command_counts().count_refusal(command, error.what());
     session.reply().error(error.what());
   }
 }

@@ -61,6 +61,11 @@ struct Command {
   enum class InMulti : std::uint8_t { queued, immediate, refused };
   enum class Writes : std::uint8_t { nothing, values, keys };
 
+  // The positions of the arguments that are keys, as COMMAND reports them. The last one is -1.
+  struct KeyPlaces {
+    int first = 0, last = 0, step = 0;
+  };
+
   std::string_view name;
   std::string_view subcommand{};
   std::size_t arguments_min = 1;  // Including the name and the subcommand.
@@ -68,10 +73,11 @@ struct Command {
   bool before_auth = false;
   bool while_subscribed = false;  // A restriction of RESP2 only.
   InMulti in_multi = InMulti::queued;
-  // A write stages a KnownReply or an IdReply, and overlaps with the client's earlier writes of the
-  // same kind.
+  // A write stages a KnownReply or an IdReply. Unless it has `run`, it overlaps with the client's
+  // earlier writes of the same kind.
   Writes writes = Writes::nothing;
   bool needs_all_keys = false;
+  KeyPlaces keys{};
 
   // A command has one of these or both. Outside a transaction `run` takes precedence, and inside
   // one `stage` does. Both may throw CommandError before they have had an effect.
@@ -96,6 +102,8 @@ inline constexpr std::string_view syntax_error = "ERR syntax error";
 inline bool is_topic(std::string_view name) {
   return !name.empty() && name.size() <= topic_bytes_max;
 }
+// Such as "client|id".
+std::string full_name(const Command& command);
 std::string invalid_topic_error();
 std::string arity_error(std::string_view command);
 std::string unknown_subcommand_error(Arguments arguments);

@@ -8,7 +8,9 @@
 
 #include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/administration.h"
+#include "bruit/agent/server/command_info.h"
 #include "bruit/agent/server/connection_commands.h"
+#include "bruit/agent/server/keys/key_flushes.h"
 #include "bruit/agent/server/keys/key_reads.h"
 #include "bruit/agent/server/keys/key_watches.h"
 #include "bruit/agent/server/keys/key_writes.h"
@@ -17,6 +19,7 @@
 #include "bruit/agent/server/session.h"
 #include "bruit/agent/server/stream_ranges.h"
 #include "bruit/agent/server/transactions.h"
+#include "bruit/agent/server/wait_commands.h"
 #include "bruit/agent/server/write_commands.h"
 
 namespace bruit::agent {
@@ -42,13 +45,17 @@ void run_xread(Server& server, Session& session, Arguments arguments) {
 
 constexpr std::size_t any_number = Command{}.arguments_max;
 
+constexpr Command::KeyPlaces no_key{}, one_key{1, 1, 1}, all_keys{1, -1, 1}, key_pairs{1, -1, 2};
+
 template <KeyCommand command>
-constexpr Command key_read(std::string_view name, std::size_t least, std::size_t most) {
+constexpr Command key_read(std::string_view name, std::size_t least, std::size_t most,
+                           Command::KeyPlaces keys = one_key) {
   return {
       .name = name,
       .arguments_min = least,
       .arguments_max = most,
       .needs_all_keys = true,
+      .keys = keys,
       .run = [](Server& server, Session& session,
                 Arguments all) { run_key_command(command, server, session, all); },
       .stage = [](Stage& stage, Arguments all) { return stage_key_command(command, stage, all); }};
@@ -59,12 +66,20 @@ enum class Effect : std::uint8_t { blind, dependent };
 
 template <KeyCommand command>
 constexpr Command key_write(std::string_view name, std::size_t least, std::size_t most,
-                            Effect effect) {
-  Command write = key_read<command>(name, least, most);
+                            Effect effect, Command::KeyPlaces keys = one_key) {
+  Command write = key_read<command>(name, least, most, keys);
   write.writes = Writes::keys;
   write.needs_all_keys = effect == Effect::dependent;
   write.run = nullptr;
   return write;
+}
+
+constexpr Command key_flush(std::string_view name) {
+  return {.name = name,
+          .writes = Writes::keys,
+          .needs_all_keys = true,
+          .run = run_flush,
+          .stage = stage_flush};
 }
 
 // A request gets the first row that matches, so subcommands precede their command. A row without a
@@ -75,39 +90,49 @@ constexpr auto commands = std::to_array<Command>({
      .arguments_max = 3,
      .writes = Writes::values,
      .stage = stage_publish},
-    {.name = "xadd", .arguments_min = 5, .writes = Writes::values, .stage = stage_xadd},
+    {.name = "xadd",
+     .arguments_min = 5,
+     .writes = Writes::values,
+     .keys = one_key,
+     .stage = stage_xadd},
     {.name = "spublish",
      .arguments_min = 3,
      .arguments_max = 3,
      .writes = Writes::values,
+     .keys = one_key,
      .stage = stage_spublish},
     key_read<key_get>("get", 2, 2),
     key_write<key_set>("set", 3, any_number, Effect::blind),
     {.name = "xread", .arguments_min = 4, .run = run_xread},
-    {.name = "xrange", .arguments_min = 4, .run = run_xrange},
-    {.name = "xrevrange", .arguments_min = 4, .run = run_xrevrange},
-    {.name = "xlen", .arguments_min = 2, .arguments_max = 2, .run = run_xlen},
+    {.name = "xrange", .arguments_min = 4, .keys = one_key, .run = run_xrange},
+    {.name = "xrevrange", .arguments_min = 4, .keys = one_key, .run = run_xrevrange},
+    {.name = "xlen", .arguments_min = 2, .arguments_max = 2, .keys = one_key, .run = run_xlen},
 
-    key_read<key_mget>("mget", 2, any_number),
-    key_read<key_exists>("exists", 2, any_number),
+    key_read<key_mget>("mget", 2, any_number, all_keys),
+    key_read<key_exists>("exists", 2, any_number, all_keys),
     key_read<key_type>("type", 2, 2),
     key_read<key_ttl>("ttl", 2, 2),
     key_read<key_ttl>("pttl", 2, 2),
-    key_read<key_scan>("scan", 2, any_number),
-    key_read<key_keys>("keys", 2, 2),
+    key_read<key_scan>("scan", 2, any_number, no_key),
+    key_read<key_keys>("keys", 2, 2, no_key),
     key_read<key_strlen>("strlen", 2, 2),
-    key_read<key_dbsize>("dbsize", 1, 1),
+    key_read<key_dbsize>("dbsize", 1, 1, no_key),
     key_write<key_setex>("setex", 4, 4, Effect::blind),
     key_write<key_setex>("psetex", 4, 4, Effect::blind),
-    key_write<key_mset>("mset", 3, any_number, Effect::blind),
-    key_write<key_del>("del", 2, any_number, Effect::dependent),
-    key_write<key_del>("unlink", 2, any_number, Effect::dependent),
+    key_write<key_mset>("mset", 3, any_number, Effect::blind, key_pairs),
+    key_write<key_del>("del", 2, any_number, Effect::dependent, all_keys),
+    key_write<key_del>("unlink", 2, any_number, Effect::dependent, all_keys),
     key_write<key_expire>("expire", 3, any_number, Effect::dependent),
     key_write<key_expire>("pexpire", 3, any_number, Effect::dependent),
     key_write<key_expire>("expireat", 3, any_number, Effect::dependent),
     key_write<key_expire>("pexpireat", 3, any_number, Effect::dependent),
     key_write<key_persist>("persist", 2, 2, Effect::dependent),
     key_write<key_getex>("getex", 2, any_number, Effect::dependent),
+    key_flush("flushdb"),
+    key_flush("flushall"),
+
+    {.name = "wait", .arguments_min = 3, .arguments_max = 3, .run = run_wait},
+    {.name = "waitaof", .arguments_min = 4, .arguments_max = 4, .run = run_waitaof},
 
     {.name = "multi", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_multi},
     {.name = "exec", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_exec},
@@ -124,6 +149,7 @@ constexpr auto commands = std::to_array<Command>({
     {.name = "ssubscribe",
      .arguments_min = 2,
      .while_subscribed = true,
+     .keys = all_keys,
      .run = change_subscriptions<&Channels::subscribe, Kind::shard>},
     {.name = "unsubscribe",
      .while_subscribed = true,
@@ -133,6 +159,7 @@ constexpr auto commands = std::to_array<Command>({
      .run = change_subscriptions<&Channels::unsubscribe, Kind::pattern>},
     {.name = "sunsubscribe",
      .while_subscribed = true,
+     .keys = all_keys,
      .run = change_subscriptions<&Channels::unsubscribe, Kind::shard>},
     {.name = "pubsub", .subcommand = "numsub", .stage = stage_numsub<channel_space>},
     {.name = "pubsub", .subcommand = "shardnumsub", .stage = stage_numsub<shard_space>},
@@ -192,11 +219,6 @@ const Command* find_command(Arguments arguments) {
   return nullptr;
 }
 
-std::string full_name(const Command& command) {
-  return fmt::format("{}{}{}", command.name, command.subcommand.empty() ? "" : "|",
-                     command.subcommand);
-}
-
 // Returns an empty text if the client may run or queue the command.
 std::string refusal_of(const Command& command, Server& server, const ClientState& state,
                        Arguments arguments) {
@@ -245,27 +267,43 @@ bool must_wait(const Command& command, Server& server, Session& session) {
   return state.subscriptions.behind || session.is_finishing();
 }
 
+bool try_dispatch(const Command& command, Server& server, Session& session, Arguments arguments) {
+  ClientState& state = session.state();
+  if (const auto refusal = refusal_of(command, server, state, arguments); !refusal.empty()) {
+    const bool is_refused =
+        command.run == run_exec ? try_refuse_exec(session, refusal) : try_refuse(session, refusal);
+    if (is_refused) server.command_counts().count_refusal(command, refusal);
+    return is_refused;
+  }
+  if (state.transaction && command.in_multi == InMulti::queued) {
+    queue_command(session, *state.transaction, command, arguments);
+  } else if (command.writes != Writes::nothing && command.run == nullptr) {
+    return server.publishes().try_write(session, command, arguments);
+  } else if (must_wait(command, server, session)) {
+    return false;
+  } else if (command.run != nullptr) {
+    run_and_reply(command, server, session, arguments);
+  } else {
+    execute_alone(server, session, command, arguments);
+  }
+  return true;
+}
+
 }  // namespace
+
+std::span<const Command> all_commands() { return commands; }
+
+const Command& command_named(std::string_view name) { return *find_command({&name, 1}); }
 
 bool try_execute(Server& server, Session& session, Arguments arguments) {
   const Command* const command = find_command(arguments);
-  if (command == nullptr) return try_refuse(session, unknown_command_error(arguments[0]));
-  ClientState& state = session.state();
-  if (const auto refusal = refusal_of(*command, server, state, arguments); !refusal.empty()) {
-    return command->run == run_exec ? try_refuse_exec(session, refusal)
-                                    : try_refuse(session, refusal);
+  if (command == nullptr) {
+    if (!try_refuse(session, unknown_command_error(arguments[0]))) return false;
+    server.command_counts().count_unknown(arguments[0], session.state().is_authenticated);
+    return true;
   }
-  if (state.transaction && command->in_multi == InMulti::queued) {
-    queue_command(session, *state.transaction, *command, arguments);
-  } else if (command->writes != Writes::nothing) {
-    return server.publishes().try_write(session, *command, arguments);
-  } else if (must_wait(*command, server, session)) {
-    return false;
-  } else if (command->run != nullptr) {
-    run_and_reply(*command, server, session, arguments);
-  } else {
-    execute_alone(server, session, *command, arguments);
-  }
+  if (!try_dispatch(*command, server, session, arguments)) return false;
+  server.command_counts().count_call(*command);
   return true;
 }
 

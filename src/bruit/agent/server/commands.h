@@ -1,11 +1,17 @@
 // The table of commands, and the dispatch of a request.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "bruit/agent/server/command.h"
 
 namespace bruit::agent {
+
+// Subcommands precede the row of their command.
+std::span<const Command> all_commands();
+// The table has that name.
+const Command& command_named(std::string_view name);
 
 // Executes or queues a request that has at least one argument. Returns false, having done nothing,
 // if the request must wait; the session then gets another turn.

@@ -17,6 +17,7 @@ struct Config {
   std::string metrics_listen;  // Empty: no HTTP listener.
   std::size_t clients_max = 0;
   std::chrono::nanoseconds client_timeout{};
+  bool leaves_on_stop = false;
 };
 
 }  // namespace bruit::agent

@@ -119,12 +119,6 @@ void run_client_setinfo(Server& /*server*/, Session& session, Arguments /*argume
 }
 
 // Interactive clients ask for the descriptions of commands, and work without them.
-void run_command(Server& /*server*/, Session& session, Arguments arguments) {
-  if (arguments.size() == 1) return session.reply().array(0);
-  if (!is_word(arguments[1], "docs")) throw CommandError(unknown_subcommand_error(arguments));
-  session.reply().map(0);
-}
-
 void run_echo(Server& /*server*/, Session& session, Arguments arguments) {
   session.reply().bulk(arguments[1]);
 }

@@ -15,7 +15,6 @@ void run_client_getname(Server& server, Session& session, Arguments arguments);
 void run_client_id(Server& server, Session& session, Arguments arguments);
 void run_client_setinfo(Server& server, Session& session, Arguments arguments);
 void run_client_setname(Server& server, Session& session, Arguments arguments);
-void run_command(Server& server, Session& session, Arguments arguments);
 void run_echo(Server& server, Session& session, Arguments arguments);
 void run_hello(Server& server, Session& session, Arguments arguments);
 void run_ping(Server& server, Session& session, Arguments arguments);

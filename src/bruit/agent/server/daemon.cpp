@@ -5,11 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/local/datagram_protocol.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <chrono>
 #include <csignal>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -17,30 +15,19 @@
 #include <utility>
 
 #include "bruit/agent/protocol/text.h"
+#include "bruit/agent/server/administration.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/metrics_endpoint.h"
 #include "bruit/agent/server/server.h"
+#include "bruit/agent/server/supervisor.h"
 #include "bruit/mesh/executor.h"
 
 namespace bruit::agent {
 namespace {
 
 constexpr std::chrono::seconds handover_timeout{3};
-
-// Implements the protocol of sd_notify(3): one datagram to the socket that systemd names.
-void notify_supervisor(asio::io_context& context, std::string_view message) {
-  const char* const variable = std::getenv("NOTIFY_SOCKET");
-  if (variable == nullptr || *variable == '\0') return;
-  std::string path = variable;
-  if (path.front() == '@') path.front() = '\0';
-  try {
-    using Datagrams = asio::local::datagram_protocol;
-    Datagrams::socket(context, Datagrams())
-        .send_to(asio::buffer(message), Datagrams::endpoint(path));
-  } catch (const std::exception& error) {
-    log_event(LogLevel::warning, fmt::format("cannot notify {}: {}", variable, error.what()));
-  }
-}
+// With --leave-on-stop. Kubernetes kills a pod after 30 s by default.
+constexpr std::chrono::seconds requested_handover_timeout{25};
 
 void warn_if_public(const std::filesystem::path& file) {
   using std::filesystem::perms;
@@ -114,7 +101,7 @@ class Daemon {
   void run() {
     await_signal();
     log_start();
-    notify_supervisor(context_, "READY=1");
+    StartReporter start(context_, *mesh_);
     context_.run();
     notify_supervisor(context_, "STOPPING=1");
   }
@@ -170,12 +157,16 @@ class Daemon {
 
   // An agent in memory returns as another member, so its latest values would be lost with it.
   void stop() {
-    if (!config_.mesh.data_dir.empty() || std::exchange(is_stopping_, true)) return context_.stop();
-    mesh_->async_leave(handover_timeout, [this](bool has_left) {
+    const bool returns = !config_.mesh.data_dir.empty() && !config_.leaves_on_stop;
+    if (returns || std::exchange(is_stopping_, true)) return context_.stop();
+    const auto timeout = config_.leaves_on_stop ? requested_handover_timeout : handover_timeout;
+    mesh_->async_leave(timeout, [this](bool has_left) {
       if (has_left) {
-        log_event(LogLevel::info, "left the cluster");
+        log_departure(*mesh_, true);
       } else {
-        log_event(LogLevel::warning, "no other member has confirmed the handover");
+        log_event(LogLevel::warning,
+                  "no other member has confirmed the handover, so the values and keys that only "
+                  "this agent holds may be lost");
       }
       context_.stop();
     });

@@ -40,6 +40,8 @@ std::string_view code_of(const mesh::PublishResult& result) {
   return {};
 }
 
+}  // namespace
+
 std::string write_error(const mesh::PublishResult& result) {
   if (result.error == mesh::PublishError::unknown) return "UNKNOWN " + result.reason;
   const std::string_view code = code_of(result);
@@ -49,8 +51,6 @@ std::string write_error(const mesh::PublishResult& result) {
   if (code == refusal_code::keys_loading) return fmt::format("{} {}", code, result.reason);
   return fmt::format("ERR {}{}{}", code, code.empty() ? "" : " ", result.reason);
 }
-
-}  // namespace
 
 std::string abort_error(std::string_view code, std::string_view reason) {
   return fmt::format("EXECABORT {}{}Transaction discarded because of: {}", code,
@@ -85,10 +85,11 @@ bool Publishes::try_write(Session& session, const Command& command, Arguments ar
       if (state.pending_publishes > 0) return false;
       write_staged_reply(session, reply, {});
     } else {
-      submit(session, batch_, std::move(reply), {});
+      submit(session, batch_, &command, std::move(reply), {});
     }
   } catch (const CommandError& error) {
-    return try_refuse(session, error.what());
+    if (!try_refuse(session, error.what())) return false;
+    server_.command_counts().count_refusal(command, error.what());
   }
   return true;
 }
@@ -104,11 +105,11 @@ bool Publishes::has_room(Session& session, Command::Writes writes) {
 }
 
 void Publishes::commit(Session& session, const mesh::Batch& batch, OnCommitted done) {
-  submit(session, batch, {}, std::move(done));
+  submit(session, batch, nullptr, {}, std::move(done));
 }
 
-void Publishes::submit(Session& session, const mesh::Batch& batch, StagedReply reply,
-                       OnCommitted done) {
+void Publishes::submit(Session& session, const mesh::Batch& batch, const Command* command,
+                       StagedReply reply, OnCommitted done) {
   const std::size_t bytes =
       batch.bytes() +
       std::max<std::size_t>(batch.values() + batch.key_writes(), 1) * pending_overhead;
@@ -117,10 +118,11 @@ void Publishes::submit(Session& session, const mesh::Batch& batch, StagedReply r
   state.pending_bytes += bytes;
   ++state.pending_publishes;
   Lane& lane = lane_of(state.pending_writes);
-  lane.pending.push_back({session.shared_from_this(), bytes, std::move(reply), std::move(done)});
+  lane.pending.push_back(
+      {session.shared_from_this(), bytes, command, std::move(reply), std::move(done)});
   lane.bytes += bytes;
   server_.mesh().async_commit(
-      batch, [&lane](const mesh::PublishResult& result) { complete(lane, result); });
+      batch, [this, &lane](const mesh::PublishResult& result) { complete(lane, result); });
 }
 
 void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
@@ -144,7 +146,9 @@ void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
   } else if (result) {
     write_staged_reply(session, pending.reply, result);
   } else {
-    session.reply().error(write_error(result));
+    const std::string error = write_error(result);
+    server_.command_counts().count_refusal(*pending.command, error);
+    session.reply().error(error);
   }
 }
 

@@ -32,8 +32,9 @@ class Publishes {
   struct Pending {
     std::shared_ptr<Session> session;
     std::size_t bytes = 0;
+    const Command* command = nullptr;
     StagedReply reply;
-    OnCommitted done;  // in place of `reply`
+    OnCommitted done;  // in place of `command` and `reply`
   };
 
   // The mesh completes the batches of each lane in order. A full log does not hold up the keys.
@@ -44,8 +45,9 @@ class Publishes {
   };
 
   Lane& lane_of(Command::Writes writes) { return writes == Command::Writes::keys ? keys_ : log_; }
-  void submit(Session& session, const mesh::Batch& batch, StagedReply reply, OnCommitted done);
-  static void complete(Lane& lane, const mesh::PublishResult& result);
+  void submit(Session& session, const mesh::Batch& batch, const Command* command, StagedReply reply,
+              OnCommitted done);
+  void complete(Lane& lane, const mesh::PublishResult& result);
 
   Server& server_;
   Lane log_, keys_;
@@ -57,6 +59,8 @@ class Publishes {
 void write_staged_reply(Session& session, const StagedReply& reply,
                         const mesh::PublishResult& result);
 
+// The error of a write outside a transaction that has failed.
+std::string write_error(const mesh::PublishResult& result);
 // The error of an EXEC that had no effect. `code` is from refusal_codes.h, or empty.
 std::string abort_error(std::string_view code, std::string_view reason);
 // The error of an EXEC whose batch has failed.

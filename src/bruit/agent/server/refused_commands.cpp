@@ -27,8 +27,6 @@ constexpr auto other_types = std::to_array<std::string_view>(
      "rpop",      "blpop",   "brpop", "lrange",     "llen",   "zadd",    "zrem",
      "zcard",     "zscore",  "hscan", "smismember", "zrange", "sscan"});
 
-constexpr auto flushes = std::to_array<std::string_view>({"flushdb", "flushall"});
-
 bool is_among(std::span<const std::string_view> names, std::string_view name) {
   return std::ranges::any_of(names, [&](std::string_view each) { return is_word(name, each); });
 }
@@ -38,10 +36,6 @@ std::string_view reason_for(std::string_view name) {
   if (is_among(other_types, name)) {
     return "the keys of bruit-agent hold only strings. Use one key for each field or element";
   }
-  if (is_among(flushes, name)) {
-    return "it would miss the keys that are on their way from other members. Delete keys with SCAN "
-           "and DEL";
-  }
   return "this is bruit-agent, which implements only the main commands of Redis for "
          "publish/subscribe, streams and strings";
 }
@@ -50,6 +44,10 @@ std::string_view reason_for(std::string_view name) {
 
 std::string not_atomic_error(std::string_view what) {
   return fmt::format("ERR '{}' is refused: {}", what, not_atomic_reason);
+}
+
+bool is_expected_command(std::string_view name) {
+  return is_among(not_atomic, name) || is_among(other_types, name);
 }
 
 // Clients recognise "unknown command", and may fall back to other commands.

@@ -7,6 +7,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <utility>
 
 #include "bruit/agent/protocol/text.h"
@@ -127,15 +128,50 @@ std::string latency_histogram(const mesh::Counters& counters) {
                             in_seconds(counters.latency_sum), count);
 }
 
+std::string command_metrics(const CommandCounts& counts) {
+  std::string calls = metric_header("commands_total", "counter", "Commands of clients, by name.");
+  std::string refusals =
+      metric_header("commands_refused_total", "counter", "Commands that got an error, by name.");
+  for (const auto& [name, count] : counts.by_name()) {
+    calls += fmt::format("bruit_commands_total{{command=\"{}\"}} {}\n", name, count.calls);
+    refusals +=
+        fmt::format("bruit_commands_refused_total{{command=\"{}\"}} {}\n", name, count.refusals);
+  }
+  return calls + refusals;
+}
+
+std::string list_some(const std::vector<std::string>& names) {
+  const std::size_t shown = std::min<std::size_t>(names.size(), 5);
+  return fmt::format("{}{}", fmt::join(std::span(names).first(shown), ", "),
+                     shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
+}
+
 }  // namespace
 
 std::string reason_not_ready(const mesh::Status& status) {
   if (!status.journal_error.empty()) return status.journal_error;
   if (status.is_leaving) return "the agent is leaving the cluster";
-  if (!status.has_joined) return "the agent has not reached any address of --join";
-  if (status.has_all_keys) return "";
-  return "the agent does not have all keys yet: it waits for a member that has them, or for all "
-         "addresses of --join (see --map-accept-incomplete)";
+  if (status.is_settled && status.has_all_keys) return "";
+  std::string reason = status.has_all_keys ? "the agent may lack recent changes of the keys"
+                                           : "the agent does not have all keys yet";
+  if (!status.has_joined) reason = "the agent has not reached any address of --join";
+  std::vector<std::string> awaited;
+  if (!status.awaited_members.empty()) {
+    awaited.push_back("the keys of " + list_some(status.awaited_members));
+  }
+  if (!status.awaited_addresses.empty()) {
+    awaited.push_back("an answer from " + list_some(status.awaited_addresses));
+  }
+  if (awaited.empty()) {
+    awaited.emplace_back(status.members > 1 ? "the end of a sync"
+                                            : "15 s in which an existing cluster can dial it");
+  }
+  const bool may_be_stuck = status.is_settled && !status.has_all_keys;
+  return fmt::format("{}: it waits for a ready member, or for {}{}", reason,
+                     fmt::join(awaited, " and "),
+                     may_be_stuck ? ". If an address of some agent's --join will not return, start "
+                                    "that agent without it or with --map-accept-incomplete"
+                                  : "");
 }
 
 std::string members_report(const std::vector<mesh::Member>& members, Format format) {
@@ -172,7 +208,8 @@ std::string status_report(const mesh::Status& status, const ClientCounters& clie
   return format == Format::json ? report + "}\n" : report;
 }
 
-std::string metrics_report(const mesh::Status& status, const ClientCounters& clients) {
+std::string metrics_report(const mesh::Status& status, const ClientCounters& clients,
+                           const CommandCounts& counts) {
   std::vector<Figure> figures = figures_of(status, clients);
   figures.emplace_back("ready", reason_not_ready(status).empty() ? 1 : 0, "1 if /ready succeeds.");
   std::string report;
@@ -180,7 +217,9 @@ std::string metrics_report(const mesh::Status& status, const ClientCounters& cli
     report += metric_header(name, name.ends_with("_total") ? "counter" : "gauge", help);
     report += fmt::format("bruit_{} {}\n", name, value);
   }
-  return report + latency_histogram(status.counters);
+  report += metric_header("build_info", "gauge", "Always 1. Its label is the agent's version.");
+  report += "bruit_build_info{version=\"" BRUIT_VERSION "\"} 1\n";
+  return report + command_metrics(counts) + latency_histogram(status.counters);
 }
 
 }  // namespace bruit::agent

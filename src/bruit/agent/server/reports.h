@@ -9,6 +9,7 @@
 
 namespace bruit::agent {
 
+class CommandCounts;
 struct ClientCounters;
 
 enum class Format { text, json, info };
@@ -19,6 +20,7 @@ std::string reason_not_ready(const mesh::Status& status);
 std::string members_report(const std::vector<mesh::Member>& members, Format format);
 std::string status_report(const mesh::Status& status, const ClientCounters& clients, Format format);
 // Version 0.0.4 of the text exposition format.
-std::string metrics_report(const mesh::Status& status, const ClientCounters& clients);
+std::string metrics_report(const mesh::Status& status, const ClientCounters& clients,
+                           const CommandCounts& counts);
 
 }  // namespace bruit::agent

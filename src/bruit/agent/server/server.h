@@ -10,6 +10,7 @@
 #include <unordered_map>
 
 #include "bruit/agent/server/channels.h"
+#include "bruit/agent/server/command_counts.h"
 #include "bruit/agent/server/config.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/publishes.h"
@@ -53,11 +54,13 @@ class Server {
   asio::io_context& context() { return context_; }
   // False from close_sessions() on.
   bool has_mesh() const { return has_mesh_; }
+  bool is_durable() const { return !config_.mesh.data_dir.empty(); }
   mesh::Mesh& mesh() { return mesh_; }
   Channels& channels() { return channels_; }
   Streams& streams() { return streams_; }
   Publishes& publishes() { return publishes_; }
   ClientCounters& counters() { return counters_; }
+  CommandCounts& command_counts() { return command_counts_; }
 
  private:
   void schedule_delivery();
@@ -69,6 +72,7 @@ class Server {
   const Config& config_;
   std::string password_digest_;
   ClientCounters counters_;
+  CommandCounts command_counts_;
   std::unordered_map<const Session*, std::shared_ptr<Session>> sessions_;
   std::size_t unread_bytes_ = 0;  // The sum of Session::counted_bytes().
   Channels channels_;

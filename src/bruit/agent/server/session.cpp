@@ -126,13 +126,14 @@ void Session::take_turn() {
 
 // A client that has only shut down its sending side still gets the replies to its requests.
 void Session::handle_end_of_input() {
-  const bool would_wait = state_.reader.blocked || !state_.subscriptions.empty();
+  const bool is_in_wait = state_.awaits_cluster && state_.pending_publishes == 0;
+  const bool would_wait = state_.reader.blocked || !state_.subscriptions.empty() || is_in_wait;
   if (needs_input_ || would_wait) is_finishing_ = true;
 }
 
 bool Session::can_execute() const {
   return !is_finishing_ && !state_.reader.blocked && !state_.subscriptions.behind &&
-         !state_.awaits_leave && !state_.is_executing && deferred_.empty() &&
+         !state_.awaits_cluster && !state_.is_executing && deferred_.empty() &&
          unread_bytes() < unread_bytes_max;
 }
 

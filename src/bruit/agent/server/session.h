@@ -34,7 +34,7 @@ struct ClientState {
   Command::Writes pending_writes = Command::Writes::nothing;  // The kind of all that are pending.
   Subscriptions subscriptions{};
   StreamReader reader{};
-  bool awaits_leave = false;
+  bool awaits_cluster = false;  // In WAIT, FLUSHDB or BRUIT LEAVE.
   mesh::Space database = 0;
   std::optional<CommandQueue> transaction{};       // From MULTI to EXEC.
   bool is_executing = false;                       // From EXEC to its reply. No command blocks.

@@ -10,6 +10,7 @@
 
 #include "bruit/agent/protocol/refusal_codes.h"
 #include "bruit/agent/server/command_queue.h"
+#include "bruit/agent/server/commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -51,8 +52,10 @@ class Execution : public std::enable_shared_from_this<Execution> {
     try {
       return request.command->stage(stage, request.arguments);
     } catch (const UnsupportedWrite& error) {
+      stage.server.command_counts().count_refusal(*request.command, error.what());
       throw CommandError(abort_error({}, without_error_codes(error.what())));
     } catch (const CommandError& error) {
+      stage.server.command_counts().count_refusal(*request.command, error.what());
       KnownReply reply;
       Writer(reply.bytes).error(error.what());
       return reply;
@@ -116,6 +119,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     if (result_) {
       reply_to_all();
     } else {
+      server_.command_counts().count_refusal(command_named("exec"), write_error(result_));
       session_->reply().error(batch_error(result_));
     }
     session_->state().is_executing = false;

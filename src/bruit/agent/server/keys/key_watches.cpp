@@ -33,15 +33,17 @@ bool can_push(const Session& session) { return session.unread_bytes() < subscrib
 
 }  // namespace
 
+bool has_room_for_events(Session& session) {
+  session.state().is_watch_behind = !can_push(session);
+  return !session.state().is_watch_behind && !session.is_finishing();
+}
+
 // Session::close() ends the watch, so its callbacks never outlive the session.
 void run_watch(Server& server, Session& session, Arguments arguments) {
   ClientState& state = session.state();
   const auto filter = [pattern = std::string(key_pattern_argument(arguments[2]))](
                           std::string_view key) { return glob_matches(pattern, key); };
-  const auto has_room = [&session] {
-    session.state().is_watch_behind = !can_push(session);
-    return !session.state().is_watch_behind && !session.is_finishing();
-  };
+  const auto has_room = [&session] { return has_room_for_events(session); };
   state.watch =
       server.mesh().watch([&session](const mesh::KeyEvent& event) { push_event(session, event); },
                           {.space = state.database, .filter = filter, .has_room = has_room});

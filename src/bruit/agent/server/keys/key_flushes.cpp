@@ -1,0 +1,94 @@
+#include "bruit/agent/server/keys/key_flushes.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bruit/agent/server/commands.h"
+#include "bruit/agent/server/keys/key_access.h"
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+namespace {
+
+// Even with the longest keys, the deletes of one step fit into a batch.
+constexpr std::size_t flush_effort = 1024;
+
+// Where a flush continues, and the last database that it empties.
+struct FlushPlace {
+  mesh::Space database, last;
+  std::uint64_t cursor = 0;
+
+  bool is_end() const { return database > last; }
+  void advance(std::uint64_t next) {
+    cursor = next;
+    if (next == 0) ++database;
+  }
+};
+
+FlushPlace parse_flush(Arguments arguments, mesh::Space selected) {
+  const bool has_mode =
+      arguments.size() == 2 && (is_word(arguments[1], "sync") || is_word(arguments[1], "async"));
+  if (arguments.size() > 1 && !has_mode) throw CommandError(syntax_error);
+  if (is_word(arguments[0], "flushdb")) return {selected, selected};
+  return {0, mesh::key_spaces - 1};
+}
+
+// It goes on if the client disconnects, as any other write does.
+void continue_flush(Server& server, const std::shared_ptr<Session>& session, const Command& command,
+                    FlushPlace place) {
+  const auto options = [&] { return mesh::KeyOptions{place.database, true}; };
+  while (!place.is_end() && server.mesh().count_keys(options()) == 0) place.advance(0);
+  mesh::Batch batch;
+  batch.await_pending_keys();
+  if (!place.is_end()) {
+    const auto erase = [&](const mesh::KeyEntry& entry) { batch.erase(entry.key, place.database); };
+    place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options()));
+  }
+  const auto go_on = [&server, session, &command, place](const mesh::PublishResult& result) {
+    if (result && !place.is_end() && !server.context().stopped()) {
+      return continue_flush(server, session, command, place);
+    }
+    if (!result) {
+      server.command_counts().count_refusal(command, write_error(result));
+      session->reply().error(write_error(result) + " Some keys may be deleted.");
+    } else if (!place.is_end()) {
+      session->reply().error("UNKNOWN The agent has stopped. Some keys may be deleted.");
+    } else {
+      session->reply().simple("OK");
+    }
+    session->state().awaits_cluster = false;
+    session->schedule_turn();
+  };
+  server.publishes().commit(*session, batch, go_on);
+}
+
+}  // namespace
+
+void run_flush(Server& server, Session& session, Arguments arguments) {
+  const FlushPlace place = parse_flush(arguments, session.state().database);
+  session.state().awaits_cluster = true;
+  continue_flush(server, session.shared_from_this(), command_named(arguments[0]), place);
+}
+
+StagedReply stage_flush(Stage& stage, Arguments arguments) {
+  const mesh::Space selected = stage.database;
+  for (FlushPlace place = parse_flush(arguments, selected); !place.is_end();) {
+    stage.database = place.database;
+    KeyAccess keys(stage);
+    std::vector<std::string> names;
+    const auto note = [&](const mesh::KeyEntry& entry) { names.emplace_back(entry.key); };
+    const bool is_empty = place.cursor == 0 && keys.size() == 0;
+    place.advance(is_empty ? 0 : keys.scan(place.cursor, flush_effort, note));
+    for (const std::string& name : names) keys.erase(name);
+    if (stage.batch.bytes() > mesh::batch_size_max) {
+      throw UnsupportedWrite("ERR the keys are too many for a transaction. Flush them outside it");
+    }
+  }
+  stage.database = selected;
+  return KnownReply{"+OK\r\n"};
+}
+
+}  // namespace bruit::agent

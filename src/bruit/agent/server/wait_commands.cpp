@@ -1,0 +1,92 @@
+#include "bruit/agent/server/wait_commands.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "bruit/agent/server/server.h"
+#include "bruit/agent/server/session.h"
+
+namespace bruit::agent {
+namespace {
+
+// A longer wait asks again after this time, so that it ends if its client has gone.
+constexpr std::chrono::milliseconds wait_slice = std::chrono::minutes(1);
+
+struct Wait {
+  std::size_t members;
+  std::optional<std::chrono::milliseconds> timeout;
+  std::optional<bool> is_local_durable;  // for WAITAOF
+};
+
+Wait parse_wait(std::string_view members, std::string_view timeout) {
+  const std::int64_t count = strict_integer_argument(members);
+  const std::int64_t limit = strict_integer_argument(timeout);
+  if (limit < 0) throw CommandError("ERR timeout is negative");
+  return {static_cast<std::size_t>(std::max<std::int64_t>(count, 0)),
+          limit > 0 ? std::optional(std::chrono::milliseconds(limit)) : std::nullopt, std::nullopt};
+}
+
+void reply_to_wait(Session& session, const Wait& wait, std::size_t members) {
+  Writer reply = session.reply();
+  if (wait.is_local_durable) {
+    reply.array(2);
+    reply.integer(*wait.is_local_durable ? 1 : 0);
+  }
+  reply.integer(members);
+}
+
+void begin_wait(Server& server, Session& session, Wait wait) {
+  const auto slice = std::min(wait.timeout.value_or(wait_slice), wait_slice);
+  if (wait.timeout) *wait.timeout -= slice;
+  const auto end = [&server, wait, client = session.weak_from_this()](std::size_t members) {
+    const std::shared_ptr<Session> waiting = client.lock();
+    if (!waiting || waiting->is_closed()) return;
+    const bool has_time = !wait.timeout || wait.timeout->count() > 0;
+    if (members < wait.members && has_time && !server.context().stopped()) {
+      return begin_wait(server, *waiting, wait);
+    }
+    reply_to_wait(*waiting, wait, members);
+    waiting->state().awaits_cluster = false;
+    waiting->schedule_turn();
+  };
+  session.state().awaits_cluster = true;
+  server.mesh().async_await_copies(
+      {.members = wait.members, .is_durable = wait.is_local_durable.has_value(), .timeout = slice},
+      end);
+}
+
+// As in Redis, no command of a transaction blocks.
+void wait_or_reply(Server& server, Session& session, const Wait& wait) {
+  session.state().is_executing ? reply_to_wait(session, wait, 0)
+                               : begin_wait(server, session, wait);
+}
+
+}  // namespace
+
+void run_wait(Server& server, Session& session, Arguments arguments) {
+  wait_or_reply(server, session, parse_wait(arguments[1], arguments[2]));
+}
+
+// The client's earlier writes have completed, so they are on this agent's disk if it has one.
+void run_waitaof(Server& server, Session& session, Arguments arguments) {
+  const std::int64_t local = strict_integer_argument(arguments[1]);
+  if (local < 0 || local > 1) {
+    throw CommandError("ERR value is out of range, value must between 0 and 1");
+  }
+  if (strict_integer_argument(arguments[2]) < 0) {
+    throw CommandError("ERR value is out of range, must be positive");
+  }
+  Wait wait = parse_wait(arguments[2], arguments[3]);
+  wait.is_local_durable = server.is_durable();
+  if (local == 1 && !server.is_durable()) {
+    throw CommandError(
+        "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled. This agent "
+        "has no --data-dir");
+  }
+  wait_or_reply(server, session, wait);
+}
+
+}  // namespace bruit::agent
