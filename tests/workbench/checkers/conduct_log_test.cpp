@@ -230,6 +230,12 @@ TEST(ConductLog, ANodeOwesTheLastReadsAnAnswerHoweverShortTheRecoveryWas) {
 TEST(ConductLog, WhoSendsWithoutEndIsSilentForThat) {
   Told told(two_nodes());
   told.operation("read", {});
+  const Packet greeting{.source = Endpoint::node(0),
+                        .destination = Endpoint::node(1),
+                        .sent_at = {},
+                        .deadline = {},
+                        .payload = JsonBody{}};
+  told.log.on_received(greeting, {});
   for (int i = 0; i < 50; ++i) {
     told.log.on_sent({.source = Endpoint::node(1),
                       .destination = Endpoint::node(0),
