@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the keys of bruit-agent with journals on loopback. It needs Linux, redis-py and redis-tools.
 
-Keys have 24 bytes and values 8. Run it on an idle machine.
+Keys have 24 bytes and values 8. Run it on an idle machine. agent_writes.py measures SET.
 """
 import argparse
 import contextlib
@@ -128,10 +128,7 @@ def measure_commands(servers: Servers, count: int) -> None:
         server.fill(0, keys)
         print(f"{name}: {(server.memory() - empty) / keys:.0f} bytes of memory per key")
     for title, requests, options, command in (("GET, one at a time", 20_000, "-c 1", ["GET"]),
-                                              ("GET, 16 clients, pipelines of 32", 500_000, "-c 16 -P 32", ["GET"]),
-                                              ("SET, one at a time", 1000, "-c 1", ["SET", VALUE]),
-                                              ("SET, 16 clients, pipelines of 32", 30_000, "-c 16 -P 32",
-                                               ["SET", VALUE])):
+                                              ("GET, 16 clients, pipelines of 32", 500_000, "-c 16 -P 32", ["GET"])):
         runs = [[server.rate(requests, options, keys, *command) for server, keys in rows.values()] for _ in range(3)]
         print(f"{title}, per second: " + "; ".join(
             f"{name} {statistics.median(rates):,.0f}" for name, rates in zip(rows, zip(*runs))))
