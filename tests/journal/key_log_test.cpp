@@ -181,6 +181,7 @@ TEST_F(KeyLogTest, RandomOverwritesWriteLittleAndKeepTheFileBounded) {
 
 TEST_F(KeyLogTest, FrequentRestartsDoNotLetTheFileGrow) {
   fill(1, 1000, 1000);
+  held = newest(50);  // each lap starts with rows that never change
   const std::uint64_t filled = file_size();
   for (int i = 0; i < 80; ++i) {
     reopen();
