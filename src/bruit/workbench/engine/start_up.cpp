@@ -195,7 +195,9 @@ void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::ui
   if (!rules_.sends_topology()) return;
   const std::uint32_t next = clients_.open_client();
   topology_again_.insert(next);
-  network_.send(now, Endpoint::client(next), Endpoint::node(node), request_of(Stage::topology));
+  // A node waits for this message before it contacts its peers, so it overtakes the node's queue.
+  network_.send_at_once(now, Endpoint::client(next), Endpoint::node(node),
+                        request_of(Stage::topology));
 }
 
 void StartUp::on_restart_timeout(std::uint32_t node, std::uint32_t client, Time now) {

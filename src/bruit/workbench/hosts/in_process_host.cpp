@@ -100,7 +100,8 @@ void InProcessHost::answer(std::uint32_t node, Endpoint client, const Request& r
   if (request.kind == Request::Kind::init) begin(node, now);
   if (request.kind == Request::Kind::read) reply.elements = state.visible;
   context_.send(Endpoint::node(node), client, std::move(reply), now);
-  flush(node, now);
+  // As in the shipped node, the strategy's timer starts with the first message after `init`.
+  if (request.kind != Request::Kind::init) flush(node, now);
 }
 
 void InProcessHost::tick(std::uint32_t node, Time now) {
