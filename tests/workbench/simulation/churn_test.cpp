@@ -74,6 +74,16 @@ class RosterLog final : public EventLog {
       if (record.member.upper > 1) knows_newcomer.insert(about);
     }
   }
+  void on_received(const Packet& packet, Time now) override {
+    const auto* message = std::get_if<core::Message>(&packet.payload);
+    const auto* update = message == nullptr ? nullptr : std::get_if<core::roster::Update>(message);
+    if (update == nullptr || now >= until_) return;
+    for (const core::roster::Record& record : update->records) {
+      if (record.member.upper > 1) {
+        knows_newcomer.emplace(packet.destination.index(), record.member.index);
+      }
+    }
+  }
   void on_fault(const Fault& fault, Time /*now*/) override {
     if (const auto* left = std::get_if<Left>(&fault)) departed.insert(left->node);
   }
@@ -114,8 +124,6 @@ TEST_P(Churn, MembersJoinOnBothSidesOfAPartition) {
     RosterLog log(20s);
     const auto options = with_schedule(on_poor_links(six_nodes(seed, GetParam())), schedule);
     expect_no_loss(simulate(options, &log));
-    // A node may learn of a newcomer without ever sending its record, but one of the seeds sends
-    // it.
     EXPECT_TRUE(log.knows_newcomer.contains({0, 2}) || log.knows_newcomer.contains({1, 2}));
     EXPECT_TRUE(log.knows_newcomer.contains({4, 5}));
     EXPECT_FALSE(log.knows_newcomer.contains({0, 5}) || log.knows_newcomer.contains({4, 2}));
