@@ -60,6 +60,7 @@ class InProcessHostTest : public testing::Test, public HostContext {
               }) {
     for (std::uint32_t node = 0; node < 2; ++node) {
       ask(node, {.kind = Request::Kind::init, .msg_id = 1, .element = 0}, Time{});
+      ask(node, {.kind = Request::Kind::topology, .msg_id = 1, .element = 0}, Time{});
     }
     replies_.clear();
   }
