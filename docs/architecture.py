@@ -17,7 +17,8 @@ PLACES = {
     "workbench/basics": (CENTRE, 2), "workbench/options": (CENTRE, 3), "workbench/history": (CENTRE, 4),
     "workbench/network": (CENTRE, 5), "workbench/faults": (CENTRE, 6), "workbench/hosts": (190, 6),
     "workbench/trace": (CENTRE, 7), "workbench/processes": (85, 7), "workbench/hunt": (295, 7),
-    "workbench/checkers": (CENTRE, 8), "workbench/workloads": (CENTRE, 9), "workbench/report": (565, 9),
+    "workbench/checkers": (CENTRE, 8), "workbench/workloads": (295, 9), "workbench/check": (CENTRE, 9),
+    "workbench/report": (565, 10),
     "workbench/engine": (CENTRE, 10), "workbench/verdict": (CENTRE, 11), "workbench/simulation": (CENTRE, 12),
     "workbench/sweep": (690, 13), "workbench/runs": (CENTRE, 14),
     "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4), "cli": (CENTRE, 17.4),
@@ -44,6 +45,8 @@ def read_rooms(source):
     uses = {}
     for readme in sorted(source.glob("*/**/README.md")):
         room = part_of(readme.parent.relative_to(source).as_posix())
+        if room == "workbench":  # only an index of its rooms
+            continue
         allowed = re.search(r"^May use: (.+)\.$", readme.read_text(), re.M)[1]
         uses.setdefault(room, set()).update(part_of(name) for name in allowed.split(", ") if name != "nothing")
     return {room: used - {room} for room, used in uses.items()}

@@ -14,12 +14,11 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/history_check.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/report/diagnosis.h"
-#include "bruit/workbench/runs/recorded_history.h"
 
 namespace bruit::cli {
 namespace {
@@ -40,14 +39,10 @@ struct CheckCommand {
   }
 
   // The run's own checkers may have had stricter settings, which a history does not record.
-  void note_stored_failure(const workbench::Edn& results) const {
-    try {
-      const std::string note =
-          workbench::report::describe_disagreement(workbench::read_stored_results(path()), results);
-      if (!note.empty()) workbench::say("note: {}\n", note);
-    } catch (const workbench::HistoryError&) {
-      return;  // The judgement has a note on unreadable results.
-    }
+  static void note_stored_failure(const workbench::Judgement& judgement) {
+    const std::string note =
+        workbench::report::describe_disagreement(judgement.stored_results, judgement.results);
+    if (!note.empty()) workbench::say("note: {}\n", note);
   }
 
   int run() const {
@@ -65,7 +60,7 @@ struct CheckCommand {
     for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
     switch (workbench::validity_of(results)) {
       case workbench::Validity::valid:
-        note_stored_failure(results);
+        note_stored_failure(judgement);
         return exit_valid;
       case workbench::Validity::invalid:
         return exit_invalid;

@@ -25,11 +25,11 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/stale_replies.h"
-#include "bruit/workbench/runs/recorded_history.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/verdict/verdict.h"
 
@@ -129,7 +129,7 @@ struct ExplainCommand {
   }
 
   // The reasons and the notes of a check, as `bruit check` prints them.
-  static std::string check_text(const report::Diagnosis& diagnosis) {
+  static std::string check_text(const workbench::Judgement& diagnosis) {
     std::string text = diagnosis.words;
     if (text.empty() && !diagnosis.results.is_nil()) {
       text =
@@ -155,10 +155,7 @@ struct ExplainCommand {
     const bool has_more =
         workload && (has_transactions(*workload) || workload == workbench::Workload::kafka);
     if (words.empty() && has_more && workbench::stored_verdict(record.results)) {
-      workbench::Judgement judgement = check_history_or_run(folder, run.check);
-      words = check_text({.results = std::move(judgement.results),
-                          .words = std::move(judgement.words),
-                          .notes = std::move(judgement.notes)});
+      words = check_text(check_history_or_run(folder, run.check));
     } else if (words.empty() && record.results.is_nil()) {
       words = "A trace has no reasons. Explain the directory of the run, or its history.\n";
     }

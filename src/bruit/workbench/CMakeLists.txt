@@ -1,6 +1,7 @@
 # The test harness: network, nemesis, workload, hosts, history, checkers, report.
 bruit_library(bruit_workbench)
 bruit_unite(bruit_workbench checkers checkers history workloads)
+bruit_unite(bruit_workbench check check)
 bruit_unite(bruit_workbench members checkers/members hosts/members)
 target_link_libraries(bruit_workbench PUBLIC bruit_core bruit_broadcast_node bruit_maelstrom Boost::json fmt::fmt Threads::Threads
                       PRIVATE ZLIB::ZLIB)

@@ -1,6 +1,6 @@
 // Recorded runs of the real Maelstrom judged from their histories: what these decide is the same,
 // value for value.
-#include "bruit/workbench/runs/recorded_history.h"
+#include "bruit/workbench/check/recorded_history.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,12 @@
 // What a verdict says for the usual mistakes, word for word.
-#include "bruit/workbench/verdict/reasons.h"
+#include "bruit/workbench/check/reasons.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/workloads/workloads.h"
 #include "workbench/checkers/history_builder.h"
@@ -69,7 +70,7 @@ TEST(Reasons, WhoWasAskedBeforeAndAnsweredLaterMayHaveALostValue) {
 TEST(Reasons, ValuesThatDiedAreToldApart) {
   const HistoryBuilder builder = two_nodes({}, {});
   const History& history = builder.history();
-  WorkloadResult result = check_history(Workload::broadcast, history);
+  CheckResult result = check_history(Workload::broadcast, history);
   const auto told = [&] { return reasons_of(Workload::broadcast, result, history, speakers); };
   result.set_full->died = {result.set_full->lost.front()};
   EXPECT_THAT(told(),

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/trace/load_log.h"

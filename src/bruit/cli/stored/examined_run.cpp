@@ -41,14 +41,8 @@ ExaminedRun combine_with_check(const std::filesystem::path& path,
   ExaminedRun run{
       .record = workbench::report::read_run_with_history(
           path, judgement.history ? *judgement.history : history_for_charts(history), bounds),
-      .diagnosis = {.results = std::move(judgement.results),
-                    .words = std::move(judgement.words),
-                    .notes = std::move(judgement.notes),
-                    .history = std::move(judgement.history),
-                    .process_names = std::move(judgement.process_names),
-                    .registers = std::move(judgement.registers),
-                    .banks = std::move(judgement.banks)}};
-  run.record.workload = std::move(judgement.workload);
+      .diagnosis = std::move(judgement)};
+  run.record.workload = run.diagnosis.workload;
   return run;
 }
 

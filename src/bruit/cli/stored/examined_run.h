@@ -11,7 +11,7 @@ namespace bruit::cli {
 
 struct ExaminedRun {
   workbench::report::RunRecord record;
-  workbench::report::Diagnosis diagnosis;
+  workbench::Judgement diagnosis;
 
   bool was_checked() const { return !diagnosis.results.is_nil(); }
 };

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "bruit/workbench/runs/recorded_history.h"
+#include "bruit/workbench/check/recorded_history.h"
 
 namespace bruit::cli {
 

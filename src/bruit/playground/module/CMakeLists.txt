@@ -23,7 +23,7 @@ add_executable(bruit ${core} ${rooms}
   "${source}/serve/frontier.cpp" "${source}/serve/live_request.cpp" "${source}/serve/live_run.cpp"
   "${source}/workbench/simulation/simulation.cpp" "${source}/workbench/simulation/time_needed.cpp"
   "${source}/workbench/sweep/lower_bound.cpp"
-  "${source}/workbench/verdict/reasons.cpp" "${source}/workbench/verdict/set_reasons.cpp"
+  "${source}/workbench/check/reasons.cpp" "${source}/workbench/check/rows/set_reasons.cpp"
   "${source}/workbench/workloads/broadcast.cpp" "${source}/workbench/workloads/workload_rules.cpp")
 set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")

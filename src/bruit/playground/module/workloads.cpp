@@ -1,8 +1,10 @@
 // The playground spreads values and does nothing else. This takes the place of
-// workbench/workloads/workloads.cpp, which would bring the checkers of all other workloads along.
+// workbench/workloads/workloads.cpp and workbench/check/table.cpp, which would bring all other
+// workloads and their checkers along.
 #include "bruit/workbench/workloads/workloads.h"
 
 #include "bruit/core/check.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/workloads/broadcast.h"
 
 namespace bruit::workbench {
@@ -12,7 +14,12 @@ std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, Element
   return std::make_unique<BroadcastRules>(elements);
 }
 
-WorkloadResult check_history(Workload, const History&, std::string_view) {
+CheckResult check_history(Workload, const History&, std::string_view) {
+  BRUIT_CHECK(false);
+  return {};
+}
+
+Sentences reasons_of(Workload, const CheckResult&, const History&, const Speakers&) {
   BRUIT_CHECK(false);
   return {};
 }

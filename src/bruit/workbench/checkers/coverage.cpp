@@ -15,16 +15,6 @@
 namespace bruit::workbench {
 namespace {
 
-bool is_client_success(const Op& op, std::string_view f) {
-  return op.type == OpType::ok && op.f == f && !op.process.is_nemesis();
-}
-
-std::uint64_t count_successes(const History& history, std::string_view f) {
-  return static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [f](const Op& op) { return is_client_success(op, f); }));
-}
-
 bool casts_doubt(const Coverage::Unchecked& group, Rigor rigor) {
   return group.doubt == Coverage::Doubt::always ||
          (group.doubt == Coverage::Doubt::if_complete && rigor == Rigor::complete);
@@ -35,30 +25,6 @@ std::string describe_unchecked(const Coverage::Unchecked& group) {
                                  count_of(group.count, fmt::format("`{}` operation was", group.f),
                                           fmt::format("`{}` operations were", group.f)),
                                  group.reason));
-}
-
-void cover_counter(const History& history, Coverage& coverage) {
-  const auto finals = static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
-  const std::uint64_t others = count_successes(history, "read") - finals;
-  if (coverage.rigor == Rigor::as_maelstrom) {
-    coverage.add_unchecked("read",
-                           "only final reads are compared with the sum, unless --complete is given",
-                           Coverage::Doubt::never, others);
-  } else {
-    const auto stale_reads =
-        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
-    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
-      if (!read.fits())
-        coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
-    }
-  }
-  const bool is_compared_to_bounds =
-      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
-  if (finals == 0 && !is_compared_to_bounds) {
-    coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
-  }
 }
 
 // set-full ignores a value that a read returns although it was not added.
@@ -85,23 +51,6 @@ void cover_set_reads(const History& history, std::string_view ignored, Coverage&
   }
 }
 
-void cover_registers(const History& history, Coverage& coverage) {
-  const NilReadCounts nil_reads = count_nil_reads(history);
-  std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
-  if (coverage.rigor == Rigor::complete) {
-    compared += nil_reads.failed;
-  } else {
-    compared -= nil_reads.ok;
-    coverage.add_unchecked("read",
-                           "a read of an empty register fits any state, unless --complete is given",
-                           Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
-  }
-  if (compared == 0) {
-    coverage.nothing_compared =
-        "No read returned a value and no cas succeeded, so no value was compared";
-  }
-}
-
 }  // namespace
 
 void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
@@ -123,9 +72,9 @@ void Coverage::add_error(std::string sentence) {
   if (++error_count <= errors_max) errors.push_back(std::move(sentence));
 }
 
-void Coverage::add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary) {
+void Coverage::add_nemesis_operations(const OperationNames& known, const ReadSummary& summary) {
   for (const auto& [f, successes] : summary.nemesis_successes) {
-    if (!is_operation_of(workload, f)) continue;
+    if (!is_among(known, f)) continue;
     count += successes;
     add_unchecked(f, "the process is the nemesis; give clients a number as their :process",
                   Doubt::always, successes);
@@ -141,17 +90,18 @@ Validity Coverage::validity() const {
   return is_in_doubt ? Validity::unknown : Validity::valid;
 }
 
-Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor) {
+Coverage count_operations(std::string_view checker, const OperationNames& known,
+                          const History& history, Rigor rigor) {
   Coverage coverage{.rigor = rigor};
   std::vector<std::string> own;
-  for (const std::string_view f : operations_of(workload)) own.push_back(fmt::format("`{}`", f));
+  for (const std::string_view f : known) own.push_back(fmt::format("`{}`", f));
   const std::string unknown =
-      fmt::format("the {} checker knows only {}; rename or remove the others",
-                  workload_name(workload), enumerate(own, own.size()));
+      fmt::format("the {} checker knows only {}; rename or remove the others", checker,
+                  enumerate(own, own.size()));
   for (const Op& op : history.ops) {
     if (op.type != OpType::invoke || op.process.is_nemesis()) continue;
     ++coverage.count;
-    if (!is_operation_of(workload, op.f)) {
+    if (!is_among(known, op.f)) {
       coverage.add_unchecked(op.f, unknown, Coverage::Doubt::always);
     }
   }
@@ -180,19 +130,44 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
                          Coverage::Doubt::if_complete, static_cast<std::uint64_t>(unread));
 }
 
-void add_ignored_results(Workload workload, const History& history, Coverage& coverage) {
-  if (coverage.count == 0) return;
-  if (workload == Workload::g_counter || workload == Workload::pn_counter) {
-    cover_counter(history, coverage);
-  } else if (workload == Workload::broadcast || workload == Workload::g_set) {
-    add_ignored_set_results(history, false, coverage);
-  } else if (workload == Workload::lin_kv) {
-    cover_registers(history, coverage);
-  } else if (workload == Workload::unique_ids && count_successes(history, "generate") < 2) {
-    coverage.nothing_compared = "Fewer than two IDs were generated, so none were compared";
-  } else if (workload == Workload::kafka &&
-             count_successes(history, "poll") + count_successes(history, "txn") == 0) {
-    coverage.nothing_compared = "No poll succeeded, so no message was compared";
+void add_ignored_counter_results(const History& history, Coverage& coverage) {
+  const auto finals = static_cast<std::uint64_t>(
+      std::count_if(history.ops.begin(), history.ops.end(),
+                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
+  const std::uint64_t others = count_successes(history, "read") - finals;
+  if (coverage.rigor == Rigor::as_maelstrom) {
+    coverage.add_unchecked("read",
+                           "only final reads are compared with the sum, unless --complete is given",
+                           Coverage::Doubt::never, others);
+  } else {
+    const auto stale_reads =
+        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
+    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
+      if (!read.fits())
+        coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
+    }
+  }
+  const bool is_compared_to_bounds =
+      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
+  if (finals == 0 && !is_compared_to_bounds) {
+    coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
+  }
+}
+
+void add_ignored_register_results(const History& history, Coverage& coverage) {
+  const NilReadCounts nil_reads = count_nil_reads(history);
+  std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
+  if (coverage.rigor == Rigor::complete) {
+    compared += nil_reads.failed;
+  } else {
+    compared -= nil_reads.ok;
+    coverage.add_unchecked("read",
+                           "a read of an empty register fits any state, unless --complete is given",
+                           Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
+  }
+  if (compared == 0) {
+    coverage.nothing_compared =
+        "No read returned a value and no cas succeeded, so no value was compared";
   }
 }
 

@@ -13,8 +13,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/shape/any_workload.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/history/shape/calls.h"
 
 namespace bruit::workbench {
 
@@ -47,19 +46,21 @@ struct Coverage {
   void add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
                      std::uint64_t operations = 1);
   void add_error(std::string sentence);
-  // Counts the successful operations of `workload` that the file attributes to the nemesis.
-  void add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary);
+  // Counts the successful `known` operations that the file attributes to the nemesis.
+  void add_nemesis_operations(const OperationNames& known, const ReadSummary& summary);
 
   Validity validity() const;
 };
 
 // Counts the operations of a workload without transactions, and those that its checker does not
 // know. Linear in the history.
-Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor);
+Coverage count_operations(std::string_view checker, const OperationNames& known,
+                          const History& history, Rigor rigor);
 
 // Adds what the checker of a Maelstrom workload ignores in the history of one object, which has
 // passed that checker without an exception. Linear in the history.
-void add_ignored_results(Workload workload, const History& history, Coverage& coverage);
+void add_ignored_counter_results(const History& history, Coverage& coverage);
+void add_ignored_register_results(const History& history, Coverage& coverage);
 // The same for Jepsen's set-full. `has_only_added_values`: another check has covered the values
 // that no client tried to add.
 void add_ignored_set_results(const History& history, bool has_only_added_values,

@@ -172,30 +172,22 @@ class Collector {
 // Whether the operation of the counterexample fits once `extra` may have happened too.
 bool fits_with(const KeyResult& key, const RegisterOperation& failed,
                const RegisterOperation& extra) {
-  std::vector<RegisterOperation> operations{extra};
-  for (RegisterOperation operation : key.operations) {
-    if (operation.invoked > failed.completed) continue;
-    if (operation.completed > failed.completed) {
-      if (operation.kind == Kind::read) continue;
-      operation.completed = RegisterOperation::never;
-    }
-    operations.push_back(operation);
-  }
+  std::vector<RegisterOperation> operations = history_until(key.operations, failed.completed);
+  operations.insert(operations.begin(), extra);
   return check_register(operations, probe_limits).validity == Validity::valid;
 }
 
 // Swaps fail often and for a good reason, so a failed cas is blamed only for a value that no other
 // operation wrote. A failed write is blamed only if it is the latest write of the value.
-std::optional<std::size_t> find_failed_write(const KeyResult& key,
-                                             const std::vector<RegisterOperation>& failures) {
-  if (!key.result.counterexample) return std::nullopt;
+void find_failed_write(KeyResult& key, const std::vector<RegisterOperation>& failures) {
+  if (!key.result.counterexample) return;
   const RegisterOperation& failed = key.operations[key.result.counterexample->operation];
   const auto writes_it = [&](const RegisterOperation& operation) {
     return operation.kind != Kind::read && operation.written == failed.expected &&
            operation.invoked < failed.completed;
   };
-  const bool has_other_source =
-      failed.expected == 0 || std::ranges::any_of(key.operations, writes_it);
+  const bool is_written = std::ranges::any_of(key.operations, writes_it);
+  const bool has_other_source = failed.expected == 0 || is_written;
   const auto latest = [&](Kind kind) {
     return std::find_if(failures.rbegin(), failures.rend(), [&](const RegisterOperation& each) {
       return each.kind == kind && writes_it(each);
@@ -203,14 +195,15 @@ std::optional<std::size_t> find_failed_write(const KeyResult& key,
   };
   auto suspect = latest(Kind::write);
   if (suspect == failures.rend() && !has_other_source) suspect = latest(Kind::cas);
-  if (suspect == failures.rend()) return std::nullopt;
+  if (suspect == failures.rend()) return;
   RegisterOperation open = *suspect;
   open.completed = RegisterOperation::never;
   const bool is_latest = std::ranges::none_of(key.operations, [&](const RegisterOperation& each) {
     return writes_it(each) && each.invoked > open.invoked;
   });
-  if (has_other_source && !(is_latest && fits_with(key, failed, open))) return std::nullopt;
-  return suspect->completed;
+  if (has_other_source && !(is_latest && fits_with(key, failed, open))) return;
+  key.failed_write = suspect->completed;
+  key.may_be_stale = is_written;
 }
 
 // Whether the key is linearizable if it starts with the value of this number.
@@ -256,7 +249,7 @@ LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& 
                            .operations = std::move(collected.operations),
                            .values = collected.numbers.values(),
                            .result = std::move(found)});
-    result.keys.back().failed_write = find_failed_write(result.keys.back(), collected.failures);
+    find_failed_write(result.keys.back(), collected.failures);
   }
   return result;
 }

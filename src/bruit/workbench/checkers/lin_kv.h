@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "bruit/workbench/checkers/register_linearizability.h"
@@ -31,10 +32,12 @@ struct KeyResult {
   LinearizabilityResult result;
   // The completion of a failed write or cas that would explain the counterexample had it happened.
   std::optional<std::size_t> failed_write{};
+  bool may_be_stale = false;  // besides the failed write, an earlier operation wrote that value
 };
 
 struct LinKvResult {
   std::vector<KeyResult> keys;  // in the order of their first operations
+  std::optional<Edn> better_initial{};  // what find_initial_value() found, if it was called
 
   Validity validity() const;
 };
@@ -62,6 +65,14 @@ struct NilReadCounts {
   std::uint64_t failed = 0;
 };
 NilReadCounts count_nil_reads(const History& history);
+
+// "key 3: a read returned 2, but the register can only have held 1 at that time". `key` has a
+// counterexample.
+std::string describe_violation(const KeyResult& key);
+// The position of the last successful completion before that of the counterexample.
+std::optional<std::size_t> previous_success(const KeyResult& key);
+// "reached its limit of 1000000000 comparisons"
+std::string describe_limit(LinearizabilityResult::Limit limit);
 
 // {:valid? .. :results {key {:linearizable {..} :valid? ..}} :failures [key ..]}
 Edn to_edn(const LinKvResult& result, const History& history);

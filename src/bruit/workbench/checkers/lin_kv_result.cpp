@@ -75,24 +75,13 @@ std::string objection_to(const RegisterOperation& failed, const KeyResult& key,
 void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample& found,
                         const History& history) {
   const RegisterOperation& failed = key.operations[found.operation];
-  map.set("why",
-          fmt::format("{}{}, but {}", key.key.is_nil() ? "" : "key " + to_string(key.key) + ": ",
-                      describe(key, failed), objection_to(failed, key, found)));
+  map.set("why", describe_violation(key));
   map.set("op", to_edn(history.ops[failed.completed], history.elements));
-  std::optional<std::size_t> previous;
-  for (const auto& operation : key.operations) {
-    const bool before = operation.completed < failed.completed;
-    if (before && (!previous || operation.completed > *previous)) previous = operation.completed;
-  }
+  const auto previous = previous_success(key);
   map.set("previous-ok", previous ? to_edn(history.ops[*previous], history.elements) : Edn());
   if (key.failed_write)
     map.set("failed-write", to_edn(history.ops[*key.failed_write], history.elements));
-  const auto writes_it = [&](const RegisterOperation& each) {
-    return each.kind != RegisterOperation::Kind::read && each.written == failed.expected &&
-           each.invoked < failed.completed;
-  };
-  if (key.failed_write && std::ranges::any_of(key.operations, writes_it))
-    map.set("may-be-stale?", true);
+  if (key.may_be_stale) map.set("may-be-stale?", true);
   map.set("possible-values", list_of_values(key, found.possible));
   EdnVector configs;
   for (const auto& prefix : found.prefixes) {
@@ -103,7 +92,26 @@ void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample&
   map.set("configs", std::move(configs));
 }
 
-std::string too_much(LinearizabilityResult::Limit limit) {
+}  // namespace
+
+std::string describe_violation(const KeyResult& key) {
+  const Counterexample& found = key.result.counterexample.value();
+  const RegisterOperation& failed = key.operations[found.operation];
+  return fmt::format("{}{}, but {}", key.key.is_nil() ? "" : "key " + to_string(key.key) + ": ",
+                     describe(key, failed), objection_to(failed, key, found));
+}
+
+std::optional<std::size_t> previous_success(const KeyResult& key) {
+  const RegisterOperation& failed = key.operations[key.result.counterexample.value().operation];
+  std::optional<std::size_t> previous;
+  for (const auto& operation : key.operations) {
+    const bool before = operation.completed < failed.completed;
+    if (before && (!previous || operation.completed > *previous)) previous = operation.completed;
+  }
+  return previous;
+}
+
+std::string describe_limit(LinearizabilityResult::Limit limit) {
   const LinearizabilityLimits limits;
   switch (limit) {
     case LinearizabilityResult::Limit::none:
@@ -120,8 +128,6 @@ std::string too_much(LinearizabilityResult::Limit limit) {
   return {};
 }
 
-}  // namespace
-
 Edn to_edn(const KeyResult& key, const History& history) {
   const LinearizabilityResult& result = key.result;
   EdnMap map;
@@ -131,7 +137,7 @@ Edn to_edn(const KeyResult& key, const History& history) {
   map.set("configs-most", result.configurations_most);
   if (result.counterexample) add_counterexample(map, key, *result.counterexample, history);
   if (result.limit != LinearizabilityResult::Limit::none) {
-    map.set("error", too_much(result.limit));
+    map.set("error", describe_limit(result.limit));
     map.set("op", to_edn(entry_of(key.operations[result.limit_at], history), history.elements));
   }
   return map;
@@ -147,9 +153,12 @@ Edn to_edn(const LinKvResult& result, const History& history) {
                                                   {"valid?", verdict}})});
     if (key.result.validity == Validity::invalid) failures.items.push_back(key.key);
   }
-  return Edn::map({{"valid?", to_edn(result.validity())},
-                   {"results", std::move(results)},
-                   {"failures", std::move(failures)}});
+  EdnMap map;
+  map.set("valid?", to_edn(result.validity()));
+  map.set("results", std::move(results));
+  map.set("failures", std::move(failures));
+  if (result.better_initial) map.set("valid-with-initial-value", *result.better_initial);
+  return map;
 }
 
 std::optional<Duration> contradiction_at(const Edn& result) {

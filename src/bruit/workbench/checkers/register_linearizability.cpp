@@ -520,21 +520,27 @@ LinearizabilityResult check_register(std::span<const RegisterOperation> operatio
   return only_depth_first_knows ? depth_first : result;
 }
 
-std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,
-                                                 std::size_t number, std::uint32_t value) {
-  const std::size_t end = operations[number].completed;
+std::vector<RegisterOperation> history_until(std::span<const RegisterOperation> operations,
+                                             std::size_t end) {
   std::vector<RegisterOperation> history;
   for (RegisterOperation operation : operations) {
     if (operation.invoked > end) continue;
-    if (operation.completed == end) {
-      operation.kind = Kind::read;
-      operation.expected = value;
-    } else if (operation.completed > end) {
+    if (operation.completed > end) {
       if (operation.kind == Kind::read) continue;
       operation.completed = RegisterOperation::never;
     }
     history.push_back(operation);
   }
+  return history;
+}
+
+std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,
+                                                 std::size_t number, std::uint32_t value) {
+  const std::size_t end = operations[number].completed;
+  std::vector<RegisterOperation> history = history_until(operations, end);
+  RegisterOperation& read = *std::ranges::find(history, end, &RegisterOperation::completed);
+  read.kind = Kind::read;
+  read.expected = value;
   return history;
 }
 

@@ -98,6 +98,9 @@ struct LinearizabilityResult {
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits = {});
 
+// The history as it was at the position `end`: what was open then has an unknown outcome.
+std::vector<RegisterOperation> history_until(std::span<const RegisterOperation> operations,
+                                             std::size_t end);
 // The history as it was when the operation `number` completed, with a read of `value` in its place.
 // The order of the operations is kept, but not their positions.
 std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,

@@ -17,6 +17,8 @@ enum class Validity : std::uint8_t {
 
 constexpr Validity merge(Validity a, Validity b) { return a < b ? b : a; }
 
+constexpr Validity valid_if(bool holds) { return holds ? Validity::valid : Validity::invalid; }
+
 // true, :unknown, false.
 inline Edn to_edn(Validity validity) {
   switch (validity) {

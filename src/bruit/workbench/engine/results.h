@@ -3,9 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "bruit/workbench/checkers/availability.h"
+#include "bruit/workbench/checkers/check_result.h"
 #include "bruit/workbench/checkers/net.h"
 #include "bruit/workbench/checkers/stats.h"
 #include "bruit/workbench/checkers/validity.h"
@@ -13,7 +16,6 @@
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/net_stats.h"
 #include "bruit/workbench/options/options.h"
-#include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
 
@@ -22,7 +24,7 @@ struct CheckerResults {
   StatsResult stats;
   AvailabilityResult availability;
   NetResult net;
-  WorkloadResult workload;  // of the workload's own
+  CheckResult workload;  // of the workload's own
 };
 
 // Runs the checkers of a workload. Milliseconds for thousands of operations. `models`: what
@@ -45,5 +47,12 @@ Edn compose_results(const CheckerResults& checked, const EdnMap& extra = {},
 // The verdict of a map by its :valid? (true, :unknown or false). Throws std::invalid_argument if it
 // has none.
 Validity validity_of(const Edn& results);
+
+// The kinds of mistakes that the map of transactions or of a log names, but for
+// :empty-transaction-graph: that nothing came after anything else is no fault of the nodes, and
+// small tests are often so.
+std::vector<std::string> mistakes_in(const Edn& map);
+// Whether that alone made the map invalid, as Elle has it.
+bool judged_nothing(const Edn& map);
 
 }  // namespace bruit::workbench

@@ -11,6 +11,7 @@
 #include <functional>
 #include <iosfwd>
 #include <map>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -48,8 +49,8 @@ struct ReadSummary {
   // Successful operations of the nemesis, by :f. No checker reads them.
   std::map<std::string, std::uint64_t> nemesis_successes;
   // Fields of clients' entries that may change the meaning of an operation, such as :key or :table,
-  // each with its colon and the number of its entries. Only the first few names are kept.
-  std::map<std::string, std::uint64_t, std::less<>> extra_fields;
+  // each with its colon. Only the first few names are kept.
+  std::set<std::string, std::less<>> extra_fields;
   bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
 };
 

@@ -25,8 +25,12 @@ namespace bruit::workbench {
 txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, txn::Values values,
                                  ReadSummary* summary = nullptr);
 
-// The same, of a file, which may be compressed. Throws HistoryError also if it cannot be opened or
-// read.
+// The transactions of a history in memory. Throws std::invalid_argument for the values that
+// read_txn_history() rejects.
+txn::TxnHistory to_txn_history(const History& history, txn::Values values);
+
+// read_txn_history() of a file, which may be compressed. Throws HistoryError also if it cannot be
+// opened or read.
 txn::TxnHistory read_txn_history_file(const std::string& path, txn::Values values,
                                       ReadSummary* summary = nullptr);
 

@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <stdexcept>
+#include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/checkers/validity.h"
 
 namespace bruit::workbench::report {
@@ -20,13 +23,15 @@ std::optional<Validity> stated_validity(const Edn& results) {
 
 }  // namespace
 
-Diagnosis diagnose(const RunRecord& record) {
+Judgement diagnose(const RunRecord& record) {
   const Edn* const result = record.results.at("workload");
   const bool may_have_failed =
       result == nullptr ? record.passed != true : stated_validity(*result) == Validity::invalid;
-  if (record.workload != "lin-kv" || !may_have_failed) return {};
+  const Checker* const checker = find_checker(record.workload);
+  if (checker == nullptr || !checker->has_pictures || !may_have_failed) return {};
+  const JudgeOptions options{.workload = record.workload, .is_of_maelstrom = true};
   try {
-    return {.registers = check_lin_kv(record.history)};
+    return {.pictures = checker->check({record.history, options}).pictures};
   } catch (const std::invalid_argument& error) {
     return {.notes = {fmt::format("The operations cannot be drawn: {}.", error.what())}};
   }

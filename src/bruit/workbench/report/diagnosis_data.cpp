@@ -19,7 +19,7 @@ namespace {
 
 class DiagnosisWriter {
  public:
-  DiagnosisWriter(const Diagnosis& diagnosis, const RunRecord& record)
+  DiagnosisWriter(const Judgement& diagnosis, const RunRecord& record)
       : diagnosis_(diagnosis),
         record_(record),
         history_(diagnosis.history ? *diagnosis.history : record.history) {}
@@ -123,10 +123,8 @@ class DiagnosisWriter {
 
   void write_registers(JsonObject& page) const {
     std::vector<const KeyResult*> failed;
-    if (diagnosis_.registers) {
-      for (const KeyResult& key : diagnosis_.registers->keys) {
-        if (key.result.counterexample) failed.push_back(&key);
-      }
+    for (const KeyResult& key : diagnosis_.pictures.linearizations.keys) {
+      if (key.result.counterexample) failed.push_back(&key);
     }
     count(page, "failed_register_count", failed.size());
     failed.resize(std::min(failed.size(), keys_max));
@@ -171,7 +169,7 @@ class DiagnosisWriter {
 
   void write_banks(JsonObject& page) const {
     std::vector<const BankTotals*> banks;
-    for (const BankTotals& bank : diagnosis_.banks) {
+    for (const BankTotals& bank : diagnosis_.pictures.banks) {
       if (!bank.reads.empty()) banks.push_back(&bank);
     }
     std::ranges::stable_partition(banks, [](const BankTotals* bank) {
@@ -183,14 +181,14 @@ class DiagnosisWriter {
                  [&](JsonObject& object, const BankTotals* bank) { write_bank(object, *bank); });
   }
 
-  const Diagnosis& diagnosis_;
+  const Judgement& diagnosis_;
   const RunRecord& record_;
   const History& history_;
 };
 
 }  // namespace
 
-void write_diagnosis(JsonObject& page, const Diagnosis& diagnosis, const RunRecord& record) {
+void write_diagnosis(JsonObject& page, const Judgement& diagnosis, const RunRecord& record) {
   DiagnosisWriter(diagnosis, record).write(page);
 }
 

@@ -9,6 +9,6 @@ namespace bruit::workbench::report {
 
 // Adds the members "check", "registers" and "banks". Their size is bounded whatever the length of
 // the history, apart from the results.
-void write_diagnosis(JsonObject& page, const Diagnosis& diagnosis, const RunRecord& record);
+void write_diagnosis(JsonObject& page, const Judgement& diagnosis, const RunRecord& record);
 
 }  // namespace bruit::workbench::report

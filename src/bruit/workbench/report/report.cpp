@@ -56,7 +56,7 @@ std::string page_script() {
 
 }  // namespace
 
-std::string make_report(const RunRecord& record, const Diagnosis& diagnosis) {
+std::string make_report(const RunRecord& record, const Judgement& diagnosis) {
   const std::string data = report_data(record, diagnosis);
   std::string bodies = record.bodies;
   escape_for_script(bodies);

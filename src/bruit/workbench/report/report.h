@@ -13,7 +13,7 @@
 namespace bruit::workbench::report {
 
 // The page. Linear in the record, apart from the searches for the orders of failed registers.
-std::string make_report(const RunRecord& record, const Diagnosis& diagnosis = {});
+std::string make_report(const RunRecord& record, const Judgement& diagnosis = {});
 
 // Where the page of a run belongs: report.html in its directory, or x.html next to a trace or a
 // history such as x.jsonl.gz or x.edn.

@@ -314,7 +314,7 @@ void escape_for_script(std::string& text) {
   text = std::move(escaped);
 }
 
-std::string report_data(const RunRecord& record, const Diagnosis& diagnosis) {
+std::string report_data(const RunRecord& record, const Judgement& diagnosis) {
   std::string out;
   out.reserve(record.messages.size() * 32 + record.arrivals.size() * 16 + (1 << 16));
   {

@@ -13,7 +13,7 @@
 namespace bruit::workbench::report {
 
 // Linear in the record. The text has no '<', so it cannot end the script element that it stands in.
-std::string report_data(const RunRecord& record, const Diagnosis& diagnosis = {});
+std::string report_data(const RunRecord& record, const Judgement& diagnosis = {});
 
 // `text`, which is JSON, with \u003c for each '<': they can only stand in strings.
 void escape_for_script(std::string& text);

@@ -10,11 +10,11 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/workbench/check/reasons.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/processes/log_traceback.h"
 #include "bruit/workbench/trace/load_log.h"
-#include "bruit/workbench/verdict/reasons.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {

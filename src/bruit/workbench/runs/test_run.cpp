@@ -129,7 +129,7 @@ class Conclusion {
     if (simulated) find_dead(checked.workload.set_full, simulated->checker);
     std::vector<Finding> findings = findings_of(engine_, conduct_);
     if (programs_ != nullptr && !run.early_end && checked.stats.validity() == Validity::valid &&
-        validity_of(checked.workload.map) == Validity::valid) {
+        checked.workload.validity == Validity::valid) {
       findings = programs_->skipped_work.added_to(findings, engine_, conduct_);
     }
     add_findings(extra, findings);

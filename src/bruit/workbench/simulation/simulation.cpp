@@ -7,6 +7,9 @@
 #include <vector>
 
 #include "bruit/workbench/basics/quantile.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/rows/set_reasons.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/checkers/outages.h"
 #include "bruit/workbench/checkers/set_full.h"
 #include "bruit/workbench/engine/findings.h"
@@ -17,7 +20,6 @@
 #include "bruit/workbench/hosts/members/member_host.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/trace_hash.h"
-#include "bruit/workbench/verdict/set_reasons.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
@@ -50,18 +52,18 @@ void drop_dead(SetFullResult& result, const Invariants& invariants) {
   if (result.lost.empty()) result.validity = Validity::valid;
 }
 
-struct Judgement {
+struct PartialVerdict {
   Validity validity{};
   Sentences reasons{};
 };
 
 // Of the workload's own checker.
-Judgement judge_workload(const History& history, const Invariants& invariants,
-                         const TestOptions& test, const Speakers& speakers,
-                         SimulationResult& result) {
+PartialVerdict judge_workload(const History& history, const Invariants& invariants,
+                              const TestOptions& test, const Speakers& speakers,
+                              SimulationResult& result) {
   if (test.workload != Workload::broadcast && test.workload != Workload::g_set) {
-    const WorkloadResult checked = check_history(test.workload, history, test.consistency_models);
-    return {judged_nothing(checked.map) ? Validity::unknown : validity_of(checked.map),
+    const CheckResult checked = check_history(test.workload, history, test.consistency_models);
+    return {judged_nothing(checked.map) ? Validity::unknown : checked.validity,
             reasons_of(test.workload, checked, history, speakers)};
   }
   SetFullResult set_full = check_set_full(history);
@@ -113,8 +115,8 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :
-         {Judgement{validity, reasons}, Judgement{of_stats, unsuccessful},
-          Judgement{availability.validity, reasons_of(availability, test.availability)}}) {
+         {PartialVerdict{validity, reasons}, PartialVerdict{of_stats, unsuccessful},
+          PartialVerdict{availability.validity, reasons_of(availability, test.availability)}}) {
       if (part == result.validity && result.why.empty() && !why.empty()) result.why = why.front();
     }
   }

@@ -85,7 +85,7 @@ class StaleCauseFinder {
         calls_(client_calls_of(history_, cluster_of(engine.options()))),
         replies_(replies) {}
 
-  std::optional<StaleBlame> of_history(const WorkloadResult& result) const {
+  std::optional<StaleBlame> of_history(const CheckResult& result) const {
     switch (workload_) {
       case Workload::g_counter:
       case Workload::pn_counter:
@@ -96,7 +96,7 @@ class StaleCauseFinder {
       case Workload::unique_ids:
         return of_most(repeated_ids());
       case Workload::lin_kv:
-        return of_registers(result.map);
+        return of_registers(result.pictures.linearizations);
       case Workload::kafka:
       case Workload::txn_list_append:
       case Workload::txn_rw_register:
@@ -277,13 +277,11 @@ class StaleCauseFinder {
   }
 
   // The rejected operation itself used an old state, or the update before it did not take effect.
-  std::optional<StaleBlame> of_registers(const Edn& result) const {
-    for (const EdnEntry& key : result.at("results")->get_if<EdnMap>()->entries) {
-      const Edn* const rejected = key.value.at("linearizable", "op");
-      if (rejected == nullptr) continue;
-      const std::vector<const ClientCall*> quoted = calls_quoted_in(*rejected);
-      if (quoted.empty()) continue;
-      const ClientCall& call = *quoted.front();
+  std::optional<StaleBlame> of_registers(const LinKvResult& result) const {
+    for (const KeyResult& key : result.keys) {
+      if (!key.result.counterexample) continue;
+      const std::size_t rejected = key.operations[key.result.counterexample->operation].completed;
+      const ClientCall& call = *call_completed_at(static_cast<std::int64_t>(rejected));
       if (const ReceivedStaleReply* const reply = relied_on_by(call)) {
         return blame_call(*reply, call);
       }

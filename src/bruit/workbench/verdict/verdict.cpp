@@ -8,10 +8,11 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/model_remark.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/speakers.h"
-#include "bruit/workbench/verdict/model_remark.h"
-#include "bruit/workbench/verdict/reasons.h"
 
 namespace bruit::workbench {
 namespace {

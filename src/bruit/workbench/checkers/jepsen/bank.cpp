@@ -222,9 +222,9 @@ std::string describe_assumed_total(const BankTotals& totals) {
 
 }  // namespace
 
-BankConclusion check_bank(const History& history, const BankRules& rules) {
-  BankConclusion result;
-  BankTotals& totals = result.totals;
+CheckResult check_bank(const History& history, const BankRules& rules) {
+  CheckResult result;
+  BankTotals& totals = result.pictures.banks.emplace_back();
   totals.expected = rules.total.value_or(0);
   Accounts accounts;
   std::map<BankError, BankErrors> errors;
@@ -245,12 +245,13 @@ BankConclusion check_bank(const History& history, const BankRules& rules) {
   EdnMap by_kind;
   for (const auto& [kind, alike] : errors) {
     by_kind.set(alike.name(), alike.summary(history));
-    result.conclusion.reasons.push_back(alike.sentence(totals.reads.size()));
+    result.reasons.push_back(alike.sentence(totals.reads.size()));
   }
   if (!rules.total && !totals.reads.empty()) {
-    result.conclusion.notes.push_back(describe_assumed_total(totals));
+    result.notes.push_back(describe_assumed_total(totals));
   }
-  result.conclusion.map = Edn::map(
+  result.validity = valid_if(errors.empty());
+  result.map = Edn::map(
       {{"valid?", errors.empty()},
        {"total-amount", rules.total || !totals.reads.empty() ? Edn(totals.expected) : Edn()},
        {"read-count", totals.reads.size()},

@@ -4,8 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "bruit/workbench/checkers/bank_totals.h"
-#include "bruit/workbench/checkers/jepsen/conclusion.h"
+#include "bruit/workbench/checkers/check_result.h"
 
 namespace bruit::workbench::jepsen {
 
@@ -14,15 +13,10 @@ struct BankRules {
   bool allows_negative_balances = false;
 };
 
-struct BankConclusion {
-  Conclusion conclusion;
-  BankTotals totals;
-};
-
 // A read returns a map from accounts to balances, or a vector of balances. Jepsen takes the
 // accounts from the test's options, which a history lacks. Here they are those of the first read
 // and of all transfers. Throws std::invalid_argument for any other read, for a balance that is
 // neither an integer nor nil, and for a total beyond 64 bits.
-BankConclusion check_bank(const History& history, const BankRules& rules);
+CheckResult check_bank(const History& history, const BankRules& rules);
 
 }  // namespace bruit::workbench::jepsen

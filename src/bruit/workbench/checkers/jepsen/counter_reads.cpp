@@ -29,7 +29,7 @@ const Op* find_failed_addition(const BoundedRead& read, const History& history) 
 
 }  // namespace
 
-Conclusion check_counter_reads(const History& history) {
+CheckResult check_counter_reads(const History& history) {
   const std::vector<BoundedRead> reads = find_read_bounds(history, StaleReads::are_errors);
   EdnVector all;
   EdnVector errors;
@@ -44,7 +44,7 @@ Conclusion check_counter_reads(const History& history) {
   map.set("valid?", wrong.empty());
   map.set("reads", std::move(all));
   map.set("errors", std::move(errors));
-  Conclusion conclusion{.map = std::move(map)};
+  CheckResult conclusion{.validity = valid_if(wrong.empty()), .map = std::move(map)};
   if (wrong.empty()) return conclusion;
   conclusion.reasons = {
       fmt::format("{} of {} {} out of bounds.", wrong.size(), count_of(reads.size(), "read"),

@@ -1,12 +1,12 @@
 // The checker of a counter that starts at 0. Source: jepsen/checker.clj, counter.
 #pragma once
 
-#include "bruit/workbench/checkers/jepsen/conclusion.h"
+#include "bruit/workbench/checkers/check_result.h"
 
 namespace bruit::workbench::jepsen {
 
 // Every read lies within the bounds of checkers/counter_bounds.h, and none may be stale. Unlike
 // Jepsen's checker, it accepts negative additions. Throws as find_read_bounds() does.
-Conclusion check_counter_reads(const History& history);
+CheckResult check_counter_reads(const History& history);
 
 }  // namespace bruit::workbench::jepsen

@@ -34,11 +34,11 @@ std::string describe_conflict(const KeyResult& swaps, const Counterexample& foun
 
 }  // namespace
 
-MutexConclusion check_mutex(const History& history) {
-  MutexConclusion result;
-  KeyResult& swaps = result.swaps;
+CheckResult check_mutex(const History& history) {
+  CheckResult result;
+  KeyResult& swaps = result.pictures.linearizations.keys.emplace_back();
   swaps.values = {Edn::keyword("unlocked"), Edn::keyword("locked")};
-  for (const Call& call : calls_of(history, JepsenWorkload::mutex)) {
+  for (const Call& call : calls_of(history, {"acquire", "release"})) {
     if (call.outcome == OpType::fail) continue;
     const bool acquires = history.ops[call.invoked].f == "acquire";
     swaps.operations.push_back({.kind = RegisterOperation::Kind::cas,
@@ -50,18 +50,17 @@ MutexConclusion check_mutex(const History& history) {
                                                  : RegisterOperation::never});
   }
   swaps.result = check_register(swaps.operations);
-  Conclusion& conclusion = result.conclusion;
-  conclusion.map = to_edn(swaps, history);
+  result.validity = swaps.result.validity;
+  result.map = to_edn(swaps, history);
   if (swaps.result.counterexample) {
     const std::string why = describe_conflict(swaps, *swaps.result.counterexample, history);
-    conclusion.map.get_if<EdnMap>()->set("why", why);
-    conclusion.reasons = {
+    result.map.get_if<EdnMap>()->set("why", why);
+    result.reasons = {
         "The mutex is not linearizable: no order of the operations explains the results.",
         capitalised(why) + "."};
-  } else if (const Edn* const limit = conclusion.map.at("error")) {
-    conclusion.reasons = {
-        fmt::format("It is unknown whether the mutex is linearizable. The search {}.",
-                    *limit->get_if<std::string>())};
+  } else if (result.validity == Validity::unknown) {
+    result.reasons = {fmt::format("It is unknown whether the mutex is linearizable. The search {}.",
+                                  describe_limit(swaps.result.limit))};
   }
   return result;
 }

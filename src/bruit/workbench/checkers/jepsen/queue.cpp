@@ -103,7 +103,7 @@ struct Removals {
 
 Removals count_removals(const History& history) {
   Removals removals;
-  for (const Call& call : calls_of(history, JepsenWorkload::queue)) {
+  for (const Call& call : calls_of(history, {"enqueue", "dequeue", "drain"})) {
     const std::string& f = history.ops[call.invoked].f;
     if (f == "dequeue" && call.outcome == OpType::info) ++removals.open_dequeues;
     if (f == "drain" && call.outcome == OpType::info) ++removals.open_drains;
@@ -113,7 +113,7 @@ Removals count_removals(const History& history) {
 }
 
 void describe_missing_values(const QueueBalance& balance, const Removals& removals,
-                             Conclusion& conclusion) {
+                             CheckResult& conclusion) {
   const std::string some = fmt::format("{} of {} {}", balance.lost.size(),
                                        count_of(balance.acknowledged, "acknowledged value"),
                                        balance.lost.size() == 1 ? "was" : "were");
@@ -142,11 +142,11 @@ void describe_missing_values(const QueueBalance& balance, const Removals& remova
 
 }  // namespace
 
-Conclusion check_queue(const History& history) {
+CheckResult check_queue(const History& history) {
   QueueBalance balance;
   for (const Tally& tally : tally_values(history)) balance.add(tally);
   const Removals removals = count_removals(history);
-  Conclusion conclusion;
+  CheckResult conclusion;
   Validity validity = Validity::valid;
   if (!balance.unexpected.empty()) {
     validity = Validity::invalid;
@@ -176,13 +176,14 @@ Conclusion check_queue(const History& history) {
   set_values(map, "unexpected", balance.unexpected);
   set_values(map, "duplicated", balance.duplicated);
   set_values(map, "recovered", balance.recovered);
+  conclusion.validity = validity;
   conclusion.map = std::move(map);
   return conclusion;
 }
 
 std::vector<std::string> find_surplus_dequeues(const History& history) {
   std::vector<bool> may_enqueue(history.ops.size());
-  for (const Call& call : calls_of(history, JepsenWorkload::queue)) {
+  for (const Call& call : calls_of(history, {"enqueue", "dequeue", "drain"})) {
     may_enqueue[call.invoked] =
         history.ops[call.invoked].f == "enqueue" && call.outcome != OpType::fail;
   }

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/jepsen/conclusion.h"
+#include "bruit/workbench/checkers/check_result.h"
 
 namespace bruit::workbench::jepsen {
 
@@ -12,7 +12,7 @@ namespace bruit::workbench::jepsen {
 // is not checked, and duplicates are allowed. A successful :drain dequeues the values of its
 // collection. After a drain without an outcome, a missing value makes the verdict unknown.
 // Throws std::invalid_argument if a drain returns no collection.
-Conclusion check_queue(const History& history);
+CheckResult check_queue(const History& history);
 
 // Returns a sentence for each dequeued value without an enqueue of its own that had begun and did
 // not fail. check_queue() allows these if the value was enqueued at any time.

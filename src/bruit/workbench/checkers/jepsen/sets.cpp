@@ -19,9 +19,7 @@
 namespace bruit::workbench::jepsen {
 namespace {
 
-bool is_successful_read(const Op& op) {
-  return op.type == OpType::ok && op.f == "read" && !op.process.is_nemesis();
-}
+bool is_successful_read(const Op& op) { return is_client_success(op, "read"); }
 
 // By element: the last entry of this type that adds it, or null.
 std::vector<const Op*> additions(const History& history, OpType type) {
@@ -65,7 +63,7 @@ std::string describe_missing(ElementId element, const Op& known, const Op& read,
 }
 
 // Neither of Jepsen's checkers finds duplicates.
-void note_duplicates(const History& history, Conclusion& conclusion) {
+void note_duplicates(const History& history, CheckResult& conclusion) {
   std::vector<const Op*> last_read(history.elements.size());
   for (const Op& op : history.ops) {
     const auto* list = std::get_if<ElementList>(&op.value);
@@ -80,7 +78,7 @@ void note_duplicates(const History& history, Conclusion& conclusion) {
   }
 }
 
-void add_unexpected(const History& history, Conclusion& conclusion) {
+void add_unexpected(const History& history, CheckResult& conclusion) {
   std::vector<const Op*> explained = additions(history, OpType::invoke);
   std::vector<ElementId> unexpected;
   const Op* first = nullptr;
@@ -98,14 +96,15 @@ void add_unexpected(const History& history, Conclusion& conclusion) {
   const std::vector<Edn> values = sorted_values(unexpected, history);
   set_values(map, "unexpected", values);
   if (first == nullptr) return;
-  if (*conclusion.map.at("valid?") != Edn(false)) conclusion.reasons.clear();
-  map.set("valid?", false);
+  if (conclusion.validity != Validity::invalid) conclusion.reasons.clear();
+  conclusion.set_validity(Validity::invalid);
+  conclusion.has_unexpected_values = true;
   conclusion.reasons.push_back(describe_unexpected(values, *first));
 }
 
 }  // namespace
 
-Conclusion check_final_read(const History& history) {
+CheckResult check_final_read(const History& history) {
   const auto read = std::find_if(history.ops.rbegin(), history.ops.rend(), is_successful_read);
   if (read == history.ops.rend() || std::holds_alternative<Nil>(read->value)) {
     return {
@@ -148,7 +147,8 @@ Conclusion check_final_read(const History& history) {
   set_values(map, "lost", lost_values);
   set_values(map, "unexpected", unexpected_values);
   set_values(map, "recovered", sorted_values(recovered, history));
-  Conclusion conclusion{.map = std::move(map)};
+  CheckResult conclusion{.validity = valid_if(lost.empty() && unexpected.empty()),
+                         .map = std::move(map)};
   note_duplicates(history, conclusion);
   if (!lost.empty()) {
     conclusion.reasons.push_back(describe_loss(lost_values, count_entries(attempted)));
@@ -165,9 +165,10 @@ Conclusion check_final_read(const History& history) {
   return conclusion;
 }
 
-Conclusion check_all_reads(const History& history, UnexpectedValues unexpected_values) {
+CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values) {
   const SetFullResult result = check_set_full(history);
-  Conclusion conclusion{.map = to_edn(result, history)};
+  CheckResult conclusion{
+      .validity = result.validity, .map = to_edn(result, history), .set_full = result};
   note_duplicates(history, conclusion);
   if (result.validity == Validity::unknown) {
     conclusion.reasons.emplace_back("The verdict is unknown: no read confirmed an added value.");
@@ -195,7 +196,7 @@ Conclusion check_all_reads(const History& history, UnexpectedValues unexpected_v
 bool has_only_a_final_read(const History& history) {
   std::optional<std::size_t> read;
   std::size_t last_addition = 0;
-  for (const Call& call : calls_of(history, JepsenWorkload::set)) {
+  for (const Call& call : calls_of(history, {"add", "read"})) {
     const bool succeeded = call.outcome == OpType::ok;
     if (history.ops[call.invoked].f == "add") {
       last_addition =

@@ -3,21 +3,21 @@
 
 #include <cstdint>
 
-#include "bruit/workbench/checkers/jepsen/conclusion.h"
+#include "bruit/workbench/checkers/check_result.h"
 
 namespace bruit::workbench::jepsen {
 
 // `set`: the read that succeeded last has every acknowledged value, and no value that was never
 // added. The verdict is unknown without such a read. Throws std::invalid_argument if that read
 // returned no collection.
-Conclusion check_final_read(const History& history);
+CheckResult check_final_read(const History& history);
 
 // What a read of a value means that no client tried to add.
 enum class UnexpectedValues : std::uint8_t { are_ignored, are_errors };
 
 // `set-full`: no value is lost, in the sense of checkers/set_full.h. Throws as check_set_full()
 // does.
-Conclusion check_all_reads(const History& history, UnexpectedValues unexpected_values);
+CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values);
 
 // Whether at most one read succeeded, and that read began after all additions and did not return
 // nil.

@@ -80,11 +80,8 @@ void OpReader::note_extra_fields() {
   for (const std::string_view name : others_) {
     if (std::ranges::find(understood, name) != understood.end()) continue;
     auto& fields = summary_.extra_fields;
-    if (const auto known = fields.find(name); known != fields.end()) {
-      ++known->second;
-    } else if (fields.size() < names_max || name == ":key") {
-      fields.emplace(name, 1);
-    }
+    if (!fields.contains(name) && (fields.size() < names_max || name == ":key"))
+      fields.emplace(name);
   }
 }
 

@@ -1,0 +1,44 @@
+// Reasons: what a checker found against a run, in one to five sentences that name the values, the
+// nodes and the times, so that the mistake can be told without opening a file.
+//
+// The first sentence says what is wrong, the others give an example, and where the history shows a
+// usual mistake, its name.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/checkers/availability.h"
+#include "bruit/workbench/checkers/check_result.h"
+#include "bruit/workbench/checkers/stats.h"
+#include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/speakers.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+// At most so many for each checker.
+inline constexpr std::size_t reasons_max = 5;
+
+// Of echo and unique-ids; empty for a valid history.
+Sentences echo_reasons(const CheckResult& checked, const History& history,
+                       const Speakers& speakers);
+Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
+                             const Speakers& speakers);
+// Of transactions and logs: the beginning of CheckResult::words.
+Sentences abridged_reasons(const CheckResult& checked, const History& history,
+                           const Speakers& speakers);
+
+// The checker of counters looks at nothing but the last reads: whether there is none that
+// succeeded.
+bool was_nothing_compared(Workload workload, const History& history);
+
+// Which kind of operation never succeeded, and the first answer to one.
+Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers);
+// Whether such a sentence ends with the remark that so few may fail by chance.
+bool may_be_chance(std::string_view sentence);
+
+Sentences reasons_of(const AvailabilityResult& result, const AvailabilityGoal& goal);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,13 @@
+// The check of a history file or of the directory of a run.
+#pragma once
+
+#include <filesystem>
+
+#include "bruit/workbench/check/recorded_history.h"
+
+namespace bruit::workbench {
+
+// A run supplies the settings that `options` leaves open. Throws what judge_history_file() throws.
+Judgement judge_history_or_run(const std::filesystem::path& path, JudgeOptions options);
+
+}  // namespace bruit::workbench
