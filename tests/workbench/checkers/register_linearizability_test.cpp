@@ -359,5 +359,31 @@ TEST(RegisterLinearizability, SoDoTenUnknownOutcomes) {
   EXPECT_LT(result.configurations_most, 10'000U);
 }
 
+TEST(RegisterLinearizability, DecidesLongValidHistoriesWithUnknownOutcomes) {
+  for (const auto& [operations, unknown] : {std::pair(30'000U, 0.05), std::pair(5'000U, 0.3)}) {
+    for (const std::uint64_t values : {5U, 50U, 200U}) {
+      Random random(values, 4);
+      const auto history = random_history({10, operations, values, unknown, 0}, random);
+      EXPECT_EQ(verdict(history), Validity::valid) << operations << ", " << values << " values";
+    }
+  }
+}
+
+TEST(RegisterLinearizability, TheDepthFirstSearchIsExactWithManyUnknownOutcomes) {
+  for (std::uint64_t seed = 0; seed < 10'000; ++seed) {
+    Random random(seed, 5);
+    const auto history = random_history({2 + random.below(3), 20, 4, 0.6, 0.15}, random);
+    const LinearizabilityResult expected = check_register(history, {.depth_first_work = 0});
+    std::vector<std::size_t> order;
+    const LinearizabilityResult found = search_depth_first(history, 10'000'000, &order);
+    ASSERT_EQ(found.validity, expected.validity) << "seed " << seed;
+    if (found.validity == Validity::valid) {
+      ASSERT_TRUE(is_linearization(order, history)) << "seed " << seed;
+    } else {
+      ASSERT_EQ(found.counterexample->operation, expected.counterexample->operation) << seed;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace bruit::workbench::register_linearizability_test

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -13,13 +14,77 @@
 namespace bruit::workbench {
 namespace {
 
+// Sets of operations with an unknown outcome, as a tree in which each set has one operation more
+// than its parent. One set is current. The search moves between sets that differ little, so each
+// function is linear in that difference and not in the sets.
+class UsedSets {
+ public:
+  using Set = std::uint32_t;
+  static constexpr Set empty = 0;
+
+  explicit UsedSets(std::size_t operations) : is_used_(operations) {}
+
+  Set extend(Set set, std::uint32_t operation) {
+    nodes_.push_back({set, operation, nodes_[set].size + 1});
+    return static_cast<Set>(nodes_.size() - 1);
+  }
+
+  void make_current(Set set) {
+    Set common = set;
+    while (!is_on_path(common)) common = nodes_[common].parent;
+    for (; path_.back() != common; path_.pop_back())
+      is_used_[nodes_[path_.back()].operation] = false;
+    path_.resize(nodes_[set].size + 1);
+    for (; set != common; set = nodes_[set].parent) {
+      path_[nodes_[set].size] = set;
+      is_used_[nodes_[set].operation] = true;
+    }
+  }
+
+  bool is_used(std::uint32_t operation) const { return is_used_[operation]; }
+  std::uint32_t size(Set set) const { return nodes_[set].size; }
+  // Whether the current set includes `set`. Adds its steps to `work`.
+  bool includes(Set set, std::uint64_t& work) const {
+    for (; !is_on_path(set); set = nodes_[set].parent, ++work) {
+      if (!is_used_[nodes_[set].operation]) return false;
+    }
+    return true;
+  }
+
+ private:
+  struct Node {
+    Set parent;
+    std::uint32_t operation;
+    std::uint32_t size;
+  };
+
+  bool is_on_path(Set set) const {
+    return nodes_[set].size < path_.size() && path_[nodes_[set].size] == set;
+  }
+
+  std::vector<Node> nodes_{{empty, 0, 0}};
+  std::vector<Set> path_{empty};  // from the root to the current set
+  std::vector<bool> is_used_;     // by operation, in the current set
+};
+
+// A hasty search tries only the shortest way to each value, and returns to a state only with fewer
+// operations used. It may miss an order, but it does not try every subset of those operations
+// before it corrects an earlier mistake.
+enum class Pace : std::uint8_t { hasty, exhaustive };
+
 class DepthFirstSearch {
  public:
-  DepthFirstSearch(std::span<const RegisterOperation> operations, std::uint64_t work_max,
+  DepthFirstSearch(std::span<const RegisterOperation> operations, std::uint64_t work_max, Pace pace,
                    std::vector<std::size_t>* order)
-      : operations_(operations), work_max_(work_max), order_(order) {
+      : operations_(operations),
+        work_max_(work_max),
+        pace_(pace),
+        order_(order),
+        used_(operations.size()) {
     index_operations();
   }
+
+  std::uint64_t work() const { return work_; }
 
   LinearizabilityResult run() {
     LinearizabilityResult result;
@@ -29,6 +94,11 @@ class DepthFirstSearch {
     while (!stack.empty() && work_ <= work_max_) {
       State state = std::move(stack.back());
       stack.pop_back();
+      used_.make_current(state.used);
+      if (std::exchange(state.is_revisited, false)) {
+        push_indefinite(state, stack);
+        continue;
+      }
       linearize_matching_reads(state);
       if (state.next == definite_.size()) {
         if (order_ != nullptr) *order_ = trail_.operations_until(state.step);
@@ -36,17 +106,15 @@ class DepthFirstSearch {
       }
       if (!visit(state)) continue;
       // The stack is last in, first out, so the most promising successors are pushed last.
-      push_indefinite(state, stack);
+      if (has_indefinite_) stack.emplace_back(state).is_revisited = true;
       push_definite(state, stack);
     }
-    if (work_ > work_max_) {
+    if (work_ > work_max_ || has_skipped_) {
       result.validity = Validity::unknown;
       return result;
     }
     result.validity = Validity::invalid;
-    result.counterexample = Counterexample{.operation = definite_[furthest_],
-                                           .possible = {values_.begin(), values_.end()},
-                                           .prefixes = {}};
+    result.counterexample = counterexample();
     return result;
   }
 
@@ -60,8 +128,10 @@ class DepthFirstSearch {
     std::uint32_t value = 0;
     // The latest operation had an unknown outcome. To overwrite its value unobserved is pointless.
     bool is_unobserved = false;
-    Numbers ahead{};  // linearized ranks above `next`, ascending
-    Numbers used{};   // linearized operations with an unknown outcome, ascending
+    // The definite successors have failed, and the indefinite ones are next.
+    bool is_revisited = false;
+    Numbers ahead{};                       // linearized ranks above `next`, ascending
+    UsedSets::Set used = UsedSets::empty;  // linearized operations with an unknown outcome
     RegisterTrail::Step step = RegisterTrail::start;
   };
 
@@ -76,13 +146,15 @@ class DepthFirstSearch {
   }
   void charge(const State& state) {
     constexpr std::size_t overhead = 32;
-    work_ += overhead + state.ahead.size() + state.used.size();
+    work_ += overhead + state.ahead.size();
   }
 
   void index_operations() {
     std::map<std::tuple<OperationKind, std::uint32_t, std::uint32_t>, Numbers> groups;
+    std::uint32_t value_max = 0;
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
       const RegisterOperation& operation = operations_[i];
+      value_max = std::max({value_max, operation.expected, operation.written});
       if (operation.completed != RegisterOperation::never) {
         definite_.push_back(i);
       } else if (operation.kind != OperationKind::read) {
@@ -93,13 +165,17 @@ class DepthFirstSearch {
     std::sort(definite_.begin(), definite_.end(), [this](std::uint32_t a, std::uint32_t b) {
       return operations_[a].completed < operations_[b].completed;
     });
+    indefinite_.resize(std::size_t{value_max} + 1);
+    wanted_in_.resize(indefinite_.size());
     for (auto& entry : groups) {
       Numbers& group = entry.second;
       std::sort(group.begin(), group.end(), [this](std::uint32_t a, std::uint32_t b) {
         return operations_[a].invoked < operations_[b].invoked;
       });
-      indefinite_.push_back(std::move(group));
+      const std::uint32_t written = operations_[group.front()].written;
+      indefinite_[written].push_back(std::move(group));
     }
+    has_indefinite_ = !groups.empty();
   }
 
   void find_overlaps() {
@@ -141,14 +217,30 @@ class DepthFirstSearch {
     }
   }
 
+  // The search has not tried the unknown outcomes that nothing observes, so any may have happened.
+  Counterexample counterexample() {
+    const RegisterOperation& failed = at_rank(furthest_);
+    for (const RegisterOperation& operation : operations_) {
+      if (operation.completed == RegisterOperation::never && operation.invoked < failed.completed &&
+          operation.kind != OperationKind::read && operation.written != failed.expected) {
+        values_.insert(operation.written);
+      }
+    }
+    return {.operation = definite_[furthest_],
+            .possible = {values_.begin(), values_.end()},
+            .prefixes = {}};
+  }
+
   // Returns false if the same state was reached before with a subset of the indefinite operations.
   bool visit(const State& state) {
     auto& earlier = visited_[{state.next, state.value, state.is_unobserved, state.ahead}];
-    for (const Numbers& used : earlier) {
-      work_ += 1 + used.size();
-      if (std::includes(state.used.begin(), state.used.end(), used.begin(), used.end())) {
-        return false;
-      }
+    for (const UsedSets::Set used : earlier) {
+      if (used_.includes(used, ++work_)) return false;
+    }
+    if (pace_ == Pace::hasty && !earlier.empty() &&
+        used_.size(earlier.back()) <= used_.size(state.used)) {
+      has_skipped_ = true;
+      return false;
     }
     earlier.push_back(state.used);
     charge(state);
@@ -174,54 +266,79 @@ class DepthFirstSearch {
     }
   }
 
-  // 2 if the next operation to complete expects `value`, 1 if another open one does, otherwise 0.
-  int demand_for(std::uint32_t value, const State& state) const {
-    for (const std::uint32_t rank : open_[state.next]) {
-      const RegisterOperation& operation = at_rank(rank);
-      if (operation.kind != OperationKind::write && operation.expected == value &&
-          !contains(state.ahead, rank)) {
-        return rank == state.next ? 2 : 1;
-      }
-    }
-    return 0;
+  // Equal operations are interchangeable, so only the earliest unused one of a group is tried.
+  std::optional<std::uint32_t> first_available(const Numbers& group, const State& state) const {
+    const auto unused = std::partition_point(group.begin(), group.end(),
+                                             [&](std::uint32_t i) { return used_.is_used(i); });
+    if (unused == group.end() || operations_[*unused].invoked > at_rank(state.next).completed)
+      return std::nullopt;
+    return *unused;
   }
 
-  // Equal operations are interchangeable, so only the earliest unused one of each group is tried.
-  // A cas is preferred to a write, which can still serve in any later state.
-  void push_indefinite(const State& state, std::vector<State>& stack) {
-    std::vector<std::tuple<int, bool, std::uint32_t>> choices;
-    work_ += indefinite_.size();
-    for (const Numbers& group : indefinite_) {
-      const RegisterOperation& operation = operations_[group.front()];
-      if (!applies(operation, state) || operation.written == state.value) continue;
-      const auto unused = std::partition_point(
-          group.begin(), group.end(), [&](std::uint32_t i) { return contains(state.used, i); });
-      if (unused == group.end() || operations_[*unused].invoked > at_rank(state.next).completed) {
-        continue;
+  // Appends the operations with an unknown outcome that apply to `state` and lead to `value`,
+  // directly or through further swaps, those of the shortest ways first.
+  void find_sources(std::uint32_t value, const State& state, Numbers& sources) {
+    Numbers wanted;
+    const auto want = [&](std::uint32_t each) {
+      if (each != state.value && std::exchange(wanted_in_[each], round_) != round_)
+        wanted.push_back(each);
+    };
+    want(value);
+    const std::size_t known = sources.size();
+    for (std::size_t i = 0; i < wanted.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows
+      if (pace_ == Pace::hasty && sources.size() > known) {
+        has_skipped_ = true;
+        return;
       }
-      choices.emplace_back(demand_for(operation.written, state),
-                           operation.kind == OperationKind::cas, *unused);
+      const std::vector<Numbers>& groups = indefinite_[wanted[i]];
+      work_ += groups.size();
+      // A cas is preferred to a write, which can still serve in any later state.
+      for (auto group = groups.rbegin(); group != groups.rend(); ++group) {
+        const auto number = first_available(*group, state);
+        if (!number) continue;
+        const RegisterOperation& operation = operations_[*number];
+        if (applies(operation, state)) sources.push_back(*number);
+        if (operation.kind == OperationKind::cas) want(operation.expected);
+      }
     }
-    std::sort(choices.begin(), choices.end());
-    for (const auto& choice : choices) {
+  }
+
+  // Such an operation can wait until an open read or cas needs its value.
+  void push_indefinite(const State& state, std::vector<State>& stack) {
+    ++round_;
+    Numbers sources;
+    for (const std::uint32_t rank : open_[state.next]) {
+      if (at_rank(rank).kind != OperationKind::write && !contains(state.ahead, rank))
+        find_sources(at_rank(rank).expected, state, sources);
+    }
+    std::reverse(sources.begin(), sources.end());
+    for (const std::uint32_t source : sources) {
       charge(state);
       State& successor = stack.emplace_back(state);
-      successor.value = operations_[std::get<2>(choice)].written;
+      successor.value = operations_[source].written;
       successor.is_unobserved = true;
-      insert(successor.used, std::get<2>(choice));
-      record(successor, std::get<2>(choice));
+      successor.used = used_.extend(state.used, source);
+      record(successor, source);
     }
   }
 
   std::span<const RegisterOperation> operations_;
   std::uint64_t work_max_;
+  Pace pace_;
   std::vector<std::size_t>* order_;  // null if only the verdict is wanted
   RegisterTrail trail_;
+  UsedSets used_;
   std::uint64_t work_ = 0;
-  Numbers definite_;                 // operations that completed, in the order of completion
-  std::vector<Numbers> indefinite_;  // groups of equal operations, in the order of invocation
-  std::vector<Numbers> open_;        // by rank: the ranks that are open when it completes
-  std::map<std::tuple<std::uint32_t, std::uint32_t, bool, Numbers>, std::vector<Numbers>> visited_;
+  bool has_skipped_ = false;
+  Numbers definite_;  // operations that completed, in the order of completion
+  // By the value written: groups of equal operations, each in the order of invocation.
+  std::vector<std::vector<Numbers>> indefinite_;
+  bool has_indefinite_ = false;
+  std::uint64_t round_ = 0;               // counts the calls of push_indefinite()
+  std::vector<std::uint64_t> wanted_in_;  // by value: the last round that looked for its sources
+  std::vector<Numbers> open_;             // by rank: the ranks that are open when it completes
+  std::map<std::tuple<std::uint32_t, std::uint32_t, bool, Numbers>, std::vector<UsedSets::Set>>
+      visited_;
   std::uint32_t furthest_ = 0;      // the highest `next` of any state
   std::set<std::uint32_t> values_;  // of the states that got so far
 };
@@ -230,7 +347,14 @@ class DepthFirstSearch {
 
 LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
                                          std::uint64_t work_max, std::vector<std::size_t>* order) {
-  return DepthFirstSearch(operations, work_max, order).run();
+  std::uint64_t spent = 0;
+  {
+    DepthFirstSearch hasty(operations, work_max, Pace::hasty, order);
+    LinearizabilityResult result = hasty.run();
+    spent = hasty.work();
+    if (result.validity != Validity::unknown || spent > work_max) return result;
+  }
+  return DepthFirstSearch(operations, work_max - spent, Pace::exhaustive, order).run();
 }
 
 }  // namespace bruit::workbench

@@ -4,7 +4,8 @@
 // The breadth-first search of register_linearizability.h keeps every possible configuration, and
 // operations with an unknown outcome multiply those. This search follows one order at a time and
 // uses such an operation only where a read or a cas observes it. It is therefore fast on valid
-// histories with many timeouts, and slow on invalid ones.
+// histories with many timeouts, and slow on invalid ones. A first pass takes shortcuts that can
+// only miss an order. If it finds none, an exhaustive pass gets the rest of the work.
 #pragma once
 
 #include <cstddef>
