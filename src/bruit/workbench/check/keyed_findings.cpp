@@ -35,7 +35,8 @@ void add_pictures(Pictures& all, const Edn& key, Pictures part,
 
 void KeyedFindings::add(const Edn& key, CheckResult result,
                         std::span<const std::size_t> positions) {
-  add_pictures(pictures_, key, std::move(result.pictures), positions);
+  if (result.proven_at) all_.note_proof(*result.proven_at);
+  add_pictures(all_.pictures, key, std::move(result.pictures), positions);
   constexpr std::size_t examples_max = 2;
   const auto about_key = [&](const std::string& text) {
     return fmt::format("Key {}: {}", to_string(key), text);
@@ -49,13 +50,13 @@ void KeyedFindings::add(const Edn& key, CheckResult result,
     }
   }
   for (const std::string& note : result.notes) {
-    if (notes_.size() <= examples_max) notes_.push_back(about_key(note));
+    if (all_.notes.size() <= examples_max) all_.notes.push_back(about_key(note));
   }
   results_.entries.push_back({key, std::move(result.map)});
 }
 
 CheckResult KeyedFindings::merged() && {
-  CheckResult all{.notes = std::move(notes_), .pictures = std::move(pictures_)};
+  CheckResult all = std::move(all_);
   const auto describe_group = [&](const Group& group, std::string_view verdict) {
     if (group.keys.empty()) return;
     all.reasons.push_back(fmt::format(

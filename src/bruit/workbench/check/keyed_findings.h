@@ -28,8 +28,7 @@ class KeyedFindings {
   EdnMap results_;
   Group invalid_;
   Group unknown_;
-  std::vector<std::string> notes_;
-  Pictures pictures_;
+  CheckResult all_;  // the notes, the pictures and the earliest proof
 };
 
 }  // namespace bruit::workbench

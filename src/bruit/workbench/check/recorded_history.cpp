@@ -33,6 +33,20 @@
 namespace bruit::workbench {
 namespace {
 
+// A checker must not convict a history for the effects of operations that it did not see. Returns
+// a line that says so if it withdraws the verdict.
+std::string withdraw_failure(CheckResult& result, const Coverage& coverage) {
+  if (!coverage.first_dropped) return {};
+  if (result.validity == Validity::invalid) {
+    if (result.proven_at && *result.proven_at < *coverage.first_dropped) return {};
+    result.set_validity(Validity::unknown);
+  } else if (coverage.error_count == 0) {
+    return {};
+  }
+  return "The verdict is unknown, because operations that were not checked may have changed the "
+         "state. Without them the history has the following errors.\n";
+}
+
 EdnMap merged(const StatsResult& stats, const AvailabilityResult& availability,
               CheckResult& workload, const Coverage& coverage, const JudgeOptions& options) {
   Validity validity = merge(workload.validity, coverage.validity());
@@ -130,7 +144,7 @@ Judgement judge_txn(const Checker& checker, txn::Values values, const std::strin
   coverage.ignored_fields = ignored_fields(summary, {});
   const StatsResult stats = txn::check_stats(history);
   const AvailabilityResult availability = txn::check_availability(history, options.availability);
-  std::string words = std::move(found.words);
+  std::string words = withdraw_failure(found, coverage) + found.words;
   if (!options.workload_only) {
     const bool is_any_futile = stats.validity() != Validity::valid;
     words = in_paragraphs(
@@ -306,10 +320,11 @@ class ElementCheck {
       of_stats = reasons_of(stats, *history_, Speakers());
       of_availability = reasons_of(availability, options_.availability);
     }
+    const std::string doubt = withdraw_failure(found, coverage_);
     const std::string words =
         found.words.empty()
-            ? lines_of(of_stats) + lines_of(found.reasons) + lines_of(of_availability)
-            : in_paragraphs(of_stats, std::move(found.words), of_availability);
+            ? lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability)
+            : in_paragraphs(of_stats, doubt + found.words, of_availability);
     Sentences notes;
     if (is_substitute() && !is_inferred()) {
       notes.push_back(fmt::format(

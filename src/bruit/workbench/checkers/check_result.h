@@ -2,6 +2,7 @@
 // the pictures of a report all come from it.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -48,8 +49,11 @@ struct CheckResult {
   std::optional<SetFullResult> set_full{};  // if that checker ran
   bool has_unexpected_values = false;       // set-full has reported values that were never added
   std::uint64_t unverifiable_sends = 0;     // of a log, as in KafkaResult
+  // If the verdict is invalid: the index of the entry after which no operation can repair that.
+  std::optional<std::uint64_t> proven_at{};
   Pictures pictures{};
 
+  void note_proof(std::uint64_t index) { proven_at = std::min(proven_at.value_or(index), index); }
   // Changes the verdict in both places.
   void set_validity(Validity verdict) {
     validity = verdict;

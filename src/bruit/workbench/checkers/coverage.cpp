@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <unordered_map>
 #include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
@@ -67,6 +68,10 @@ void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt 
   find(f)->count += operations;
 }
 
+void Coverage::add_dropped(std::uint64_t index) {
+  first_dropped = std::min(first_dropped.value_or(index), index);
+}
+
 void Coverage::add_error(std::string sentence) {
   constexpr std::size_t errors_max = 3;
   if (++error_count <= errors_max) errors.push_back(std::move(sentence));
@@ -76,13 +81,14 @@ void Coverage::add_nemesis_operations(const OperationNames& known, const ReadSum
   for (const auto& [f, successes] : summary.nemesis_successes) {
     if (!is_among(known, f)) continue;
     count += successes;
+    if (f != "read") add_dropped(0);
     add_unchecked(f, "the process is the nemesis; give clients a number as their :process",
                   Doubt::always, successes);
   }
 }
 
 Validity Coverage::validity() const {
-  if (error_count > 0) return Validity::invalid;
+  if (error_count > 0) return first_dropped ? Validity::unknown : Validity::invalid;
   const bool is_in_doubt =
       ((must_compare || rigor == Rigor::complete) && !nothing_compared.empty()) ||
       std::any_of(unchecked.begin(), unchecked.end(),
@@ -98,13 +104,19 @@ Coverage count_operations(std::string_view checker, const OperationNames& known,
   const std::string unknown =
       fmt::format("the {} checker knows only {}; rename or remove the others", checker,
                   enumerate(own, own.size()));
+  std::unordered_map<std::int64_t, std::uint64_t> open;  // indices of unknown ones, by process
   for (const Op& op : history.ops) {
-    if (op.type != OpType::invoke || op.process.is_nemesis()) continue;
-    ++coverage.count;
-    if (!is_among(known, op.f)) {
+    if (op.process.is_nemesis()) continue;
+    if (op.type == OpType::invoke) ++coverage.count;
+    if (is_among(known, op.f)) continue;
+    if (op.type == OpType::invoke) {
       coverage.add_unchecked(op.f, unknown, Coverage::Doubt::always);
+      open[op.process.id] = op.index;
+    } else if (const auto call = open.extract(op.process.id); call && op.type != OpType::fail) {
+      coverage.add_dropped(call.mapped());
     }
   }
+  for (const auto& [process, index] : open) coverage.add_dropped(index);
   if (coverage.count == 0) {
     coverage.nothing_compared = "The history has no client operations, so nothing was compared";
   }

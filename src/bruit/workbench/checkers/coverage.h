@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,13 +43,18 @@ struct Coverage {
   // What the further checks of Rigor::complete found: the total, and sentences on the first few.
   std::uint64_t error_count = 0;
   std::vector<std::string> errors{};
+  // The lowest index at which an operation began that the checker dropped, and that may have
+  // changed the state. It may explain any failure after that.
+  std::optional<std::uint64_t> first_dropped{};
 
+  void add_dropped(std::uint64_t index);
   void add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
                      std::uint64_t operations = 1);
   void add_error(std::string sentence);
   // Counts the successful `known` operations that the file attributes to the nemesis.
   void add_nemesis_operations(const OperationNames& known, const ReadSummary& summary);
 
+  // Errors count only if no operation was dropped.
   Validity validity() const;
 };
 

@@ -66,6 +66,8 @@ struct NilReadCounts {
 };
 NilReadCounts count_nil_reads(const History& history);
 
+// The completion of the operation that fits no order. `key` has a counterexample.
+const Op& rejected_reply(const KeyResult& key, const History& history);
 // "key 3: a read returned 2, but the register can only have held 1 at that time". `key` has a
 // counterexample.
 std::string describe_violation(const KeyResult& key);

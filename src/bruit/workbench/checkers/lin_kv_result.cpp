@@ -94,6 +94,10 @@ void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample&
 
 }  // namespace
 
+const Op& rejected_reply(const KeyResult& key, const History& history) {
+  return history.ops[key.operations[key.result.counterexample.value().operation].completed];
+}
+
 std::string describe_violation(const KeyResult& key) {
   const Counterexample& found = key.result.counterexample.value();
   const RegisterOperation& failed = key.operations[found.operation];

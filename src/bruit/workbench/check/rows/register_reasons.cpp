@@ -37,8 +37,7 @@ std::string blame_failed_write(const KeyResult& key, const History& history,
 // The source and the time of the reply that does not fit, and its likely cause.
 std::string witness_of(const KeyResult& key, const History& history, const Speakers& speakers,
                        bool needs_advice) {
-  const Op& reply =
-      history.ops[key.operations[key.result.counterexample.value().operation].completed];
+  const Op& reply = rejected_reply(key, history);
   const std::string source = speakers.name(reply.process);
   std::string text = fmt::format(" The reply came from {} {}.", source, at_time(reply.time));
   const auto previous = previous_success(key);

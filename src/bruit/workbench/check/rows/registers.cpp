@@ -15,6 +15,9 @@ CheckResult check_registers(const Subject& subject) {
     registers.better_initial = find_initial_value(registers, subject.history, nil_reads);
   result.validity = registers.validity();
   result.map = to_edn(registers, subject.history);
+  for (const KeyResult& key : registers.keys) {
+    if (key.result.counterexample) result.note_proof(rejected_reply(key, subject.history).index);
+  }
   return result;
 }
 

@@ -238,6 +238,7 @@ CheckResult check_bank(const History& history, const BankRules& rules) {
     const auto error = error_of(read, totals.expected, rules);
     totals.reads.push_back({.completed = i, .total = read.total, .is_wrong = error.has_value()});
     if (!error) continue;
+    result.note_proof(op.index);
     BankErrors& alike = errors.try_emplace(*error, *error, totals.expected).first->second;
     alike.add(std::move(read));
     if (first_error.is_nil()) first_error = alike.first(history);

@@ -46,6 +46,7 @@ CheckResult check_counter_reads(const History& history) {
   map.set("errors", std::move(errors));
   CheckResult conclusion{.validity = valid_if(wrong.empty()), .map = std::move(map)};
   if (wrong.empty()) return conclusion;
+  conclusion.note_proof(history.ops[wrong.front().completed].index);
   conclusion.reasons = {
       fmt::format("{} of {} {} out of bounds.", wrong.size(), count_of(reads.size(), "read"),
                   wrong.size() == 1 ? "is" : "are"),

@@ -55,6 +55,7 @@ CheckResult check_mutex(const History& history) {
   if (swaps.result.counterexample) {
     const std::string why = describe_conflict(swaps, *swaps.result.counterexample, history);
     result.map.get_if<EdnMap>()->set("why", why);
+    result.note_proof(rejected_reply(swaps, history).index);
     result.reasons = {
         "The mutex is not linearizable: no order of the operations explains the results.",
         capitalised(why) + "."};

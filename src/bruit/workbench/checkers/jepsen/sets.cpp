@@ -150,6 +150,7 @@ CheckResult check_final_read(const History& history) {
   CheckResult conclusion{.validity = valid_if(lost.empty() && unexpected.empty()),
                          .map = std::move(map)};
   note_duplicates(history, conclusion);
+  if (conclusion.validity == Validity::invalid) conclusion.note_proof(read->index);
   if (!lost.empty()) {
     conclusion.reasons.push_back(describe_loss(lost_values, count_entries(attempted)));
     conclusion.reasons.push_back(
@@ -190,6 +191,10 @@ CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_
                     enumerate_values(sorted_values(result.stale, history))));
   }
   if (unexpected_values == UnexpectedValues::are_errors) add_unexpected(history, conclusion);
+  if (conclusion.validity == Validity::invalid) {
+    conclusion.note_proof(
+        std::find_if(history.ops.rbegin(), history.ops.rend(), is_successful_read)->index);
+  }
   return conclusion;
 }
 

@@ -59,6 +59,7 @@ Coverage find_coverage(const TxnHistory& history, const ModelSet& models, Rigor 
         (history.f(place) != "txn" || (op.partner != no_op && !history.mops(op.partner).empty()))) {
       coverage.add_unchecked(history.f(place), "the completion has no micro-operations in :value",
                              Coverage::Doubt::always);
+      coverage.add_dropped(op.index);
     }
   }
   if (history.values() == Values::registers) cover_unwritten_values(history, coverage);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <limits>
 #include <utility>
 
@@ -95,14 +96,18 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
   if (form_ == Form::survey || fields.process == Process::nemesis()) return;
   // Jepsen omits :value where it carries no information: a read has none until it succeeds, and an
   // operation that failed or timed out keeps the value of its invocation.
-  const bool has_no_argument = fields.f == "read" || fields.f == "generate" ||
-                               fields.f == "crash" || fields.f == "dequeue" || fields.f == "drain";
-  const bool has_no_value = fields.f == "acquire" || fields.f == "release";
-  const bool may_omit_value =
-      form_ == Form::whole &&
-      (has_no_value ||
-       (fields.type != OpType::ok && (fields.type != OpType::invoke || has_no_argument)));
-  expect(fields.value != nullptr || may_omit_value, ":value to be present (nil for none)");
+  // Nothing is known about the values of other operations.
+  const auto is_any_of = [&](std::initializer_list<std::string_view> names) {
+    return std::find(names.begin(), names.end(), fields.f) != names.end();
+  };
+  if (fields.value != nullptr) return;
+  const bool has_argument = is_any_of({"write", "cas", "add", "broadcast", "echo", "transfer",
+                                       "enqueue", "txn", "send", "poll", "assign", "subscribe"});
+  const bool has_result = is_any_of({"read", "generate", "crash", "dequeue", "drain"});
+  const bool needs_value = fields.type == OpType::invoke
+                               ? has_argument
+                               : fields.type == OpType::ok && (has_argument || has_result);
+  expect(form_ == Form::whole && !needs_value, ":value to be present (nil for none)");
 }
 
 void OpReader::count(const char* begin, const Entry& entry) {

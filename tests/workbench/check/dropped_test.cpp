@@ -1,0 +1,63 @@
+// The check of a history neither convicts nor acquits because of something that it did not read.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+#include "workbench/runs/history_text.h"
+
+namespace bruit::workbench::dropped_test {
+namespace {
+
+using history_text::done;
+using history_text::entry;
+using testing::Contains;
+using testing::HasSubstr;
+using testing::Not;
+using Dropped = history_text::HistoryText;
+
+TEST_F(Dropped, AnUnknownOperationThatMayHaveHappenedMakesAFailureUnknown) {
+  const JudgeOptions alone{.workload = "", .workload_only = true};
+  for (const auto& [before, after] :
+       {std::pair(done("add", "1") + done("add", "2"), done("read", "nil", "#{2}")),
+        std::pair(done("add", "1") + done("read", "nil", "[1]"), done("read", "nil", "[]")),
+        std::pair(done("add", "5"), done("read", "nil", "4")),
+        std::pair(done("add", "[:a 5]"), done("read", "[:a nil]", "[:a 4]")),
+        std::pair(done("write", "5"), done("read", "nil", "4")),
+        std::pair(done("acquire", "nil"), done("acquire", "nil")),
+        std::pair(done("transfer", "{:from 0, :to 1}") + done("read", "nil", "{0 5, 1 5}"),
+                  done("read", "nil", "{0 5, 1 4}"))}) {
+    const auto with = [](const std::string& head, const std::string& middle,
+                         const std::string& tail) { return head + middle + tail; };
+    const std::string invoked = "{:type :invoke, :process 7, :f :undo}\n";
+    for (const std::string& end :
+         {entry("ok", "7", "undo", "1"), entry("info", "7", "undo", "1"), std::string()}) {
+      const Judgement judgement = judge(with(before, invoked + end, after), alone);
+      EXPECT_EQ(validity_of(judgement.results), Validity::unknown) << before << end;
+      EXPECT_THAT(judgement.words, HasSubstr("may have changed the state")) << before;
+    }
+    // It cannot explain the failure if it failed itself, or began too late.
+    EXPECT_EQ(verdict(with(before, invoked + entry("fail", "7", "undo", "1"), after), alone),
+              Validity::invalid)
+        << before;
+    EXPECT_EQ(verdict(with(before, after, done("undo", "1")), alone), Validity::invalid) << before;
+  }
+}
+
+TEST_F(Dropped, AnUnknownOperationMayHaveEmptiedAQueueOrAddedToASet) {
+  EXPECT_EQ(verdict(done("enqueue", "1") + done("drain", "nil", "[]") + done("pop", "1")),
+            Validity::unknown);
+  EXPECT_EQ(
+      complete(done("add", "1") + done("insert", "2") + done("read", "nil", "[1 2]"), "set-full"),
+      Validity::unknown);
+}
+
+TEST_F(Dropped, AWriteOfTheNemesisMakesAFailureUnknown) {
+  EXPECT_EQ(
+      verdict(done("write", "1") + done("write", "2", "", ":nemesis") + done("read", "nil", "2")),
+      Validity::unknown);
+}
+
+}  // namespace
+}  // namespace bruit::workbench::dropped_test
