@@ -59,5 +59,26 @@ TEST_F(Dropped, AWriteOfTheNemesisMakesAFailureUnknown) {
       Validity::unknown);
 }
 
+TEST_F(Dropped, ARegisterHoldsCollectionsThatAreEqualAsInClojure) {
+  for (const auto& [written, read] :
+       {std::pair("#{4 5 6}", "#{6 4 5}"), std::pair("#{4 5}", "#{4 5}"), std::pair("#{}", "#{}"),
+        std::pair("(1 2 3)", "(1 2 3)"), std::pair("(1 2 3)", "[1 2 3]"),
+        std::pair("{:a [1]}", "{:a (1)}")}) {
+    EXPECT_EQ(verdict(done("write", written) + done("read", "nil", read)), Validity::valid) << read;
+    const std::string key = ", :key 1";
+    EXPECT_EQ(verdict(done("write", written + key) + done("read", "nil" + key, read + key)),
+              Validity::valid)
+        << read;
+  }
+  EXPECT_EQ(verdict(done("write", "[4 5 6]") + done("read", "nil", "#{4 5 6}")), Validity::invalid);
+  EXPECT_EQ(verdict(done("write", "#{4 5 6}") + done("read", "nil", "#{4 5}")), Validity::invalid);
+}
+
+TEST_F(Dropped, AListInASetOrAQueueEqualsAVector) {
+  EXPECT_EQ(verdict(done("add", "(1 2 3)") + done("read", "nil", "#{[1 2 3]}")), Validity::valid);
+  EXPECT_EQ(verdict(done("enqueue", "(1 2 3)") + done("dequeue", "nil", "[1 2 3]")),
+            Validity::valid);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

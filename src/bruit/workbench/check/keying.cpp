@@ -87,12 +87,13 @@ Edn value_without_key(const History& history, const Op& op, Keying keying) {
 
 // Stores a value in the way of the history's reader.
 OpValue store_value(const Op& op, Edn value, ElementTable& elements) {
-  if (op.f == "add") return elements.intern(canonical_text(value));
+  if (op.f == "add") return elements.intern(canonical_text(without_lists(std::move(value))));
   if (value.is_nil()) return Nil{};
   const auto* members = members_of(value);
   if (op.f != "read" || members == nullptr) return value;
   ElementList list;
-  for (const Edn& member : *members) list.push_back(elements.intern(canonical_text(member)));
+  for (const Edn& member : *members)
+    list.push_back(elements.intern(canonical_text(without_lists(member))));
   return list;
 }
 

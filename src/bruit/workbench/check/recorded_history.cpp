@@ -206,7 +206,8 @@ class ElementCheck {
   ElementCheck(const Checker& named, const std::string& path, const JudgeOptions& options)
       : path_(path),
         options_(options),
-        history_(std::make_shared<History>(read_history_file(path, &summary_))),
+        history_(std::make_shared<History>(read_history_file(
+            path, &summary_, {.reads_elements = named.keys != Keys::of_registers}))),
         named_(&named),
         checker_(&named) {}
 

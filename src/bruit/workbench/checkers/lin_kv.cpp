@@ -26,11 +26,11 @@ constexpr LinearizabilityLimits probe_limits{.comparisons = 50'000'000,
 // Gives each value of a key a number, the initial value the number 0.
 class Numbers {
  public:
-  explicit Numbers(const Edn& initial) : numbers_{{initial, 0}}, values_{initial} {}
+  explicit Numbers(const Edn& initial) : numbers_{{without_lists(initial), 0}}, values_{initial} {}
 
   std::uint32_t of(const Edn& value) {
     const auto [place, is_new] =
-        numbers_.try_emplace(value, static_cast<std::uint32_t>(numbers_.size()));
+        numbers_.try_emplace(without_lists(value), static_cast<std::uint32_t>(numbers_.size()));
     if (is_new) values_.push_back(value);
     return place->second;
   }

@@ -54,6 +54,11 @@ struct ReadSummary {
   bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
 };
 
+struct ReadRules {
+  // A collection that a :read returns becomes an ElementList, which does not keep its kind.
+  bool reads_elements = true;
+};
+
 // Reads a history; `file` is what errors call it. op_reader.h says in which forms. Keys that no
 // checker uses (:exception, :node, ...) are passed over. A :key is kept in Op::more. A :read's list
 // may be a vector, a list or a set; :broadcast and :add have one element, whatever it is. A history
@@ -62,10 +67,12 @@ struct ReadSummary {
 // Throws HistoryError, with line and column, for text that is not EDN, a field that is missing or
 // of the wrong kind, an index that is not above the one before, a client that invokes while an
 // operation of its own is open, and a completion without an invocation of the same :f.
-History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary = nullptr);
+History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary = nullptr,
+                         const ReadRules& rules = {});
 
 // The same, of a file, which may be compressed. Throws HistoryError also if it cannot be opened or
 // read.
-History read_history_file(const std::string& path, ReadSummary* summary = nullptr);
+History read_history_file(const std::string& path, ReadSummary* summary = nullptr,
+                          const ReadRules& rules = {});
 
 }  // namespace bruit::workbench

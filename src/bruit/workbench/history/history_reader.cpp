@@ -9,6 +9,7 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/history/compressed_input.h"
+#include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/reading/op_reader.h"
 
@@ -17,8 +18,9 @@ namespace {
 
 class HistoryReader final : public OpReader {
  public:
-  HistoryReader(std::istream& in, std::string_view file)
-      : OpReader(in, file, Form::whole, history_entries_max) {}
+  HistoryReader(std::istream& in, std::string_view file, const ReadRules& rules)
+      : OpReader(in, file, Form::whole, history_entries_max),
+        reads_elements_(rules.reads_elements) {}
 
   History run(ReadSummary* read_summary) {
     read_all();
@@ -38,7 +40,7 @@ class HistoryReader final : public OpReader {
       if (is_addition(fields)) op_.value = history_.elements.intern("nil");
     } else if (is_addition(fields)) {
       op_.value = take_element();
-    } else if (fields.process->is_nemesis() || fields.f != "read") {
+    } else if (fields.process->is_nemesis() || fields.f != "read" || !reads_elements_) {
       op_.value = text_.take_value();
     } else if (const char close = text_.take_opening(); close != '\0') {
       take_list(close);
@@ -146,7 +148,9 @@ class HistoryReader final : public OpReader {
     return intern(text_.take_value());
   }
 
-  ElementId intern(const Edn& value) { return history_.elements.intern(canonical_text(value)); }
+  ElementId intern(const Edn& value) {
+    return history_.elements.intern(canonical_text(without_lists(value)));
+  }
 
   void take_list(char close) {
     ElementList list;
@@ -174,6 +178,7 @@ class HistoryReader final : public OpReader {
 
   static constexpr ElementId unknown = std::numeric_limits<ElementId>::max();
 
+  bool reads_elements_;
   History history_;
   Op op_;
   Edn key_;                                                    // of op_
@@ -184,9 +189,10 @@ class HistoryReader final : public OpReader {
 
 }  // namespace
 
-History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary) {
+History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary,
+                         const ReadRules& rules) {
   try {
-    return HistoryReader(in, file).run(summary);
+    return HistoryReader(in, file, rules).run(summary);
   } catch (const std::bad_alloc&) {
     throw HistoryError(file, 0,
                        fmt::format("the history does not fit in memory (the limit is {} entries); "
@@ -197,9 +203,9 @@ History read_history_edn(std::istream& in, std::string_view file, ReadSummary* s
   }
 }
 
-History read_history_file(const std::string& path, ReadSummary* summary) {
+History read_history_file(const std::string& path, ReadSummary* summary, const ReadRules& rules) {
   try {
-    return read_history_edn(*open_input(path), path, summary);
+    return read_history_edn(*open_input(path), path, summary, rules);
   } catch (const InputError& error) {
     throw HistoryError(path, 0, error.what());
   }

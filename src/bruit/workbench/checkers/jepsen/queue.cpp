@@ -44,7 +44,8 @@ std::vector<Tally> tally_values(const History& history) {
   std::vector<Tally> tallies;
   std::unordered_map<std::string, std::size_t> places;
   const auto tally_of = [&](const Edn& value) -> Tally& {
-    const auto [place, is_new] = places.try_emplace(canonical_text(value), tallies.size());
+    const auto [place, is_new] =
+        places.try_emplace(canonical_text(without_lists(value)), tallies.size());
     if (is_new) tallies.push_back({.value = &value});
     return tallies[place->second];
   };
@@ -191,9 +192,9 @@ std::vector<std::string> find_surplus_dequeues(const History& history) {
   std::vector<std::string> errors;
   for (std::size_t i = 0; i < history.ops.size(); ++i) {
     const Op& op = history.ops[i];
-    if (may_enqueue[i]) ++queued[canonical_text(op.edn())];
+    if (may_enqueue[i]) ++queued[canonical_text(without_lists(op.edn()))];
     for (const Edn& value : dequeued_by(op)) {
-      if (std::size_t& count = queued[canonical_text(value)]; count > 0) {
+      if (std::size_t& count = queued[canonical_text(without_lists(value))]; count > 0) {
         --count;
       } else {
         errors.push_back(
