@@ -80,5 +80,29 @@ TEST_F(Dropped, AListInASetOrAQueueEqualsAVector) {
             Validity::valid);
 }
 
+TEST_F(Dropped, TheValueOfAWriteIsThatOfItsCompletion) {
+  EXPECT_EQ(verdict(done("write", "nil", "5") + done("read", "nil", "5")), Validity::valid);
+  EXPECT_EQ(
+      verdict(done("write", "[:a nil]", "[:a 5]") + done("cas", "[:a [5 nil]]", "[:a [5 6]]") +
+                  done("read", "[:a nil]", "[:a 6]"),
+              {.workload = "lin-kv"}),
+      Validity::valid);
+  const Judgement other = judge(done("write", "1", "2") + done("read", "nil", "1"));
+  EXPECT_EQ(validity_of(other.results), Validity::invalid);
+  EXPECT_THAT(other.notes, Contains(HasSubstr("the value of the completion counts")));
+}
+
+TEST_F(Dropped, ACompletionWithoutAValueKeepsTheArgument) {
+  EXPECT_EQ(
+      verdict(done("write", "5", "nil") + done("cas", "[5 6]", "true") + done("read", "nil", "6")),
+      Validity::valid);
+}
+
+TEST_F(Dropped, AWriteWithoutAnOutcomeMayHaveChosenAnyValue) {
+  const std::string rest = entry("invoke", "1", "write", "nil") + done("read", "nil", "6");
+  EXPECT_EQ(verdict(done("write", "nil", "5") + rest), Validity::unknown);
+  EXPECT_EQ(verdict(done("write", "5") + rest), Validity::invalid);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -47,7 +47,7 @@ TEST_F(ForeignRegister, AKeyFieldNamesTheObject) {
 
 TEST_F(ForeignRegister, AWorkloadThatOnlySharesItsNamesIsNotCalledInvalid) {
   for (const std::string& text :
-       {done("write", "[0 [nil 3]]", "[0 [1 3]]") + done("read", "[0 nil]", "[0 [1 3]]"),
+       {done("write", "[0 [nil 3]]", "[0 [1 3]]") + done("cas", "[0 [3 4]]"),
         done("write", "1") + done("write", "2") + done("read", "nil", "#{1 2}"),
         done("write", "[[:w 0 1]]") +
             done("read", "[[:r 0 nil] [:r 1 nil]]", "[[:r 0 1] [:r 1 nil]]"),

@@ -98,6 +98,11 @@ class Collector {
     return std::move(keys_);
   }
 
+  ChosenValues chosen_values() && {
+    if (!lets_system_choose_) chosen_.unknown_writes.clear();
+    return std::move(chosen_);
+  }
+
  private:
   [[noreturn]] void fail(const Op& op) const {
     const std::string value = op.f == "cas" ? "[from to]" : "value";
@@ -122,11 +127,31 @@ class Collector {
     return keys_[place->second].second;
   }
 
+  // As in Knossos, the value of a successful write or cas is that of its completion, since the
+  // system may have chosen it. Nothing if the completion reports no such value.
+  std::optional<Edn> reported_by(const Op& completion) const {
+    const Edn whole = value_edn(completion, history_.elements);
+    const Edn* const value = has_keys_ ? second_of_pair(whole) : &whole;
+    if (value == nullptr || value->is_nil()) return std::nullopt;
+    if (completion.f == "cas" && second_of_pair(*value) == nullptr) return std::nullopt;
+    return *value;
+  }
+
   void take(std::size_t invoked, OpType outcome, std::size_t completed) {
     const Op& op = history_.ops[invoked];
     const Edn asked = value_edn(op, history_.elements);
-    const Edn& value = second(asked, op);
+    const Edn& argument = second(asked, op);
+    const std::optional<Edn> reported = outcome == OpType::ok && op.f != "read"
+                                            ? reported_by(history_.ops[completed])
+                                            : std::nullopt;
+    const Edn& value = reported ? *reported : argument;
     KeyInProgress& at = key(asked);
+    if (reported && without_lists(*reported) != without_lists(argument)) {
+      ++chosen_.count;
+      lets_system_choose_ = lets_system_choose_ || argument.is_nil();
+    }
+    if (outcome == OpType::info && op.f == "write" && argument.is_nil())
+      chosen_.unknown_writes.push_back(op.index);
     RegisterOperation next{
         .kind = Kind::write,
         .invoked = invoked,
@@ -164,6 +189,8 @@ class Collector {
   NilReads nil_reads_;
   Edn initial_;
   bool has_keys_;
+  ChosenValues chosen_;
+  bool lets_system_choose_ = false;                     // a write of nil has completed with a value
   std::unordered_map<std::int64_t, std::size_t> open_;  // positions of invocations, by process
   std::vector<std::pair<Edn, KeyInProgress>> keys_;
   std::map<Edn, std::size_t> places_;
@@ -243,7 +270,8 @@ NilReadCounts count_nil_reads(const History& history) {
 
 LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& initial) {
   LinKvResult result;
-  for (auto& [key, collected] : Collector(history, nil_reads, initial).run()) {
+  Collector collector(history, nil_reads, initial);
+  for (auto& [key, collected] : collector.run()) {
     LinearizabilityResult found = check_register(collected.operations);
     result.keys.push_back({.key = key,
                            .operations = std::move(collected.operations),
@@ -251,6 +279,7 @@ LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& 
                            .result = std::move(found)});
     find_failed_write(result.keys.back(), collected.failures);
   }
+  result.chosen = std::move(collector).chosen_values();
   return result;
 }
 

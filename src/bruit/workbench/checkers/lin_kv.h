@@ -35,9 +35,18 @@ struct KeyResult {
   bool may_be_stale = false;  // besides the failed write, an earlier operation wrote that value
 };
 
+// Values that the system chose, and not the client.
+struct ChosenValues {
+  std::uint64_t count =
+      0;  // writes and swaps that completed with another value than their argument
+  // The indices of such writes without an outcome. They are checked as writes of nil.
+  std::vector<std::uint64_t> unknown_writes{};
+};
+
 struct LinKvResult {
   std::vector<KeyResult> keys;  // in the order of their first operations
   std::optional<Edn> better_initial{};  // what find_initial_value() found, if it was called
+  ChosenValues chosen{};
 
   Validity validity() const;
 };

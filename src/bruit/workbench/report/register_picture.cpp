@@ -144,7 +144,7 @@ class RegisterPainter {
     return pair != nullptr && pair->size() == 2 && pair->front() == key_.key;
   }
 
-  // All operations on the key, those that the checker ignores too, without their labels.
+  // All operations on the key, also those that the checker ignores, which have no labels yet.
   std::vector<Shown> operations_of_key() const {
     std::unordered_map<std::size_t, const RegisterOperation*> checked;  // by invocation
     for (const RegisterOperation& operation : key_.operations)
@@ -160,6 +160,7 @@ class RegisterPainter {
         const RegisterOperation& operation = *found->second;
         open[op.process.id] = operations.size();
         operations.push_back({.invoked = i,
+                              .label = label_of(operation),
                               .is_checked = true,
                               .writes_expected = operation.kind != Kind::read &&
                                                  operation.written == culprit_.expected});
@@ -196,7 +197,7 @@ class RegisterPainter {
       const bool is_needed =
           is_failed_write || operation->invoked == source || ordered_.contains(operation->invoked);
       if (is_needed || (is_inside && (operation->is_checked || ++unchecked <= unchecked_max))) {
-        operation->label = label_of(*operation);
+        if (!operation->is_checked) operation->label = label_of(*operation);
         picture_.operations.push_back(std::move(*operation));
       } else if (operation->is_checked && outcome_of(*operation) == OpType::info) {
         ++picture_.indeterminate_omitted;
@@ -207,6 +208,15 @@ class RegisterPainter {
 
   OpType outcome_of(const Shown& operation) const {
     return operation.completed ? history_.ops[*operation.completed].type : OpType::info;
+  }
+
+  std::string label_of(const RegisterOperation& operation) const {
+    const std::string& f = history_.ops[operation.invoked].f;
+    const auto text = [&](std::uint32_t number) { return excerpt(to_string(key_.values[number])); };
+    if (operation.kind == Kind::read) return fmt::format("{} {}", f, text(operation.expected));
+    if (operation.kind == Kind::write) return fmt::format("{} {}", f, text(operation.written));
+    if (f != "cas") return f;
+    return fmt::format("cas {} → {}", text(operation.expected), text(operation.written));
   }
 
   std::string label_of(const Shown& operation) const {

@@ -59,7 +59,8 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
 
 Sentences register_reasons(const CheckResult& result, const History& history,
                            const Speakers& speakers) {
-  const auto& [keys, initial] = result.pictures.linearizations;
+  const std::vector<KeyResult>& keys = result.pictures.linearizations.keys;
+  const std::optional<Edn>& initial = result.pictures.linearizations.better_initial;
   std::vector<const KeyResult*> wrong;
   std::vector<const KeyResult*> unknown;
   for (const KeyResult& key : keys) {

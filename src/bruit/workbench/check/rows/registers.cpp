@@ -1,5 +1,10 @@
 #include "bruit/workbench/check/rows/registers.h"
 
+#include <fmt/format.h>
+
+#include <cstdint>
+
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 
 namespace bruit::workbench::rows {
@@ -18,10 +23,21 @@ CheckResult check_registers(const Subject& subject) {
   for (const KeyResult& key : registers.keys) {
     if (key.result.counterexample) result.note_proof(rejected_reply(key, subject.history).index);
   }
+  if (result.validity == Validity::invalid && registers.chosen.count > 0) {
+    result.notes.push_back(fmt::format(
+        "{} completed with another value than the argument. As in Knossos, the value of the "
+        "completion counts.",
+        count_of(registers.chosen.count, "write or cas", "writes or swaps")));
+  }
   return result;
 }
 
-void cover_registers(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+void cover_registers(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  for (const std::uint64_t index : result.pictures.linearizations.chosen.unknown_writes) {
+    coverage.add_unchecked("write", "the system chooses the value, and no completion records it",
+                           Coverage::Doubt::never);
+    coverage.add_dropped(index);
+  }
   add_ignored_register_results(subject.history, coverage);
 }
 
