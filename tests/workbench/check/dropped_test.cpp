@@ -104,5 +104,34 @@ TEST_F(Dropped, AWriteWithoutAnOutcomeMayHaveChosenAnyValue) {
   EXPECT_EQ(verdict(done("write", "5") + rest), Validity::invalid);
 }
 
+TEST_F(Dropped, AReadThatContradictsAnEarlierNilIsInternal) {
+  for (const std::string first : {"nil", "false"}) {
+    const std::string text =
+        done("txn", "[[:w :x false]]") + entry("invoke", "1", "txn", "[[:w :x 1]]") +
+        done("txn", "[[:r :x nil] [:r :x nil]]", "[[:r :x " + first + "] [:r :x 1]]");
+    const Judgement strict =
+        judge(text, {.workload = "", .models = "serializable", .complete = true});
+    EXPECT_EQ(validity_of(strict.results), Validity::invalid);
+    EXPECT_THAT(strict.words, HasSubstr("[:r :x 1] should have returned " + first));
+    EXPECT_THAT(judge(text).notes, Contains(HasSubstr("--complete reports it as :internal")));
+  }
+}
+
+TEST_F(Dropped, AReplyMustHaveTheStepsOfItsRequest) {
+  for (const std::string write : {":w", ":append"}) {
+    const std::string step = "[" + write + " 8 1]";
+    const std::string asked = "[[:r 8 nil] " + step + "]";
+    const std::string other = done("txn", "[[" + write + " 9 1]]");
+    EXPECT_THAT(judge(done("txn", asked) + other).notes, Not(Contains(HasSubstr("other steps"))));
+    for (const std::string& steps :
+         {std::string("[:r 8 nil]"), step, "[:r 7 nil] " + step, "[:r 8 nil] [" + write + " 8 2]",
+          "[:r 8 nil] " + step + " [:r 6 nil]"}) {
+      const std::string text = done("txn", asked, "[" + steps + "]") + other;
+      EXPECT_THAT(judge(text).notes, Contains(HasSubstr("other steps"))) << steps;
+      EXPECT_EQ(complete(text), Validity::invalid) << steps;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -153,9 +153,11 @@ Judgement judge_txn(const Checker& checker, txn::Values values, const std::strin
   }
   words = in_paragraphs({}, std::move(words), found.reasons);
   const bool has_problems = !words.empty() || coverage.error_count > 0;
+  Sentences notes = notes_on(coverage, summary, has_problems, true);
+  notes.insert(notes.begin(), found.notes.begin(), found.notes.end());
   return {.results = merged(stats, availability, found, coverage, options),
           .words = words + describe_problems(coverage),
-          .notes = notes_on(coverage, summary, has_problems, true),
+          .notes = std::move(notes),
           .workload = std::string(checker.name)};
 }
 

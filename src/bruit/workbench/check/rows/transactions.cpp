@@ -1,5 +1,7 @@
 #include "bruit/workbench/check/rows/transactions.h"
 
+#include <fmt/format.h>
+
 #include "bruit/workbench/checkers/kafka/kafka.h"
 #include "bruit/workbench/checkers/kafka/kafka_words.h"
 #include "bruit/workbench/checkers/txn/list_append.h"
@@ -40,6 +42,13 @@ CheckResult check_recorded_transactions(const txn::TxnHistory& history, const Ju
   const txn::TxnResult anomalies = find_anomalies(history, options);
   coverage = txn::find_coverage(history, models_of(options), options.rigor());
   CheckResult result = result_of(anomalies, history);
+  const auto& overlooked = anomalies.findings.overlooked_internal;
+  if (!overlooked.empty() && prohibited_by(models_of(options)).contains(txn::Anomaly::internal)) {
+    result.notes.push_back(fmt::format(
+        "The transaction at index {} has a read that contradicts its own earlier nil or false. "
+        "Maelstrom's version of Elle allows that; --complete reports it as :internal.",
+        history.ops()[overlooked.front().op].index));
+  }
   if (!options.complete && !anomalies.findings.limits.empty()) {
     result.reasons = {
         "The search for cycles stopped where Elle would time out; --complete looks for every "

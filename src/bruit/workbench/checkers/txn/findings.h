@@ -123,6 +123,8 @@ struct Findings {
   std::vector<DirtyRead> aborted_reads;       // G1a
   std::vector<DirtyRead> intermediate_reads;  // G1b
   std::vector<InternalRead> internal;
+  // Of registers: such reads after nil or false, which Elle 0.2.2 overlooks. They are not counted.
+  std::vector<InternalRead> overlooked_internal;
   std::vector<FutureRead> future_reads;
   std::vector<DirtyUpdate> dirty_updates;
   std::vector<DuplicateElements> duplicates;

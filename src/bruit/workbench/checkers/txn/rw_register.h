@@ -21,7 +21,8 @@ namespace bruit::workbench::txn {
 // the search for cycles in what is not without any (cycle_search.h).
 //
 // With CycleSearch::complete and a model that forbids stale reads, real time also orders the values
-// of each key (realtime_versions.h).
+// of each key (realtime_versions.h). With any model, a read that contradicts an earlier nil in its
+// own transaction is then :internal, as in later versions of Elle.
 //
 // A history in which somebody reads a value that several transactions were to write (nil is one of
 // these), that has other micro-operations, or whose keys are of different types cannot be judged.

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "bruit/workbench/checkers/txn/txn_words.h"
+
 namespace bruit::workbench::txn {
 namespace {
 
@@ -42,6 +44,30 @@ void cover_unwritten_values(const TxnHistory& history, Coverage& coverage) {
   }
 }
 
+// Elle reads only the completion of a successful transaction, whatever was invoked.
+void cover_changed_steps(const TxnHistory& history, OpPlace place, Coverage& coverage) {
+  const TxnOp& op = history.ops()[place];
+  if (op.partner == no_op || history.mops(op.partner).empty()) return;
+  // The system may choose the value of a write.
+  const auto answers = [](const MicroOp& asked, const MicroOp& done) {
+    return asked.kind == done.kind && asked.key == done.key &&
+           (asked.kind != MicroOp::Kind::write || asked.atom().is_nil() ||
+            asked.value == done.value);
+  };
+  if (std::ranges::equal(history.mops(op.partner), history.mops(place), answers)) return;
+  if (coverage.rigor == Rigor::complete) {
+    coverage.add_error(fmt::format(
+        "A transaction completed with other steps than it was invoked with: {} became {} (index "
+        "{}).",
+        short_text(op.partner, history), short_text(place, history), op.index));
+  } else {
+    coverage.add_unchecked(history.f(place),
+                           "the completion has other steps than the invocation, which is an error "
+                           "if --complete is given",
+                           Coverage::Doubt::never);
+  }
+}
+
 }  // namespace
 
 Coverage find_coverage(const TxnHistory& history, const ModelSet& models, Rigor rigor) {
@@ -60,6 +86,8 @@ Coverage find_coverage(const TxnHistory& history, const ModelSet& models, Rigor 
       coverage.add_unchecked(history.f(place), "the completion has no micro-operations in :value",
                              Coverage::Doubt::always);
       coverage.add_dropped(op.index);
+    } else {
+      cover_changed_steps(history, place, coverage);
     }
   }
   if (history.values() == Values::registers) cover_unwritten_values(history, coverage);

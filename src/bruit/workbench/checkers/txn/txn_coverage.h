@@ -7,8 +7,8 @@
 
 namespace bruit::workbench::txn {
 
-// Elle ignores a read of a register value that no transaction wrote. With Rigor::complete that is
-// an error. Linear in the history.
+// Elle ignores a read of a register value that no transaction wrote, and a completion whose steps
+// are not those of its invocation. With Rigor::complete these are errors. Linear in the history.
 Coverage find_coverage(const TxnHistory& history, const ModelSet& models, Rigor rigor);
 
 }  // namespace bruit::workbench::txn

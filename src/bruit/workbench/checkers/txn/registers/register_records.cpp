@@ -117,12 +117,13 @@ void RegisterRecords::look_inside(OpPlace place, std::span<const MicroOp> mops,
     // The last operation on the key says what is expected; nothing and false expect nothing.
     const Atom expected = mops[before].atom();
     if (!is_ok || !is_consistent || expected == mops[i].atom()) continue;
-    if (!is_truthy(history_, expected)) continue;
-    is_consistent = false;
-    findings.internal.push_back({.op = place,
-                                 .mop = history_.ops()[place].first_mop + i,
-                                 .known = true,
-                                 .expected = {expected}});
+    const bool is_noticed = is_truthy(history_, expected);
+    is_consistent = !is_noticed;
+    (is_noticed ? findings.internal : findings.overlooked_internal)
+        .push_back({.op = place,
+                    .mop = history_.ops()[place].first_mop + i,
+                    .known = true,
+                    .expected = {expected}});
   }
 }
 
