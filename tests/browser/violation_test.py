@@ -159,7 +159,7 @@ class ViolationTest(unittest.TestCase):
         with open(os.path.join(self.folder, "results.edn"), "w", encoding="utf-8") as file:
             file.write("{:program 5, :net {:all {:msgs-per-op 2/3}}, :timeline {:valid? false}, :valid? false}")
         self.open_page_of(self.folder)
-        self.assertEqual(self.text("#verdict"), "Valid, but stored as invalid")
+        self.assertEqual(self.text("#verdict"), "Unknown, but stored as invalid")
         self.assertIn("INVALID, because of :timeline", self.text("#reasons"))
 
     def test_fits_a_phone_and_is_readable_in_the_dark(self):

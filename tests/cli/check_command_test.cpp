@@ -204,8 +204,8 @@ TEST(CheckCommand, AStoredFailureThatItDoesNotFindIsNamed) {
   std::ofstream(folder.path() / "history.txt") << "0 :invoke :acquire nil\n0 :ok :acquire nil\n";
   std::ofstream(folder.path() / "results.edn") << "{:fence {:valid? false}, :valid? false}";
   const Finished finished = check({folder.path().string()});
-  EXPECT_EQ(finished.code, 0);
-  EXPECT_THAT(finished.err, HasSubstr("The stored verdict is INVALID, because of :fence."));
+  EXPECT_EQ(finished.code, 2);
+  EXPECT_THAT(finished.err, HasSubstr("the run has stored a failure in :fence,"));
 }
 
 TEST(CheckCommand, ABankTakesItsRulesFromFlags) {

@@ -38,7 +38,7 @@ struct CheckCommand {
                                                                            : fs::path(file);
   }
 
-  // The run's own checkers may have had stricter settings, which a history does not record.
+  // The stored verdict may rest on other flags, or be unknown.
   static void note_stored_failure(const workbench::Judgement& judgement) {
     const std::string note =
         workbench::report::describe_disagreement(judgement.stored_results, judgement.results);

@@ -133,5 +133,26 @@ TEST_F(Dropped, AReplyMustHaveTheStepsOfItsRequest) {
   }
 }
 
+TEST_F(Dropped, ABankWithoutMoneyIsNotValid) {
+  const std::string transfer = done("transfer", "{:from 0, :to 1, :amount 5}");
+  for (const std::string read : {"{}", "[]", "nil", "{0 0, 1 0}"}) {
+    const std::string text =
+        transfer + entry("invoke", "1", "read", "nil") + entry("ok", "1", "read", read);
+    EXPECT_EQ(verdict(text, {.workload = "", .workload_only = true}), Validity::unknown) << read;
+    EXPECT_EQ(verdict(text, {.workload = "", .total_amount = 10}), Validity::invalid) << read;
+  }
+  EXPECT_THAT(judge(transfer + done("read", "nil", "{}") + done("read", "nil", "{0 5, 1 5}")).words,
+              HasSubstr("other than 10. The read of process 0 (index 3)"));
+}
+
+TEST_F(Dropped, TransfersBeforeTheFirstReadAreUncheckedWithoutATotal) {
+  const std::string transfer = done("transfer", "{:from 0, :to 1, :amount 5}");
+  const std::string read = done("read", "nil", "{0 5, 1 5}");
+  EXPECT_EQ(complete(transfer + read), Validity::unknown);
+  EXPECT_EQ(complete(read + transfer + read), Validity::valid);
+  EXPECT_EQ(verdict(transfer + read, {.workload = "", .complete = true, .total_amount = 10}),
+            Validity::valid);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

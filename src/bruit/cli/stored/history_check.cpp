@@ -59,7 +59,8 @@ void add_check_flags(CLI::App& command, CheckFlags& flags) {
       ->type_name("VALUE");
   command
       .add_option("--total-amount", flags.options.total_amount,
-                  "Expect this total in each read of a bank. Default: the total of its first read")
+                  "Expect this total in each read of a bank. Default: the run's total, or that of "
+                  "the first read")
       ->type_name("N");
   command.add_flag("--negative-balances", flags.options.negative_balances,
                    "Allow overdrafts in a bank");

@@ -148,6 +148,7 @@ std::vector<Checker> make_table() {
        .idle = "No read succeeded, so no sum was compared",
        .fit = [](const Survey& survey) { return possible_if(survey.has({"transfer"})); },
        .check = rows::check_bank,
+       .cover = rows::cover_bank,
        .has_pictures = true},
       {.name = "mutex",
        .operations = {"acquire", "release"},

@@ -1,6 +1,7 @@
 #include "bruit/workbench/history/run_settings.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <string_view>
 #include <system_error>
@@ -40,8 +41,7 @@ std::vector<std::string> split_command_line(std::string_view line) {
   return words;
 }
 
-// Jepsen logs the command line near the top of the log, after the words "Command line:".
-std::vector<std::string> logged_command_line(const std::filesystem::path& log) {
+std::string head_of_log(const std::filesystem::path& log) {
   std::string head(std::size_t{1} << 20U, '\0');
   try {
     const auto in = open_input(log.string());
@@ -50,6 +50,27 @@ std::vector<std::string> logged_command_line(const std::filesystem::path& log) {
   } catch (const InputError& error) {
     throw HistoryError(log.string(), 0, error.what());
   }
+  return head;
+}
+
+// The integer at the start of `text`, after white space.
+std::optional<std::int64_t> leading_integer(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \r\n"), text.size()));
+  std::int64_t number = 0;
+  const auto error = std::from_chars(text.data(), text.data() + text.size(), number).ec;
+  return error == std::errc() ? std::optional(number) : std::nullopt;
+}
+
+// Jepsen logs the test map near the top of the log, with objects that are not EDN.
+std::optional<std::int64_t> logged_total(std::string_view head) {
+  constexpr std::string_view key = ":total-amount";
+  const std::size_t found = head.find(key);
+  return found == std::string::npos ? std::nullopt
+                                    : leading_integer(head.substr(found + key.size()));
+}
+
+// Jepsen logs the command line near the top of the log, after the words "Command line:".
+std::vector<std::string> logged_command_line(const std::string& head) {
   constexpr std::string_view label = "Command line:";
   const std::size_t found = head.find(label);
   if (found == std::string::npos) return {};
@@ -84,10 +105,26 @@ Edn read_stored_results(const std::filesystem::path& directory) {
   }
 }
 
+bool stored_results_end_invalid(const std::filesystem::path& directory) {
+  const auto path = find_plain_or_gzip(directory, "results.edn");
+  if (!path) return false;
+  try {
+    const std::string text = read_input(path->string(), results_size_max);
+    const std::size_t last = text.rfind(":valid? ");
+    return last != std::string::npos &&
+           std::string_view(text).substr(last).starts_with(":valid? false");
+  } catch (const InputError&) {
+    return false;
+  }
+}
+
 RunSettings read_run_settings(const std::filesystem::path& directory, const Edn& results) {
   RunSettings settings;
   if (const auto log = find_plain_or_gzip(directory, "jepsen.log")) {
-    const std::vector<std::string> words = logged_command_line(*log);
+    const std::string head = head_of_log(*log);
+    const std::vector<std::string> words = logged_command_line(head);
+    const auto total = logged_value(words, "--total-amount");
+    settings.total_amount = total ? leading_integer(*total) : logged_total(head);
     settings.has_command_line = !words.empty();
     settings.models = logged_value(words, "--consistency-models");
     settings.availability = logged_value(words, "--availability");
@@ -98,6 +135,10 @@ RunSettings read_run_settings(const std::filesystem::path& directory, const Edn&
   const Edn* const models = results.at("consistency-models");
   if (const auto* text = models == nullptr ? nullptr : models->get_if<std::string>()) {
     settings.models = *text;
+  }
+  for (const Edn* total : {results.at("total-amount"), results.at("workload", "total-amount")}) {
+    const auto* const number = total == nullptr ? nullptr : total->get_if<std::int64_t>();
+    if (number != nullptr) settings.total_amount = *number;
   }
   if (!settings.workload) {
     std::error_code ignored;

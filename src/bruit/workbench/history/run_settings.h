@@ -1,6 +1,7 @@
 // RunSettings: how a stored run of bruit or Maelstrom was checked, as its directory records it.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@ struct RunSettings {
   std::optional<Workload> workload{};
   std::optional<std::string> models{};        // the value of --consistency-models
   std::optional<std::string> availability{};  // the value of --availability
+  std::optional<std::int64_t> total_amount{};  // of a bank
   // jepsen.log has the command line, so a flag that is absent had its default value.
   bool has_command_line = false;
   // The run is one of Maelstrom or bruit, and not of another Jepsen test.
@@ -25,8 +27,11 @@ struct RunSettings {
 // unreadable, too large or not EDN.
 Edn read_stored_results(const std::filesystem::path& directory);
 
-// Takes the settings from `results`, from the command line in jepsen.log, and from the path
-// store/<workload>/<time>, in this order of preference. Throws HistoryError if the log is
+// Whether results.edn ends with :valid? false. The rest of it need not be EDN.
+bool stored_results_end_invalid(const std::filesystem::path& directory);
+
+// Takes the settings from `results`, from the command line and the test map in jepsen.log, and from
+// the path store/<workload>/<time>, in this order of preference. Throws HistoryError if the log is
 // unreadable.
 RunSettings read_run_settings(const std::filesystem::path& directory, const Edn& results);
 

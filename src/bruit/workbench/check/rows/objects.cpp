@@ -1,7 +1,10 @@
 #include "bruit/workbench/check/rows/objects.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "bruit/workbench/checkers/echo.h"
 #include "bruit/workbench/checkers/jepsen/bank.h"
@@ -30,6 +33,18 @@ CheckResult check_bank(const Subject& subject) {
   return jepsen::check_bank(subject.history,
                             {.total = subject.options.total_amount,
                              .allows_negative_balances = subject.options.negative_balances});
+}
+
+// Money that was lost before the first read is missing from the assumed total too.
+void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  const std::vector<BankTotals::Read>& reads = result.pictures.banks.front().reads;
+  if (subject.options.total_amount || reads.empty()) return;
+  const auto is_early = [&](const Call& call) { return call.invoked < reads.front().completed; };
+  coverage.add_unchecked("transfer",
+                         "the total is unknown before the first read; give it with --total-amount",
+                         Coverage::Doubt::if_complete,
+                         static_cast<std::uint64_t>(std::ranges::count_if(
+                             calls_of(subject.history, {"transfer"}), is_early)));
 }
 
 CheckResult check_mutex(const Subject& subject) { return jepsen::check_mutex(subject.history); }

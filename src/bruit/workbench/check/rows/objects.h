@@ -11,6 +11,7 @@ CheckResult check_ids(const Subject& subject);
 void cover_ids(const Subject& subject, const CheckResult& result, Coverage& coverage);
 
 CheckResult check_bank(const Subject& subject);
+void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage);
 
 CheckResult check_mutex(const Subject& subject);
 

@@ -20,6 +20,7 @@
 #include "bruit/workbench/checkers/jepsen/value_lists.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/shape/calls.h"
 
 namespace bruit::workbench::jepsen {
 namespace {
@@ -64,10 +65,23 @@ Accounts accounts_of(const History& history, const Op& first_read) {
   return accounts;
 }
 
+// The read that gives the accounts and the total: the first that has any account, or else the
+// first.
+const Op* reference_read(const History& history) {
+  const Op* first = nullptr;
+  for (const Op& op : history.ops) {
+    if (!is_client_success(op, "read")) continue;
+    if (!balances_of(op, history).empty()) return &op;
+    if (first == nullptr) first = &op;
+  }
+  return first;
+}
+
 // One successful read.
 struct Audit {
   const Op* op = nullptr;
   std::int64_t total = 0;
+  bool has_money = false;         // some balance is not 0
   std::vector<Edn> unexpected{};  // accounts
   EdnMap nils{};
   EdnMap negative{};
@@ -90,6 +104,7 @@ Audit audit(const Op& read, const History& history, const Accounts& accounts) {
                       "64 bits, found {}",
                       read.index, excerpt(to_string(balance))));
     }
+    found.has_money = found.has_money || *amount != 0;
     if (*amount < 0) found.negative.entries.push_back({account, *amount});
   }
   return found;
@@ -227,14 +242,18 @@ CheckResult check_bank(const History& history, const BankRules& rules) {
   BankTotals& totals = result.pictures.banks.emplace_back();
   totals.expected = rules.total.value_or(0);
   Accounts accounts;
+  if (const Op* const reference = reference_read(history)) {
+    accounts = accounts_of(history, *reference);
+    totals.expected = rules.total.value_or(audit(*reference, history, accounts).total);
+  }
+  bool has_money = false;
   std::map<BankError, BankErrors> errors;
   Edn first_error;
   for (std::size_t i = 0; i < history.ops.size(); ++i) {
     const Op& op = history.ops[i];
     if (op.type != OpType::ok || op.f != "read" || op.process.is_nemesis()) continue;
-    if (totals.reads.empty()) accounts = accounts_of(history, op);
     Audit read = audit(op, history, accounts);
-    if (totals.reads.empty()) totals.expected = rules.total.value_or(read.total);
+    has_money = has_money || read.has_money;
     const auto error = error_of(read, totals.expected, rules);
     totals.reads.push_back({.completed = i, .total = read.total, .is_wrong = error.has_value()});
     if (!error) continue;
@@ -248,12 +267,18 @@ CheckResult check_bank(const History& history, const BankRules& rules) {
     by_kind.set(alike.name(), alike.summary(history));
     result.reasons.push_back(alike.sentence(totals.reads.size()));
   }
-  if (!rules.total && !totals.reads.empty()) {
+  result.validity = valid_if(errors.empty());
+  const bool is_total_assumed = !rules.total && !totals.reads.empty();
+  if (is_total_assumed && !has_money && errors.empty()) {
+    result.validity = Validity::unknown;
+    result.reasons.emplace_back(
+        "The verdict is unknown: no read shows any money, so the bank may have lost all of it. "
+        "Give its total with --total-amount.");
+  } else if (is_total_assumed) {
     result.notes.push_back(describe_assumed_total(totals));
   }
-  result.validity = valid_if(errors.empty());
   result.map = Edn::map(
-      {{"valid?", errors.empty()},
+      {{"valid?", to_edn(result.validity)},
        {"total-amount", rules.total || !totals.reads.empty() ? Edn(totals.expected) : Edn()},
        {"read-count", totals.reads.size()},
        {"error-count", std::ranges::count_if(totals.reads, &BankTotals::Read::is_wrong)},

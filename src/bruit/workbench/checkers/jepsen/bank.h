@@ -9,7 +9,7 @@
 namespace bruit::workbench::jepsen {
 
 struct BankRules {
-  std::optional<std::int64_t> total{};  // if absent, the total of the first read
+  std::optional<std::int64_t> total{};  // if absent, that of the first read with any account
   bool allows_negative_balances = false;
 };
 
