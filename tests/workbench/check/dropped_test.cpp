@@ -154,5 +154,20 @@ TEST_F(Dropped, TransfersBeforeTheFirstReadAreUncheckedWithoutATotal) {
             Validity::valid);
 }
 
+TEST_F(Dropped, AStaleReadOfASetIsAnErrorOnRequest) {
+  const std::string full = done("read", "nil", "#{1}");
+  const std::string empty = done("read", "nil", "#{}");
+  const std::string stale = done("add", "1") + full + empty + full;
+  const std::string concurrent =
+      entry("invoke", "1", "add", "1") + empty + entry("ok", "1", "add", "1") + full;
+  for (const std::string workload : {"", "set-full", "g-set"}) {
+    const JudgeOptions linearizable{.workload = workload, .linearizable = true};
+    EXPECT_EQ(verdict(stale, {.workload = workload}), Validity::valid);
+    EXPECT_EQ(verdict(stale, linearizable), Validity::invalid);
+    EXPECT_THAT(judge(stale, linearizable).words, HasSubstr("later read of process 0 (index 4)"));
+    EXPECT_EQ(verdict(concurrent, linearizable), Validity::valid);
+  }
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -64,6 +64,8 @@ void add_check_flags(CLI::App& command, CheckFlags& flags) {
       ->type_name("N");
   command.add_flag("--negative-balances", flags.options.negative_balances,
                    "Allow overdrafts in a bank");
+  command.add_flag("--linearizable", flags.options.linearizable,
+                   "Reject stale reads of a set, as Jepsen's set-full does with :linearizable?");
   command.add_flag("--complete", flags.options.complete,
                    "Also check what Maelstrom ignores, such as stale register reads and counter "
                    "reads out of bounds. A check that compared nothing is then unknown");

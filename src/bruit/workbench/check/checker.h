@@ -38,6 +38,7 @@ struct JudgeOptions {
   std::optional<Edn> initial_value{};          // of each register; empty unless given
   std::optional<std::int64_t> total_amount{};  // of each bank; that of its first read unless given
   bool negative_balances = false;
+  bool linearizable = false;  // a stale read of a set is an error
 
   Rigor rigor() const { return complete ? Rigor::complete : Rigor::as_maelstrom; }
 };
@@ -105,8 +106,8 @@ struct Checker {
   std::string_view (*reconsider)(const History&) = nullptr;
   // Maelstrom's sets and counters are eventually consistent, and its checkers are weak for that
   // reason. They apply to its runs and to histories with its final reads. This function names the
-  // checker of all other histories.
-  std::string_view (*choose_jepsen_rules)(const KeyedHistory&) = nullptr;
+  // checker of all other histories, and of all under --linearizable.
+  std::string_view (*choose_jepsen_rules)(const KeyedHistory&, const JudgeOptions&) = nullptr;
   // Called if an inferred checker does not accept the history. Returns why the history seems to be
   // of another workload, or nothing (lookalikes.h).
   std::string (*describe_lookalike)(const KeyedHistory&) = nullptr;

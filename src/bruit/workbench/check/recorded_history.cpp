@@ -199,6 +199,7 @@ void expect_fitting_flags(const Checker& checker, const JudgeOptions& options) {
   expect(options.initial_value.has_value(), "--initial-value", "registers");
   expect(options.total_amount.has_value(), "--total-amount", "a bank");
   expect(options.negative_balances, "--negative-balances", "a bank");
+  expect(options.linearizable, "--linearizable", "set-full");
   if (options.models) txn::parse_models(*options.models);  // before a long file is read
 }
 
@@ -236,8 +237,10 @@ class ElementCheck {
   bool is_substitute() const { return checker_ != named_; }
 
   void choose_rules() {
-    if (is_inferred() && named_->reconsider != nullptr)
+    if (is_inferred() && named_->reconsider != nullptr) {
       named_ = checker_ = &checker_named(named_->reconsider(*history_));
+      expect_fitting_flags(*named_, options_);
+    }
     keying_ = find_keying(*history_, named_->operations, named_->keys);
     // Registers read their keys from pairs. To ignore a :key there would mix the registers.
     const bool folds = named_->keys == Keys::of_registers && keying_.by_field;
@@ -249,9 +252,9 @@ class ElementCheck {
           fmt::format("{} no :key, but the others have one. Name the register in every operation",
                       count_of(keying_.without_field, "operation has", "operations have")));
     }
-    if (named_->choose_jepsen_rules != nullptr && !options_.is_of_maelstrom &&
-        !has_final_read_phase(*history_)) {
-      checker_ = &checker_named(named_->choose_jepsen_rules(keyed));
+    if (named_->choose_jepsen_rules == nullptr) return;
+    if (options_.linearizable || (!options_.is_of_maelstrom && !has_final_read_phase(*history_))) {
+      checker_ = &checker_named(named_->choose_jepsen_rules(keyed, options_));
     }
   }
 
@@ -329,7 +332,7 @@ class ElementCheck {
             ? lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability)
             : in_paragraphs(of_stats, doubt + found.words, of_availability);
     Sentences notes;
-    if (is_substitute() && !is_inferred()) {
+    if (is_substitute() && !is_inferred() && !options_.linearizable) {
       notes.push_back(fmt::format(
           "The history has no final reads (:final? true), so Jepsen's rules for {} apply.",
           checker_->name));

@@ -6,7 +6,10 @@
 
 namespace bruit::workbench::rows {
 
-std::string_view choose_counter_rules(const KeyedHistory& /*history*/) { return "counter"; }
+std::string_view choose_counter_rules(const KeyedHistory& /*history*/,
+                                      const JudgeOptions& /*options*/) {
+  return "counter";
+}
 
 CheckResult check_final_sums(const Subject& subject) {
   const CounterResult counter = check_counter(subject.history);

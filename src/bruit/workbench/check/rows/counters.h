@@ -7,7 +7,7 @@
 
 namespace bruit::workbench::rows {
 
-std::string_view choose_counter_rules(const KeyedHistory& history);
+std::string_view choose_counter_rules(const KeyedHistory& history, const JudgeOptions& options);
 
 // Maelstrom's g-counter and pn-counter.
 CheckResult check_final_sums(const Subject& subject);

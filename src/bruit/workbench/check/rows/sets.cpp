@@ -31,7 +31,8 @@ std::string_view tell_set_from_counters(const History& history) {
   return are_counters ? "g-counter" : "g-set";
 }
 
-std::string_view choose_set_rules(const KeyedHistory& history) {
+std::string_view choose_set_rules(const KeyedHistory& history, const JudgeOptions& options) {
+  if (options.linearizable) return "set-full";
   bool are_all_final = true;
   history.for_each([&](const Edn& /*key*/, const History& part, auto /*positions*/) {
     are_all_final = are_all_final && jepsen::has_only_a_final_read(part);
@@ -72,9 +73,11 @@ void cover_last_read(const Subject& subject, const CheckResult& result, Coverage
 }
 
 CheckResult check_every_read(const Subject& subject) {
-  return jepsen::check_all_reads(subject.history, subject.is_substitute
-                                                      ? jepsen::UnexpectedValues::are_errors
-                                                      : jepsen::UnexpectedValues::are_ignored);
+  return jepsen::check_all_reads(
+      subject.history,
+      subject.is_substitute ? jepsen::UnexpectedValues::are_errors
+                            : jepsen::UnexpectedValues::are_ignored,
+      subject.options.linearizable ? StaleReads::are_errors : StaleReads::are_allowed);
 }
 
 void cover_every_read(const Subject& subject, const CheckResult& result, Coverage& coverage) {

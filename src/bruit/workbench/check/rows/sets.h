@@ -10,7 +10,7 @@ namespace bruit::workbench::rows {
 Fit fit_of_set(const Survey& survey);
 // A read of a counter with keys, such as [3 10], looks like the read of a set at first.
 std::string_view tell_set_from_counters(const History& history);
-std::string_view choose_set_rules(const KeyedHistory& history);
+std::string_view choose_set_rules(const KeyedHistory& history, const JudgeOptions& options);
 
 // Maelstrom's broadcast and g-set.
 CheckResult check_values(const Subject& subject);

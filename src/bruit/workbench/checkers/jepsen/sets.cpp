@@ -102,6 +102,33 @@ void add_unexpected(const History& history, CheckResult& conclusion) {
   conclusion.reasons.push_back(describe_unexpected(values, *first));
 }
 
+// Jepsen compares times in milliseconds. The order of the entries also exposes shorter delays, and
+// those of a history without times.
+void reject_stale_reads(const History& history, CheckResult& conclusion) {
+  std::vector<ElementId> stale;
+  std::string example;
+  for (const ElementOutcome& outcome : element_outcomes(history)) {
+    if (outcome.kind != ElementOutcome::Kind::stable || !outcome.known || !outcome.last_absent ||
+        *outcome.last_absent < *outcome.known) {
+      continue;
+    }
+    stale.push_back(outcome.element);
+    if (!example.empty()) continue;
+    const Op& known = history.ops[*outcome.known];
+    example = fmt::format("Value {} was {} {}, but the later read of {} did not return it.",
+                          history.elements.text(outcome.element),
+                          known.f == "add" ? "acknowledged to" : "read by", who(known),
+                          who(history.ops[*outcome.last_absent]));
+  }
+  if (stale.empty()) return;
+  conclusion.set_validity(Validity::invalid);
+  conclusion.reasons.push_back(
+      fmt::format("The set is not linearizable: {} missing from a stale read: {}.",
+                  count_of(stale.size(), "value was", "values were"),
+                  enumerate_values(sorted_values(stale, history))));
+  conclusion.reasons.push_back(std::move(example));
+}
+
 }  // namespace
 
 CheckResult check_final_read(const History& history) {
@@ -166,7 +193,8 @@ CheckResult check_final_read(const History& history) {
   return conclusion;
 }
 
-CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values) {
+CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values,
+                            StaleReads stale_reads) {
   const SetFullResult result = check_set_full(history);
   CheckResult conclusion{
       .validity = result.validity, .map = to_edn(result, history), .set_full = result};
@@ -184,9 +212,12 @@ CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_
                                                     history.ops[*outcome.last_absent], history));
     }
   }
-  if (!result.stale.empty()) {
+  if (stale_reads == StaleReads::are_errors) {
+    reject_stale_reads(history, conclusion);
+  } else if (!result.stale.empty()) {
     conclusion.notes.push_back(
-        fmt::format("{} missing from a stale read and returned later, which set-full allows: {}.",
+        fmt::format("{} missing from a stale read and returned later, which set-full allows unless "
+                    "--linearizable is given: {}.",
                     count_of(result.stale.size(), "value was", "values were"),
                     enumerate_values(sorted_values(result.stale, history))));
   }

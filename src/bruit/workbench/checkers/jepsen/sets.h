@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "bruit/workbench/checkers/check_result.h"
+#include "bruit/workbench/checkers/counter_bounds.h"
 
 namespace bruit::workbench::jepsen {
 
@@ -16,8 +17,9 @@ CheckResult check_final_read(const History& history);
 enum class UnexpectedValues : std::uint8_t { are_ignored, are_errors };
 
 // `set-full`: no value is lost, in the sense of checkers/set_full.h. Throws as check_set_full()
-// does.
-CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values);
+// does. Stale reads are errors with Jepsen's option :linearizable?.
+CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values,
+                            StaleReads stale_reads);
 
 // Whether at most one read succeeded, and that read began after all additions and did not return
 // nil.
