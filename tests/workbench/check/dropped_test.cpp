@@ -169,5 +169,22 @@ TEST_F(Dropped, AStaleReadOfASetIsAnErrorOnRequest) {
   }
 }
 
+TEST_F(Dropped, TimesThatContradictTheOrderOfTheFileAreNoted) {
+  const auto at = [](int from, int to, const std::string& f, const std::string& value) {
+    return done(f, value + ", :time " + std::to_string(from),
+                value + ", :time " + std::to_string(to));
+  };
+  const auto noted = Contains(HasSubstr("The :time goes back"));
+  const std::string writes = at(10, 20, "write", "1") + at(50, 60, "write", "2");
+  EXPECT_THAT(judge(writes + at(30, 40, "read", "1")).notes, noted);
+  EXPECT_THAT(judge(writes + at(55, 70, "read", "1")).notes, noted);
+  // The order of the file hides that this read returns a value from the future.
+  EXPECT_THAT(judge(writes + at(30, 40, "read", "2")).notes, noted);
+  EXPECT_THAT(judge(at(50, 60, "txn", "[[:w 1 1]]") + at(10, 20, "txn", "[[:r 1 1]]")).notes,
+              noted);
+  EXPECT_THAT(judge(writes + at(59, 70, "read", "2")).notes, Not(noted));
+  EXPECT_THAT(judge(writes + at(60, 70, "read", "1")).notes, Not(noted));
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

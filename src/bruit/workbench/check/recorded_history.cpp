@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <set>
@@ -74,6 +75,17 @@ void refuse_empty(const std::string& path, const ReadSummary& summary,
 std::vector<std::string> notes_on(const Coverage& coverage, const ReadSummary& summary,
                                   bool has_problems, bool shows_times) {
   std::vector<std::string> notes = describe_gaps(coverage);
+  // Threads that append to one log record small steps back, which matter only for a failure.
+  const bool is_large =
+      summary.times_reverse_order || summary.time_regression >= std::chrono::seconds(1);
+  if (is_large || (has_problems && summary.time_regression > Duration())) {
+    notes.push_back(
+        fmt::format("The :time goes back by {:g} s at index {}, but the check follows the order of "
+                    "the file. If "
+                    "logs were concatenated, the verdict does not hold; sort the entries by :time.",
+                    std::chrono::duration<double>(summary.time_regression).count(),
+                    summary.time_regression_index));
+  }
   if (!has_problems) return notes;
   if (shows_times && !summary.has_times)
     notes.emplace_back("The history has no :time, so all times are shown as 0.");

@@ -51,6 +51,12 @@ struct ReadSummary {
   // Fields of clients' entries that may change the meaning of an operation, such as :key or :table,
   // each with its colon. Only the first few names are kept.
   std::set<std::string, std::less<>> extra_fields;
+  // The largest step back in :time that changes which operations are concurrent, and its entry.
+  Duration time_regression{};
+  std::uint64_t time_regression_index = 0;
+  // By its times, an operation ended before another began that precedes it entirely in the file.
+  // Threads that append to one log cannot cause that.
+  bool times_reverse_order = false;
   bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
 };
 

@@ -52,6 +52,7 @@ bool OpReader::read_op() {
   count(begin, entry);
   check_index(begin, entry.index);
   if (!entry.process.is_nemesis()) {
+    if (fields.time) note_time(entry);
     entry.invocation = find_invocation(begin, entry);
     note_extra_fields();
   }
@@ -84,6 +85,23 @@ void OpReader::note_extra_fields() {
     if (!fields.contains(name) && (fields.size() < names_max || name == ":key"))
       fields.emplace(name);
   }
+}
+
+// An :info orders nothing, so its time does not matter.
+void OpReader::note_time(const Entry& entry) {
+  if (entry.type == OpType::info) return;
+  const bool invokes = entry.type == OpType::invoke;
+  const Duration regression((invokes ? latest_completion_ : latest_invocation_) - entry.time);
+  if (regression > summary_.time_regression) {
+    summary_.time_regression = regression;
+    summary_.time_regression_index = static_cast<std::uint64_t>(entry.index);
+  }
+  std::int64_t& latest = invokes ? latest_invocation_ : latest_completion_;
+  latest = std::max(latest, entry.time);
+  if (invokes) return;
+  if (entry.time < latest_completed_invocation_) summary_.times_reverse_order = true;
+  if (const auto open = open_.find(entry.process.id); open != open_.end())
+    latest_completed_invocation_ = std::max(latest_completed_invocation_, open->second.time);
 }
 
 void OpReader::check_fields(const char* begin, const Fields& fields) {
@@ -167,7 +185,7 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
                              "completed. Add the missing completion, or use another :process",
                              process, open->second.index));
     }
-    open_.emplace(process, Invocation{number, entry.index, std::string(entry.f)});
+    open_.emplace(process, Invocation{number, entry.index, entry.time, std::string(entry.f)});
     return std::nullopt;
   }
   if (open == open_.end()) {
@@ -176,7 +194,7 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
                                   "missing :invoke entry before it, or correct its :process",
                                   process, entry.f));
   }
-  const auto [invocation, index, f] = std::move(open->second);
+  const auto [invocation, index, time, f] = std::move(open->second);
   open_.erase(open);
   if (form_ == Form::whole && f != entry.f) {
     text_.fail(begin,

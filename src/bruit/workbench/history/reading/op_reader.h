@@ -97,6 +97,7 @@ class OpReader {
   void take_value_column(Fields& fields);
   void take_error_column();
   void note_extra_fields();
+  void note_time(const Entry& entry);
   void take_field(Fields& fields);
   std::string_view take_key();
   std::string_view take_f();
@@ -113,6 +114,7 @@ class OpReader {
   struct Invocation {
     std::uint32_t number;  // among the clients' operations
     std::int64_t index;
+    std::int64_t time;
     std::string f;
   };
 
@@ -121,6 +123,10 @@ class OpReader {
   ReadSummary summary_;
   std::unordered_map<std::string, std::int64_t> named_;  // numbers of named clients
   std::int64_t last_time_ = 0;
+  // The latest times so far: of invocations, of completions, and of the invocations that completed.
+  std::int64_t latest_invocation_ = 0;
+  std::int64_t latest_completion_ = 0;
+  std::int64_t latest_completed_invocation_ = 0;
   bool began_ = false;
   bool in_vector_ = false;
   char close_ = '\0';
