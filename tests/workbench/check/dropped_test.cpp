@@ -186,5 +186,25 @@ TEST_F(Dropped, TimesThatContradictTheOrderOfTheFileAreNoted) {
   EXPECT_THAT(judge(writes + at(60, 70, "read", "1")).notes, Not(noted));
 }
 
+TEST_F(Dropped, FieldsThatNoCheckerReadsMayHoldWhateverClojurePrints) {
+  for (const std::string printed : {R"(#:sql{:state "40001"})", R"(#"\d+ \"rows\"")",
+                                    R"([:timeout {:pattern #"a\.b"}])", "#'clojure.core/map"}) {
+    const std::string nemesis = entry("info", ":nemesis", "start", printed);
+    for (const auto& [f, value] :
+         {std::pair("write", "1"), std::pair("txn", "[[:w 1 1] [:r 2]]")}) {
+      const std::string failure = "{:debug " + printed + ", :type :fail, :process 1, :f :" + f +
+                                  ", :value " + value + ", :error " + printed + "}";
+      EXPECT_EQ(error(nemesis + entry("invoke", "1", f, value) + failure + done(f, value)),
+                "no error");
+    }
+  }
+  EXPECT_THAT(error(done("write", "#\"a\"")), HasSubstr("after '#'"));
+}
+
+TEST_F(Dropped, ANamespacedMapEqualsItsLongForm) {
+  EXPECT_EQ(verdict(done("write", "#:a{:b 1, :c/d 2}") + done("read", "nil", "{:a/b 1, :c/d 2}")),
+            Validity::valid);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

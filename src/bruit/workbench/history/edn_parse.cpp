@@ -209,6 +209,7 @@ class EdnParser {
     if (start + 1 == text_.size()) fail(start, "expected '{', '_', '#' or a tag after '#'");
     const char next = text_[start + 1];
     if (next == '{') return parse_set(depth);
+    if (next == ':') return parse_namespaced_map(depth);
     if (next == '#') {
       position_ += 2;
       const std::string_view name = take_token();
@@ -226,6 +227,22 @@ class EdnParser {
     }
     return Edn::tagged(tag,
                        parse_required(fmt::format("a value after the tag #{}", tag), start, depth));
+  }
+
+  // Clojure prints {:sql/state 1} as #:sql{:state 1}.
+  Edn parse_namespaced_map(std::size_t depth) {
+    const std::size_t start = position_++;
+    const std::string prefix = parse_keyword().get_if<EdnKeyword>()->name + "/";
+    Edn value = parse_required("a map after its namespace", start, depth);
+    auto* const map = value.get_if<EdnMap>();
+    if (map == nullptr) fail(start, "expected a map after its namespace");
+    for (EdnEntry& entry : map->entries) {
+      auto* const key = entry.key.get_if<EdnKeyword>();
+      if (key == nullptr) continue;
+      if (key->name.find('/') == std::string::npos) key->name.insert(0, prefix);
+    }
+    refuse_equal(map->entries, "key", start, [](const EdnEntry& entry) { return &entry.key; });
+    return value;
   }
 
   // Bytes up to the next delimiter; may be empty.

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/utf8.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/reading/json_entry.h"
@@ -183,6 +184,18 @@ Edn EdnScanner::take_value() {
     }
     fail(at + error.column() - 1, error.problem());
   }
+}
+
+Edn EdnScanner::take_printed_value() {
+  const char* const begin = position_;
+  const std::string_view text = take_form();
+  try {
+    return parse_edn(text);
+  } catch (const EdnError&) {
+    if (!find_invalid_utf8(text)) return text;
+  }
+  position_ = begin;
+  return take_value();
 }
 
 void EdnScanner::convert_json_object() {

@@ -100,6 +100,9 @@ class EdnScanner {
   std::string_view take_form();
   // The value that begins here.
   Edn take_value();
+  // For a field that no checker reads: what Clojure prints but EDN lacks, such as a regular
+  // expression, makes the whole value a string.
+  Edn take_printed_value();
   // If a JSON object begins here, rewrites it to EDN (json_entry.h). The position does not change.
   // The object is then in memory to its end, so reading it does not throw NeedMore.
   void convert_json_object();

@@ -40,7 +40,9 @@ class HistoryReader final : public OpReader {
       if (is_addition(fields)) op_.value = history_.elements.intern("nil");
     } else if (is_addition(fields)) {
       op_.value = take_element();
-    } else if (fields.process->is_nemesis() || fields.f != "read" || !reads_elements_) {
+    } else if (fields.process->is_nemesis()) {
+      op_.value = text_.take_printed_value();
+    } else if (fields.f != "read" || !reads_elements_) {
       op_.value = text_.take_value();
     } else if (const char close = text_.take_opening(); close != '\0') {
       take_list(close);
@@ -52,7 +54,7 @@ class HistoryReader final : public OpReader {
   void take_other(std::string_view key, const Fields& fields) override {
     const char* const begin = text_.position();
     if (key == ":error") {
-      op_.error = text_.take_value();
+      op_.error = text_.take_printed_value();
     } else if (key == ":final?") {
       const Edn value = text_.take_value();
       if (!value.is_nil() && value.get_if<bool>() == nullptr) {
@@ -63,7 +65,7 @@ class HistoryReader final : public OpReader {
       key_ = text_.take_value();
     } else if (fields.f.empty() || prints_all_of(fields.f)) {
       if (op_.more.is_nil()) op_.more = EdnMap{};
-      op_.more.get_if<EdnMap>()->set(key.substr(1), text_.take_value());
+      op_.more.get_if<EdnMap>()->set(key.substr(1), text_.take_printed_value());
     } else {
       text_.take_form();
     }

@@ -52,7 +52,7 @@ class TxnReader final : public OpReader {
     rest_ += ", ";
     rest_ += key;
     rest_ += ' ';
-    append_edn(rest_, text_.take_value());
+    append_edn(rest_, text_.take_printed_value());
   }
 
   // ---- Transactions.
