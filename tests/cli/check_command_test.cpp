@@ -225,5 +225,20 @@ TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {
   EXPECT_EQ(WEXITSTATUS(std::system(command.c_str())), 255);
 }
 
+TEST(CheckCommand, RenamesOperations) {
+  const TemporaryFolder folder;
+  const std::string path = (folder.path() / "history.txt").string();
+  std::ofstream(path) << "0 :invoke :set [1 2]\n0 :ok :set [1 2]\n"
+                         "0 :invoke :fetch nil\n0 :ok :fetch [1 2]\n";
+  EXPECT_EQ(check({"--pairs-are-values", "--rename", "set=write,:fetch=:read", path}).code, 0);
+  EXPECT_EQ(
+      check({"--rename", "set=write", "--rename=fetch=read", path, "--pairs-are-values"}).code, 0);
+  for (const char* wrong : {"set", "set=", "=read", "a=b=c", "set=write,set=read"}) {
+    const Finished finished = check({path, "--rename", wrong});
+    EXPECT_EQ(finished.code, 254);
+    EXPECT_THAT(finished.err, HasSubstr("--rename: ")) << wrong;
+  }
+}
+
 }  // namespace
 }  // namespace bruit::cli::check_command_test

@@ -206,5 +206,29 @@ TEST_F(Dropped, ANamespacedMapEqualsItsLongForm) {
             Validity::valid);
 }
 
+TEST_F(Dropped, OperationsCanBeRenamed) {
+  const JudgeOptions options{.workload = "", .renamed = {{"insert", "add"}, {"list", "read"}}};
+  EXPECT_EQ(verdict(done("insert", "1") + done("list", "nil", "[1]"), options), Validity::valid);
+  EXPECT_EQ(verdict(done("insert", "1") + done("list", "nil", "[]"), options), Validity::invalid);
+  EXPECT_EQ(verdict("0\t:invoke\t:insert\t1\n0\t:ok\t:insert\t1\n"
+                    "0\t:invoke\t:list\tnil\n0\t:ok\t:list\t[]\n",
+                    options),
+            Validity::invalid);
+}
+
+TEST_F(Dropped, PairsCanBeValues) {
+  const JudgeOptions values{.workload = "", .pairs = Pairs::are_values};
+  const std::string writes = done("write", "[1 2]") + done("write", "[3 4]");
+  EXPECT_THAT(error(writes + done("read", "nil", "[3 4]")), HasSubstr("--pairs-are-values"));
+  EXPECT_EQ(verdict(writes + done("read", "nil", "[3 4]"), values), Validity::valid);
+  EXPECT_EQ(verdict(writes + done("read", "nil", "[1 2]"), values), Validity::invalid);
+  EXPECT_EQ(verdict(done("write", "[1 2], :key :a") + done("write", "[3 4], :key :b") +
+                        done("read", "nil, :key :a", "[1 2]"),
+                    values),
+            Validity::valid);
+  const std::string queue = done("enqueue", "[1 2]") + done("dequeue", "[1 nil]", "[1 2]");
+  EXPECT_EQ(judge(queue, values).results.at("workload", "results"), nullptr);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -4,9 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <CLI/Error.hpp>
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/workbench/check/stored_run.h"
@@ -35,6 +37,23 @@ workbench::Edn parse_initial_value(const std::string& text) {
         "--initial-value",
         fmt::format("expected one EDN value, such as 0, :a or '\"a b\"': {}", error.problem()));
   }
+}
+
+// Either name may have the colon of a keyword.
+void add_renaming(const std::string& pair, workbench::Renaming& renamed) {
+  const auto name_in = [&](const std::string& text) {
+    std::string name = text.substr(text.starts_with(':') ? 1 : 0);
+    if (name.empty() || name.find_first_of("= \t\"()[]{};") != std::string::npos) {
+      throw CLI::ValidationError("--rename",
+                                 fmt::format("expected FROM=TO, such as get=read, found {}", pair));
+    }
+    return name;
+  };
+  const std::size_t equals = std::min(pair.find('='), pair.size());
+  const std::string from = name_in(pair.substr(0, equals));
+  const std::string to = name_in(pair.substr(std::min(equals + 1, pair.size())));
+  if (renamed.try_emplace(from, to).first->second != to)
+    throw CLI::ValidationError("--rename", fmt::format("{} is renamed twice", from));
 }
 
 }  // namespace
@@ -66,6 +85,19 @@ void add_check_flags(CLI::App& command, CheckFlags& flags) {
                    "Allow overdrafts in a bank");
   command.add_flag("--linearizable", flags.options.linearizable,
                    "Reject stale reads of a set, as Jepsen's set-full does with :linearizable?");
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--rename",
+          [&flags](const std::vector<std::string>& pairs) {
+            for (const std::string& pair : pairs) add_renaming(pair, flags.options.renamed);
+          },
+          "Read the operation FROM as TO, for example get=read,put=write. May be repeated")
+      ->type_name("FROM=TO")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command.add_flag_callback(
+      "--pairs-are-values", [&flags] { flags.options.pairs = workbench::Pairs::are_values; },
+      "Treat a value of two items as one value, and not as [key value]");
   command.add_flag("--complete", flags.options.complete,
                    "Also check what Maelstrom ignores, such as stale register reads and counter "
                    "reads out of bounds. A check that compared nothing is then unknown");

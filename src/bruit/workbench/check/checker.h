@@ -39,6 +39,8 @@ struct JudgeOptions {
   std::optional<std::int64_t> total_amount{};  // of each bank; that of its first read unless given
   bool negative_balances = false;
   bool linearizable = false;  // a stale read of a set is an error
+  Renaming renamed{};
+  Pairs pairs = Pairs::may_have_keys;
 
   Rigor rigor() const { return complete ? Rigor::complete : Rigor::as_maelstrom; }
 };

@@ -148,7 +148,7 @@ History first_completions(const txn::TxnHistory& history) {
 Judgement judge_txn(const Checker& checker, txn::Values values, const std::string& path,
                     const JudgeOptions& options) {
   ReadSummary summary;
-  const txn::TxnHistory history = read_txn_history_file(path, values, &summary);
+  const txn::TxnHistory history = read_txn_history_file(path, values, &summary, options.renamed);
   if (history.ops().empty()) refuse_empty(path, summary, options);
   Coverage coverage;
   CheckResult found = rows::check_recorded_transactions(history, options, coverage);
@@ -222,7 +222,8 @@ class ElementCheck {
       : path_(path),
         options_(options),
         history_(std::make_shared<History>(read_history_file(
-            path, &summary_, {.reads_elements = named.keys != Keys::of_registers}))),
+            path, &summary_,
+            {.renamed = options.renamed, .reads_elements = named.keys != Keys::of_registers}))),
         named_(&named),
         checker_(&named) {}
 
@@ -249,14 +250,18 @@ class ElementCheck {
   bool is_substitute() const { return checker_ != named_; }
 
   void choose_rules() {
-    if (is_inferred() && named_->reconsider != nullptr) {
+    if (is_inferred() && named_->reconsider != nullptr && options_.pairs != Pairs::are_values) {
       named_ = checker_ = &checker_named(named_->reconsider(*history_));
       expect_fitting_flags(*named_, options_);
     }
     keying_ = find_keying(*history_, named_->operations, named_->keys);
+    if (options_.pairs == Pairs::are_values) keying_.by_pair = false;
     // Registers read their keys from pairs. To ignore a :key there would mix the registers.
     const bool folds = named_->keys == Keys::of_registers && keying_.by_field;
-    if (folds) fold_key_fields(*history_, named_->operations, keying_);
+    if (folds) {
+      fold_key_fields(*history_, named_->operations, keying_);
+      options_.pairs = Pairs::may_have_keys;
+    }
     const KeyedHistory& keyed =
         keyed_.emplace(*history_, named_->operations, folds ? Keying{.by_pair = true} : keying_);
     if (named_->keys == Keys::of_registers && keying_.without_field > 0 && !keying_.by_pair) {
@@ -364,7 +369,7 @@ class ElementCheck {
   }
 
   const std::string& path_;
-  const JudgeOptions& options_;
+  JudgeOptions options_;
   ReadSummary summary_;
   std::shared_ptr<History> history_;
   const Checker* named_;    // by the user, the run or the inference
@@ -382,7 +387,7 @@ const Checker& choose_checker(const std::string& path, const JudgeOptions& optio
   if (std::filesystem::is_fifo(path, ignored)) {
     throw HistoryError(path, 0, "cannot infer the workload of a pipe. Name it with -w");
   }
-  return infer_workload(path);
+  return infer_workload(path, options.renamed);
 }
 
 Judgement judge_history_file(const std::string& path, const JudgeOptions& options) {

@@ -17,8 +17,8 @@ namespace {
 // Collects the names of operations and micro-operations, and the types of the values read.
 class OperationSurvey final : public OpReader {
  public:
-  OperationSurvey(std::istream& in, std::string_view file)
-      : OpReader(in, file, Form::survey, txn_history_entries_max) {
+  OperationSurvey(std::istream& in, std::string_view file, const Renaming& renamed)
+      : OpReader(in, file, Form::survey, txn_history_entries_max, renamed) {
     read_all();
   }
 
@@ -115,16 +115,16 @@ std::string describe_ambiguity(const OperationSurvey& survey) {
   }
   return fmt::format(
       "bruit has no checker for this workload, whose operations are {}. `bruit check --help` lists "
-      "the workloads and their operations",
+      "the workloads and their operations, and --rename maps other names to those",
       functions);
 }
 
 }  // namespace
 
-const Checker& infer_workload(const std::string& path) {
+const Checker& infer_workload(const std::string& path, const Renaming& renamed) {
   try {
     const auto in = open_input(path);
-    const OperationSurvey survey(*in, path);
+    const OperationSurvey survey(*in, path, renamed);
     const std::vector<const Checker*> candidates = survey.candidates();
     if (candidates.size() == 1) return *candidates.front();
     if (survey.functions().empty()) {

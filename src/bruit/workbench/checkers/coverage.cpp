@@ -101,9 +101,9 @@ Coverage count_operations(std::string_view checker, const OperationNames& known,
   Coverage coverage{.rigor = rigor};
   std::vector<std::string> own;
   for (const std::string_view f : known) own.push_back(fmt::format("`{}`", f));
-  const std::string unknown =
-      fmt::format("the {} checker knows only {}; rename or remove the others", checker,
-                  enumerate(own, own.size()));
+  const std::string unknown = fmt::format(
+      "the {} checker knows only {}; map the others to these with --rename, or remove them",
+      checker, enumerate(own, own.size()));
   std::unordered_map<std::int64_t, std::uint64_t> open;  // indices of unknown ones, by process
   for (const Op& op : history.ops) {
     if (op.process.is_nemesis()) continue;
@@ -166,8 +166,8 @@ void add_ignored_counter_results(const History& history, Coverage& coverage) {
   }
 }
 
-void add_ignored_register_results(const History& history, Coverage& coverage) {
-  const NilReadCounts nil_reads = count_nil_reads(history);
+void add_ignored_register_results(const History& history, Pairs pairs, Coverage& coverage) {
+  const NilReadCounts nil_reads = count_nil_reads(history, pairs);
   std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
   if (coverage.rigor == Rigor::complete) {
     compared += nil_reads.failed;

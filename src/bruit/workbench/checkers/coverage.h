@@ -66,7 +66,7 @@ Coverage count_operations(std::string_view checker, const OperationNames& known,
 // Adds what the checker of a Maelstrom workload ignores in the history of one object, which has
 // passed that checker without an exception. Linear in the history.
 void add_ignored_counter_results(const History& history, Coverage& coverage);
-void add_ignored_register_results(const History& history, Coverage& coverage);
+void add_ignored_register_results(const History& history, Pairs pairs, Coverage& coverage);
 // The same for Jepsen's set-full. `has_only_added_values`: another check has covered the values
 // that no client tried to add.
 void add_ignored_set_results(const History& history, bool has_only_added_values,

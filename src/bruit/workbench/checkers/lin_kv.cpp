@@ -54,7 +54,8 @@ const Edn* second_of_pair(const Edn& value) {
 }
 
 // Whether any invocation has the form [key value], or [key [from to]] for a cas.
-bool has_register_keys(const History& history) {
+bool has_register_keys(const History& history, Pairs pairs) {
+  if (pairs == Pairs::are_values) return false;
   return std::any_of(history.ops.begin(), history.ops.end(), [&](const Op& op) {
     if (op.type != OpType::invoke || op.process.is_nemesis()) return false;
     const Edn value = value_edn(op, history.elements);
@@ -73,11 +74,11 @@ bool reports_missing_key(const Op& completion) {
 
 class Collector {
  public:
-  Collector(const History& history, NilReads nil_reads, Edn initial)
+  Collector(const History& history, const RegisterRules& rules)
       : history_(history),
-        nil_reads_(nil_reads),
-        initial_(std::move(initial)),
-        has_keys_(has_register_keys(history)) {}
+        nil_reads_(rules.nil_reads),
+        initial_(rules.initial),
+        has_keys_(has_register_keys(history, rules.pairs)) {}
 
   std::vector<std::pair<Edn, KeyInProgress>> run() {
     for (std::size_t i = 0; i < history_.ops.size(); ++i) {
@@ -106,9 +107,12 @@ class Collector {
  private:
   [[noreturn]] void fail(const Op& op) const {
     const std::string value = op.f == "cas" ? "[from to]" : "value";
-    throw std::invalid_argument(fmt::format(
-        "operation {}: expected the value of :{} to be {}", op.index, op.f,
-        has_keys_ ? fmt::format("[key {}], because other operations have keys", value) : value));
+    throw std::invalid_argument(
+        fmt::format("operation {}: expected the value of :{} to be {}", op.index, op.f,
+                    has_keys_ ? fmt::format("[key {}], because other operations have keys. If "
+                                            "their pairs are values, pass --pairs-are-values",
+                                            value)
+                              : value));
   }
 
   // The value without its key.
@@ -254,8 +258,8 @@ Validity LinKvResult::validity() const {
   return validity;
 }
 
-NilReadCounts count_nil_reads(const History& history) {
-  const bool has_keys = has_register_keys(history);
+NilReadCounts count_nil_reads(const History& history, Pairs pairs) {
+  const bool has_keys = has_register_keys(history, pairs);
   NilReadCounts counts;
   for (const Op& op : history.ops) {
     if (op.f != "read" || op.process.is_nemesis()) continue;
@@ -268,9 +272,9 @@ NilReadCounts count_nil_reads(const History& history) {
   return counts;
 }
 
-LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& initial) {
+LinKvResult check_lin_kv(const History& history, const RegisterRules& rules) {
   LinKvResult result;
-  Collector collector(history, nil_reads, initial);
+  Collector collector(history, rules);
   for (auto& [key, collected] : collector.run()) {
     LinearizabilityResult found = check_register(collected.operations);
     result.keys.push_back({.key = key,
@@ -284,7 +288,7 @@ LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& 
 }
 
 std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
-                                      NilReads nil_reads) {
+                                      RegisterRules rules) {
   const auto key = std::ranges::find_if(
       result.keys, [](const KeyResult& each) { return each.result.counterexample.has_value(); });
   if (key == result.keys.end() || !key->result.counterexample) return std::nullopt;
@@ -302,8 +306,8 @@ std::optional<Edn> find_initial_value(const LinKvResult& result, const History& 
   }
   for (const std::uint32_t number : candidates) {
     if (number == 0 || !fits_from(*key, number)) continue;
-    if (check_lin_kv(history, nil_reads, key->values[number]).validity() == Validity::valid)
-      return key->values[number];
+    rules.initial = key->values[number];
+    if (check_lin_kv(history, rules).validity() == Validity::valid) return rules.initial;
   }
   return std::nullopt;
 }

@@ -17,6 +17,7 @@
 #include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/history/shape/calls.h"
 
 namespace bruit::workbench {
 
@@ -58,22 +59,26 @@ enum class NilReads : std::uint8_t {
   are_checked,
 };
 
+struct RegisterRules {
+  NilReads nil_reads = NilReads::fit_any_state;
+  Edn initial{};  // of each register
+  Pairs pairs = Pairs::may_have_keys;
+};
+
 // Looks at the operations :read, :write and :cas. Their values are [key ..], or else no value has a
 // key and the history is of a single register. Throws std::invalid_argument for any other value.
-// Each register holds `initial` at first.
-LinKvResult check_lin_kv(const History& history, NilReads nil_reads = NilReads::fit_any_state,
-                         const Edn& initial = {});
+LinKvResult check_lin_kv(const History& history, const RegisterRules& rules = {});
 
 // Returns an initial value with which the history is linearizable, if it finds one among the
 // values that the operations expected up to the failure. `result` is that of the same history.
 std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
-                                      NilReads nil_reads);
+                                      RegisterRules rules);
 
 struct NilReadCounts {
   std::uint64_t ok = 0;
   std::uint64_t failed = 0;
 };
-NilReadCounts count_nil_reads(const History& history);
+NilReadCounts count_nil_reads(const History& history, Pairs pairs);
 
 // The completion of the operation that fits no order. `key` has a counterexample.
 const Op& rejected_reply(const KeyResult& key, const History& history);

@@ -60,7 +60,11 @@ struct ReadSummary {
   bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
 };
 
+// Values of :f, and the names under which they are read.
+using Renaming = std::map<std::string, std::string, std::less<>>;
+
 struct ReadRules {
+  Renaming renamed{};
   // A collection that a :read returns becomes an ElementList, which does not keep its kind.
   bool reads_elements = true;
 };

@@ -19,7 +19,7 @@ namespace {
 class HistoryReader final : public OpReader {
  public:
   HistoryReader(std::istream& in, std::string_view file, const ReadRules& rules)
-      : OpReader(in, file, Form::whole, history_entries_max),
+      : OpReader(in, file, Form::whole, history_entries_max, rules.renamed),
         reads_elements_(rules.reads_elements) {}
 
   History run(ReadSummary* read_summary) {

@@ -19,8 +19,8 @@ using txn::Values;
 
 class TxnReader final : public OpReader {
  public:
-  TxnReader(std::istream& in, std::string_view file, Values values)
-      : OpReader(in, file, Form::sparse, txn_history_entries_max), history_(values) {}
+  TxnReader(std::istream& in, std::string_view file, Values values, const Renaming& renamed)
+      : OpReader(in, file, Form::sparse, txn_history_entries_max, renamed), history_(values) {}
 
   TxnHistory run(ReadSummary* read_summary) {
     read_all();
@@ -156,9 +156,9 @@ class TxnReader final : public OpReader {
 }  // namespace
 
 txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, Values values,
-                                 ReadSummary* summary) {
+                                 ReadSummary* summary, const Renaming& renamed) {
   try {
-    return TxnReader(in, file, values).run(summary);
+    return TxnReader(in, file, values, renamed).run(summary);
   } catch (const std::bad_alloc&) {
     throw HistoryError(file, 0,
                        fmt::format("the history does not fit in memory (the limit is {} entries); "
@@ -171,11 +171,11 @@ txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, Values
   }
 }
 
-txn::TxnHistory read_txn_history_file(const std::string& path, Values values,
-                                      ReadSummary* summary) {
+txn::TxnHistory read_txn_history_file(const std::string& path, Values values, ReadSummary* summary,
+                                      const Renaming& renamed) {
   try {
     const auto in = open_input(path);
-    return read_txn_history(*in, path, values, summary);
+    return read_txn_history(*in, path, values, summary, renamed);
   } catch (const InputError& error) {
     throw HistoryError(path, 0, error.what());
   }

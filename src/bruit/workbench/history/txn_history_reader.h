@@ -23,7 +23,7 @@ namespace bruit::workbench {
 // open, and a value that is no list of micro-operations [f key value]. A read of a list is nil or a
 // vector. [:r key] means [:r key nil].
 txn::TxnHistory read_txn_history(std::istream& in, std::string_view file, txn::Values values,
-                                 ReadSummary* summary = nullptr);
+                                 ReadSummary* summary = nullptr, const Renaming& renamed = {});
 
 // The transactions of a history in memory. Throws std::invalid_argument for the values that
 // read_txn_history() rejects.
@@ -32,6 +32,6 @@ txn::TxnHistory to_txn_history(const History& history, txn::Values values);
 // read_txn_history() of a file, which may be compressed. Throws HistoryError also if it cannot be
 // opened or read.
 txn::TxnHistory read_txn_history_file(const std::string& path, txn::Values values,
-                                      ReadSummary* summary = nullptr);
+                                      ReadSummary* summary = nullptr, const Renaming& renamed = {});
 
 }  // namespace bruit::workbench

@@ -11,13 +11,16 @@ namespace bruit::workbench::rows {
 
 CheckResult check_registers(const Subject& subject) {
   const JudgeOptions& options = subject.options;
-  const NilReads nil_reads = options.complete ? NilReads::are_checked : NilReads::fit_any_state;
+  const RegisterRules rules{
+      .nil_reads = options.complete ? NilReads::are_checked : NilReads::fit_any_state,
+      .initial = options.initial_value.value_or(Edn()),
+      .pairs = options.pairs};
   CheckResult result;
   LinKvResult& registers = result.pictures.linearizations;
-  registers = check_lin_kv(subject.history, nil_reads, options.initial_value.value_or(Edn()));
+  registers = check_lin_kv(subject.history, rules);
   // The registers of Maelstrom are empty at first.
   if (!options.is_of_maelstrom)
-    registers.better_initial = find_initial_value(registers, subject.history, nil_reads);
+    registers.better_initial = find_initial_value(registers, subject.history, rules);
   result.validity = registers.validity();
   result.map = to_edn(registers, subject.history);
   for (const KeyResult& key : registers.keys) {
@@ -38,7 +41,7 @@ void cover_registers(const Subject& subject, const CheckResult& result, Coverage
                            Coverage::Doubt::never);
     coverage.add_dropped(index);
   }
-  add_ignored_register_results(subject.history, coverage);
+  add_ignored_register_results(subject.history, subject.options.pairs, coverage);
 }
 
 }  // namespace bruit::workbench::rows

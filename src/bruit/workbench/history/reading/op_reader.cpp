@@ -290,7 +290,8 @@ std::string_view OpReader::take_f() {
   const char* const begin = text_.position();
   const std::string_view token = text_.take_token();
   check_keyword(begin, token, ":f to be a keyword such as :read");
-  return token.substr(1);
+  const auto renamed = renamed_.find(token.substr(1));
+  return renamed == renamed_.end() ? token.substr(1) : renamed->second;
 }
 
 void OpReader::check_keyword(const char* begin, std::string_view token, const char* what) {

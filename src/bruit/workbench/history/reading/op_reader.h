@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "bruit/workbench/history/edn_scanner.h"
@@ -64,8 +65,9 @@ class OpReader {
   };
 
   // `file` is what errors call the history.
-  OpReader(std::istream& in, std::string_view file, Form form, std::uint64_t entries_max)
-      : text_(in, file), form_(form), entries_max_(entries_max) {}
+  OpReader(std::istream& in, std::string_view file, Form form, std::uint64_t entries_max,
+           Renaming renamed)
+      : text_(in, file), form_(form), entries_max_(entries_max), renamed_(std::move(renamed)) {}
 
   // Reads all of it. Throws HistoryError, with line and column, for text that is not EDN, a field
   // that is missing, of the wrong kind or there twice, an index that is not above the one before,
@@ -120,6 +122,7 @@ class OpReader {
 
   Form form_;
   std::uint64_t entries_max_;
+  Renaming renamed_;
   ReadSummary summary_;
   std::unordered_map<std::string, std::int64_t> named_;  // numbers of named clients
   std::int64_t last_time_ = 0;

@@ -16,6 +16,9 @@ namespace bruit::workbench {
 // Values of :f, without their colons.
 using OperationNames = std::vector<std::string_view>;
 
+// What a value of two items means in a history.
+enum class Pairs : std::uint8_t { may_have_keys, are_values };
+
 inline bool is_among(const OperationNames& names, std::string_view f) {
   return std::find(names.begin(), names.end(), f) != names.end();
 }
