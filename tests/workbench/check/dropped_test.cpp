@@ -230,5 +230,21 @@ TEST_F(Dropped, PairsCanBeValues) {
   EXPECT_EQ(judge(queue, values).results.at("workload", "results"), nullptr);
 }
 
+TEST_F(Dropped, EachReasonGivesTheIndexOfItsOperation) {
+  const std::string last = ", :final? true";
+  for (const std::string& text : {done("write", "1") + done("read", "nil", "2"),
+                                  done("write", "1") + done("read", "nil", "2, :time 5"),
+                                  done("add", "1") + done("read", "nil" + last, "2" + last),
+                                  done("generate", "nil", "1") + done("generate", "nil", "1"),
+                                  done("write", "1") + entry("invoke", "0", "read", "nil") +
+                                      entry("fail", "0", "read", "nil")}) {
+    EXPECT_THAT(judge(text).words, HasSubstr("index 3")) << text;
+  }
+  EXPECT_THAT(judge(done("broadcast", "1") + done("read", "nil", "[]")).words,
+              HasSubstr("index 2"));
+  EXPECT_THAT(judge(done("echo", "1", "{:echo 1}") + done("echo", "1", "{:echo 2}")).words,
+              HasSubstr("index 2"));
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -80,7 +80,7 @@ TEST_F(ForeignRegister, OtherFieldsAreNamed) {
               Contains(HasSubstr("the field :key")));
 }
 
-TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItAloneExplainsTheFailure) {
+TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItChangesTheReason) {
   const JudgeOptions zero{.workload = "", .initial_value = Edn(0)};
   for (const std::string& text :
        {done("read", "nil", "0") + done("write", "3"), done("cas", "[0 3]"),
@@ -93,7 +93,10 @@ TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItAloneExplainsTheFailure) {
   }
   const std::string stale =
       done("read", "nil", "0") + done("write", "3") + done("read", "nil", "0");
-  EXPECT_THAT(judge(stale).words, Not(HasSubstr("initial")));
+  EXPECT_THAT(judge(stale).words, HasSubstr("though not the whole history"));
+  EXPECT_THAT(judge(stale).words, HasSubstr("pass --initial-value 0."));
+  EXPECT_EQ(judge(stale).results.at("workload", "valid-with-initial-value"), nullptr);
+  EXPECT_THAT(judge(stale, zero).words, Not(HasSubstr("initial")));
   EXPECT_EQ(verdict(stale, zero), Validity::invalid);
   EXPECT_THAT(judge(done("cas", "[7 1]"), zero).words, HasSubstr("can only have held 0"));
   EXPECT_THAT(judge(done("cas", "[\"it's\" 1]")).words,

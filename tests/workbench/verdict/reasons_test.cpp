@@ -296,7 +296,7 @@ TEST(Reasons, AnEchoThatNeverCameIsToldToo) {
 
 TEST(Reasons, WithoutAClusterProcessesAreNamed) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({0, 1}, {1}), Speakers()),
-              Contains(HasSubstr("the last read, by process 1 at 0.400 s, ")));
+              Contains(HasSubstr("the last read, by process 1 at 0.400 s (index 6), ")));
 }
 
 TEST(Reasons, AKindOfOperationThatNeverSucceedsIsShownWithItsFirstAnswer) {

@@ -84,8 +84,8 @@ struct Subject {
 // Only `name`, `operations` and `check` are required. The functions throw std::invalid_argument for
 // a value that the workload does not have.
 struct Checker {
-  // Maelstrom's workloads can also be run, and their reasons name times. Those of the others name
-  // indices, and their verdict is unknown if nothing was compared.
+  // Maelstrom's workloads can also be run. The verdict of the others is unknown if nothing was
+  // compared.
   enum class Origin : std::uint8_t { other, maelstrom };
 
   std::string_view name;

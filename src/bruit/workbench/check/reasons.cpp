@@ -82,7 +82,7 @@ Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
     if (givers.empty()) first_given = op.time;
     last_given = op.time;
     ++by_speaker[speakers.number_of(op.process)];
-    givers.push_back(fmt::format("{} {}", speakers.name(op.process), at_time(op.time)));
+    givers.push_back(fmt::format("{} {}", speakers.name(op.process), speakers.when(op)));
   }
   sentences.push_back(fmt::format("ID {} was returned {} times: by {}.", to_string(most->first),
                                   most->second, enumerate(givers, 4)));
@@ -140,7 +140,7 @@ Sentences echo_reasons(const CheckResult& checked, const History& history,
                                    : "received " + to_string(*echoed);
     example =
         fmt::format("First example: {} was sent {} {} and the client {}.",
-                    speakers.name(op.process), to_string(sent), at_time(invoked->time), answer);
+                    speakers.name(op.process), to_string(sent), speakers.when(*invoked), answer);
   }
   // If some ended and none succeeded, that and the first are told of already.
   const OutcomeCounts ended = check_stats(history).all;
@@ -232,7 +232,7 @@ Sentences reasons_of(const StatsResult& result, const History& history, const Sp
     sentences.push_back(fmt::format(
         "No `{}` succeeded in {}. {}: {} was sent the request, and the client {}.", f,
         count_of(counts.total(), "attempt"), &shown == &*first ? "First example" : "Example",
-        speakers.name(shown.process), outcome_of(shown)));
+        speakers.name(shown.process) + speakers.place(shown), outcome_of(shown)));
     const auto tries = std::count_if(history.ops.begin(), history.ops.end(), is_try);
     const auto right = std::count_if(history.ops.begin(), history.ops.end(), [&](const Op& op) {
       return is_try(op) && may_be_right(op.error);

@@ -136,7 +136,8 @@ History first_completions(const txn::TxnHistory& history) {
     if (op.type == OpType::invoke || !seen.insert(history.f(place)).second) continue;
     const Edn edn = history.op_edn(place);
     const Edn* const error = edn.get_if<EdnTagged>()->form.front().at("error");
-    firsts.ops.push_back({.type = op.type,
+    firsts.ops.push_back({.index = op.index,
+                          .type = op.type,
                           .process = {op.process},
                           .f = std::string(history.f(place)),
                           .value = Nil{},
@@ -343,6 +344,7 @@ class ElementCheck {
       of_stats = reasons_of(stats, *history_, Speakers());
       of_availability = reasons_of(availability, options_.availability);
     }
+    const bool shows_times = !found.words.empty();
     const std::string doubt = withdraw_failure(found, coverage_);
     const std::string words =
         found.words.empty()
@@ -356,7 +358,6 @@ class ElementCheck {
     }
     for (const std::string& note : found.notes) notes.push_back(fit_to_show(note));
     const bool has_problems = !words.empty() || coverage_.error_count > 0;
-    const bool shows_times = checker_->origin == Checker::Origin::maelstrom;
     for (std::string& note : notes_on(coverage_, summary_, has_problems, shows_times))
       notes.push_back(std::move(note));
     return {.results = merged(stats, availability, found, coverage_, options_),

@@ -237,9 +237,8 @@ void find_failed_write(KeyResult& key, const std::vector<RegisterOperation>& fai
   key.may_be_stale = is_written;
 }
 
-// Whether the key is linearizable if it starts with the value of this number.
-bool fits_from(const KeyResult& key, std::uint32_t initial) {
-  std::vector<RegisterOperation> operations = key.operations;
+// The verdict on the operations if the register starts with the value of this number.
+Validity validity_from(std::vector<RegisterOperation> operations, std::uint32_t initial) {
   const auto exchange = [&](std::uint32_t& number) {
     if (number == 0 || number == initial) number = initial - number;
   };
@@ -247,7 +246,28 @@ bool fits_from(const KeyResult& key, std::uint32_t initial) {
     exchange(operation.expected);
     exchange(operation.written);
   }
-  return check_register(operations, probe_limits).validity != Validity::invalid;
+  return check_register(operations, probe_limits).validity;
+}
+
+// The numbers of the initial values with which `failed` fits.
+std::vector<std::uint32_t> initial_values_for(const KeyResult& key,
+                                              const RegisterOperation& failed) {
+  // A swap without an outcome may have hidden the initial value from the failed operation.
+  constexpr std::size_t candidates_max = 8;
+  std::vector<std::uint32_t> candidates{failed.expected};
+  for (const RegisterOperation& operation : key.operations) {
+    const bool may_hide = operation.kind == Kind::cas && operation.invoked < failed.completed &&
+                          operation.completed > failed.completed;
+    if (may_hide && candidates.size() < candidates_max &&
+        std::ranges::count(candidates, operation.expected) == 0) {
+      candidates.push_back(operation.expected);
+    }
+  }
+  const std::vector<RegisterOperation> earlier = history_until(key.operations, failed.completed);
+  std::erase_if(candidates, [&](std::uint32_t number) {
+    return number == 0 || validity_from(earlier, number) != Validity::valid;
+  });
+  return candidates;
 }
 
 }  // namespace
@@ -287,29 +307,25 @@ LinKvResult check_lin_kv(const History& history, const RegisterRules& rules) {
   return result;
 }
 
-std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
-                                      RegisterRules rules) {
-  const auto key = std::ranges::find_if(
-      result.keys, [](const KeyResult& each) { return each.result.counterexample.has_value(); });
-  if (key == result.keys.end() || !key->result.counterexample) return std::nullopt;
-  const RegisterOperation& failed = key->operations[key->result.counterexample->operation];
-  // A swap without an outcome may have hidden the initial value from the failed operation.
-  constexpr std::size_t candidates_max = 8;
-  std::vector<std::uint32_t> candidates{failed.expected};
-  for (const RegisterOperation& operation : key->operations) {
-    const bool may_hide = operation.kind == Kind::cas && operation.invoked < failed.completed &&
-                          operation.completed > failed.completed;
-    if (may_hide && candidates.size() < candidates_max &&
-        std::ranges::count(candidates, operation.expected) == 0) {
-      candidates.push_back(operation.expected);
+std::optional<InitialValue> find_initial_value(const LinKvResult& result, const History& history,
+                                               RegisterRules rules) {
+  constexpr std::size_t keys_max = 2;  // as many as the reasons show
+  std::size_t keys = 0;
+  std::optional<InitialValue> partial;
+  for (const KeyResult& key : result.keys) {
+    if (!key.result.counterexample) continue;
+    if (++keys > keys_max) break;
+    const RegisterOperation& failed = key.operations[key.result.counterexample->operation];
+    for (const std::uint32_t number : initial_values_for(key, failed)) {
+      rules.initial = key.values[number];
+      if (keys == 1 && validity_from(key.operations, number) != Validity::invalid &&
+          check_lin_kv(history, rules).validity() == Validity::valid) {
+        return InitialValue{.value = rules.initial, .makes_valid = true};
+      }
+      if (!partial) partial = InitialValue{.value = rules.initial};
     }
   }
-  for (const std::uint32_t number : candidates) {
-    if (number == 0 || !fits_from(*key, number)) continue;
-    rules.initial = key->values[number];
-    if (check_lin_kv(history, rules).validity() == Validity::valid) return rules.initial;
-  }
-  return std::nullopt;
+  return partial;
 }
 
 }  // namespace bruit::workbench

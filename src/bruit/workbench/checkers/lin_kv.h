@@ -44,9 +44,15 @@ struct ChosenValues {
   std::vector<std::uint64_t> unknown_writes{};
 };
 
+// An initial value with which a rejected operation fits.
+struct InitialValue {
+  Edn value;
+  bool makes_valid = false;  // the whole history is then linearizable
+};
+
 struct LinKvResult {
   std::vector<KeyResult> keys;  // in the order of their first operations
-  std::optional<Edn> better_initial{};  // what find_initial_value() found, if it was called
+  std::optional<InitialValue> better_initial{};  // from find_initial_value(), if it was called
   ChosenValues chosen{};
 
   Validity validity() const;
@@ -69,10 +75,10 @@ struct RegisterRules {
 // key and the history is of a single register. Throws std::invalid_argument for any other value.
 LinKvResult check_lin_kv(const History& history, const RegisterRules& rules = {});
 
-// Returns an initial value with which the history is linearizable, if it finds one among the
-// values that the operations expected up to the failure. `result` is that of the same history.
-std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
-                                      RegisterRules rules);
+// Looks among the values that the operations expected up to the failure of a key, for the first few
+// keys that failed. `result` is that of the same history.
+std::optional<InitialValue> find_initial_value(const LinKvResult& result, const History& history,
+                                               RegisterRules rules);
 
 struct NilReadCounts {
   std::uint64_t ok = 0;

@@ -161,7 +161,8 @@ Edn to_edn(const LinKvResult& result, const History& history) {
   map.set("valid?", to_edn(result.validity()));
   map.set("results", std::move(results));
   map.set("failures", std::move(failures));
-  if (result.better_initial) map.set("valid-with-initial-value", *result.better_initial);
+  if (result.better_initial && result.better_initial->makes_valid)
+    map.set("valid-with-initial-value", result.better_initial->value);
   return map;
 }
 

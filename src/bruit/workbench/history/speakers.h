@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history.h"
 
@@ -32,6 +33,16 @@ class Speakers {
     return cluster_ ? nodes_[static_cast<std::size_t>(number)] : fmt::format("process {}", number);
   }
   std::string name(Process process) const { return name(number_of(process)); }
+  // "at 1.203 s". A recorded history may have no times, so there the index identifies the entry.
+  std::string when(const Op& op) const {
+    if (are_nodes()) return at_time(op.time);
+    return op.time == Duration() ? fmt::format("at index {}", op.index)
+                                 : fmt::format("{} (index {})", at_time(op.time), op.index);
+  }
+  // " (index 7)" in a recorded history; nothing where the node is known.
+  std::string place(const Op& op) const {
+    return are_nodes() ? std::string() : fmt::format(" (index {})", op.index);
+  }
 
  private:
   std::optional<Cluster> cluster_;

@@ -104,14 +104,14 @@ class FirstWrongRead {
   std::string told(const Op& read, const Range& fits, const Speakers& speakers) const {
     std::string text =
         fmt::format("First wrong read: {} read {} {}, when the sum of the additions was {}",
-                    speakers.name(read.process), number_in(read, history_), at_time(read.time),
+                    speakers.name(read.process), number_in(read, history_), speakers.when(read),
                     fits.low == fits.high ? std::to_string(fits.low)
                                           : fmt::format("{} to {}", fits.low, fits.high));
     constexpr std::size_t few = 3;
     if (added_since_.empty() || added_since_.size() > few) return text + ".";
     std::vector<std::string> added;
     for (const Op* op : added_since_) {
-      added.push_back(fmt::format("{} {}", number_in(*op, history_), at_time(op->time)));
+      added.push_back(fmt::format("{} {}", number_in(*op, history_), speakers.when(*op)));
     }
     return fmt::format("{}. Since its last correct read, it had acknowledged {}.", text,
                        enumerate(added));
@@ -156,7 +156,8 @@ std::vector<std::string> counter_reasons(const History& history, const Speakers&
     all_without_minus = all_without_minus && value == additions.positive;
     all_their_own = all_their_own && value == (own == additions.by_node.end() ? 0 : own->second);
     if (!std::binary_search(result.errors.begin(), result.errors.end(), place)) continue;
-    std::string read = fmt::format("{} read {}", speakers.name(speaker), value);
+    std::string read =
+        fmt::format("{} read {}{}", speakers.name(speaker), value, speakers.place(op));
     if (std::find(reads.begin(), reads.end(), read) == reads.end()) {
       reads.push_back(std::move(read));
     }

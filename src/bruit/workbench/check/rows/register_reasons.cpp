@@ -39,7 +39,7 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
                        bool needs_advice) {
   const Op& reply = rejected_reply(key, history);
   const std::string source = speakers.name(reply.process);
-  std::string text = fmt::format(" The reply came from {} {}.", source, at_time(reply.time));
+  std::string text = fmt::format(" The reply came from {} {}.", source, speakers.when(reply));
   const auto previous = previous_success(key);
   const std::string before = previous ? speakers.name(history.ops[*previous].process) : source;
   if (const std::string blame = blame_failed_write(key, history, speakers); !blame.empty()) {
@@ -60,7 +60,7 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
 Sentences register_reasons(const CheckResult& result, const History& history,
                            const Speakers& speakers) {
   const std::vector<KeyResult>& keys = result.pictures.linearizations.keys;
-  const std::optional<Edn>& initial = result.pictures.linearizations.better_initial;
+  const std::optional<InitialValue>& initial = result.pictures.linearizations.better_initial;
   std::vector<const KeyResult*> wrong;
   std::vector<const KeyResult*> unknown;
   for (const KeyResult& key : keys) {
@@ -84,10 +84,12 @@ Sentences register_reasons(const CheckResult& result, const History& history,
     }
   }
   if (initial) {
-    const std::string value = to_string(*initial);
+    const std::string value = to_string(initial->value);
     sentences.push_back(fmt::format(
-        "The history is linearizable if the initial value is {}. If the test created {} with that "
-        "value, pass --initial-value {}.",
+        "{} if the initial value is {}. If the test created {} with that value, pass "
+        "--initial-value {}.",
+        initial->makes_valid ? "The history is linearizable"
+                             : "An operation above fits, though not the whole history,",
         value, keys.size() == 1 ? "the register" : "each register", word_for_shell(value)));
   }
   if (!unknown.empty()) {

@@ -107,8 +107,8 @@ std::string story_of(const ElementOutcome& lost, const History& history, const S
   const Op& missed = history.ops[*lost.last_absent];
   return fmt::format("Value {}: {} {} it {}, but the last read, by {} {}, did not return it.",
                      history.elements.text(lost.element), speakers.name(known.process),
-                     is_addition(known) ? "acknowledged" : "returned", at_time(known.time),
-                     speakers.name(missed.process), at_time(missed.time));
+                     is_addition(known) ? "acknowledged" : "returned", speakers.when(known),
+                     speakers.name(missed.process), speakers.when(missed));
 }
 
 // The usual mistakes, as far as the last reads show them.
