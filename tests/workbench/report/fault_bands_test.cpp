@@ -140,5 +140,32 @@ TEST(FaultBands, WhatMaelstromsNemesisDoesIsKnown) {
               ElementsAre("1-2 start-partition", "2-6 start-partition"));
 }
 
+// "kill 1-3" for each band, if Jepsen's nemesis invokes and completes one operation each second.
+std::vector<std::string> bands_of_nemesis(const std::vector<std::string>& operations) {
+  RunRecord record;
+  Duration at{};
+  for (const std::string& text : operations) {
+    at += std::chrono::seconds(1);
+    record.faults.push_back({at, text, true});
+    record.faults.push_back({at + std::chrono::milliseconds(1), text, true});
+  }
+  std::vector<std::string> found;
+  const auto second = [](Duration time) { return std::to_string(time / std::chrono::seconds(1)); };
+  for (const FaultBand& band : fault_bands(record))
+    found.push_back(band.kind + " " + second(band.from) + "-" + (band.to ? second(*band.to) : ""));
+  return found;
+}
+
+TEST(FaultBands, OfJepsenEndUnderTheirOwnNames) {
+  using Texts = std::vector<std::string>;
+  EXPECT_EQ(bands_of_nemesis({"kill :one", "pause :all", "start :all", "resume", "start", "kill"}),
+            (Texts{"kill 1-3", "pause 2-4", "kill 6-"}));
+  EXPECT_EQ(bands_of_nemesis({"kill-db", "kill-pd", "start-pd", "restart-db", "resume"}),
+            (Texts{"kill-db 1-4", "kill-pd 2-3"}));
+  EXPECT_EQ(bands_of_nemesis({"kill", "start", "start", "stop"}), (Texts{"kill 1-2", "start 3-4"}));
+  EXPECT_EQ(bands_of_nemesis({"check-clock-offsets", "bump-clock", "reset-clock"}),
+            (Texts{"bump-clock 2-3"}));
+}
+
 }  // namespace
 }  // namespace bruit::workbench::report::fault_bands_test

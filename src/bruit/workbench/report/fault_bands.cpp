@@ -1,9 +1,11 @@
 #include "bruit/workbench/report/fault_bands.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string_view>
 #include <unordered_set>
+#include <utility>
 
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_stretches.h"
@@ -51,6 +53,53 @@ Duration end_of(const RunRecord& record) {
   return end;
 }
 
+// The bands of Jepsen's nemeses. Each operation has two entries with the same name. A name is a
+// verb and an optional object, as in :kill or :kill-db, and only the same object ends a band.
+class NemesisBands {
+ public:
+  NemesisBands(const RunRecord& record, std::vector<FaultBand>& bands)
+      : record_(record), bands_(bands) {
+    for (const Note& note : record.faults) names_.insert(first_word(note.text));
+  }
+
+  void add(const Note& note) {
+    const std::string_view name = first_word(note.text);
+    const std::string_view verb = name.substr(0, name.find('-'));
+    const std::string object(name.substr(verb.size()));
+    const bool ended_before = std::exchange(last_end_, {}) == name;
+    bool is_end = false;
+    for (const auto& [begin, end] : endings) {
+      if (verb != end) continue;
+      is_end = true;
+      if (const auto open = open_.extract(std::string(begin) + object)) {
+        bands_[open.mapped()].to = note.at;
+        last_end_ = name;
+      }
+    }
+    // :start also begins a fault, unless it only restarts what :kill has stopped.
+    if (verb == "start" && last_end_.empty() && !ended_before)
+      is_end = names_.contains("kill" + object) && !names_.contains("stop" + object);
+    if (is_end || verb == "check" || !open_.emplace(name, bands_.size()).second) return;
+    bands_.push_back({note.at, record_.faults_over, std::string(name), note.text});
+  }
+
+ private:
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 7> endings{
+      {{"start", "stop"},
+       {"kill", "start"},
+       {"kill", "restart"},
+       {"pause", "resume"},
+       {"bump", "reset"},
+       {"strobe", "reset"},
+       {"partition", "heal"}}};
+
+  const RunRecord& record_;
+  std::vector<FaultBand>& bands_;
+  std::unordered_set<std::string_view> names_;
+  std::map<std::string, std::size_t> open_;  // positions in `bands_`, by name
+  std::string_view last_end_;                // of the previous entry, if that ended a band
+};
+
 }  // namespace
 
 std::vector<FaultBand> fault_bands(const RunRecord& record) {
@@ -63,21 +112,18 @@ std::vector<FaultBand> fault_bands(const RunRecord& record) {
   const auto add = [&](const Note& note, std::optional<Duration> to) {
     bands.push_back({note.at, to, std::string(first_word(note.text)), note.text});
   };
-  std::map<std::string, std::size_t> started;  // positions in `bands`, by what follows "start"
+  NemesisBands of_nemesis(record, bands);
   FaultStretches stretches(
       FaultState(static_cast<std::uint32_t>(names.size()), usual_latency(record)));
   for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (record.faults[i].is_of_jepsen) faults[i].reset();
     if (first_word(lines[i]) == "start-partition") faults[i] = StartPartition{};
     if (first_word(lines[i]) == "stop-partition") faults[i] = StopPartition{};
     const Note& note = record.faults[i];
     if (faults[i]) {
       stretches.on_fault(*faults[i], Time{note.at}, i);
-    } else if (const std::string_view word = first_word(note.text); word.starts_with("stop")) {
-      // Jepsen's nemeses end :start with :stop, and :start-x with :stop-x.
-      const auto open = started.extract(std::string(word.substr(4)));
-      if (open) bands[open.mapped()].to = note.at;
-    } else if (!word.starts_with("start") || started.emplace(word.substr(5), bands.size()).second) {
-      add(note, record.faults_over);
+    } else {
+      of_nemesis.add(note);
     }
   }
   if (record.faults_over) stretches.on_faults_over(Time{*record.faults_over});

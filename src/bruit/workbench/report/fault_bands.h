@@ -20,8 +20,8 @@ struct FaultBand {
 
 // Those of the record, in the order of their beginnings: when a fault is over stands in
 // faults/fault_stretches.h. A latency is none if it is that of the run's options. Knows what
-// Maelstrom's nemesis calls start-partition and stop-partition as well. Faults that it does not
-// know last until the end.
+// Maelstrom's nemesis calls start-partition and stop-partition as well, and the usual names of
+// Jepsen's. Faults that it does not know last until the end.
 std::vector<FaultBand> fault_bands(const RunRecord& record);
 
 }  // namespace bruit::workbench::report

@@ -331,7 +331,8 @@ void adopt_history(History history, RunRecord& record) {
     if (op.f == "fault" && line != nullptr) {
       record.faults.push_back({op.time, *line});
     } else {
-      record.faults.push_back({op.time, op.f + (value == nullptr ? "" : " " + to_string(*value))});
+      record.faults.push_back(
+          {op.time, op.f + (value == nullptr ? "" : " " + to_string(*value)), true});
     }
   }
 }

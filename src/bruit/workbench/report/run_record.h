@@ -75,6 +75,7 @@ struct Arrival {
 struct Note {
   Duration at{};
   std::string text;
+  bool is_of_jepsen = false;  // an entry of its nemesis, and not a line of a schedule
 };
 
 struct RunRecord {
