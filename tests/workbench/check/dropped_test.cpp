@@ -246,5 +246,18 @@ TEST_F(Dropped, EachReasonGivesTheIndexOfItsOperation) {
               HasSubstr("index 2"));
 }
 
+TEST_F(Dropped, KeysThatOnlySomeOperationsHaveMakeAFailureUnknown) {
+  EXPECT_EQ(verdict(done("acquire", "nil, :key 1") + done("acquire", "nil, :key 2") +
+                    done("release", "nil")),
+            Validity::unknown);
+}
+
+TEST_F(Dropped, ARunOfMaelstromKeepsItsFailure) {
+  const std::string text =
+      done("txn", "[[:w 1 1]]", "[]") + done("txn", "[[:w 2 1] [:r 2 nil]]", "[[:w 2 1] [:r 2 5]]");
+  EXPECT_EQ(verdict(text), Validity::unknown);
+  EXPECT_EQ(verdict(text, {.workload = "", .is_of_maelstrom = true}), Validity::invalid);
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

@@ -35,17 +35,18 @@ namespace bruit::workbench {
 namespace {
 
 // A checker must not convict a history for the effects of operations that it did not see. Returns
-// a line that says so if it withdraws the verdict.
-std::string withdraw_failure(CheckResult& result, const Coverage& coverage) {
-  if (!coverage.first_dropped) return {};
+// a line that says so if it withdraws the verdict. Maelstrom's runs keep Maelstrom's.
+std::string withdraw_failure(CheckResult& result, const Coverage& coverage,
+                             const JudgeOptions& options) {
+  if (!coverage.first_dropped || options.is_of_maelstrom) return {};
   if (result.validity == Validity::invalid) {
     if (result.proven_at && *result.proven_at < *coverage.first_dropped) return {};
     result.set_validity(Validity::unknown);
   } else if (coverage.error_count == 0) {
     return {};
   }
-  return "The verdict is unknown, because operations that were not checked may have changed the "
-         "state. Without them the history has the following errors.\n";
+  return "The verdict is unknown, because operations or keys that the checker ignored may have "
+         "changed the state. Without them the history has the following errors.\n";
 }
 
 EdnMap merged(const StatsResult& stats, const AvailabilityResult& availability,
@@ -157,7 +158,7 @@ Judgement judge_txn(const Checker& checker, txn::Values values, const std::strin
   coverage.ignored_fields = ignored_fields(summary, {});
   const StatsResult stats = txn::check_stats(history);
   const AvailabilityResult availability = txn::check_availability(history, options.availability);
-  std::string words = withdraw_failure(found, coverage) + found.words;
+  std::string words = withdraw_failure(found, coverage, options) + found.words;
   if (!options.workload_only) {
     const bool is_any_futile = stats.validity() != Validity::valid;
     words = in_paragraphs(
@@ -331,6 +332,8 @@ class ElementCheck {
       coverage_.must_compare = !options_.workload_only;
     // history.txt has lost the marks of the final reads, which alone these rules compare.
     if (summary_.is_in_columns && checker_->needs_final_reads) coverage_.must_compare = true;
+    // The operations of different keys were mixed.
+    if (keying_.without_field > 0 && !keying_.by_pair) coverage_.add_dropped(0);
     coverage_.add_nemesis_operations(checker_->operations, summary_);
     coverage_.ignored_fields = ignored_fields(summary_, keying_);
   }
@@ -345,7 +348,7 @@ class ElementCheck {
       of_availability = reasons_of(availability, options_.availability);
     }
     const bool shows_times = !found.words.empty();
-    const std::string doubt = withdraw_failure(found, coverage_);
+    const std::string doubt = withdraw_failure(found, coverage_, options_);
     const std::string words =
         found.words.empty()
             ? lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability)
