@@ -1,5 +1,6 @@
 // bruit check: judges a recorded history, of Maelstrom, of Jepsen or our own.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/App.hpp>
 #include <CLI/Error.hpp>
@@ -8,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <system_error>
+#include <vector>
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
@@ -15,6 +17,7 @@
 #include "bruit/cli/stored/history_check.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/recorded_history.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
@@ -71,6 +74,14 @@ struct CheckCommand {
   }
 };
 
+std::string describe_operations() {
+  std::vector<std::string> clauses;
+  for (const workbench::Checker& checker : workbench::all_checkers()) {
+    clauses.push_back(fmt::format("{}: {}", checker.name, fmt::join(checker.operations, ", ")));
+  }
+  return fmt::format("The workloads have these operations. {}.\n", fmt::join(clauses, "; "));
+}
+
 }  // namespace
 
 void add_check_command(CLI::App& app, int& exit_code) {
@@ -88,9 +99,7 @@ void add_check_command(CLI::App& app, int& exit_code) {
   command->add_flag("--json", state->as_json, "Print JSON instead of EDN");
   add_store_option(*command, state->store);
   command->footer(
-      "Jepsen's workloads have these operations: a register (lin-kv) has read, write and cas; set, "
-      "set-full and counter have add and read; bank has transfer and read; mutex has acquire and "
-      "release; queue has enqueue, dequeue and drain.\n"
+      describe_operations() +
       "Reads histories of Maelstrom, Jepsen and `bruit test`. Prints the results on stdout and the "
       "explanation on stderr. Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, or a "
       "history that cannot be read or belongs to another workload.");

@@ -44,6 +44,13 @@ std::string excerpt(std::string_view line) {
   return out;
 }
 
+std::string excerpt_of_end(std::string_view line, std::size_t size) {
+  if (line.size() <= size) return excerpt(line);
+  line.remove_prefix(line.size() - size);
+  while (!line.empty() && is_continuation(line.front())) line.remove_prefix(1);
+  return "…" + excerpt(line);
+}
+
 std::string fit_to_show(std::string_view sentence) {
   std::string out;
   if (sentence.size() <= sentence_limit) {

@@ -15,6 +15,9 @@ inline constexpr std::size_t excerpt_limit = 500;
 // terminal. What is cut off is counted: "... (70000 bytes)".
 std::string excerpt(std::string_view line);
 
+// The same of its end, for values that grow: "…" and at most `size` bytes.
+std::string excerpt_of_end(std::string_view line, std::size_t size = 60);
+
 // Longest sentence of which nothing is left out, in bytes.
 inline constexpr std::size_t sentence_limit = 2000;
 

@@ -23,6 +23,18 @@ namespace bruit::workbench {
 
 // What was found of one key.
 struct KeyResult {
+  // The end of a valid order of the operations that completed before the counterexample.
+  struct Order {
+    struct Step {
+      std::size_t operation = 0;  // a position in `operations`
+      std::uint32_t state = 0;    // afterwards
+    };
+    std::size_t steps_before = 0;
+    std::uint32_t initial = 0;  // the state before the first of `steps`
+    std::vector<Step> steps{};
+    std::uint32_t found = 0;  // the state at its end
+  };
+
   Edn key;  // nil for a single register
   // The operations that were checked, and for each the position of its invocation in History::ops
   // (which is also RegisterOperation::invoked).
@@ -34,6 +46,12 @@ struct KeyResult {
   // The completion of a failed write or cas that would explain the counterexample had it happened.
   std::optional<std::size_t> failed_write{};
   bool may_be_stale = false;  // besides the failed write, an earlier operation wrote that value
+  // Only of a model (models/model_check.h): the label of each operation, such as "append 3", and an
+  // order for each possible state. These need not be all possible states.
+  std::vector<std::string> labels{};
+  std::vector<Order> orders{};
+
+  bool is_of_model() const { return !labels.empty(); }
 };
 
 // Values that the system chose, and not the client.

@@ -125,6 +125,8 @@ std::string describe_limit(LinearizabilityResult::Limit limit) {
                          limits.configurations);
     case LinearizabilityResult::Limit::comparisons:
       return fmt::format("reached its limit of {} comparisons", limits.comparisons);
+    case LinearizabilityResult::Limit::steps:
+      return fmt::format("reached its limit of {} steps", limits.depth_first_work);
     case LinearizabilityResult::Limit::open_operations:
       return fmt::format("reached its limit: more than {} operations are open at once",
                          LinearizabilityLimits::open_operations);

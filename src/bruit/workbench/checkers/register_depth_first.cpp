@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <map>
 #include <optional>
-#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -75,11 +74,12 @@ enum class Pace : std::uint8_t { hasty, exhaustive };
 class DepthFirstSearch {
  public:
   DepthFirstSearch(std::span<const RegisterOperation> operations, std::uint64_t work_max, Pace pace,
-                   std::vector<std::size_t>* order)
+                   std::vector<std::size_t>* order, Model* model)
       : operations_(operations),
         work_max_(work_max),
         pace_(pace),
         order_(order),
+        model_(model),
         used_(operations.size()) {
     index_operations();
   }
@@ -106,11 +106,13 @@ class DepthFirstSearch {
       }
       if (!visit(state)) continue;
       // The stack is last in, first out, so the most promising successors are pushed last.
-      if (has_indefinite_) stack.emplace_back(state).is_revisited = true;
+      if (!written_.empty()) stack.emplace_back(state).is_revisited = true;
       push_definite(state, stack);
     }
     if (work_ > work_max_ || has_skipped_) {
       result.validity = Validity::unknown;
+      result.limit = LinearizabilityResult::Limit::steps;
+      result.limit_at = definite_[furthest_];
       return result;
     }
     result.validity = Validity::invalid;
@@ -173,9 +175,9 @@ class DepthFirstSearch {
         return operations_[a].invoked < operations_[b].invoked;
       });
       const std::uint32_t written = operations_[group.front()].written;
+      if (indefinite_[written].empty()) written_.push_back(written);
       indefinite_[written].push_back(std::move(group));
     }
-    has_indefinite_ = !groups.empty();
   }
 
   void find_overlaps() {
@@ -189,7 +191,7 @@ class DepthFirstSearch {
   }
 
   void record(State& state, std::uint32_t operation) {
-    if (order_ != nullptr) state.step = trail_.append(state.step, operation);
+    if (order_ != nullptr || model_ != nullptr) state.step = trail_.append(state.step, operation);
   }
 
   void linearize(State& state, std::uint32_t rank) {
@@ -208,7 +210,7 @@ class DepthFirstSearch {
       work_ += open_[before].size();
       for (const std::uint32_t rank : open_[before]) {
         const RegisterOperation& operation = at_rank(rank);
-        if (operation.kind == OperationKind::read && operation.expected == state.value &&
+        if (operation.kind == OperationKind::read && value_after(operation, state) &&
             rank >= state.next && !contains(state.ahead, rank)) {
           linearize(state, rank);
         }
@@ -217,18 +219,26 @@ class DepthFirstSearch {
     }
   }
 
-  // The search has not tried the unknown outcomes that nothing observes, so any may have happened.
   Counterexample counterexample() {
+    Counterexample found{.operation = definite_[furthest_], .possible = {}, .prefixes = {}};
+    if (model_ != nullptr) {
+      for (const auto& [value, step] : values_) {
+        if (found.orders.size() < Counterexample::prefixes_max)
+          found.orders.push_back(trail_.operations_until(step));
+      }
+      return found;
+    }
+    // The search has not tried the unknown outcomes that nothing observes, so any may have
+    // happened.
     const RegisterOperation& failed = at_rank(furthest_);
     for (const RegisterOperation& operation : operations_) {
       if (operation.completed == RegisterOperation::never && operation.invoked < failed.completed &&
           operation.kind != OperationKind::read && operation.written != failed.expected) {
-        values_.insert(operation.written);
+        values_.try_emplace(operation.written);
       }
     }
-    return {.operation = definite_[furthest_],
-            .possible = {values_.begin(), values_.end()},
-            .prefixes = {}};
+    for (const auto& [value, step] : values_) found.possible.push_back(value);
+    return found;
   }
 
   // Returns false if the same state was reached before with a subset of the indefinite operations.
@@ -246,22 +256,29 @@ class DepthFirstSearch {
     charge(state);
     if (state.next > furthest_) values_.clear();
     furthest_ = std::max(furthest_, state.next);
-    if (state.next == furthest_) values_.insert(state.value);
+    if (state.next == furthest_) values_.try_emplace(state.value, state.step);
     return true;
   }
 
-  static bool applies(const RegisterOperation& operation, const State& state) {
-    if (operation.kind == OperationKind::write) return !state.is_unobserved;
-    return operation.kind == OperationKind::cas && operation.expected == state.value;
+  // Nothing if the operation does not apply.
+  std::optional<std::uint32_t> value_after(const RegisterOperation& operation,
+                                           const State& state) const {
+    if (operation.kind == OperationKind::write && state.is_unobserved) return std::nullopt;
+    if (model_ != nullptr) return model_->step(state.value, operation);
+    if (operation.kind != OperationKind::write && operation.expected != state.value)
+      return std::nullopt;
+    return operation.kind == OperationKind::read ? state.value : operation.written;
   }
 
   void push_definite(const State& state, std::vector<State>& stack) {
     const Numbers& open = open_[state.next];
     for (auto rank = open.rbegin(); rank != open.rend(); ++rank) {
-      if (contains(state.ahead, *rank) || !applies(at_rank(*rank), state)) continue;
+      if (at_rank(*rank).kind == OperationKind::read || contains(state.ahead, *rank)) continue;
+      const auto value = value_after(at_rank(*rank), state);
+      if (!value) continue;
       charge(state);
       State& successor = stack.emplace_back(state);
-      successor.value = at_rank(*rank).written;
+      successor.value = *value;
       linearize(successor, *rank);
     }
   }
@@ -297,8 +314,21 @@ class DepthFirstSearch {
         const auto number = first_available(*group, state);
         if (!number) continue;
         const RegisterOperation& operation = operations_[*number];
-        if (applies(operation, state)) sources.push_back(*number);
+        if (value_after(operation, state)) sources.push_back(*number);
         if (operation.kind == OperationKind::cas) want(operation.expected);
+      }
+    }
+  }
+
+  // A model does not tell which operations lead to a value, so all are tried whose effect can show.
+  void find_visible_changes(const State& state, Numbers& changes) {
+    for (const std::uint32_t written : written_) {
+      for (const Numbers& group : indefinite_[written]) {
+        ++work_;
+        const auto number = first_available(group, state);
+        if (!number) continue;
+        const auto value = value_after(operations_[*number], state);
+        if (value && value != state.value && value != Model::unreadable) changes.push_back(*number);
       }
     }
   }
@@ -307,15 +337,19 @@ class DepthFirstSearch {
   void push_indefinite(const State& state, std::vector<State>& stack) {
     ++round_;
     Numbers sources;
-    for (const std::uint32_t rank : open_[state.next]) {
-      if (at_rank(rank).kind != OperationKind::write && !contains(state.ahead, rank))
-        find_sources(at_rank(rank).expected, state, sources);
+    if (model_ != nullptr) {
+      find_visible_changes(state, sources);
+    } else {
+      for (const std::uint32_t rank : open_[state.next]) {
+        if (at_rank(rank).kind != OperationKind::write && !contains(state.ahead, rank))
+          find_sources(at_rank(rank).expected, state, sources);
+      }
     }
     std::reverse(sources.begin(), sources.end());
     for (const std::uint32_t source : sources) {
       charge(state);
       State& successor = stack.emplace_back(state);
-      successor.value = operations_[source].written;
+      successor.value = value_after(operations_[source], state).value_or(0);
       successor.is_unobserved = true;
       successor.used = used_.extend(state.used, source);
       record(successor, source);
@@ -326,6 +360,7 @@ class DepthFirstSearch {
   std::uint64_t work_max_;
   Pace pace_;
   std::vector<std::size_t>* order_;  // null if only the verdict is wanted
+  Model* model_;                     // null for a register
   RegisterTrail trail_;
   UsedSets used_;
   std::uint64_t work_ = 0;
@@ -333,28 +368,30 @@ class DepthFirstSearch {
   Numbers definite_;  // operations that completed, in the order of completion
   // By the value written: groups of equal operations, each in the order of invocation.
   std::vector<std::vector<Numbers>> indefinite_;
-  bool has_indefinite_ = false;
+  Numbers written_;                       // the values that have such groups
   std::uint64_t round_ = 0;               // counts the calls of push_indefinite()
   std::vector<std::uint64_t> wanted_in_;  // by value: the last round that looked for its sources
   std::vector<Numbers> open_;             // by rank: the ranks that are open when it completes
   std::map<std::tuple<std::uint32_t, std::uint32_t, bool, Numbers>, std::vector<UsedSets::Set>>
       visited_;
   std::uint32_t furthest_ = 0;      // the highest `next` of any state
-  std::set<std::uint32_t> values_;  // of the states that got so far
+  // Of the states that got so far, each with the first order that led to it.
+  std::map<std::uint32_t, RegisterTrail::Step> values_;
 };
 
 }  // namespace
 
 LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
-                                         std::uint64_t work_max, std::vector<std::size_t>* order) {
+                                         std::uint64_t work_max, std::vector<std::size_t>* order,
+                                         Model* model) {
   std::uint64_t spent = 0;
   {
-    DepthFirstSearch hasty(operations, work_max, Pace::hasty, order);
+    DepthFirstSearch hasty(operations, work_max, Pace::hasty, order, model);
     LinearizabilityResult result = hasty.run();
     spent = hasty.work();
     if (result.validity != Validity::unknown || spent > work_max) return result;
   }
-  return DepthFirstSearch(operations, work_max - spent, Pace::exhaustive, order).run();
+  return DepthFirstSearch(operations, work_max - spent, Pace::exhaustive, order, model).run();
 }
 
 }  // namespace bruit::workbench

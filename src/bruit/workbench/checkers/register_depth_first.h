@@ -1,5 +1,5 @@
-// A depth-first search for a linearization of one register: the algorithm of Wing and Gong, with
-// Lowe's cache of visited states.
+// A depth-first search for a linearization of a register or of any model: the algorithm of Wing and
+// Gong, with Lowe's cache of visited states.
 //
 // The breadth-first search of register_linearizability.h keeps every possible configuration, and
 // operations with an unknown outcome multiply those. This search follows one order at a time and
@@ -13,15 +13,18 @@
 #include <span>
 #include <vector>
 
+#include "bruit/workbench/checkers/models/model.h"
 #include "bruit/workbench/checkers/register_linearizability.h"
 
 namespace bruit::workbench {
 
 // The verdict is unknown if the search needs more than `work_max` steps. A step compares or stores
 // about four bytes. A counterexample has no prefixes. If the verdict is valid and `order` is not
-// null, it receives a linearization, as find_linearization() returns one.
+// null, it receives a linearization, as find_linearization() returns one. Without a model the
+// object is a register.
 LinearizabilityResult search_depth_first(std::span<const RegisterOperation> operations,
                                          std::uint64_t work_max,
-                                         std::vector<std::size_t>* order = nullptr);
+                                         std::vector<std::size_t>* order = nullptr,
+                                         Model* model = nullptr);
 
 }  // namespace bruit::workbench

@@ -79,6 +79,8 @@ struct Counterexample {
   // included.
   std::vector<std::uint32_t> possible;
   std::vector<LinearizedPrefix> prefixes;
+  // Only with a model: a few orders of the earlier operations, which end in different states.
+  std::vector<std::vector<std::size_t>> orders{};
 };
 
 struct LinearizabilityResult {
@@ -87,7 +89,7 @@ struct LinearizabilityResult {
   std::size_t configurations_most = 0;
   std::optional<Counterexample> counterexample;  // if invalid
   // If unknown: which limit was hit, at this operation's completion.
-  enum class Limit : std::uint8_t { none, configurations, comparisons, open_operations };
+  enum class Limit : std::uint8_t { none, configurations, comparisons, open_operations, steps };
   Limit limit = Limit::none;
   std::size_t limit_at = 0;
   bool is_depth_first = false;  // the depth-first search gave the verdict

@@ -43,6 +43,10 @@ class DiagnosisWriter {
   static constexpr std::size_t wrong_reads_max = 5;  // whose balances are listed
 
   static std::string text_of(const Edn& value) { return excerpt(to_string(value)); }
+  static std::string state_text(const KeyResult& key, std::uint32_t state) {
+    const Edn& value = key.values[state];
+    return key.is_of_model() ? excerpt_of_end(to_string(value)) : text_of(value);
+  }
   static void count(JsonObject& object, std::string_view name, std::size_t value) {
     object.number(name, static_cast<std::int64_t>(value));
   }
@@ -88,13 +92,13 @@ class DiagnosisWriter {
 
   static void write_order(JsonObject& object, const RegisterPicture::Order& order,
                           const KeyResult& key) {
-    object.text("found", text_of(key.values[order.found]));
-    object.text("initial", text_of(key.values[order.initial]));
+    object.text("found", state_text(key, order.found));
+    object.text("initial", state_text(key, order.initial));
     count(object, "steps_before", order.steps_before);
     object.objects("steps", order.steps, [&](JsonObject& entry, const RegisterPicture::Step& step) {
       count(entry, "operation", step.operation);
       count(entry, "after", step.after);
-      entry.text("state", text_of(key.values[step.state]));
+      entry.text("state", state_text(key, step.state));
     });
   }
 
@@ -103,13 +107,14 @@ class DiagnosisWriter {
     const Counterexample& found = key.result.counterexample.value();
     const RegisterOperation& culprit = key.operations[found.operation];
     if (!key.key.is_nil()) object.text("key", text_of(key.key));
-    object.text("expected", text_of(key.values[culprit.expected]));
+    object.text("expected", state_text(key, culprit.expected));
+    object.flag("is_of_model", key.is_of_model());
     object.flag("expects_initial", culprit.expected == 0);
     object.flag("is_expected_written_later", picture.is_expected_written_later);
     count(object, "possible_count", found.possible.size());
     object.texts("possible",
                  std::span(found.possible).first(std::min(states_max, found.possible.size())),
-                 [&](std::uint32_t state) { return text_of(key.values[state]); });
+                 [&](std::uint32_t state) { return state_text(key, state); });
     count(object, "from", picture.from);
     count(object, "to", picture.to);
     count(object, "culprit", picture.culprit);

@@ -90,6 +90,10 @@ class RegisterPainter {
   // Of many possible states, those that appeared last in the history are the closest to the
   // culprit.
   void add_orders() {
+    for (const KeyResult::Order& order : key_.orders) {
+      if (picture_.orders.size() < RegisterPicture::orders_max) add_order_of_model(order);
+    }
+    if (key_.is_of_model()) return;
     constexpr std::size_t failures_max = 2;
     std::size_t failures = 0;
     const std::vector<std::uint32_t>& states = counterexample_.possible;
@@ -103,27 +107,42 @@ class RegisterPainter {
     });
   }
 
-  // Returns false if the search gave up. A step names its operation by the invocation, until the
-  // operations are chosen.
+  // Returns false if the search gave up.
   bool add_order(std::uint32_t found) {
     const std::vector<RegisterOperation> operations =
         history_with_read(key_.operations, counterexample_.operation, found);
-    const auto order = find_linearization(operations, {.comparisons = 200'000'000});
-    if (!order) return false;
+    const auto positions = find_linearization(operations, {.comparisons = 200'000'000});
+    if (!positions) return false;
+    KeyResult::Order order{.found = found};
+    std::uint32_t state = 0;
+    for (const std::size_t position : *positions) {
+      if (operations[position].kind != Kind::read) state = operations[position].written;
+      order.steps.push_back({position, state});
+    }
+    place_steps(order, operations);
+    return true;
+  }
+
+  void add_order_of_model(KeyResult::Order order) {
+    order.steps.push_back({counterexample_.operation, order.found});
+    place_steps(order, key_.operations);
+  }
+
+  // A step names its operation by the invocation, until the operations are chosen.
+  void place_steps(const KeyResult::Order& order, std::span<const RegisterOperation> operations) {
     // A step comes before the completions of its operation and of all later ones in the order.
-    std::vector<std::size_t> latest(order->size());
+    std::vector<std::size_t> latest(order.steps.size());
     std::size_t deadline = culprit_.completed;
-    for (std::size_t i = order->size(); i-- > 0;) {
-      deadline = std::min(deadline, operations[(*order)[i]].completed);
+    for (std::size_t i = order.steps.size(); i-- > 0;) {
+      deadline = std::min(deadline, operations[order.steps[i].operation].completed);
       latest[i] = deadline - 1;
     }
     RegisterPicture::Order& result = picture_.orders.emplace_back();
-    result.found = found;
+    result = {.found = order.found, .initial = order.initial, .steps_before = order.steps_before};
     std::size_t earliest = picture_.from;
-    std::uint32_t state = 0;
-    for (std::size_t i = 0; i < order->size(); ++i) {
-      const RegisterOperation& operation = operations[(*order)[i]];
-      if (operation.kind != Kind::read) state = operation.written;
+    for (std::size_t i = 0; i < order.steps.size(); ++i) {
+      const auto [position, state] = order.steps[i];
+      const RegisterOperation& operation = operations[position];
       earliest = std::max(earliest, operation.invoked);
       if (latest[i] < picture_.from) {
         result.initial = state;
@@ -133,7 +152,6 @@ class RegisterPainter {
       result.steps.push_back({operation.invoked, earliest + (latest[i] - earliest) / 2, state});
       ordered_.insert(operation.invoked);
     }
-    return true;
   }
 
   bool is_of_key(const Op& op) const {
@@ -162,7 +180,8 @@ class RegisterPainter {
         operations.push_back({.invoked = i,
                               .label = label_of(operation),
                               .is_checked = true,
-                              .writes_expected = operation.kind != Kind::read &&
+                              .writes_expected = !key_.is_of_model() &&
+                                                 operation.kind != Kind::read &&
                                                  operation.written == culprit_.expected});
       } else if (is_of_key(op)) {
         open[op.process.id] = operations.size();
@@ -211,6 +230,8 @@ class RegisterPainter {
   }
 
   std::string label_of(const RegisterOperation& operation) const {
+    if (key_.is_of_model())
+      return key_.labels[static_cast<std::size_t>(&operation - key_.operations.data())];
     const std::string& f = history_.ops[operation.invoked].f;
     const auto text = [&](std::uint32_t number) { return excerpt(to_string(key_.values[number])); };
     if (operation.kind == Kind::read) return fmt::format("{} {}", f, text(operation.expected));

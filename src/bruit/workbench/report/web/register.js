@@ -1,4 +1,4 @@
-// The figure of a register or a mutex that is not linearizable: its words, its controls and its picture.
+// The figure of a register, a mutex or another object that is not linearizable: its words, its controls and its picture.
 'use strict';
 
 bruit.registers = (() => {
@@ -31,6 +31,7 @@ bruit.registers = (() => {
 
   // Where the state that the culprit needs could have come from.
   const describeSource = (picture) => {
+    if (picture.is_of_model) return 'No order of the other operations gives that.';
     const culprit = picture.operations[picture.culprit];
     if (picture.possible.includes(picture.expected)) {
       return 'That state occurs while it is open, but each time another successful operation needs it unchanged.';
@@ -66,7 +67,7 @@ bruit.registers = (() => {
     const others = picture.possible.filter((state) => !picture.orders.some(({ found }) => found === state)).slice(0, 12)
       .map((state) => element('span', { class: 'possible' }, shorten(state)));
     const more = picture.possible_count - ordered.length - others.length;
-    return element('p', { class: 'choices possible-states' }, 'Possible states while it was open:',
+    return element('p', { class: 'choices possible-states' }, picture.is_of_model ? 'Possible states include:' : 'Possible states while it was open:',
       ...chooser(ordered, choose), ...others, more > 0 ? `and ${format.count(more)} more` : null,
       ordered.length > 1 ? element('span', { class: 'muted' }, 'Choose one to see an order that leads to it.') : null);
   };
@@ -96,7 +97,7 @@ bruit.registers = (() => {
       const { order } = settings;
       const namesWidth = drawing.laneNamesWidth(picture);
       const layout = place(picture, order, { ...settings, available: frame.clientWidth - namesWidth });
-      const isContradicted = order !== undefined && order.found !== picture.expected;
+      const isContradicted = order !== undefined && (picture.is_of_model || order.found !== picture.expected);
       const objection = isContradicted ? `needs ${shorten(picture.expected, 14)}, finds ${shorten(order.found, 14)}` : `another operation needs this ${shorten(picture.expected, 14)}`;
       names.replaceChildren(drawing.drawLaneNames(layout, namesWidth));
       lanes.replaceChildren(drawing.drawOperations(layout, objection, `${drawing.describe(culprit)}; it fits no valid order`));
@@ -114,7 +115,7 @@ bruit.registers = (() => {
     figure.replaceChildren(
       element('figcaption', {}, picture.key === undefined ? null : `Key ${shorten(picture.key, 60)}: `,
         element('span', { class: 'bad' }, shorten(culprit.label, 60)), ` by ${culprit.client} fits no valid order`),
-      element('p', {}, `It needs the ${subject} to ${subject === 'mutex' ? 'be' : 'hold'} `, code(picture.expected), '. ', describeSource(picture)),
+      element('p', {}, `It needs the ${picture.is_of_model ? 'object' : subject} to ${subject === 'mutex' ? 'be' : 'hold'} `, code(picture.expected), '. ', describeSource(picture)),
       drawStates(picture, (i) => change('order')(picture.orders[i])),
       frame, legend, caption,
       element('div', { class: 'toolbar' },

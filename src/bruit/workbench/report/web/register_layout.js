@@ -13,7 +13,10 @@ bruit.registerLayout = (() => {
   };
   const shorten = (text, length = 26) => {
     const characters = [...text];
-    return characters.length <= length ? text : `${characters.slice(0, length - 1).join('')}…`;
+    if (characters.length <= length) return text;
+    // The values of a model may grow, and then differ at their ends.
+    const tail = bruit.data.registers[0]?.is_of_model ? length - 1 - Math.floor(length / 3) : 0;
+    return `${characters.slice(0, length - 1 - tail).join('')}…${characters.slice(characters.length - tail).join('')}`;
   };
 
   const makeBar = (operation, number, picture) => {
