@@ -218,6 +218,17 @@ class ViolationTest(unittest.TestCase):
         self.assert_marked(7, "acquire")
         self.assertEqual(self.texts(".lane"), ["process 1", "process 2"])
 
+    def test_draws_a_get_that_misses_an_append(self):
+        def on_key(entries):
+            return [(*entry, ':key "k"') for entry in entries]
+
+        long = "x" * 100
+        self.open(on_key([*call(0, "put", f'"{long}"'), *call(1, "append", '"b"'), *call(2, "get", f'"{long}"')]))
+        self.assertEqual(self.text("h1"), "key-value")
+        self.assertEqual(self.all(".operation.culprit")[0].get_attribute("data-index"), "5")
+        self.assertIn('append "b"', self.texts(".operation text"))
+        self.assertRegex(self.text(".objection"), r'^needs \S*xx", finds \S*xb"$')
+
     def open_bank(self, balances):
         transfer = call(0, "transfer", "{:from 0, :to 1, :amount 5}")
         self.open([*transfer, *(entry for read in balances for entry in call(1, "read", read))])

@@ -13,6 +13,7 @@
 #include "bruit/workbench/check/rows/registers.h"
 #include "bruit/workbench/check/rows/sets.h"
 #include "bruit/workbench/check/rows/transactions.h"
+#include "bruit/workbench/checkers/models/key_value.h"
 
 namespace bruit::workbench {
 namespace {
@@ -174,6 +175,22 @@ std::vector<Checker> make_table() {
            },
        .check = rows::check_queue,
        .cover = rows::cover_queue},
+      {.name = "key-value",
+       .aliases = {"kv"},
+       .operations = {"get", "put", "append"},
+       .keys = Keys::of_values,
+       .flags = {"--initial-value"},
+       .compared = {"get"},
+       .idle = "No get succeeded, so no value was compared",
+       .fit =
+           [](const Survey& survey) {
+             return possible_if(survey.has({"put", "append"}));
+           },
+       .check =
+           [](const Subject& subject) {
+             return check_key_value(subject.history, subject.options.initial_value.value_or(Edn()));
+           },
+       .has_pictures = true},
   };
 }
 
