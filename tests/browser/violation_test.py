@@ -243,6 +243,22 @@ class ViolationTest(unittest.TestCase):
         self.assertIn(HOSTILE, self.text("#bank table"))
         self.assert_no_markup()
 
+    def test_plots_the_bounds_of_a_counter(self):
+        self.open([*call(0, "add", 5), *call(1, "read", 5), (2, "invoke", ":add", 3), *call(1, "read", 8),
+                   *call(1, "read", 4)])
+        self.assertEqual(self.text("#bank figcaption"), "1 of 3 reads is wrong")
+        self.assertIn("4 5 to 8", self.text("#bank table"))
+        for button in self.all("#bank .choices button"):
+            button.click()
+            bounds, wrong = self.all(".totals .bounds")[0].rect, self.all(".read.wrong")[0]
+            self.assertEqual(wrong.get_attribute("data-index"), "8")
+            self.assertGreater(wrong.rect["y"], bounds["y"] + bounds["height"])
+
+    def test_marks_only_the_final_reads_of_an_eventually_consistent_counter(self):
+        final = [(*entry, ":final? true") for entry in call(1, "read", 4)]
+        self.open([*call(0, "add", 5), *call(1, "read", 0), *final])
+        self.assertEqual([read.get_attribute("data-index") for read in self.all(".read.wrong")], ["5"])
+
     def test_marks_the_one_wrong_read_of_ten_thousand(self):
         self.open_bank("{0 -1, 1 101}" if i == 7_777 else "{0 45, 1 55}" for i in range(10_000))
         self.assertEqual([read.get_attribute("data-index") for read in self.all(".read.wrong")], [str(2 * 7_777 + 3)])

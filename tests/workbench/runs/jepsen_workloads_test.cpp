@@ -131,9 +131,9 @@ TEST_F(JepsenWorkloads, ABankKeepsItsTotal) {
   EXPECT_THAT(lost.words, HasSubstr("2 of 3 reads had a total other than 100."));
   EXPECT_THAT(lost.notes, Contains(HasSubstr("--total-amount=95")));
   EXPECT_EQ(*lost.results.at("workload", "errors", "wrong-total", "first", "total"), Edn(95));
-  ASSERT_EQ(lost.pictures.banks.size(), 1U);
-  EXPECT_TRUE(lost.pictures.banks[0].reads.at(1).is_wrong);
-  EXPECT_EQ(lost.history->ops.at(lost.pictures.banks[0].reads.at(1).completed).index, 5U);
+  ASSERT_EQ(lost.pictures.totals.size(), 1U);
+  EXPECT_TRUE(lost.pictures.totals[0].reads.at(1).is_wrong);
+  EXPECT_EQ(lost.history->ops.at(lost.pictures.totals[0].reads.at(1).completed).index, 5U);
   EXPECT_EQ(verdict(start, {.workload = "", .total_amount = 99}), Validity::invalid);
   EXPECT_EQ(verdict(start + read("{0 -5, 1 105}")), Validity::invalid);
   EXPECT_EQ(verdict(start + read("{0 -5, 1 105}"), {.workload = "", .negative_balances = true}),

@@ -24,10 +24,10 @@ void add_pictures(Pictures& all, const Edn& key, Pictures part,
     }
     all.linearizations.keys.push_back(std::move(object));
   }
-  for (BankTotals& bank : part.banks) {
-    bank.key = key;
-    for (BankTotals::Read& read : bank.reads) read.completed = positions[read.completed];
-    all.banks.push_back(std::move(bank));
+  for (ReadTotals& totals : part.totals) {
+    totals.key = key;
+    for (ReadTotals::Read& read : totals.reads) read.completed = positions[read.completed];
+    all.totals.push_back(std::move(totals));
   }
 }
 

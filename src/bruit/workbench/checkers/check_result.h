@@ -19,23 +19,26 @@ namespace bruit::workbench {
 
 using Sentences = std::vector<std::string>;
 
-// The sum of all balances at each successful read of a bank.
-struct BankTotals {
+// The result of each successful read of a counter, or the sum of all balances of a bank.
+struct ReadTotals {
   struct Read {
     std::size_t completed = 0;  // a position in History::ops
     std::int64_t total = 0;     // a balance of nil counts as 0
     bool is_wrong = false;      // the checker rejects the read, for its total or for a balance
+    std::int64_t lower = 0;     // of a counter: its bounds, as in counter_bounds.h
+    std::int64_t upper = 0;
   };
 
-  Edn key;  // nil for a single bank
-  std::int64_t expected = 0;
+  Edn key;  // nil for a single object
+  bool is_counter = false;
+  std::int64_t expected = 0;  // of a bank
   std::vector<Read> reads;  // in the order of their completions
 };
 
 // What a report draws, with one item for each key.
 struct Pictures {
   LinKvResult linearizations{};
-  std::vector<BankTotals> banks{};
+  std::vector<ReadTotals> totals{};
 };
 
 struct CheckResult {

@@ -138,33 +138,38 @@ class DiagnosisWriter {
   }
 
   // Of each stretch of reads: the first, the lowest, the highest and the first wrong one.
-  static std::set<const BankTotals::Read*> reads_to_plot(std::span<const BankTotals::Read> reads) {
-    std::set<const BankTotals::Read*> kept;
+  static std::set<const ReadTotals::Read*> reads_to_plot(std::span<const ReadTotals::Read> reads) {
+    std::set<const ReadTotals::Read*> kept;
     const std::size_t length =
         reads.size() <= 4 * stretches_max ? 1 : reads.size() / stretches_max + 1;
     for (std::size_t begin = 0; begin < reads.size(); begin += length) {
       const auto stretch = reads.subspan(begin, std::min(length, reads.size() - begin));
       const auto [lowest, highest] =
-          std::ranges::minmax_element(stretch, {}, &BankTotals::Read::total);
+          std::ranges::minmax_element(stretch, {}, &ReadTotals::Read::total);
       kept.insert({&stretch.front(), &*lowest, &*highest});
-      const auto wrong = std::ranges::find_if(stretch, &BankTotals::Read::is_wrong);
+      const auto wrong = std::ranges::find_if(stretch, &ReadTotals::Read::is_wrong);
       if (wrong != stretch.end()) kept.insert(&*wrong);
     }
     return kept;
   }
 
-  void write_bank(JsonObject& object, const BankTotals& bank) const {
+  void write_bank(JsonObject& object, const ReadTotals& bank) const {
     if (!bank.key.is_nil()) object.text("key", text_of(bank.key));
     // Totals are texts, because JavaScript rounds integers beyond 2^53.
     object.text("expected", std::to_string(bank.expected));
+    object.flag("is_counter", bank.is_counter);
     count(object, "read_count", bank.reads.size());
-    object.number("wrong_count", std::ranges::count_if(bank.reads, &BankTotals::Read::is_wrong));
+    object.number("wrong_count", std::ranges::count_if(bank.reads, &ReadTotals::Read::is_wrong));
     std::size_t wrong = 0;
     object.objects("reads", reads_to_plot(bank.reads),
-                   [&](JsonObject& entry, const BankTotals::Read* read) {
+                   [&](JsonObject& entry, const ReadTotals::Read* read) {
                      write_entry(entry, read->completed);
                      entry.text("total", std::to_string(read->total));
                      entry.flag("is_wrong", read->is_wrong);
+                     if (bank.is_counter) {
+                       entry.text("lower", std::to_string(read->lower));
+                       entry.text("upper", std::to_string(read->upper));
+                     }
                      const Op& op = history_.ops[read->completed];
                      entry.text("client", process_name(op.process));
                      if (read->is_wrong && ++wrong <= wrong_reads_max)
@@ -173,17 +178,17 @@ class DiagnosisWriter {
   }
 
   void write_banks(JsonObject& page) const {
-    std::vector<const BankTotals*> banks;
-    for (const BankTotals& bank : diagnosis_.pictures.banks) {
+    std::vector<const ReadTotals*> banks;
+    for (const ReadTotals& bank : diagnosis_.pictures.totals) {
       if (!bank.reads.empty()) banks.push_back(&bank);
     }
-    std::ranges::stable_partition(banks, [](const BankTotals* bank) {
-      return std::ranges::any_of(bank->reads, &BankTotals::Read::is_wrong);
+    std::ranges::stable_partition(banks, [](const ReadTotals* bank) {
+      return std::ranges::any_of(bank->reads, &ReadTotals::Read::is_wrong);
     });
     count(page, "bank_count", banks.size());
     banks.resize(std::min(banks.size(), keys_max));
     page.objects("banks", banks,
-                 [&](JsonObject& object, const BankTotals* bank) { write_bank(object, *bank); });
+                 [&](JsonObject& object, const ReadTotals* bank) { write_bank(object, *bank); });
   }
 
   const Judgement& diagnosis_;

@@ -37,7 +37,7 @@ CheckResult check_bank(const Subject& subject) {
 
 // Money that was lost before the first read is missing from the assumed total too.
 void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage) {
-  const std::vector<BankTotals::Read>& reads = result.pictures.banks.front().reads;
+  const std::vector<ReadTotals::Read>& reads = result.pictures.totals.front().reads;
   if (subject.options.total_amount || reads.empty()) return;
   const auto is_early = [&](const Call& call) { return call.invoked < reads.front().completed; };
   coverage.add_unchecked("transfer",

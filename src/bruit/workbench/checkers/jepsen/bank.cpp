@@ -222,9 +222,9 @@ class BankErrors {
 };
 
 // The first read may itself be the wrong one.
-std::string describe_assumed_total(const BankTotals& totals) {
+std::string describe_assumed_total(const ReadTotals& totals) {
   std::map<std::int64_t, std::size_t> counts;
-  for (const BankTotals::Read& read : totals.reads) ++counts[read.total];
+  for (const ReadTotals::Read& read : totals.reads) ++counts[read.total];
   const auto most =
       std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
   const std::string source =
@@ -239,7 +239,7 @@ std::string describe_assumed_total(const BankTotals& totals) {
 
 CheckResult check_bank(const History& history, const BankRules& rules) {
   CheckResult result;
-  BankTotals& totals = result.pictures.banks.emplace_back();
+  ReadTotals& totals = result.pictures.totals.emplace_back();
   totals.expected = rules.total.value_or(0);
   Accounts accounts;
   if (const Op* const reference = reference_read(history)) {
@@ -281,7 +281,7 @@ CheckResult check_bank(const History& history, const BankRules& rules) {
       {{"valid?", to_edn(result.validity)},
        {"total-amount", rules.total || !totals.reads.empty() ? Edn(totals.expected) : Edn()},
        {"read-count", totals.reads.size()},
-       {"error-count", std::ranges::count_if(totals.reads, &BankTotals::Read::is_wrong)},
+       {"error-count", std::ranges::count_if(totals.reads, &ReadTotals::Read::is_wrong)},
        {"first-error", first_error},
        {"errors", by_kind}});
   return result;

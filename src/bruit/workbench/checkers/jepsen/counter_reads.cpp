@@ -29,6 +29,18 @@ const Op* find_failed_addition(const BoundedRead& read, const History& history) 
 
 }  // namespace
 
+ReadTotals totals_of(const std::vector<BoundedRead>& reads) {
+  ReadTotals totals{.key = {}, .is_counter = true, .reads = {}};
+  for (const BoundedRead& read : reads) {
+    totals.reads.push_back({.completed = read.completed,
+                            .total = read.value,
+                            .is_wrong = !read.fits(),
+                            .lower = read.lower,
+                            .upper = read.upper});
+  }
+  return totals;
+}
+
 CheckResult check_counter_reads(const History& history) {
   const std::vector<BoundedRead> reads = find_read_bounds(history, StaleReads::are_errors);
   EdnVector all;
@@ -46,6 +58,7 @@ CheckResult check_counter_reads(const History& history) {
   map.set("errors", std::move(errors));
   CheckResult conclusion{.validity = valid_if(wrong.empty()), .map = std::move(map)};
   if (wrong.empty()) return conclusion;
+  conclusion.pictures.totals.push_back(totals_of(reads));
   conclusion.note_proof(history.ops[wrong.front().completed].index);
   conclusion.reasons = {
       fmt::format("{} of {} {} out of bounds.", wrong.size(), count_of(reads.size(), "read"),
