@@ -262,12 +262,12 @@ class ReportTest(unittest.TestCase):
                 self.assertLessEqual(self.js("document.documentElement.scrollWidth"), self.js("innerWidth"), width)
         self.driver.set_window_size(size["width"], size["height"])
 
-    def test_draws_a_cycle_beside_its_transactions(self):
+    def test_draws_a_cycle_of_transactions(self):
         self.open("cycle")
         for _ in self.on_every_screen():
             self.assertIn("T1 before T2", self.text("#why figcaption"))
             steps = self.driver.find_elements(By.CSS_SELECTOR, "#why figure:first-child .why-step")
-            self.assertEqual(len(steps), len(self.driver.find_elements(By.CSS_SELECTOR, "#why figure:first-child .why-bar")))
+            self.assertEqual(len(steps), len(self.driver.find_elements(By.CSS_SELECTOR, "#why figure:first-child .why-txn")))
             self.assertGreaterEqual(len(steps), 2)
             self.assertIn("So T1 would have to come before itself.", self.text(".why-words"))
 

@@ -1,4 +1,4 @@
-"""The pictures of registers, mutexes and banks in a real browser.
+"""The pictures of registers, mutexes, banks, counters and cycles in a real browser.
 
 Usage: violation_test.py BRUIT [unittest arguments]
 """
@@ -263,6 +263,51 @@ class ViolationTest(unittest.TestCase):
         self.open_bank("{0 -1, 1 101}" if i == 7_777 else "{0 45, 1 55}" for i in range(10_000))
         self.assertEqual([read.get_attribute("data-index") for read in self.all(".read.wrong")], [str(2 * 7_777 + 3)])
         self.assertLess(len(self.all(".totals .read")), 2_500)
+
+    def edges(self):
+        """For each edge of the first cycle: its label, and the texts of the boxes that its two ends touch."""
+        return self.driver.execute_script("""
+            const figure = document.querySelector('.why-figure');
+            const boxAt = (point) => [...figure.querySelectorAll('.why-mop')].find((step) => {
+              const box = step.querySelector('rect').getBBox();
+              return point.x > box.x && point.x < box.x + box.width
+                && Math.min(Math.abs(point.y - box.y), Math.abs(point.y - box.y - box.height)) < 0.5;
+            })?.querySelector('title').textContent;
+            return [...figure.querySelectorAll('.why-edge')].map((edge) => {
+              const line = edge.querySelector('.line');
+              return [edge.textContent, ...[0, line.getTotalLength()].map((at) => boxAt(line.getPointAtLength(at)))];
+            });""")
+
+    def open_concurrent(self, *transactions):
+        self.open([(process, kind, ":txn", steps) for kind in ("invoke", "ok")
+                   for process, steps in enumerate(transactions)])
+
+    def test_attaches_each_edge_of_a_cycle_to_its_two_steps(self):
+        self.open_concurrent("[[:r 9 nil] [:append 1 1] [:r 3 [1]]]", "[[:append 1 2] [:r 2 nil]]",
+                             "[[:r 8 nil] [:append 3 1] [:append 2 1]]", "[[:r 1 [1 2]]]")
+        self.assertCountEqual(self.edges(), [["ww", "append 1 1", "append 1 2"], ["rw", "r 2 nil", "append 2 1"],
+                                             ["wr", "append 3 1", "r 3 [1]"]])
+
+    def test_attaches_the_edges_of_registers_in_long_transactions(self):
+        padding = "".join(f"[:r {key} nil]" for key in range(10, 30))
+        self.open_concurrent(f"[{padding} [:r 1 nil] {padding} [:w 2 5]]", "[[:r 2 nil] [:w 1 6]]")
+        self.assertCountEqual(self.edges(), [["rw", "r 1 nil", "w 1 6"], ["rw", "r 2 nil", "w 2 5"]])
+        self.assertEqual(len(self.all(".why-mop")), 6)
+
+    def test_draws_real_time_and_keeps_hostile_text_in_a_cycle_as_text(self):
+        key = json.dumps(HOSTILE)
+        self.open([*call(0, "txn", f'[[:append {key} 1] [:r "a" nil]]'),
+                   *call(1, "txn", f'[[:r "b" nil] [:r {key} nil]]')])
+        self.assertCountEqual(self.edges(), [["real time", "r a nil", "r b nil"],
+                                             ["rw", f"r {HOSTILE} nil", f"append {HOSTILE} 1"]])
+        self.assertIn(HOSTILE, self.text(".why-steps"))
+        self.assert_no_markup()
+
+    def test_attaches_the_edges_of_a_log(self):
+        self.open([*call(0, "poll", '[[:poll {"k" [[0 7]]}]]'), (1, "invoke", ":send", '[[:send "k" 7]]'),
+                   (1, "ok", ":send", '[[:send "k" [0 7]]]')])
+        self.assertCountEqual(self.edges(), [["real time", "poll {k [[0 7]]}", "send k [0 7]"],
+                                             ["wr", "send k [0 7]", "poll {k [[0 7]]}"]])
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
-// What is wrong with transactions and logs: in words, a cycle as a graph beside its transactions in
-// time, and of a log what each of the operations concerned saw of it, offset by offset.
+// What is wrong with transactions and logs: in words, a cycle as a graph of its transactions
+// (cycle.js), and of a log what each of the operations concerned saw of it, offset by offset.
 'use strict';
 
 bruit.why = (() => {
-  const { data, format } = bruit;
-  const { element, svg, byId, scroller } = bruit.dom;
+  const { data, drawCycle } = bruit;
+  const { element, byId, scroller } = bruit.dom;
   const workload = data.results?.workload ?? {};
   const shownMax = 3;
 
@@ -21,70 +21,6 @@ bruit.why = (() => {
     for (const [kind, entries] of Object.entries(workload.anomalies ?? {})) collect(kind, entries);
     for (const kind of workload['error-types'] ?? []) collect(kind, workload[kind]?.errs);
     return found.sort((a, b) => a.steps.length - b.steps.length).slice(0, shownMax);
-  };
-
-  // When an operation began, microseconds, if the run's own operations have it.
-  const beginning = (op) => {
-    const { operations } = data;
-    const ended = op.time / 1000;
-    for (let i = 0; i < operations.count; ++i) {
-      if (operations.process[i] !== op.process) continue;
-      if (Math.abs(operations.invoked[i] + operations.took[i] - ended) < 1) return operations.invoked[i];
-    }
-    return ended;
-  };
-
-  const because = (step, from, to) => {
-    const key = `key ${JSON.stringify(step.key)}`;
-    const value = JSON.stringify(step.value);
-    const next = JSON.stringify(step["value'"]);
-    if (step.type === 'ww') return `overwritten: ${key}, ${value} then ${next}`;
-    if (step.type === 'wr') return `read: ${key}, ${value}`;
-    if (step.type === 'rw') return `not seen: ${key}, ${next}`;
-    return step.type === 'realtime' ? `${from} ended before ${to} began` : `${from} was first in its process`;
-  };
-
-  const drawCycle = ({ kind, cycle, steps }) => {
-    const ops = cycle.slice(0, -1);
-    const rowHeight = 46;
-    const width = 350;
-    const left = 14;
-    const right = 250;  // of the bars; then come the arrows
-    const hasTimes = ops.some((op) => op.time > 0);
-    const spans = ops.map((op) => (hasTimes ? [beginning(op), op.time / 1000] : [op.index, op.index]));
-    const from = Math.min(...spans.map((span) => span[0]));
-    const to = Math.max(...spans.map((span) => span[1]), from + 1);
-    const x = (time) => left + 30 + (time - from) / (to - from) * (right - left - 30);
-    const y = (row) => 26 + row * rowHeight;
-    const parts = [];
-    ops.forEach((op, row) => {
-      const [begun, ended] = spans[row];
-      parts.push(svg('text', { x: left, y: y(row) + 4, class: 'why-name' }, `T${row + 1}`));
-      parts.push(svg('line', { x1: left + 30, x2: right, y1: y(row), y2: y(row), class: 'why-lane' }));
-      parts.push(svg('rect', { x: x(begun), y: y(row) - 7, width: Math.max(4, x(ended) - x(begun)), height: 14, rx: 3, class: 'why-bar' },
-        svg('title', {}, `index ${op.index}, process ${op.process}${hasTimes ? `, ${format.moment(begun)} to ${format.moment(ended)}` : ''}`)));
-    });
-    steps.forEach((step, i) => {
-      const target = (i + 1) % ops.length;
-      // Beside each other, so that no two arrows share a line.
-      const bend = right + 30 + 22 * (i % 4);
-      const a = y(i) + 5;
-      const b = y(target) - 5;
-      parts.push(svg('path', { d: `M ${right + 6} ${a} C ${bend} ${a}, ${bend} ${b}, ${right + 10} ${b}`, class: `why-arrow ${step.type}` }));
-      parts.push(svg('path', { d: `M ${right + 16} ${b - 4} L ${right + 8} ${b} L ${right + 16} ${b + 4}`, class: `why-arrow ${step.type}` }));
-    });
-    const reasons = steps.map((step, i) => {
-      const [first, next] = [`T${i + 1}`, `T${((i + 1) % ops.length) + 1}`];
-      return element('li', { class: 'why-step' }, `${first} → ${next}, ${because(step, first, next)}`);
-    });
-    const height = y(ops.length - 1) + 24;
-    const label = `${kind}: ${ops.map((_, i) => `T${i + 1}`).join(' before ')} before T1`;
-    return element('figure', { class: 'why-figure' },
-      element('figcaption', {}, label),
-      element('div', { class: 'why-picture' },
-        svg('svg', { viewBox: `0 0 ${width} ${height}`, width, height, role: 'img', 'aria-label': label }, ...parts), element('ol', { class: 'why-steps' }, ...reasons)),
-      element('ol', { class: 'why-ops' }, ...ops.map((op, i) => element('li', {},
-        `T${i + 1}: index ${op.index}, process ${op.process}: `, element('code', {}, (op.value ?? []).map((mop) => JSON.stringify(mop)).join(' '))))));
   };
 
   // ---- Logs.
