@@ -123,7 +123,9 @@ class ReportTest(unittest.TestCase):
         self.assertEqual(self.text("#verdict"), "Invalid")
         lost = self.results("lossy")["workload"]["lost"]
         self.assertIn(f"Lost values ({len(lost)})", self.text("#tables"))
-        self.driver.find_element(By.CSS_SELECTOR, f"#slowest button[data-value='{lost[0]}']").click()
+        self.assertEqual(self.js("bruit.view.value.text"), str(lost[0]), "the page opens on a lost value")
+        self.assertLess(self.driver.find_element(By.ID, "spacetime").rect["y"],
+                        self.driver.find_element(By.ID, "figures").rect["y"])
         self.assertIn("Lost:", self.text("#journey"))
         self.assertIn("never", self.text("#journey"))
 

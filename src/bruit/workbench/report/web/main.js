@@ -95,6 +95,14 @@
     if (shown.length > 0) view.show(sent[shown[0]] - 4, ended[shown.at(-1)] + 2);
   };
 
+  // The diagram of a lost value explains a failed broadcast, so it comes first.
+  const showLostValue = () => {
+    const lost = data.endedEarly ? [] : data.values.filter((value) => value.outcome === 1);
+    if (lost.length === 0 || data.results?.valid === true) return;
+    byId('reasons').after(byId('spacetime-section'));
+    bruit.chooseValue(lost.find((value) => !value.died) ?? lost[0]);
+  };
+
   bruit.summary();
   bruit.registers();
   bruit.banks();
@@ -108,6 +116,7 @@
     if (data.operations.count > 0) bruit.operationsTimeline();
     else byId('operations').remove();
     spaceTime.start();
+    showLostValue();
     view.drawNow();
   } else {
     byId('spacetime-section').hidden = true;
