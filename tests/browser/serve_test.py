@@ -4,6 +4,7 @@ Usage: serve_test.py BRUIT [unittest arguments]
 """
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -13,6 +14,7 @@ from selenium.webdriver.common.by import By
 
 from browser import console_errors, open_browser, set_dark, set_viewport, wait_for
 from live_page import LivePageTests
+from register_histories import call, write_history
 
 BRUIT = sys.argv.pop(1) if len(sys.argv) > 1 and not sys.argv[1].startswith("-") else "bruit"
 
@@ -70,6 +72,20 @@ class ServeTest(LivePageTests, unittest.TestCase):
         self.assertIn("history.edn", self.text("main"))
         self.driver.find_element(By.CSS_SELECTOR, "summary").click()
         self.assertIn('"stable-latencies"', self.text("pre"))
+
+    def test_shows_the_reason_and_the_picture_of_a_jepsen_run(self):
+        run = os.path.join(self.folder.name, "etcd", "20260101T000000.000-0500")
+        os.makedirs(run)
+        self.addCleanup(shutil.rmtree, os.path.dirname(run))
+        write_history(os.path.join(run, "history.edn"), [*call(0, "write", 1), *call(1, "read", '"<u>"')])
+        with open(os.path.join(run, "results.edn"), "w", encoding="utf-8") as file:
+            file.write("{:linear {:valid? false}, :valid? false}")
+        self.open("/run/etcd/" + os.path.basename(run))
+        wait_for(self.driver, "document.querySelector('#check a')")
+        self.assertIn('A read returned "<u>"', self.text("#check"))
+        self.driver.find_element(By.LINK_TEXT, "Open the report").click()
+        wait_for(self.driver, "document.documentElement.dataset.ready === 'true'", 30)
+        self.assertIn("fits no valid order", self.text("#register figcaption"))
 
     def test_the_list_fits_a_phone_and_is_filtered_by_words(self):
         try:

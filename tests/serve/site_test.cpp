@@ -205,5 +205,25 @@ TEST(SiteWithoutStore, HasNoRuns) {
   EXPECT_THAT(std::get<std::string>(response.body), HasSubstr(R"("runs":[])"));
 }
 
+TEST_F(SiteTest, ChecksTheHistoryOfAJepsenRun) {
+  const std::string run = "etcd/20260303T000000.000Z";
+  const std::string history =
+      "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read 2\n";
+  write("store/" + run + "/history.txt", history);
+  EXPECT_THAT(std::string(get_json("/api/check/" + run).at("words").as_string()),
+              HasSubstr("A read returned 2"));
+  const Response report = get("/report/" + run);
+  EXPECT_THAT(report.policy, HasSubstr("sandbox"));
+  EXPECT_TRUE(std::get<std::string>(report.body).find("\"label\":\"read 2\"") != std::string::npos);
+  EXPECT_TRUE(
+      Site::takes_long({.target = "/report/" + run, .host = {}, .content_type = {}, .body = {}}));
+  EXPECT_EQ(get("/api/check/echo/20260202T000000.000Z").status, 422U);
+
+  write("outside.txt", history);
+  fs::create_symlink("../../../outside.txt", root() / run / "history.edn");
+  EXPECT_EQ(get("/api/check/" + run).status, 404U);
+  EXPECT_EQ(get("/report/../store").status, 404U);
+}
+
 }  // namespace
 }  // namespace bruit::serve::site_test

@@ -157,4 +157,15 @@ std::optional<fs::path> RunStore::file(const RunName& run,
   return is_of_a_run ? path : std::nullopt;
 }
 
+std::optional<fs::path> RunStore::directory(const RunName& run) const {
+  auto folder = inside({run.workload, run.time});
+  std::error_code error;
+  if (!folder || !fs::is_directory(*folder, error)) return std::nullopt;
+  bool is_safe = true;
+  for_each_entry(*folder, [&](const fs::directory_entry& entry) {
+    is_safe = is_safe && (is_real_folder(entry) || file(run, {entry.path().filename().string()}));
+  });
+  return is_safe ? folder : std::nullopt;
+}
+
 }  // namespace bruit::serve

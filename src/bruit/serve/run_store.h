@@ -37,6 +37,9 @@ class RunStore {
   // Where the file is. Nothing if the run has none of this name.
   std::optional<std::filesystem::path> file(const RunName& run,
                                             const std::vector<std::string>& name) const;
+  // The directory of a run, for readers that open its files themselves. Nothing if an entry is a
+  // link that file() refuses, or a special file.
+  std::optional<std::filesystem::path> directory(const RunName& run) const;
 
  private:
   std::optional<std::filesystem::path> inside(const std::vector<std::string>& parts) const;

@@ -210,8 +210,9 @@ class Server::Implementation {
         place = take_slow_place();
         if (place == nullptr) {
           response = error_response(
-              503, fmt::format("the server is busy with {} simulations; try again in a moment",
-                               slow_answers_max));
+              503,
+              fmt::format("the server is busy with {} simulations or checks; try again in a moment",
+                          slow_answers_max));
         }
       }
       if (!response) {

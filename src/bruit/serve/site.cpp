@@ -3,13 +3,18 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 #include <optional>
 
 #include "bruit/serve/frontier.h"
 #include "bruit/serve/live_request.h"
 #include "bruit/serve/live_run.h"
 #include "bruit/serve/run_results.h"
+#include "bruit/workbench/check/stored_run.h"
 #include "bruit/workbench/history/edn_json.h"
+#include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/run_settings.h"
+#include "bruit/workbench/report/report.h"
 #include "bruit_serve/embedded.h"
 
 namespace bruit::serve {
@@ -90,6 +95,9 @@ std::string content_type(const std::string& name) {
   return "text/plain; charset=utf-8";
 }
 
+// Scripts of a report may run, but as a page of nobody's.
+constexpr const char* report_policy = "sandbox allow-scripts; default-src 'unsafe-inline' data:";
+
 Response page(std::string_view html) {
   Response response;
   response.body = std::string(html);
@@ -146,6 +154,12 @@ std::string_view without_port(std::string_view host) {
 
 }  // namespace
 
+bool Site::takes_long(const Request& request) {
+  const std::vector<std::string> path = parse_target(request.target).path;
+  return request.method == Method::post ||
+         (path.size() > 2 && (path[0] == "report" || (path[0] == "api" && path[1] == "check")));
+}
+
 Response Site::respond(const Request& request) const {
   const auto host = without_port(request.host);
   const bool known =
@@ -181,6 +195,9 @@ Response Site::get(const Target& target) const {
   }
   if (path.size() == 2 && path[0] == "api" && path[1] == "runs") return list_runs();
   if (path.size() == 4 && path[0] == "api" && path[1] == "run") return describe_run(run(2));
+  if (path.size() == 4 && path[0] == "api" && path[1] == "check")
+    return check_run(run(2), CheckAs::reasons);
+  if (path.size() == 3 && path[0] == "report") return check_run(run(1), CheckAs::report);
   if (path.size() == 2 && path[0] == "web") {
     for (const auto& [name, text] : web_files) {
       if (path[1] == name) {
@@ -241,14 +258,37 @@ Response Site::describe_run(const RunName& run) const {
   return script_response(whole);
 }
 
+// Runs of Jepsen and Maelstrom have stored neither reasons nor a report.
+Response Site::check_run(const RunName& run, CheckAs form) const {
+  const auto directory = store_.directory(run);
+  const auto history = directory ? workbench::find_history(*directory) : std::nullopt;
+  if (!history) {
+    return error_response(404, "the run has no history, or has a link that leads out of the store");
+  }
+  try {
+    const workbench::Judgement judgement = workbench::judge_history_or_run(*directory, {});
+    if (form == CheckAs::reasons) {
+      return json_response(json::serialize(
+          json::object{{"verdict", workbench::report::describe_validity(judgement.results)},
+                       {"words", judgement.words},
+                       {"notes", json::array(judgement.notes.begin(), judgement.notes.end())}}));
+    }
+    Response response = page(workbench::report::make_report(
+        workbench::report::read_checked_run(*directory, *history, judgement), judgement));
+    response.policy = report_policy;
+    return response;
+  } catch (const workbench::HistoryError& error) {
+    return error_response(422, error.what());
+  }
+}
+
 Response Site::send_file(const RunName& run, const std::vector<std::string>& name) const {
   const auto path = store_.file(run, name);
   if (!path) return not_found("such file");
   Response response;
   response.content_type = content_type(name.back());
   response.body = *path;
-  // Scripts of a report may run, but as a page of nobody's.
-  response.policy = "sandbox allow-scripts; default-src 'unsafe-inline' data:";
+  response.policy = report_policy;
   return response;
 }
 

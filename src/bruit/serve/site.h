@@ -5,6 +5,8 @@
 //     /compare?a=<run>&b=<run>           two runs side by side; a run is <workload>/<time>
 //     /live                              a simulation to play with
 //     /store/<workload>/<time>/<file>    a file of a run, as it is
+//     /report/<workload>/<time>          the page of `bruit report`, made from the run's history
+//     /api/check/<run>                   the reasons of `bruit check` as JSON
 //     /api/runs, /api/run/<run>          the same as JSON
 //     POST /api/simulate                 live_run.h
 //     POST /api/frontier                 frontier.h
@@ -13,6 +15,7 @@
 // hold what the nodes under test wrote.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -35,8 +38,8 @@ class Site {
 
   // For requests of any kind, from several threads at once.
   Response respond(const Request& request) const;
-  // Whether the answer may take seconds of processor time: a simulation.
-  static bool takes_long(const Request& request) { return request.method == Method::post; }
+  // Whether the answer may take seconds of processor time: a simulation or a check.
+  static bool takes_long(const Request& request);
 
  private:
   Response get(const Target& target) const;
@@ -44,6 +47,8 @@ class Site {
   Response show_run(const RunName& run) const;
   Response list_runs() const;
   Response describe_run(const RunName& run) const;
+  enum class CheckAs : std::uint8_t { reasons, report };
+  Response check_run(const RunName& run, CheckAs form) const;
   Response send_file(const RunName& run, const std::vector<std::string>& name) const;
 
   SiteOptions options_;

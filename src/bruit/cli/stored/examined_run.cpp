@@ -24,28 +24,6 @@ bool has_own_verdict(const std::filesystem::path& directory) {
   }
 }
 
-// The checkers of transactions keep no History, and accept forms that History cannot hold. The
-// page then has no charts.
-workbench::History history_for_charts(const std::filesystem::path& file) {
-  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored)) return {};
-  try {
-    return workbench::read_history_file(file.string());
-  } catch (const workbench::HistoryError&) {
-    return {};
-  }
-}
-
-ExaminedRun combine_with_check(const std::filesystem::path& path,
-                               const std::filesystem::path& history, workbench::Judgement judgement,
-                               const workbench::report::Bounds& bounds) {
-  ExaminedRun run{
-      .record = workbench::report::read_run_with_history(
-          path, judgement.history ? *judgement.history : history_for_charts(history), bounds),
-      .diagnosis = std::move(judgement)};
-  run.record.workload = run.diagnosis.workload;
-  return run;
-}
-
 }  // namespace
 
 ExaminedRun examine_run(const std::filesystem::path& path, const RunArgument& argument,
@@ -68,7 +46,9 @@ ExaminedRun examine_run(const std::filesystem::path& path, const RunArgument& ar
   ExaminedRun unchecked;
   if (history && !(is_directory && flag.empty() && has_own_verdict(path))) {
     try {
-      return combine_with_check(path, *history, check_history_or_run(path, argument.check), bounds);
+      workbench::Judgement judgement = check_history_or_run(path, argument.check);
+      auto record = workbench::report::read_checked_run(path, *history, judgement, bounds);
+      return {.record = std::move(record), .diagnosis = std::move(judgement)};
     } catch (const workbench::HistoryError& error) {
       if (!is_directory || !flag.empty()) throw CLI::ValidationError("RUN", error.what());
       unchecked.diagnosis.notes = {

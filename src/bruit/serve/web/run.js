@@ -9,6 +9,18 @@ function size(bytes) {
   return bytes < 10_000 ? `${count(bytes)} bytes` : bytes < 10_000_000 ? `${count(Math.round(bytes / 1000))} kB` : `${count(Math.round(bytes / 1e6))} MB`;
 }
 
+// A run of Jepsen or Maelstrom has stored no reasons, so the server checks its history.
+function checkHistory(hasReport) {
+  const name = [workload, time].map(encodeURIComponent).join("/");
+  const box = element("div", { id: "check" }, element("p", { className: "faint" }, "Checking the history …"));
+  fetchJson(`/api/check/${name}`).then((check) => box.replaceChildren(...[
+    element("p", {}, `The verdict of bruit's check is ${check.verdict}.`),
+    reasons({ why: [...check.words.split("\n").filter(Boolean), ...check.notes.map((text) => `Note: ${text}`)] }),
+    hasReport ? null : element("p", {}, element("a", { href: `/report/${name}`, className: "button" }, "Open the report"), element("span", { className: "faint" }, " with pictures and charts")),
+  ].filter(Boolean)), (error) => box.replaceChildren(element("p", { className: "faint" }, `bruit did not check the history: ${error.message}`)));
+  return box;
+}
+
 try {
   const run = await fetchJson(`/api/run/${encodeURIComponent(workload)}/${encodeURIComponent(time)}`);
   const link = (name) => `/store/${[workload, time, ...name.split("/")].map(encodeURIComponent).join("/")}`;
@@ -18,6 +30,7 @@ try {
   place.replaceChildren(...[
     element("p", { className: "outcome" }, verdict(run)),
     reasons(run),
+    run.results && !run.verdict && run.files.some((file) => /^history\.(edn|jsonl?|txt)(\.gz)?$/.test(file.name)) ? checkHistory(Boolean(report)) : null,
     report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "Open the report"), element("span", { className: "faint" }, " with charts and every message")) : null,
     scroller(element("table", { className: "figures" }, element("tbody", {},
       line("Name", run.name),

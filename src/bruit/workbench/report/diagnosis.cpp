@@ -4,12 +4,14 @@
 
 #include <optional>
 #include <stdexcept>
+#include <system_error>
 #include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -21,7 +23,26 @@ std::optional<Validity> stated_validity(const Edn& results) {
   return *valid == Edn(false) ? Validity::invalid : Validity::unknown;
 }
 
+// The checkers of transactions keep no History, and accept forms that History cannot hold. The
+// page then has no charts.
+History history_for_charts(const std::filesystem::path& file) {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored)) return {};
+  try {
+    return read_history_file(file.string());
+  } catch (const HistoryError&) {
+    return {};
+  }
+}
+
 }  // namespace
+
+RunRecord read_checked_run(const std::filesystem::path& path, const std::filesystem::path& history,
+                           const Judgement& judgement, const Bounds& bounds) {
+  RunRecord record = read_run_with_history(
+      path, judgement.history ? *judgement.history : history_for_charts(history), bounds);
+  record.workload = judgement.workload;
+  return record;
+}
 
 Judgement diagnose(const RunRecord& record) {
   const Edn* const result = record.results.at("workload");

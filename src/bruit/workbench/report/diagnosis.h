@@ -1,6 +1,7 @@
 // Diagnosis: what a check of a run's history found, for the report to state and to draw.
 #pragma once
 
+#include <filesystem>
 #include <string>
 
 #include "bruit/workbench/check/recorded_history.h"
@@ -13,6 +14,11 @@ namespace bruit::workbench::report {
 // them. Checks the history again if the run failed and its checker has pictures; otherwise empty.
 // Positions refer to the record's history.
 Judgement diagnose(const RunRecord& record);
+
+// The record of the run or history file at `path`, whose history in the file `history` was checked.
+// Throws what read_run() throws.
+RunRecord read_checked_run(const std::filesystem::path& path, const std::filesystem::path& history,
+                           const Judgement& judgement, const Bounds& bounds = {});
 
 // A sentence that states both verdicts if the stored results and those of the check differ in
 // :valid?; otherwise empty.
