@@ -259,5 +259,15 @@ TEST_F(Dropped, ARunOfMaelstromKeepsItsFailure) {
   EXPECT_EQ(verdict(text, {.workload = "", .is_of_maelstrom = true}), Validity::invalid);
 }
 
+TEST_F(Dropped, AnAdditionThatCompletesWithAnotherValueMakesAFailureUnknown) {
+  EXPECT_EQ(verdict(done("add", "1", "5") + done("read", "nil", "5")), Validity::unknown);
+  EXPECT_EQ(verdict(done("enqueue", "nil", "5") + done("dequeue", "nil", "5")), Validity::unknown);
+  for (const std::string workload : {"set", "set-full"}) {
+    EXPECT_EQ(verdict(done("add", "1") + done("add", "2", "3") + done("read", "nil", "[2]"),
+                      {.workload = workload}),
+              Validity::unknown);
+  }
+}
+
 }  // namespace
 }  // namespace bruit::workbench::dropped_test

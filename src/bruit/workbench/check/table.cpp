@@ -145,6 +145,7 @@ std::vector<Checker> make_table() {
        .compared = {"read"},
        .idle = "No read succeeded, so no sum was compared",
        .check = rows::check_sums,
+       .cover = rows::cover_sums,
        .has_pictures = true},
       {.name = "bank",
        .operations = {"transfer", "read"},

@@ -183,6 +183,17 @@ void add_ignored_register_results(const History& history, Pairs pairs, Coverage&
   }
 }
 
+void add_changed_arguments(const History& history, std::string_view f, Coverage& coverage) {
+  for (const Call& call : calls_of(history, {f})) {
+    if (call.outcome != OpType::ok || !call.completed) continue;
+    const Op& invocation = history.ops[call.invoked];
+    if (invocation.value == history.ops[*call.completed].value) continue;
+    coverage.add_unchecked(f, "the completion has another value than the invocation",
+                           Coverage::Doubt::if_complete);
+    coverage.add_dropped(invocation.index);
+  }
+}
+
 Edn to_edn(const Coverage& coverage) {
   EdnVector groups;
   std::uint64_t unchecked = 0;

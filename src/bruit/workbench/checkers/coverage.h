@@ -72,6 +72,10 @@ void add_ignored_register_results(const History& history, Pairs pairs, Coverage&
 void add_ignored_set_results(const History& history, bool has_only_added_values,
                              Coverage& coverage);
 
+// Jepsen's sets, counters and queues take attempts from invocations and acknowledgements from
+// completions. Counts the successful operations `f` in which the two values differ.
+void add_changed_arguments(const History& history, std::string_view f, Coverage& coverage);
+
 // {:valid? .. :count .. :checked-count .. :unchecked-count .. :unchecked [{:f :count :reason}]},
 // with :nothing-compared, :error-count and :errors where they apply.
 Edn to_edn(const Coverage& coverage);

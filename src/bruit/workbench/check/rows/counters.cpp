@@ -51,4 +51,8 @@ CheckResult check_sums(const Subject& subject) {
   return jepsen::check_counter_reads(subject.history);
 }
 
+void cover_sums(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_changed_arguments(subject.history, "add", coverage);
+}
+
 }  // namespace bruit::workbench::rows

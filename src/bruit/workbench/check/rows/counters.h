@@ -17,5 +17,6 @@ Sentences explain_final_sums(const CheckResult& result, const History& history,
 
 // Jepsen's counter.
 CheckResult check_sums(const Subject& subject);
+void cover_sums(const Subject& subject, const CheckResult& result, Coverage& coverage);
 
 }  // namespace bruit::workbench::rows

@@ -52,6 +52,7 @@ CheckResult check_mutex(const Subject& subject) { return jepsen::check_mutex(sub
 CheckResult check_queue(const Subject& subject) { return jepsen::check_queue(subject.history); }
 
 void cover_queue(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_changed_arguments(subject.history, "enqueue", coverage);
   if (!subject.options.complete) return;
   for (std::string& error : jepsen::find_surplus_dequeues(subject.history))
     coverage.add_error(std::move(error));

@@ -62,6 +62,7 @@ CheckResult check_last_read(const Subject& subject) {
 }
 
 void cover_last_read(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  add_changed_arguments(subject.history, "add", coverage);
   const std::uint64_t reads = count_successes(subject.history, "read");
   if (reads > 1) {
     coverage.add_unchecked("read",
@@ -81,6 +82,7 @@ CheckResult check_every_read(const Subject& subject) {
 }
 
 void cover_every_read(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  add_changed_arguments(subject.history, "add", coverage);
   if (!result.has_unexpected_values)
     add_ignored_set_results(subject.history, subject.is_substitute, coverage);
 }
