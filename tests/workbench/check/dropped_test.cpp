@@ -1,4 +1,5 @@
 // The check of a history neither convicts nor acquits because of something that it did not read.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,7 +30,9 @@ TEST_F(Dropped, AnUnknownOperationThatMayHaveHappenedMakesAFailureUnknown) {
         std::pair(done("transfer", "{:from 0, :to 1}") + done("read", "nil", "{0 5, 1 5}"),
                   done("read", "nil", "{0 5, 1 4}"))}) {
     const auto with = [](const std::string& head, const std::string& middle,
-                         const std::string& tail) { return head + middle + tail; };
+                         const std::string& tail) {
+      return fmt::format("{}{}{}", head, middle, tail);
+    };
     const std::string invoked = "{:type :invoke, :process 7, :f :undo}\n";
     for (const std::string& end :
          {entry("ok", "7", "undo", "1"), entry("info", "7", "undo", "1"), std::string()}) {
@@ -126,7 +129,7 @@ TEST_F(Dropped, AReplyMustHaveTheStepsOfItsRequest) {
     for (const std::string& steps :
          {std::string("[:r 8 nil]"), step, "[:r 7 nil] " + step, "[:r 8 nil] [" + write + " 8 2]",
           "[:r 8 nil] " + step + " [:r 6 nil]"}) {
-      const std::string text = done("txn", asked, "[" + steps + "]") + other;
+      const std::string text = done("txn", asked, fmt::format("[{}]", steps)) + other;
       EXPECT_THAT(judge(text).notes, Contains(HasSubstr("other steps"))) << steps;
       EXPECT_EQ(complete(text), Validity::invalid) << steps;
     }
@@ -192,9 +195,11 @@ TEST_F(Dropped, FieldsThatNoCheckerReadsMayHoldWhateverClojurePrints) {
     const std::string nemesis = entry("info", ":nemesis", "start", printed);
     for (const auto& [f, value] :
          {std::pair("write", "1"), std::pair("txn", "[[:w 1 1] [:r 2]]")}) {
-      const std::string failure = "{:debug " + printed + ", :type :fail, :process 1, :f :" + f +
-                                  ", :value " + value + ", :error " + printed + "}";
-      EXPECT_EQ(error(nemesis + entry("invoke", "1", f, value) + failure + done(f, value)),
+      const std::string failure =
+          fmt::format("{{:debug {0}, :type :fail, :process 1, :f :{1}, :value {2}, :error {0}}}",
+                      printed, f, value);
+      EXPECT_EQ(error(fmt::format("{}{}{}{}", nemesis, entry("invoke", "1", f, value), failure,
+                                  done(f, value))),
                 "no error");
     }
   }

@@ -32,7 +32,7 @@ struct ReadTotals {
   Edn key;  // nil for a single object
   bool is_counter = false;
   std::int64_t expected = 0;  // of a bank
-  std::vector<Read> reads;  // in the order of their completions
+  std::vector<Read> reads;    // in the order of their completions
 };
 
 // What a report draws, with one item for each key.

@@ -374,7 +374,7 @@ class DepthFirstSearch {
   std::vector<Numbers> open_;             // by rank: the ranks that are open when it completes
   std::map<std::tuple<std::uint32_t, std::uint32_t, bool, Numbers>, std::vector<UsedSets::Set>>
       visited_;
-  std::uint32_t furthest_ = 0;      // the highest `next` of any state
+  std::uint32_t furthest_ = 0;  // the highest `next` of any state
   // Of the states that got so far, each with the first order that led to it.
   std::map<std::uint32_t, RegisterTrail::Step> values_;
 };

@@ -14,8 +14,8 @@ namespace bruit::workbench {
 // A member is empty if the run does not record it.
 struct RunSettings {
   std::optional<Workload> workload{};
-  std::optional<std::string> models{};        // the value of --consistency-models
-  std::optional<std::string> availability{};  // the value of --availability
+  std::optional<std::string> models{};         // the value of --consistency-models
+  std::optional<std::string> availability{};   // the value of --availability
   std::optional<std::int64_t> total_amount{};  // of a bank
   // jepsen.log has the command line, so a flag that is absent had its default value.
   bool has_command_line = false;
