@@ -1,4 +1,4 @@
-"""The pictures of registers, mutexes and banks in a real browser.
+"""The pictures of registers, mutexes, banks, counters and cycles in a real browser.
 
 Usage: violation_test.py BRUIT [unittest arguments]
 """
@@ -159,7 +159,7 @@ class ViolationTest(unittest.TestCase):
         with open(os.path.join(self.folder, "results.edn"), "w", encoding="utf-8") as file:
             file.write("{:program 5, :net {:all {:msgs-per-op 2/3}}, :timeline {:valid? false}, :valid? false}")
         self.open_page_of(self.folder)
-        self.assertEqual(self.text("#verdict"), "Valid, but stored as invalid")
+        self.assertEqual(self.text("#verdict"), "Unknown, but stored as invalid")
         self.assertIn("INVALID, because of :timeline", self.text("#reasons"))
 
     def test_fits_a_phone_and_is_readable_in_the_dark(self):
@@ -218,6 +218,17 @@ class ViolationTest(unittest.TestCase):
         self.assert_marked(7, "acquire")
         self.assertEqual(self.texts(".lane"), ["process 1", "process 2"])
 
+    def test_draws_a_get_that_misses_an_append(self):
+        def on_key(entries):
+            return [(*entry, ':key "k"') for entry in entries]
+
+        long = "x" * 100
+        self.open(on_key([*call(0, "put", f'"{long}"'), *call(1, "append", '"b"'), *call(2, "get", f'"{long}"')]))
+        self.assertEqual(self.text("h1"), "key-value")
+        self.assertEqual(self.all(".operation.culprit")[0].get_attribute("data-index"), "5")
+        self.assertIn('append "b"', self.texts(".operation text"))
+        self.assertRegex(self.text(".objection"), r'^needs \S*xx", finds \S*xb"$')
+
     def open_bank(self, balances):
         transfer = call(0, "transfer", "{:from 0, :to 1, :amount 5}")
         self.open([*transfer, *(entry for read in balances for entry in call(1, "read", read))])
@@ -232,10 +243,71 @@ class ViolationTest(unittest.TestCase):
         self.assertIn(HOSTILE, self.text("#bank table"))
         self.assert_no_markup()
 
+    def test_plots_the_bounds_of_a_counter(self):
+        self.open([*call(0, "add", 5), *call(1, "read", 5), (2, "invoke", ":add", 3), *call(1, "read", 8),
+                   *call(1, "read", 4)])
+        self.assertEqual(self.text("#bank figcaption"), "1 of 3 reads is wrong")
+        self.assertIn("4 5 to 8", self.text("#bank table"))
+        for button in self.all("#bank .choices button"):
+            button.click()
+            bounds, wrong = self.all(".totals .bounds")[0].rect, self.all(".read.wrong")[0]
+            self.assertEqual(wrong.get_attribute("data-index"), "8")
+            self.assertGreater(wrong.rect["y"], bounds["y"] + bounds["height"])
+
+    def test_marks_only_the_final_reads_of_an_eventually_consistent_counter(self):
+        final = [(*entry, ":final? true") for entry in call(1, "read", 4)]
+        self.open([*call(0, "add", 5), *call(1, "read", 0), *final])
+        self.assertEqual([read.get_attribute("data-index") for read in self.all(".read.wrong")], ["5"])
+
     def test_marks_the_one_wrong_read_of_ten_thousand(self):
         self.open_bank("{0 -1, 1 101}" if i == 7_777 else "{0 45, 1 55}" for i in range(10_000))
         self.assertEqual([read.get_attribute("data-index") for read in self.all(".read.wrong")], [str(2 * 7_777 + 3)])
         self.assertLess(len(self.all(".totals .read")), 2_500)
+
+    def edges(self):
+        """For each edge of the first cycle: its label, and the texts of the boxes that its two ends touch."""
+        return self.driver.execute_script("""
+            const figure = document.querySelector('.why-figure');
+            const boxAt = (point) => [...figure.querySelectorAll('.why-mop')].find((step) => {
+              const box = step.querySelector('rect').getBBox();
+              return point.x > box.x && point.x < box.x + box.width
+                && Math.min(Math.abs(point.y - box.y), Math.abs(point.y - box.y - box.height)) < 0.5;
+            })?.querySelector('title').textContent;
+            return [...figure.querySelectorAll('.why-edge')].map((edge) => {
+              const line = edge.querySelector('.line');
+              return [edge.textContent, ...[0, line.getTotalLength()].map((at) => boxAt(line.getPointAtLength(at)))];
+            });""")
+
+    def open_concurrent(self, *transactions):
+        self.open([(process, kind, ":txn", steps) for kind in ("invoke", "ok")
+                   for process, steps in enumerate(transactions)])
+
+    def test_attaches_each_edge_of_a_cycle_to_its_two_steps(self):
+        self.open_concurrent("[[:r 9 nil] [:append 1 1] [:r 3 [1]]]", "[[:append 1 2] [:r 2 nil]]",
+                             "[[:r 8 nil] [:append 3 1] [:append 2 1]]", "[[:r 1 [1 2]]]")
+        self.assertCountEqual(self.edges(), [["ww", "append 1 1", "append 1 2"], ["rw", "r 2 nil", "append 2 1"],
+                                             ["wr", "append 3 1", "r 3 [1]"]])
+
+    def test_attaches_the_edges_of_registers_in_long_transactions(self):
+        padding = "".join(f"[:r {key} nil]" for key in range(10, 30))
+        self.open_concurrent(f"[{padding} [:r 1 nil] {padding} [:w 2 5]]", "[[:r 2 nil] [:w 1 6]]")
+        self.assertCountEqual(self.edges(), [["rw", "r 1 nil", "w 1 6"], ["rw", "r 2 nil", "w 2 5"]])
+        self.assertEqual(len(self.all(".why-mop")), 6)
+
+    def test_draws_real_time_and_keeps_hostile_text_in_a_cycle_as_text(self):
+        key = json.dumps(HOSTILE)
+        self.open([*call(0, "txn", f'[[:append {key} 1] [:r "a" nil]]'),
+                   *call(1, "txn", f'[[:r "b" nil] [:r {key} nil]]')])
+        self.assertCountEqual(self.edges(), [["real time", "r a nil", "r b nil"],
+                                             ["rw", f"r {HOSTILE} nil", f"append {HOSTILE} 1"]])
+        self.assertIn(HOSTILE, self.text(".why-steps"))
+        self.assert_no_markup()
+
+    def test_attaches_the_edges_of_a_log(self):
+        self.open([*call(0, "poll", '[[:poll {"k" [[0 7]]}]]'), (1, "invoke", ":send", '[[:send "k" 7]]'),
+                   (1, "ok", ":send", '[[:send "k" [0 7]]]')])
+        self.assertCountEqual(self.edges(), [["real time", "poll {k [[0 7]]}", "send k [0 7]"],
+                                             ["wr", "send k [0 7]", "poll {k [[0 7]]}"]])
 
 
 if __name__ == "__main__":

@@ -204,8 +204,8 @@ TEST(CheckCommand, AStoredFailureThatItDoesNotFindIsNamed) {
   std::ofstream(folder.path() / "history.txt") << "0 :invoke :acquire nil\n0 :ok :acquire nil\n";
   std::ofstream(folder.path() / "results.edn") << "{:fence {:valid? false}, :valid? false}";
   const Finished finished = check({folder.path().string()});
-  EXPECT_EQ(finished.code, 0);
-  EXPECT_THAT(finished.err, HasSubstr("The stored verdict is INVALID, because of :fence."));
+  EXPECT_EQ(finished.code, 2);
+  EXPECT_THAT(finished.err, HasSubstr("the run has stored a failure in :fence,"));
 }
 
 TEST(CheckCommand, ABankTakesItsRulesFromFlags) {
@@ -223,6 +223,21 @@ TEST(CheckCommand, OutputThatDoesNotFitIsAnError) {
   const std::string command = program("bruit") + " check -w txn-list-append " +
                               recorded("txn-list-append-correct") + " > /dev/full 2> /dev/null";
   EXPECT_EQ(WEXITSTATUS(std::system(command.c_str())), 255);
+}
+
+TEST(CheckCommand, RenamesOperations) {
+  const TemporaryFolder folder;
+  const std::string path = (folder.path() / "history.txt").string();
+  std::ofstream(path) << "0 :invoke :set [1 2]\n0 :ok :set [1 2]\n"
+                         "0 :invoke :fetch nil\n0 :ok :fetch [1 2]\n";
+  EXPECT_EQ(check({"--pairs-are-values", "--rename", "set=write,:fetch=:read", path}).code, 0);
+  EXPECT_EQ(
+      check({"--rename", "set=write", "--rename=fetch=read", path, "--pairs-are-values"}).code, 0);
+  for (const char* wrong : {"set", "set=", "=read", "a=b=c", "set=write,set=read"}) {
+    const Finished finished = check({path, "--rename", wrong});
+    EXPECT_EQ(finished.code, 254);
+    EXPECT_THAT(finished.err, HasSubstr("--rename: ")) << wrong;
+  }
 }
 
 }  // namespace

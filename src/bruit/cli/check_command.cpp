@@ -1,5 +1,6 @@
 // bruit check: judges a recorded history, of Maelstrom, of Jepsen or our own.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/App.hpp>
 #include <CLI/Error.hpp>
@@ -8,18 +9,19 @@
 #include <memory>
 #include <string>
 #include <system_error>
+#include <vector>
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/history_check.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/check/recorded_history.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
-#include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/report/diagnosis.h"
-#include "bruit/workbench/runs/recorded_history.h"
 
 namespace bruit::cli {
 namespace {
@@ -39,15 +41,11 @@ struct CheckCommand {
                                                                            : fs::path(file);
   }
 
-  // The run's own checkers may have had stricter settings, which a history does not record.
-  void note_stored_failure(const workbench::Edn& results) const {
-    try {
-      const std::string note =
-          workbench::report::describe_disagreement(workbench::read_stored_results(path()), results);
-      if (!note.empty()) workbench::say("note: {}\n", note);
-    } catch (const workbench::HistoryError&) {
-      return;  // The judgement has a note on unreadable results.
-    }
+  // The stored verdict may rest on other flags, or be unknown.
+  static void note_stored_failure(const workbench::Judgement& judgement) {
+    const std::string note =
+        workbench::report::describe_disagreement(judgement.stored_results, judgement.results);
+    if (!note.empty()) workbench::say("note: {}\n", note);
   }
 
   int run() const {
@@ -65,7 +63,7 @@ struct CheckCommand {
     for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
     switch (workbench::validity_of(results)) {
       case workbench::Validity::valid:
-        note_stored_failure(results);
+        note_stored_failure(judgement);
         return exit_valid;
       case workbench::Validity::invalid:
         return exit_invalid;
@@ -75,6 +73,14 @@ struct CheckCommand {
     return exit_unknown;
   }
 };
+
+std::string describe_operations() {
+  std::vector<std::string> clauses;
+  for (const workbench::Checker& checker : workbench::all_checkers()) {
+    clauses.push_back(fmt::format("{}: {}", checker.name, fmt::join(checker.operations, ", ")));
+  }
+  return fmt::format("The workloads have these operations. {}.\n", fmt::join(clauses, "; "));
+}
 
 }  // namespace
 
@@ -93,9 +99,7 @@ void add_check_command(CLI::App& app, int& exit_code) {
   command->add_flag("--json", state->as_json, "Print JSON instead of EDN");
   add_store_option(*command, state->store);
   command->footer(
-      "Jepsen's workloads have these operations: a register (lin-kv) has read, write and cas; set, "
-      "set-full and counter have add and read; bank has transfer and read; mutex has acquire and "
-      "release; queue has enqueue, dequeue and drain.\n"
+      describe_operations() +
       "Reads histories of Maelstrom, Jepsen and `bruit test`. Prints the results on stdout and the "
       "explanation on stderr. Exit status: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, or a "
       "history that cannot be read or belongs to another workload.");

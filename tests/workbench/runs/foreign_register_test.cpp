@@ -47,7 +47,7 @@ TEST_F(ForeignRegister, AKeyFieldNamesTheObject) {
 
 TEST_F(ForeignRegister, AWorkloadThatOnlySharesItsNamesIsNotCalledInvalid) {
   for (const std::string& text :
-       {done("write", "[0 [nil 3]]", "[0 [1 3]]") + done("read", "[0 nil]", "[0 [1 3]]"),
+       {done("write", "[0 [nil 3]]", "[0 [1 3]]") + done("cas", "[0 [3 4]]"),
         done("write", "1") + done("write", "2") + done("read", "nil", "#{1 2}"),
         done("write", "[[:w 0 1]]") +
             done("read", "[[:r 0 nil] [:r 1 nil]]", "[[:r 0 1] [:r 1 nil]]"),
@@ -80,7 +80,7 @@ TEST_F(ForeignRegister, OtherFieldsAreNamed) {
               Contains(HasSubstr("the field :key")));
 }
 
-TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItAloneExplainsTheFailure) {
+TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItChangesTheReason) {
   const JudgeOptions zero{.workload = "", .initial_value = Edn(0)};
   for (const std::string& text :
        {done("read", "nil", "0") + done("write", "3"), done("cas", "[0 3]"),
@@ -93,7 +93,10 @@ TEST_F(ForeignRegister, TheInitialValueIsSuggestedIfItAloneExplainsTheFailure) {
   }
   const std::string stale =
       done("read", "nil", "0") + done("write", "3") + done("read", "nil", "0");
-  EXPECT_THAT(judge(stale).words, Not(HasSubstr("initial")));
+  EXPECT_THAT(judge(stale).words, HasSubstr("though not the whole history"));
+  EXPECT_THAT(judge(stale).words, HasSubstr("pass --initial-value 0."));
+  EXPECT_EQ(judge(stale).results.at("workload", "valid-with-initial-value"), nullptr);
+  EXPECT_THAT(judge(stale, zero).words, Not(HasSubstr("initial")));
   EXPECT_EQ(verdict(stale, zero), Validity::invalid);
   EXPECT_THAT(judge(done("cas", "[7 1]"), zero).words, HasSubstr("can only have held 0"));
   EXPECT_THAT(judge(done("cas", "[\"it's\" 1]")).words,

@@ -1,11 +1,12 @@
 // What a verdict says for the usual mistakes, word for word.
-#include "bruit/workbench/verdict/reasons.h"
+#include "bruit/workbench/check/reasons.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/workloads/workloads.h"
 #include "workbench/checkers/history_builder.h"
@@ -69,7 +70,7 @@ TEST(Reasons, WhoWasAskedBeforeAndAnsweredLaterMayHaveALostValue) {
 TEST(Reasons, ValuesThatDiedAreToldApart) {
   const HistoryBuilder builder = two_nodes({}, {});
   const History& history = builder.history();
-  WorkloadResult result = check_history(Workload::broadcast, history);
+  CheckResult result = check_history(Workload::broadcast, history);
   const auto told = [&] { return reasons_of(Workload::broadcast, result, history, speakers); };
   result.set_full->died = {result.set_full->lost.front()};
   EXPECT_THAT(told(),
@@ -295,7 +296,7 @@ TEST(Reasons, AnEchoThatNeverCameIsToldToo) {
 
 TEST(Reasons, WithoutAClusterProcessesAreNamed) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({0, 1}, {1}), Speakers()),
-              Contains(HasSubstr("the last read, by process 1 at 0.400 s, ")));
+              Contains(HasSubstr("the last read, by process 1 at 0.400 s (index 6), ")));
 }
 
 TEST(Reasons, AKindOfOperationThatNeverSucceedsIsShownWithItsFirstAnswer) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <unordered_map>
 #include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
@@ -15,16 +16,6 @@
 namespace bruit::workbench {
 namespace {
 
-bool is_client_success(const Op& op, std::string_view f) {
-  return op.type == OpType::ok && op.f == f && !op.process.is_nemesis();
-}
-
-std::uint64_t count_successes(const History& history, std::string_view f) {
-  return static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [f](const Op& op) { return is_client_success(op, f); }));
-}
-
 bool casts_doubt(const Coverage::Unchecked& group, Rigor rigor) {
   return group.doubt == Coverage::Doubt::always ||
          (group.doubt == Coverage::Doubt::if_complete && rigor == Rigor::complete);
@@ -35,30 +26,6 @@ std::string describe_unchecked(const Coverage::Unchecked& group) {
                                  count_of(group.count, fmt::format("`{}` operation was", group.f),
                                           fmt::format("`{}` operations were", group.f)),
                                  group.reason));
-}
-
-void cover_counter(const History& history, Coverage& coverage) {
-  const auto finals = static_cast<std::uint64_t>(
-      std::count_if(history.ops.begin(), history.ops.end(),
-                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
-  const std::uint64_t others = count_successes(history, "read") - finals;
-  if (coverage.rigor == Rigor::as_maelstrom) {
-    coverage.add_unchecked("read",
-                           "only final reads are compared with the sum, unless --complete is given",
-                           Coverage::Doubt::never, others);
-  } else {
-    const auto stale_reads =
-        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
-    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
-      if (!read.fits())
-        coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
-    }
-  }
-  const bool is_compared_to_bounds =
-      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
-  if (finals == 0 && !is_compared_to_bounds) {
-    coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
-  }
 }
 
 // set-full ignores a value that a read returns although it was not added.
@@ -85,23 +52,6 @@ void cover_set_reads(const History& history, std::string_view ignored, Coverage&
   }
 }
 
-void cover_registers(const History& history, Coverage& coverage) {
-  const NilReadCounts nil_reads = count_nil_reads(history);
-  std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
-  if (coverage.rigor == Rigor::complete) {
-    compared += nil_reads.failed;
-  } else {
-    compared -= nil_reads.ok;
-    coverage.add_unchecked("read",
-                           "a read of an empty register fits any state, unless --complete is given",
-                           Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
-  }
-  if (compared == 0) {
-    coverage.nothing_compared =
-        "No read returned a value and no cas succeeded, so no value was compared";
-  }
-}
-
 }  // namespace
 
 void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
@@ -118,22 +68,27 @@ void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt 
   find(f)->count += operations;
 }
 
+void Coverage::add_dropped(std::uint64_t index) {
+  first_dropped = std::min(first_dropped.value_or(index), index);
+}
+
 void Coverage::add_error(std::string sentence) {
   constexpr std::size_t errors_max = 3;
   if (++error_count <= errors_max) errors.push_back(std::move(sentence));
 }
 
-void Coverage::add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary) {
+void Coverage::add_nemesis_operations(const OperationNames& known, const ReadSummary& summary) {
   for (const auto& [f, successes] : summary.nemesis_successes) {
-    if (!is_operation_of(workload, f)) continue;
+    if (!is_among(known, f)) continue;
     count += successes;
+    if (f != "read") add_dropped(0);
     add_unchecked(f, "the process is the nemesis; give clients a number as their :process",
                   Doubt::always, successes);
   }
 }
 
 Validity Coverage::validity() const {
-  if (error_count > 0) return Validity::invalid;
+  if (error_count > 0) return first_dropped ? Validity::unknown : Validity::invalid;
   const bool is_in_doubt =
       ((must_compare || rigor == Rigor::complete) && !nothing_compared.empty()) ||
       std::any_of(unchecked.begin(), unchecked.end(),
@@ -141,20 +96,27 @@ Validity Coverage::validity() const {
   return is_in_doubt ? Validity::unknown : Validity::valid;
 }
 
-Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor) {
+Coverage count_operations(std::string_view checker, const OperationNames& known,
+                          const History& history, Rigor rigor) {
   Coverage coverage{.rigor = rigor};
   std::vector<std::string> own;
-  for (const std::string_view f : operations_of(workload)) own.push_back(fmt::format("`{}`", f));
-  const std::string unknown =
-      fmt::format("the {} checker knows only {}; rename or remove the others",
-                  workload_name(workload), enumerate(own, own.size()));
+  for (const std::string_view f : known) own.push_back(fmt::format("`{}`", f));
+  const std::string unknown = fmt::format(
+      "the {} checker knows only {}; map the others to these with --rename, or remove them",
+      checker, enumerate(own, own.size()));
+  std::unordered_map<std::int64_t, std::uint64_t> open;  // indices of unknown ones, by process
   for (const Op& op : history.ops) {
-    if (op.type != OpType::invoke || op.process.is_nemesis()) continue;
-    ++coverage.count;
-    if (!is_operation_of(workload, op.f)) {
+    if (op.process.is_nemesis()) continue;
+    if (op.type == OpType::invoke) ++coverage.count;
+    if (is_among(known, op.f)) continue;
+    if (op.type == OpType::invoke) {
       coverage.add_unchecked(op.f, unknown, Coverage::Doubt::always);
+      open[op.process.id] = op.index;
+    } else if (const auto call = open.extract(op.process.id); call && op.type != OpType::fail) {
+      coverage.add_dropped(call.mapped());
     }
   }
+  for (const auto& [process, index] : open) coverage.add_dropped(index);
   if (coverage.count == 0) {
     coverage.nothing_compared = "The history has no client operations, so nothing was compared";
   }
@@ -180,19 +142,55 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
                          Coverage::Doubt::if_complete, static_cast<std::uint64_t>(unread));
 }
 
-void add_ignored_results(Workload workload, const History& history, Coverage& coverage) {
-  if (coverage.count == 0) return;
-  if (workload == Workload::g_counter || workload == Workload::pn_counter) {
-    cover_counter(history, coverage);
-  } else if (workload == Workload::broadcast || workload == Workload::g_set) {
-    add_ignored_set_results(history, false, coverage);
-  } else if (workload == Workload::lin_kv) {
-    cover_registers(history, coverage);
-  } else if (workload == Workload::unique_ids && count_successes(history, "generate") < 2) {
-    coverage.nothing_compared = "Fewer than two IDs were generated, so none were compared";
-  } else if (workload == Workload::kafka &&
-             count_successes(history, "poll") + count_successes(history, "txn") == 0) {
-    coverage.nothing_compared = "No poll succeeded, so no message was compared";
+void add_ignored_counter_results(const History& history, Coverage& coverage) {
+  const auto finals = static_cast<std::uint64_t>(
+      std::count_if(history.ops.begin(), history.ops.end(),
+                    [](const Op& op) { return op.final && is_client_success(op, "read"); }));
+  const std::uint64_t others = count_successes(history, "read") - finals;
+  if (coverage.rigor == Rigor::as_maelstrom) {
+    coverage.add_unchecked("read",
+                           "only final reads are compared with the sum, unless --complete is given",
+                           Coverage::Doubt::never, others);
+  } else {
+    const auto stale_reads =
+        has_final_read_phase(history) ? StaleReads::are_allowed : StaleReads::are_errors;
+    for (const BoundedRead& read : find_read_bounds(history, stale_reads)) {
+      if (!read.fits())
+        coverage.add_error(fmt::format("A read is out of bounds: {}.", describe(read, history)));
+    }
+  }
+  const bool is_compared_to_bounds =
+      coverage.rigor == Rigor::complete && others > 0 && !has_final_read_phase(history);
+  if (finals == 0 && !is_compared_to_bounds) {
+    coverage.nothing_compared = "No final read (:final? true) succeeded, so no sum was compared";
+  }
+}
+
+void add_ignored_register_results(const History& history, Pairs pairs, Coverage& coverage) {
+  const NilReadCounts nil_reads = count_nil_reads(history, pairs);
+  std::uint64_t compared = count_successes(history, "read") + count_successes(history, "cas");
+  if (coverage.rigor == Rigor::complete) {
+    compared += nil_reads.failed;
+  } else {
+    compared -= nil_reads.ok;
+    coverage.add_unchecked("read",
+                           "a read of an empty register fits any state, unless --complete is given",
+                           Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
+  }
+  if (compared == 0) {
+    coverage.nothing_compared =
+        "No read returned a value and no cas succeeded, so no value was compared";
+  }
+}
+
+void add_changed_arguments(const History& history, std::string_view f, Coverage& coverage) {
+  for (const Call& call : calls_of(history, {f})) {
+    if (call.outcome != OpType::ok || !call.completed) continue;
+    const Op& invocation = history.ops[call.invoked];
+    if (invocation.value == history.ops[*call.completed].value) continue;
+    coverage.add_unchecked(f, "the completion has another value than the invocation",
+                           Coverage::Doubt::if_complete);
+    coverage.add_dropped(invocation.index);
   }
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,8 +14,7 @@
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/history/shape/any_workload.h"
-#include "bruit/workbench/options/options.h"
+#include "bruit/workbench/history/shape/calls.h"
 
 namespace bruit::workbench {
 
@@ -43,27 +43,38 @@ struct Coverage {
   // What the further checks of Rigor::complete found: the total, and sentences on the first few.
   std::uint64_t error_count = 0;
   std::vector<std::string> errors{};
+  // The lowest index at which an operation began that the checker dropped, and that may have
+  // changed the state. It may explain any failure after that.
+  std::optional<std::uint64_t> first_dropped{};
 
+  void add_dropped(std::uint64_t index);
   void add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
                      std::uint64_t operations = 1);
   void add_error(std::string sentence);
-  // Counts the successful operations of `workload` that the file attributes to the nemesis.
-  void add_nemesis_operations(AnyWorkload workload, const ReadSummary& summary);
+  // Counts the successful `known` operations that the file attributes to the nemesis.
+  void add_nemesis_operations(const OperationNames& known, const ReadSummary& summary);
 
+  // Errors count only if no operation was dropped.
   Validity validity() const;
 };
 
 // Counts the operations of a workload without transactions, and those that its checker does not
 // know. Linear in the history.
-Coverage count_operations(AnyWorkload workload, const History& history, Rigor rigor);
+Coverage count_operations(std::string_view checker, const OperationNames& known,
+                          const History& history, Rigor rigor);
 
 // Adds what the checker of a Maelstrom workload ignores in the history of one object, which has
 // passed that checker without an exception. Linear in the history.
-void add_ignored_results(Workload workload, const History& history, Coverage& coverage);
+void add_ignored_counter_results(const History& history, Coverage& coverage);
+void add_ignored_register_results(const History& history, Pairs pairs, Coverage& coverage);
 // The same for Jepsen's set-full. `has_only_added_values`: another check has covered the values
 // that no client tried to add.
 void add_ignored_set_results(const History& history, bool has_only_added_values,
                              Coverage& coverage);
+
+// Jepsen's sets, counters and queues take attempts from invocations and acknowledgements from
+// completions. Counts the successful operations `f` in which the two values differ.
+void add_changed_arguments(const History& history, std::string_view f, Coverage& coverage);
 
 // {:valid? .. :count .. :checked-count .. :unchecked-count .. :unchecked [{:f :count :reason}]},
 // with :nothing-compared, :error-count and :errors where they apply.

@@ -26,11 +26,11 @@ constexpr LinearizabilityLimits probe_limits{.comparisons = 50'000'000,
 // Gives each value of a key a number, the initial value the number 0.
 class Numbers {
  public:
-  explicit Numbers(const Edn& initial) : numbers_{{initial, 0}}, values_{initial} {}
+  explicit Numbers(const Edn& initial) : numbers_{{without_lists(initial), 0}}, values_{initial} {}
 
   std::uint32_t of(const Edn& value) {
     const auto [place, is_new] =
-        numbers_.try_emplace(value, static_cast<std::uint32_t>(numbers_.size()));
+        numbers_.try_emplace(without_lists(value), static_cast<std::uint32_t>(numbers_.size()));
     if (is_new) values_.push_back(value);
     return place->second;
   }
@@ -54,7 +54,8 @@ const Edn* second_of_pair(const Edn& value) {
 }
 
 // Whether any invocation has the form [key value], or [key [from to]] for a cas.
-bool has_register_keys(const History& history) {
+bool has_register_keys(const History& history, Pairs pairs) {
+  if (pairs == Pairs::are_values) return false;
   return std::any_of(history.ops.begin(), history.ops.end(), [&](const Op& op) {
     if (op.type != OpType::invoke || op.process.is_nemesis()) return false;
     const Edn value = value_edn(op, history.elements);
@@ -73,11 +74,11 @@ bool reports_missing_key(const Op& completion) {
 
 class Collector {
  public:
-  Collector(const History& history, NilReads nil_reads, Edn initial)
+  Collector(const History& history, const RegisterRules& rules)
       : history_(history),
-        nil_reads_(nil_reads),
-        initial_(std::move(initial)),
-        has_keys_(has_register_keys(history)) {}
+        nil_reads_(rules.nil_reads),
+        initial_(rules.initial),
+        has_keys_(has_register_keys(history, rules.pairs)) {}
 
   std::vector<std::pair<Edn, KeyInProgress>> run() {
     for (std::size_t i = 0; i < history_.ops.size(); ++i) {
@@ -98,12 +99,20 @@ class Collector {
     return std::move(keys_);
   }
 
+  ChosenValues chosen_values() && {
+    if (!lets_system_choose_) chosen_.unknown_writes.clear();
+    return std::move(chosen_);
+  }
+
  private:
   [[noreturn]] void fail(const Op& op) const {
     const std::string value = op.f == "cas" ? "[from to]" : "value";
-    throw std::invalid_argument(fmt::format(
-        "operation {}: expected the value of :{} to be {}", op.index, op.f,
-        has_keys_ ? fmt::format("[key {}], because other operations have keys", value) : value));
+    throw std::invalid_argument(
+        fmt::format("operation {}: expected the value of :{} to be {}", op.index, op.f,
+                    has_keys_ ? fmt::format("[key {}], because other operations have keys. If "
+                                            "their pairs are values, pass --pairs-are-values",
+                                            value)
+                              : value));
   }
 
   // The value without its key.
@@ -122,11 +131,31 @@ class Collector {
     return keys_[place->second].second;
   }
 
+  // As in Knossos, the value of a successful write or cas is that of its completion, since the
+  // system may have chosen it. Nothing if the completion reports no such value.
+  std::optional<Edn> reported_by(const Op& completion) const {
+    const Edn whole = value_edn(completion, history_.elements);
+    const Edn* const value = has_keys_ ? second_of_pair(whole) : &whole;
+    if (value == nullptr || value->is_nil()) return std::nullopt;
+    if (completion.f == "cas" && second_of_pair(*value) == nullptr) return std::nullopt;
+    return *value;
+  }
+
   void take(std::size_t invoked, OpType outcome, std::size_t completed) {
     const Op& op = history_.ops[invoked];
     const Edn asked = value_edn(op, history_.elements);
-    const Edn& value = second(asked, op);
+    const Edn& argument = second(asked, op);
+    const std::optional<Edn> reported = outcome == OpType::ok && op.f != "read"
+                                            ? reported_by(history_.ops[completed])
+                                            : std::nullopt;
+    const Edn& value = reported ? *reported : argument;
     KeyInProgress& at = key(asked);
+    if (reported && without_lists(*reported) != without_lists(argument)) {
+      ++chosen_.count;
+      lets_system_choose_ = lets_system_choose_ || argument.is_nil();
+    }
+    if (outcome == OpType::info && op.f == "write" && argument.is_nil())
+      chosen_.unknown_writes.push_back(op.index);
     RegisterOperation next{
         .kind = Kind::write,
         .invoked = invoked,
@@ -164,6 +193,8 @@ class Collector {
   NilReads nil_reads_;
   Edn initial_;
   bool has_keys_;
+  ChosenValues chosen_;
+  bool lets_system_choose_ = false;                     // a write of nil has completed with a value
   std::unordered_map<std::int64_t, std::size_t> open_;  // positions of invocations, by process
   std::vector<std::pair<Edn, KeyInProgress>> keys_;
   std::map<Edn, std::size_t> places_;
@@ -172,30 +203,22 @@ class Collector {
 // Whether the operation of the counterexample fits once `extra` may have happened too.
 bool fits_with(const KeyResult& key, const RegisterOperation& failed,
                const RegisterOperation& extra) {
-  std::vector<RegisterOperation> operations{extra};
-  for (RegisterOperation operation : key.operations) {
-    if (operation.invoked > failed.completed) continue;
-    if (operation.completed > failed.completed) {
-      if (operation.kind == Kind::read) continue;
-      operation.completed = RegisterOperation::never;
-    }
-    operations.push_back(operation);
-  }
+  std::vector<RegisterOperation> operations = history_until(key.operations, failed.completed);
+  operations.insert(operations.begin(), extra);
   return check_register(operations, probe_limits).validity == Validity::valid;
 }
 
 // Swaps fail often and for a good reason, so a failed cas is blamed only for a value that no other
 // operation wrote. A failed write is blamed only if it is the latest write of the value.
-std::optional<std::size_t> find_failed_write(const KeyResult& key,
-                                             const std::vector<RegisterOperation>& failures) {
-  if (!key.result.counterexample) return std::nullopt;
+void find_failed_write(KeyResult& key, const std::vector<RegisterOperation>& failures) {
+  if (!key.result.counterexample) return;
   const RegisterOperation& failed = key.operations[key.result.counterexample->operation];
   const auto writes_it = [&](const RegisterOperation& operation) {
     return operation.kind != Kind::read && operation.written == failed.expected &&
            operation.invoked < failed.completed;
   };
-  const bool has_other_source =
-      failed.expected == 0 || std::ranges::any_of(key.operations, writes_it);
+  const bool is_written = std::ranges::any_of(key.operations, writes_it);
+  const bool has_other_source = failed.expected == 0 || is_written;
   const auto latest = [&](Kind kind) {
     return std::find_if(failures.rbegin(), failures.rend(), [&](const RegisterOperation& each) {
       return each.kind == kind && writes_it(each);
@@ -203,19 +226,19 @@ std::optional<std::size_t> find_failed_write(const KeyResult& key,
   };
   auto suspect = latest(Kind::write);
   if (suspect == failures.rend() && !has_other_source) suspect = latest(Kind::cas);
-  if (suspect == failures.rend()) return std::nullopt;
+  if (suspect == failures.rend()) return;
   RegisterOperation open = *suspect;
   open.completed = RegisterOperation::never;
   const bool is_latest = std::ranges::none_of(key.operations, [&](const RegisterOperation& each) {
     return writes_it(each) && each.invoked > open.invoked;
   });
-  if (has_other_source && !(is_latest && fits_with(key, failed, open))) return std::nullopt;
-  return suspect->completed;
+  if (has_other_source && !(is_latest && fits_with(key, failed, open))) return;
+  key.failed_write = suspect->completed;
+  key.may_be_stale = is_written;
 }
 
-// Whether the key is linearizable if it starts with the value of this number.
-bool fits_from(const KeyResult& key, std::uint32_t initial) {
-  std::vector<RegisterOperation> operations = key.operations;
+// The verdict on the operations if the register starts with the value of this number.
+Validity validity_from(std::vector<RegisterOperation> operations, std::uint32_t initial) {
   const auto exchange = [&](std::uint32_t& number) {
     if (number == 0 || number == initial) number = initial - number;
   };
@@ -223,7 +246,28 @@ bool fits_from(const KeyResult& key, std::uint32_t initial) {
     exchange(operation.expected);
     exchange(operation.written);
   }
-  return check_register(operations, probe_limits).validity != Validity::invalid;
+  return check_register(operations, probe_limits).validity;
+}
+
+// The numbers of the initial values with which `failed` fits.
+std::vector<std::uint32_t> initial_values_for(const KeyResult& key,
+                                              const RegisterOperation& failed) {
+  // A swap without an outcome may have hidden the initial value from the failed operation.
+  constexpr std::size_t candidates_max = 8;
+  std::vector<std::uint32_t> candidates{failed.expected};
+  for (const RegisterOperation& operation : key.operations) {
+    const bool may_hide = operation.kind == Kind::cas && operation.invoked < failed.completed &&
+                          operation.completed > failed.completed;
+    if (may_hide && candidates.size() < candidates_max &&
+        std::ranges::count(candidates, operation.expected) == 0) {
+      candidates.push_back(operation.expected);
+    }
+  }
+  const std::vector<RegisterOperation> earlier = history_until(key.operations, failed.completed);
+  std::erase_if(candidates, [&](std::uint32_t number) {
+    return number == 0 || validity_from(earlier, number) != Validity::valid;
+  });
+  return candidates;
 }
 
 }  // namespace
@@ -234,8 +278,8 @@ Validity LinKvResult::validity() const {
   return validity;
 }
 
-NilReadCounts count_nil_reads(const History& history) {
-  const bool has_keys = has_register_keys(history);
+NilReadCounts count_nil_reads(const History& history, Pairs pairs) {
+  const bool has_keys = has_register_keys(history, pairs);
   NilReadCounts counts;
   for (const Op& op : history.ops) {
     if (op.f != "read" || op.process.is_nemesis()) continue;
@@ -248,42 +292,40 @@ NilReadCounts count_nil_reads(const History& history) {
   return counts;
 }
 
-LinKvResult check_lin_kv(const History& history, NilReads nil_reads, const Edn& initial) {
+LinKvResult check_lin_kv(const History& history, const RegisterRules& rules) {
   LinKvResult result;
-  for (auto& [key, collected] : Collector(history, nil_reads, initial).run()) {
+  Collector collector(history, rules);
+  for (auto& [key, collected] : collector.run()) {
     LinearizabilityResult found = check_register(collected.operations);
     result.keys.push_back({.key = key,
                            .operations = std::move(collected.operations),
                            .values = collected.numbers.values(),
                            .result = std::move(found)});
-    result.keys.back().failed_write = find_failed_write(result.keys.back(), collected.failures);
+    find_failed_write(result.keys.back(), collected.failures);
   }
+  result.chosen = std::move(collector).chosen_values();
   return result;
 }
 
-std::optional<Edn> find_initial_value(const LinKvResult& result, const History& history,
-                                      NilReads nil_reads) {
-  const auto key = std::ranges::find_if(
-      result.keys, [](const KeyResult& each) { return each.result.counterexample.has_value(); });
-  if (key == result.keys.end() || !key->result.counterexample) return std::nullopt;
-  const RegisterOperation& failed = key->operations[key->result.counterexample->operation];
-  // A swap without an outcome may have hidden the initial value from the failed operation.
-  constexpr std::size_t candidates_max = 8;
-  std::vector<std::uint32_t> candidates{failed.expected};
-  for (const RegisterOperation& operation : key->operations) {
-    const bool may_hide = operation.kind == Kind::cas && operation.invoked < failed.completed &&
-                          operation.completed > failed.completed;
-    if (may_hide && candidates.size() < candidates_max &&
-        std::ranges::count(candidates, operation.expected) == 0) {
-      candidates.push_back(operation.expected);
+std::optional<InitialValue> find_initial_value(const LinKvResult& result, const History& history,
+                                               RegisterRules rules) {
+  constexpr std::size_t keys_max = 2;  // as many as the reasons show
+  std::size_t keys = 0;
+  std::optional<InitialValue> partial;
+  for (const KeyResult& key : result.keys) {
+    if (!key.result.counterexample) continue;
+    if (++keys > keys_max) break;
+    const RegisterOperation& failed = key.operations[key.result.counterexample->operation];
+    for (const std::uint32_t number : initial_values_for(key, failed)) {
+      rules.initial = key.values[number];
+      if (keys == 1 && validity_from(key.operations, number) != Validity::invalid &&
+          check_lin_kv(history, rules).validity() == Validity::valid) {
+        return InitialValue{.value = rules.initial, .makes_valid = true};
+      }
+      if (!partial) partial = InitialValue{.value = rules.initial};
     }
   }
-  for (const std::uint32_t number : candidates) {
-    if (number == 0 || !fits_from(*key, number)) continue;
-    if (check_lin_kv(history, nil_reads, key->values[number]).validity() == Validity::valid)
-      return key->values[number];
-  }
-  return std::nullopt;
+  return partial;
 }
 
 }  // namespace bruit::workbench

@@ -79,6 +79,8 @@ struct Counterexample {
   // included.
   std::vector<std::uint32_t> possible;
   std::vector<LinearizedPrefix> prefixes;
+  // Only with a model: a few orders of the earlier operations, which end in different states.
+  std::vector<std::vector<std::size_t>> orders{};
 };
 
 struct LinearizabilityResult {
@@ -87,7 +89,7 @@ struct LinearizabilityResult {
   std::size_t configurations_most = 0;
   std::optional<Counterexample> counterexample;  // if invalid
   // If unknown: which limit was hit, at this operation's completion.
-  enum class Limit : std::uint8_t { none, configurations, comparisons, open_operations };
+  enum class Limit : std::uint8_t { none, configurations, comparisons, open_operations, steps };
   Limit limit = Limit::none;
   std::size_t limit_at = 0;
   bool is_depth_first = false;  // the depth-first search gave the verdict
@@ -98,6 +100,9 @@ struct LinearizabilityResult {
 LinearizabilityResult check_register(std::span<const RegisterOperation> operations,
                                      const LinearizabilityLimits& limits = {});
 
+// The history as it was at the position `end`: what was open then has an unknown outcome.
+std::vector<RegisterOperation> history_until(std::span<const RegisterOperation> operations,
+                                             std::size_t end);
 // The history as it was when the operation `number` completed, with a read of `value` in its place.
 // The order of the operations is kept, but not their positions.
 std::vector<RegisterOperation> history_with_read(std::span<const RegisterOperation> operations,

@@ -11,6 +11,7 @@
 #include <functional>
 #include <iosfwd>
 #include <map>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -48,9 +49,24 @@ struct ReadSummary {
   // Successful operations of the nemesis, by :f. No checker reads them.
   std::map<std::string, std::uint64_t> nemesis_successes;
   // Fields of clients' entries that may change the meaning of an operation, such as :key or :table,
-  // each with its colon and the number of its entries. Only the first few names are kept.
-  std::map<std::string, std::uint64_t, std::less<>> extra_fields;
+  // each with its colon. Only the first few names are kept.
+  std::set<std::string, std::less<>> extra_fields;
+  // The largest step back in :time that changes which operations are concurrent, and its entry.
+  Duration time_regression{};
+  std::uint64_t time_regression_index = 0;
+  // By its times, an operation ended before another began that precedes it entirely in the file.
+  // Threads that append to one log cannot cause that.
+  bool times_reverse_order = false;
   bool is_in_columns = false;  // the file has the form of history.txt, which omits all such fields
+};
+
+// Values of :f, and the names under which they are read.
+using Renaming = std::map<std::string, std::string, std::less<>>;
+
+struct ReadRules {
+  Renaming renamed{};
+  // A collection that a :read returns becomes an ElementList, which does not keep its kind.
+  bool reads_elements = true;
 };
 
 // Reads a history; `file` is what errors call it. op_reader.h says in which forms. Keys that no
@@ -61,10 +77,12 @@ struct ReadSummary {
 // Throws HistoryError, with line and column, for text that is not EDN, a field that is missing or
 // of the wrong kind, an index that is not above the one before, a client that invokes while an
 // operation of its own is open, and a completion without an invocation of the same :f.
-History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary = nullptr);
+History read_history_edn(std::istream& in, std::string_view file, ReadSummary* summary = nullptr,
+                         const ReadRules& rules = {});
 
 // The same, of a file, which may be compressed. Throws HistoryError also if it cannot be opened or
 // read.
-History read_history_file(const std::string& path, ReadSummary* summary = nullptr);
+History read_history_file(const std::string& path, ReadSummary* summary = nullptr,
+                          const ReadRules& rules = {});
 
 }  // namespace bruit::workbench

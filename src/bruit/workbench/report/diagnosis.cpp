@@ -2,11 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <stdexcept>
+#include <system_error>
+#include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -18,15 +23,36 @@ std::optional<Validity> stated_validity(const Edn& results) {
   return *valid == Edn(false) ? Validity::invalid : Validity::unknown;
 }
 
+// The checkers of transactions keep no History, and accept forms that History cannot hold. The
+// page then has no charts.
+History history_for_charts(const std::filesystem::path& file) {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored)) return {};
+  try {
+    return read_history_file(file.string());
+  } catch (const HistoryError&) {
+    return {};
+  }
+}
+
 }  // namespace
 
-Diagnosis diagnose(const RunRecord& record) {
+RunRecord read_checked_run(const std::filesystem::path& path, const std::filesystem::path& history,
+                           const Judgement& judgement, const Bounds& bounds) {
+  RunRecord record = read_run_with_history(
+      path, judgement.history ? *judgement.history : history_for_charts(history), bounds);
+  record.workload = judgement.workload;
+  return record;
+}
+
+Judgement diagnose(const RunRecord& record) {
   const Edn* const result = record.results.at("workload");
   const bool may_have_failed =
       result == nullptr ? record.passed != true : stated_validity(*result) == Validity::invalid;
-  if (record.workload != "lin-kv" || !may_have_failed) return {};
+  const Checker* const checker = find_checker(record.workload);
+  if (checker == nullptr || !checker->has_pictures || !may_have_failed) return {};
+  const JudgeOptions options{.workload = record.workload, .is_of_maelstrom = true};
   try {
-    return {.registers = check_lin_kv(record.history)};
+    return {.pictures = checker->check({record.history, options}).pictures};
   } catch (const std::invalid_argument& error) {
     return {.notes = {fmt::format("The operations cannot be drawn: {}.", error.what())}};
   }

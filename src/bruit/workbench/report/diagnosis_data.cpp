@@ -19,7 +19,7 @@ namespace {
 
 class DiagnosisWriter {
  public:
-  DiagnosisWriter(const Diagnosis& diagnosis, const RunRecord& record)
+  DiagnosisWriter(const Judgement& diagnosis, const RunRecord& record)
       : diagnosis_(diagnosis),
         record_(record),
         history_(diagnosis.history ? *diagnosis.history : record.history) {}
@@ -43,6 +43,10 @@ class DiagnosisWriter {
   static constexpr std::size_t wrong_reads_max = 5;  // whose balances are listed
 
   static std::string text_of(const Edn& value) { return excerpt(to_string(value)); }
+  static std::string state_text(const KeyResult& key, std::uint32_t state) {
+    const Edn& value = key.values[state];
+    return key.is_of_model() ? excerpt_of_end(to_string(value)) : text_of(value);
+  }
   static void count(JsonObject& object, std::string_view name, std::size_t value) {
     object.number(name, static_cast<std::int64_t>(value));
   }
@@ -88,13 +92,13 @@ class DiagnosisWriter {
 
   static void write_order(JsonObject& object, const RegisterPicture::Order& order,
                           const KeyResult& key) {
-    object.text("found", text_of(key.values[order.found]));
-    object.text("initial", text_of(key.values[order.initial]));
+    object.text("found", state_text(key, order.found));
+    object.text("initial", state_text(key, order.initial));
     count(object, "steps_before", order.steps_before);
     object.objects("steps", order.steps, [&](JsonObject& entry, const RegisterPicture::Step& step) {
       count(entry, "operation", step.operation);
       count(entry, "after", step.after);
-      entry.text("state", text_of(key.values[step.state]));
+      entry.text("state", state_text(key, step.state));
     });
   }
 
@@ -103,13 +107,14 @@ class DiagnosisWriter {
     const Counterexample& found = key.result.counterexample.value();
     const RegisterOperation& culprit = key.operations[found.operation];
     if (!key.key.is_nil()) object.text("key", text_of(key.key));
-    object.text("expected", text_of(key.values[culprit.expected]));
+    object.text("expected", state_text(key, culprit.expected));
+    object.flag("is_of_model", key.is_of_model());
     object.flag("expects_initial", culprit.expected == 0);
     object.flag("is_expected_written_later", picture.is_expected_written_later);
     count(object, "possible_count", found.possible.size());
     object.texts("possible",
                  std::span(found.possible).first(std::min(states_max, found.possible.size())),
-                 [&](std::uint32_t state) { return text_of(key.values[state]); });
+                 [&](std::uint32_t state) { return state_text(key, state); });
     count(object, "from", picture.from);
     count(object, "to", picture.to);
     count(object, "culprit", picture.culprit);
@@ -123,10 +128,8 @@ class DiagnosisWriter {
 
   void write_registers(JsonObject& page) const {
     std::vector<const KeyResult*> failed;
-    if (diagnosis_.registers) {
-      for (const KeyResult& key : diagnosis_.registers->keys) {
-        if (key.result.counterexample) failed.push_back(&key);
-      }
+    for (const KeyResult& key : diagnosis_.pictures.linearizations.keys) {
+      if (key.result.counterexample) failed.push_back(&key);
     }
     count(page, "failed_register_count", failed.size());
     failed.resize(std::min(failed.size(), keys_max));
@@ -135,33 +138,38 @@ class DiagnosisWriter {
   }
 
   // Of each stretch of reads: the first, the lowest, the highest and the first wrong one.
-  static std::set<const BankTotals::Read*> reads_to_plot(std::span<const BankTotals::Read> reads) {
-    std::set<const BankTotals::Read*> kept;
+  static std::set<const ReadTotals::Read*> reads_to_plot(std::span<const ReadTotals::Read> reads) {
+    std::set<const ReadTotals::Read*> kept;
     const std::size_t length =
         reads.size() <= 4 * stretches_max ? 1 : reads.size() / stretches_max + 1;
     for (std::size_t begin = 0; begin < reads.size(); begin += length) {
       const auto stretch = reads.subspan(begin, std::min(length, reads.size() - begin));
       const auto [lowest, highest] =
-          std::ranges::minmax_element(stretch, {}, &BankTotals::Read::total);
+          std::ranges::minmax_element(stretch, {}, &ReadTotals::Read::total);
       kept.insert({&stretch.front(), &*lowest, &*highest});
-      const auto wrong = std::ranges::find_if(stretch, &BankTotals::Read::is_wrong);
+      const auto wrong = std::ranges::find_if(stretch, &ReadTotals::Read::is_wrong);
       if (wrong != stretch.end()) kept.insert(&*wrong);
     }
     return kept;
   }
 
-  void write_bank(JsonObject& object, const BankTotals& bank) const {
+  void write_bank(JsonObject& object, const ReadTotals& bank) const {
     if (!bank.key.is_nil()) object.text("key", text_of(bank.key));
     // Totals are texts, because JavaScript rounds integers beyond 2^53.
     object.text("expected", std::to_string(bank.expected));
+    object.flag("is_counter", bank.is_counter);
     count(object, "read_count", bank.reads.size());
-    object.number("wrong_count", std::ranges::count_if(bank.reads, &BankTotals::Read::is_wrong));
+    object.number("wrong_count", std::ranges::count_if(bank.reads, &ReadTotals::Read::is_wrong));
     std::size_t wrong = 0;
     object.objects("reads", reads_to_plot(bank.reads),
-                   [&](JsonObject& entry, const BankTotals::Read* read) {
+                   [&](JsonObject& entry, const ReadTotals::Read* read) {
                      write_entry(entry, read->completed);
                      entry.text("total", std::to_string(read->total));
                      entry.flag("is_wrong", read->is_wrong);
+                     if (bank.is_counter) {
+                       entry.text("lower", std::to_string(read->lower));
+                       entry.text("upper", std::to_string(read->upper));
+                     }
                      const Op& op = history_.ops[read->completed];
                      entry.text("client", process_name(op.process));
                      if (read->is_wrong && ++wrong <= wrong_reads_max)
@@ -170,27 +178,27 @@ class DiagnosisWriter {
   }
 
   void write_banks(JsonObject& page) const {
-    std::vector<const BankTotals*> banks;
-    for (const BankTotals& bank : diagnosis_.banks) {
+    std::vector<const ReadTotals*> banks;
+    for (const ReadTotals& bank : diagnosis_.pictures.totals) {
       if (!bank.reads.empty()) banks.push_back(&bank);
     }
-    std::ranges::stable_partition(banks, [](const BankTotals* bank) {
-      return std::ranges::any_of(bank->reads, &BankTotals::Read::is_wrong);
+    std::ranges::stable_partition(banks, [](const ReadTotals* bank) {
+      return std::ranges::any_of(bank->reads, &ReadTotals::Read::is_wrong);
     });
     count(page, "bank_count", banks.size());
     banks.resize(std::min(banks.size(), keys_max));
     page.objects("banks", banks,
-                 [&](JsonObject& object, const BankTotals* bank) { write_bank(object, *bank); });
+                 [&](JsonObject& object, const ReadTotals* bank) { write_bank(object, *bank); });
   }
 
-  const Diagnosis& diagnosis_;
+  const Judgement& diagnosis_;
   const RunRecord& record_;
   const History& history_;
 };
 
 }  // namespace
 
-void write_diagnosis(JsonObject& page, const Diagnosis& diagnosis, const RunRecord& record) {
+void write_diagnosis(JsonObject& page, const Judgement& diagnosis, const RunRecord& record) {
   DiagnosisWriter(diagnosis, record).write(page);
 }
 

@@ -44,7 +44,8 @@ std::vector<Tally> tally_values(const History& history) {
   std::vector<Tally> tallies;
   std::unordered_map<std::string, std::size_t> places;
   const auto tally_of = [&](const Edn& value) -> Tally& {
-    const auto [place, is_new] = places.try_emplace(canonical_text(value), tallies.size());
+    const auto [place, is_new] =
+        places.try_emplace(canonical_text(without_lists(value)), tallies.size());
     if (is_new) tallies.push_back({.value = &value});
     return tallies[place->second];
   };
@@ -103,7 +104,7 @@ struct Removals {
 
 Removals count_removals(const History& history) {
   Removals removals;
-  for (const Call& call : calls_of(history, JepsenWorkload::queue)) {
+  for (const Call& call : calls_of(history, {"enqueue", "dequeue", "drain"})) {
     const std::string& f = history.ops[call.invoked].f;
     if (f == "dequeue" && call.outcome == OpType::info) ++removals.open_dequeues;
     if (f == "drain" && call.outcome == OpType::info) ++removals.open_drains;
@@ -113,7 +114,7 @@ Removals count_removals(const History& history) {
 }
 
 void describe_missing_values(const QueueBalance& balance, const Removals& removals,
-                             Conclusion& conclusion) {
+                             CheckResult& conclusion) {
   const std::string some = fmt::format("{} of {} {}", balance.lost.size(),
                                        count_of(balance.acknowledged, "acknowledged value"),
                                        balance.lost.size() == 1 ? "was" : "were");
@@ -142,11 +143,11 @@ void describe_missing_values(const QueueBalance& balance, const Removals& remova
 
 }  // namespace
 
-Conclusion check_queue(const History& history) {
+CheckResult check_queue(const History& history) {
   QueueBalance balance;
   for (const Tally& tally : tally_values(history)) balance.add(tally);
   const Removals removals = count_removals(history);
-  Conclusion conclusion;
+  CheckResult conclusion;
   Validity validity = Validity::valid;
   if (!balance.unexpected.empty()) {
     validity = Validity::invalid;
@@ -176,13 +177,14 @@ Conclusion check_queue(const History& history) {
   set_values(map, "unexpected", balance.unexpected);
   set_values(map, "duplicated", balance.duplicated);
   set_values(map, "recovered", balance.recovered);
+  conclusion.validity = validity;
   conclusion.map = std::move(map);
   return conclusion;
 }
 
 std::vector<std::string> find_surplus_dequeues(const History& history) {
   std::vector<bool> may_enqueue(history.ops.size());
-  for (const Call& call : calls_of(history, JepsenWorkload::queue)) {
+  for (const Call& call : calls_of(history, {"enqueue", "dequeue", "drain"})) {
     may_enqueue[call.invoked] =
         history.ops[call.invoked].f == "enqueue" && call.outcome != OpType::fail;
   }
@@ -190,9 +192,9 @@ std::vector<std::string> find_surplus_dequeues(const History& history) {
   std::vector<std::string> errors;
   for (std::size_t i = 0; i < history.ops.size(); ++i) {
     const Op& op = history.ops[i];
-    if (may_enqueue[i]) ++queued[canonical_text(op.edn())];
+    if (may_enqueue[i]) ++queued[canonical_text(without_lists(op.edn()))];
     for (const Edn& value : dequeued_by(op)) {
-      if (std::size_t& count = queued[canonical_text(value)]; count > 0) {
+      if (std::size_t& count = queued[canonical_text(without_lists(value))]; count > 0) {
         --count;
       } else {
         errors.push_back(

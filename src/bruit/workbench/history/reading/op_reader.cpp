@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <limits>
 #include <utility>
 
@@ -51,6 +52,7 @@ bool OpReader::read_op() {
   count(begin, entry);
   check_index(begin, entry.index);
   if (!entry.process.is_nemesis()) {
+    if (fields.time) note_time(entry);
     entry.invocation = find_invocation(begin, entry);
     note_extra_fields();
   }
@@ -80,12 +82,26 @@ void OpReader::note_extra_fields() {
   for (const std::string_view name : others_) {
     if (std::ranges::find(understood, name) != understood.end()) continue;
     auto& fields = summary_.extra_fields;
-    if (const auto known = fields.find(name); known != fields.end()) {
-      ++known->second;
-    } else if (fields.size() < names_max || name == ":key") {
-      fields.emplace(name, 1);
-    }
+    if (!fields.contains(name) && (fields.size() < names_max || name == ":key"))
+      fields.emplace(name);
   }
+}
+
+// An :info orders nothing, so its time does not matter.
+void OpReader::note_time(const Entry& entry) {
+  if (entry.type == OpType::info) return;
+  const bool invokes = entry.type == OpType::invoke;
+  const Duration regression((invokes ? latest_completion_ : latest_invocation_) - entry.time);
+  if (regression > summary_.time_regression) {
+    summary_.time_regression = regression;
+    summary_.time_regression_index = static_cast<std::uint64_t>(entry.index);
+  }
+  std::int64_t& latest = invokes ? latest_invocation_ : latest_completion_;
+  latest = std::max(latest, entry.time);
+  if (invokes) return;
+  if (entry.time < latest_completed_invocation_) summary_.times_reverse_order = true;
+  if (const auto open = open_.find(entry.process.id); open != open_.end())
+    latest_completed_invocation_ = std::max(latest_completed_invocation_, open->second.time);
 }
 
 void OpReader::check_fields(const char* begin, const Fields& fields) {
@@ -98,14 +114,18 @@ void OpReader::check_fields(const char* begin, const Fields& fields) {
   if (form_ == Form::survey || fields.process == Process::nemesis()) return;
   // Jepsen omits :value where it carries no information: a read has none until it succeeds, and an
   // operation that failed or timed out keeps the value of its invocation.
-  const bool has_no_argument = fields.f == "read" || fields.f == "generate" ||
-                               fields.f == "crash" || fields.f == "dequeue" || fields.f == "drain";
-  const bool has_no_value = fields.f == "acquire" || fields.f == "release";
-  const bool may_omit_value =
-      form_ == Form::whole &&
-      (has_no_value ||
-       (fields.type != OpType::ok && (fields.type != OpType::invoke || has_no_argument)));
-  expect(fields.value != nullptr || may_omit_value, ":value to be present (nil for none)");
+  // Nothing is known about the values of other operations.
+  const auto is_any_of = [&](std::initializer_list<std::string_view> names) {
+    return std::find(names.begin(), names.end(), fields.f) != names.end();
+  };
+  if (fields.value != nullptr) return;
+  const bool has_argument = is_any_of({"write", "cas", "add", "broadcast", "echo", "transfer",
+                                       "enqueue", "txn", "send", "poll", "assign", "subscribe"});
+  const bool has_result = is_any_of({"read", "generate", "crash", "dequeue", "drain"});
+  const bool needs_value = fields.type == OpType::invoke
+                               ? has_argument
+                               : fields.type == OpType::ok && (has_argument || has_result);
+  expect(form_ == Form::whole && !needs_value, ":value to be present (nil for none)");
 }
 
 void OpReader::count(const char* begin, const Entry& entry) {
@@ -165,7 +185,7 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
                              "completed. Add the missing completion, or use another :process",
                              process, open->second.index));
     }
-    open_.emplace(process, Invocation{number, entry.index, std::string(entry.f)});
+    open_.emplace(process, Invocation{number, entry.index, entry.time, std::string(entry.f)});
     return std::nullopt;
   }
   if (open == open_.end()) {
@@ -174,7 +194,7 @@ std::optional<std::uint32_t> OpReader::find_invocation(const char* begin, const 
                                   "missing :invoke entry before it, or correct its :process",
                                   process, entry.f));
   }
-  const auto [invocation, index, f] = std::move(open->second);
+  const auto [invocation, index, time, f] = std::move(open->second);
   open_.erase(open);
   if (form_ == Form::whole && f != entry.f) {
     text_.fail(begin,
@@ -270,7 +290,8 @@ std::string_view OpReader::take_f() {
   const char* const begin = text_.position();
   const std::string_view token = text_.take_token();
   check_keyword(begin, token, ":f to be a keyword such as :read");
-  return token.substr(1);
+  const auto renamed = renamed_.find(token.substr(1));
+  return renamed == renamed_.end() ? token.substr(1) : renamed->second;
 }
 
 void OpReader::check_keyword(const char* begin, std::string_view token, const char* what) {

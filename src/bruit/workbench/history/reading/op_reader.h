@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "bruit/workbench/history/edn_scanner.h"
@@ -64,8 +65,9 @@ class OpReader {
   };
 
   // `file` is what errors call the history.
-  OpReader(std::istream& in, std::string_view file, Form form, std::uint64_t entries_max)
-      : text_(in, file), form_(form), entries_max_(entries_max) {}
+  OpReader(std::istream& in, std::string_view file, Form form, std::uint64_t entries_max,
+           Renaming renamed)
+      : text_(in, file), form_(form), entries_max_(entries_max), renamed_(std::move(renamed)) {}
 
   // Reads all of it. Throws HistoryError, with line and column, for text that is not EDN, a field
   // that is missing, of the wrong kind or there twice, an index that is not above the one before,
@@ -97,6 +99,7 @@ class OpReader {
   void take_value_column(Fields& fields);
   void take_error_column();
   void note_extra_fields();
+  void note_time(const Entry& entry);
   void take_field(Fields& fields);
   std::string_view take_key();
   std::string_view take_f();
@@ -113,14 +116,20 @@ class OpReader {
   struct Invocation {
     std::uint32_t number;  // among the clients' operations
     std::int64_t index;
+    std::int64_t time;
     std::string f;
   };
 
   Form form_;
   std::uint64_t entries_max_;
+  Renaming renamed_;
   ReadSummary summary_;
   std::unordered_map<std::string, std::int64_t> named_;  // numbers of named clients
   std::int64_t last_time_ = 0;
+  // The latest times so far: of invocations, of completions, and of the invocations that completed.
+  std::int64_t latest_invocation_ = 0;
+  std::int64_t latest_completion_ = 0;
+  std::int64_t latest_completed_invocation_ = 0;
   bool began_ = false;
   bool in_vector_ = false;
   char close_ = '\0';

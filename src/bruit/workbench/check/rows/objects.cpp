@@ -1,0 +1,61 @@
+#include "bruit/workbench/check/rows/objects.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bruit/workbench/checkers/echo.h"
+#include "bruit/workbench/checkers/jepsen/bank.h"
+#include "bruit/workbench/checkers/jepsen/mutex.h"
+#include "bruit/workbench/checkers/jepsen/queue.h"
+#include "bruit/workbench/checkers/unique_ids.h"
+
+namespace bruit::workbench::rows {
+
+CheckResult check_echoes(const Subject& subject) {
+  const EchoResult echoes = check_echo(subject.history);
+  return {.validity = echoes.validity(), .map = to_edn(echoes)};
+}
+
+CheckResult check_ids(const Subject& subject) {
+  const UniqueIdsResult ids = check_unique_ids(subject.history);
+  return {.validity = ids.validity(), .map = to_edn(ids)};
+}
+
+void cover_ids(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  if (count_successes(subject.history, "generate") < 2)
+    coverage.nothing_compared = "Fewer than two IDs were generated, so none were compared";
+}
+
+CheckResult check_bank(const Subject& subject) {
+  return jepsen::check_bank(subject.history,
+                            {.total = subject.options.total_amount,
+                             .allows_negative_balances = subject.options.negative_balances});
+}
+
+// Money that was lost before the first read is missing from the assumed total too.
+void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  const std::vector<ReadTotals::Read>& reads = result.pictures.totals.front().reads;
+  if (subject.options.total_amount || reads.empty()) return;
+  const auto is_early = [&](const Call& call) { return call.invoked < reads.front().completed; };
+  coverage.add_unchecked("transfer",
+                         "the total is unknown before the first read; give it with --total-amount",
+                         Coverage::Doubt::if_complete,
+                         static_cast<std::uint64_t>(std::ranges::count_if(
+                             calls_of(subject.history, {"transfer"}), is_early)));
+}
+
+CheckResult check_mutex(const Subject& subject) { return jepsen::check_mutex(subject.history); }
+
+CheckResult check_queue(const Subject& subject) { return jepsen::check_queue(subject.history); }
+
+void cover_queue(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_changed_arguments(subject.history, "enqueue", coverage);
+  if (!subject.options.complete) return;
+  for (std::string& error : jepsen::find_surplus_dequeues(subject.history))
+    coverage.add_error(std::move(error));
+}
+
+}  // namespace bruit::workbench::rows
