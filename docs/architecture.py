@@ -18,7 +18,7 @@ PLACES = {
     "workbench/network": (CENTRE, 5), "workbench/faults": (CENTRE, 6), "workbench/hosts": (190, 6),
     "workbench/trace": (CENTRE, 7), "workbench/processes": (85, 7), "workbench/hunt": (295, 7),
     "workbench/checkers": (CENTRE, 8), "workbench/workloads": (295, 9), "workbench/check": (CENTRE, 9),
-    "workbench/report": (565, 10),
+    "workbench/invariants": (600, 8), "workbench/report": (565, 10),
     "workbench/engine": (CENTRE, 10), "workbench/verdict": (CENTRE, 11), "workbench/simulation": (CENTRE, 12),
     "workbench/sweep": (690, 13), "workbench/runs": (CENTRE, 14),
     "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4), "cli": (CENTRE, 17.4),

@@ -86,7 +86,15 @@ ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
   return is_disk_full(file, offset + (long)size) ? -1 : REAL(pwrite64)(file, bytes, size, offset);
 }
 
-// Every name below .test is loopback. Its lookup waits while the control of that name is set.
+static int list_members(const char* port, const struct addrinfo* hints, struct addrinfo** found) {
+  const int error = REAL(getaddrinfo)("127.0.0.2", port, hints, found);
+  if (error != 0) return error;
+  while (*found != NULL) found = &(*found)->ai_next;
+  return REAL(getaddrinfo)("127.0.0.3", port, hints, found);
+}
+
+// Every name below .test is loopback, and members.test has two such addresses. A lookup waits while
+// the control of its name is set.
 int getaddrinfo(const char* name, const char* port, const struct addrinfo* hints,
                 struct addrinfo** found) {
   if (name != NULL && strstr(name, ".test") != NULL) {
@@ -94,6 +102,7 @@ int getaddrinfo(const char* name, const char* port, const struct addrinfo* hints
     dprintf(lookups, "%s\n", name);
     close(lookups);
     while (control(name)) usleep(10000);
+    if (strcmp(name, "members.test") == 0) return list_members(port, hints, found);
     name = "127.0.0.1";
   }
   return REAL(getaddrinfo)(name, port, hints, found);

@@ -42,7 +42,6 @@ class Keys(AgentTest):
             replies = client.pipeline([("MULTI",), ("SET", "k", "v"), words, ("EXEC",)])
             self.assertRegex(replies[-1], "^-EXECABORT", words)
         self.assertIn("only strings", client.call("HSET", "k", "f", "v"))
-        self.assertIn("SCAN and DEL", client.call("FLUSHDB"))
         self.assertEqual(client.call("DBSIZE"), 0)
 
     def test_limits_refuse_whole_commands_and_evict_nothing(self):

@@ -11,6 +11,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import threading
 import time
 import unittest
 from pathlib import Path
@@ -252,6 +253,39 @@ class Others(AgentTest):
         self.assertEqual([is_allowed(agent, other) for agent in (a, b, loading)], [True, True, False])
         agents[1].stop()
         self.assertFalse(is_allowed(b, other))
+
+    def python_client(self, agent):
+        client = redis.Redis(unix_socket_path=str(agent.socket))
+        self.addCleanup(client.connection_pool.disconnect)
+        return client
+
+    @unittest.skipUnless(redis, "redis-py is missing")
+    def test_a_local_cache_follows_the_keys(self):
+        code, cache = {}, {b"config:stale": b"0"}
+        exec(recipe("keys.md", "cache"), code)
+        a, b = self.cluster("ab")
+        a.call("MSET", "config:a", 1, "config:b", 2, "other", 3)
+
+        def follow(client):
+            with contextlib.suppress(redis.ConnectionError):
+                code["follow"](client, cache)
+
+        follower = threading.Thread(target=follow, args=[self.python_client(b)], daemon=True)
+        follower.start()
+        wait_for(lambda: cache == {b"config:a": b"1", b"config:b": b"2"})
+        a.client().pipeline([("SET", "config:a", 4), ("DEL", "config:b")])
+        wait_for(lambda: cache == {b"config:a": b"4"})
+        b.stop()
+        follower.join(PATIENCE)
+
+    @unittest.skipUnless(redis, "redis-py is missing")
+    def test_a_count_is_the_sum_of_one_key_per_host(self):
+        code = {}
+        exec(recipe("keys.md", "count"), code)
+        a, b = map(self.python_client, self.cluster("ab"))
+        for agent, host, count in (a, "a", 1), (b, "b", 5), (a, "a", 2):
+            code["share"](agent, "logins", 7, host, count)
+        wait_for(lambda: [code["total"](agent, "logins", 7, "abc") for agent in (a, b)] == [7, 7])
 
     def test_a_file_follows_a_flag(self):
         a, b = self.cluster("ab")

@@ -172,6 +172,19 @@ class Operations(AgentTest):
         status = json.loads(self.cli("status", "--json", "--socket", "a.sock").stdout)
         self.assertEqual((status["name"], status["cluster"]), ("flag", "env"))
 
+    def test_the_secret_and_the_size_of_the_keys_have_a_second_name_in_every_source(self):
+        (self.directory / "a.toml").write_text('secret-file = "key"\nkey_bytes = "1kB"\n')
+        variables = {"BRUIT_AGENT_SECRET_FILE": "key", "BRUIT_AGENT_KEY_BYTES": "1kB"}
+        for words, environment in ((["--secret-file", "key", "--key-bytes", "1kB"], {}), (["--config", "a.toml"], {}),
+                                   ([], variables)):
+            ended = self.cli("run", *words, check=False, env={**os.environ, **environment})
+            self.assertEqual(ended.stderr, "bruit-agent: --map-bytes must be at least 64KiB\n")
+
+    @unittest.skipUnless(os.geteuid() == 0, "the file must belong to root")
+    def test_keygen_warns_if_the_service_cannot_read_its_file(self):
+        (self.directory / "bruit-agent").mkdir()
+        self.assertIn("chgrp bruit-agent bruit-agent/cluster.key", self.cli("keygen", "bruit-agent/cluster.key").stderr)
+
     def test_a_piped_publish_continues_after_a_restart_of_the_agent(self):
         agent = self.agent()
         with subprocess.Popen([AGENT, "publish", "--socket", agent.socket, "t"], stdin=subprocess.PIPE,

@@ -48,6 +48,16 @@ TEST_F(MeshTest, KeysReachEveryMemberSurviveARestartAndStayOutOfTheLog) {
   EXPECT_EQ(status.retained_values + status.counters.delivered + status.counters.published, 0U);
 }
 
+TEST_F(MeshTest, AwaitCopiesCountsTheMembersThatHoldEarlierWrites) {
+  Mesh a(options());
+  ASSERT_TRUE(a.set("k", "1"));
+  ASSERT_TRUE(a.publish("t", "value"));
+  EXPECT_EQ(a.await_copies({.timeout = 10ms}), 0U);
+  const Mesh b(options(&a, "b"));
+  EXPECT_EQ(a.await_copies({.is_durable = true, .timeout = 1min}), 1U);
+  EXPECT_EQ(b.status().keys + b.status().counters.delivered, 2U);
+}
+
 TEST_F(MeshTest, InvalidKeysAndAFullMapAreRefusedWithTheirBatch) {
   Options small = options();
   small.key_bytes_max = 64 << 10;

@@ -2,13 +2,13 @@
 bruit_library(bruit_workbench)
 bruit_unite(bruit_workbench checkers checkers history workloads)
 bruit_unite(bruit_workbench check check)
-bruit_unite(bruit_workbench members checkers/members hosts/members)
+bruit_unite(bruit_workbench members invariants hosts/members)
 target_link_libraries(bruit_workbench PUBLIC bruit_core bruit_broadcast_node bruit_maelstrom Boost::json fmt::fmt Threads::Threads
                       PRIVATE ZLIB::ZLIB)
 
 # What runs for each event of a simulation, each byte of a history or each step of a search, by `perf record`.
 bruit_hot(bruit_workbench
-  checkers/invariants.cpp checkers/register_linearizability.cpp checkers/set_full.cpp
+  invariants/invariants.cpp checkers/register_linearizability.cpp checkers/set_full.cpp
   engine/clients.cpp engine/engine.cpp engine/propagation.cpp engine/virtual_time.cpp
   faults/fault_state.cpp faults/nemesis.cpp
   history/edn_scanner.cpp history/history.cpp

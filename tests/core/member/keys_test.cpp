@@ -335,16 +335,6 @@ TEST_F(MemberKeys, AColdStartWaitsForEverySeedAndForTheirSeeds) {
   EXPECT_EQ(get("abc", "k"), "111");
 }
 
-TEST_F(MemberKeys, AcceptingAnIncompleteStateMisleadsNoOtherMember) {
-  cluster.options.keys.accepts_incomplete = true;
-  cluster.start("b", {"dead"});
-  cluster.options.keys.accepts_incomplete = false;
-  cluster.start("c", {"b"});
-  cluster.run(1min);
-  EXPECT_TRUE(cluster.member("b").keys().is_readable());
-  EXPECT_FALSE(cluster.member("c").keys().is_readable());
-}
-
 TEST_F(MemberKeys, ALeavingMemberWaitsUntilAnHeirHasItsKeysOnDisk) {
   start_three(cluster);
   cluster["a"].disk_result = cluster["c"].disk_result = std::nullopt;

@@ -40,6 +40,7 @@ struct Process {
   std::vector<Completion> completions{};
   std::vector<Member::Event> events{};
   std::vector<Census::Result> censuses{};
+  std::vector<Copies::Result> copies{};
   std::vector<Completion::Outcome> key_outcomes{};
 
   std::vector<Completion::Outcome> outcomes() const {
@@ -61,6 +62,7 @@ class MemberCluster {
   std::function<bool(const std::string& from, const Send&)> loses = [](auto&, auto&) {
     return false;
   };
+  std::map<std::string, std::vector<std::string>> names;  // with their addresses
   Time now{1000h};
   bool has_wall_clocks = true;  // otherwise a member starts in 1970
   std::size_t messages = 0;
@@ -195,6 +197,7 @@ class MemberCluster {
     append(process.events, output.events);
     append(process.key_outcomes, output.key_completions);
     append(process.censuses, output.censuses);
+    append(process.copies, output.copies);
     if (output.write) {
       ASSERT_FALSE(process.write) << "one write at a time";
       process.write = output.write;
@@ -210,12 +213,19 @@ class MemberCluster {
            !is_cut(to, from);
   }
 
-  void dial(const std::string& from, const std::string& to) {
-    events_.emplace(now + latency, [this, from, to] {
+  // The dial of a name goes to its last address.
+  void dial(const std::string& from, const std::string& dialled) {
+    events_.emplace(now + latency, [this, from, dialled] {
+      std::string to = dialled;
+      if (const auto name = names.find(dialled); name != names.end() && processes_.contains(from)) {
+        call(from, [&](Member& at, auto& out) { at.resolved(dialled, name->second, now, out); });
+        to = name->second.back();
+      }
       if (!connects(from, to)) return;
       const Member& peer = member(to);
       if (from != to) processes_.at(from).routes[peer.self()] = to;
-      call(from, [&](Member& at, auto& out) { at.reached(to, peer.self(), peer.run(), now, out); });
+      call(from,
+           [&](Member& at, auto& out) { at.reached(dialled, peer.self(), peer.run(), now, out); });
     });
   }
 

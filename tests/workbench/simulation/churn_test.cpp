@@ -11,11 +11,11 @@
 #include "bruit/core/roster/roster.h"
 #include "bruit/core/wire/binary_codec.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/checkers/membership.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
+#include "bruit/workbench/invariants/membership.h"
 #include "bruit/workbench/simulation/explore.h"
 #include "bruit/workbench/simulation/simulation.h"
 

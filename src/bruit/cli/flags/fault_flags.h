@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/invariants.h"
+#include "bruit/workbench/invariants/invariants.h"
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/simulation/simulation.h"
 

@@ -13,7 +13,8 @@ file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/workbench/history/*.cpp"
   "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/hosts/*.cpp"
-  "${source}/workbench/engine/*.cpp" "${source}/workbench/checkers/*.cpp" "${source}/workbench/trace/*.cpp")
+  "${source}/workbench/engine/*.cpp" "${source}/workbench/checkers/*.cpp" "${source}/workbench/trace/*.cpp"
+  "${source}/workbench/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
   "/(broadcast_programs|library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|lin_kv|register_linearizability)\\.cpp$")
 add_executable(bruit ${core} ${rooms}

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "bruit/workbench/checkers/conduct_log.h"
-#include "bruit/workbench/checkers/invariants.h"
+#include "bruit/workbench/invariants/invariants.h"
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/skipped_work.h"

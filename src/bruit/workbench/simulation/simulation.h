@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/workbench/checkers/invariants.h"
+#include "bruit/workbench/invariants/invariants.h"
 #include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/hosts/in_process_host.h"

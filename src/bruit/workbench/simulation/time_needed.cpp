@@ -6,7 +6,7 @@
 #include "bruit/core/roster/node.h"
 #include "bruit/core/strategies/grid_tree.h"
 #include "bruit/core/strategies/rounds/layout.h"
-#include "bruit/workbench/checkers/membership.h"
+#include "bruit/workbench/invariants/membership.h"
 #include "bruit/workbench/hosts/members/cluster_options.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"

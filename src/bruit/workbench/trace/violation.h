@@ -1,4 +1,4 @@
-// Violation: a rule that a run broke, as its trace and its results tell it. checkers/invariants.h
+// Violation: a rule that a run broke, as its trace and its results tell it. invariants/invariants.h
 // says what the rules are and finds what breaks them.
 #pragma once
 

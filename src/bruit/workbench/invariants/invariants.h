@@ -37,9 +37,9 @@
 #include <vector>
 
 #include "bruit/workbench/basics/node_statistics.h"
-#include "bruit/workbench/checkers/delivery_log.h"
-#include "bruit/workbench/checkers/members/key_checker.h"
-#include "bruit/workbench/checkers/members/member_checker.h"
+#include "bruit/workbench/invariants/delivery_log.h"
+#include "bruit/workbench/invariants/members/key_checker.h"
+#include "bruit/workbench/invariants/members/member_checker.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/options/options.h"

@@ -28,7 +28,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/checkers/members/member_checker.h"
+#include "bruit/workbench/invariants/members/member_checker.h"
 
 namespace bruit::workbench {
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/members/member_memory.h"
+#include "bruit/workbench/invariants/members/member_memory.h"
 
 #include <algorithm>
 #include <iterator>

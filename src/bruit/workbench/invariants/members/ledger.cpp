@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/members/ledger.h"
+#include "bruit/workbench/invariants/members/ledger.h"
 
 namespace bruit::workbench {
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/members/identities.h"
+#include "bruit/workbench/invariants/members/identities.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,5 @@
 // The checker of the keys finds each kind of violation, and excuses only the documented cases.
-#include "bruit/workbench/checkers/members/key_checker.h"
+#include "bruit/workbench/invariants/members/key_checker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -225,6 +225,31 @@ TEST_F(Keys, OnlyASilentRevertMayUseANumberAgain) {
   on(0, {event::Reverted{}});
   issue(1, {.clock_offset = 1s});
   EXPECT_THAT(finish(), Contains(HasSubstr("used its number before")));
+}
+
+class KeyReadiness : public Keys {
+ protected:
+  // The second member restarts without the write that the first, which is ready, holds.
+  KeyReadiness() {
+    write_first();
+    on(0, {event::KeysHeld{.copy = {{{{1, 0}, 1}}, {0}}, .reads = {{0, {0}}}, .is_ready = true}});
+    on(1,
+       {event::Stopped{}, event::Started{.id = {1}, .has_journal = true, .has_seed_of_all = true},
+        event::KeysHeld{}});
+  }
+  std::vector<std::string> become_ready_after(core::Duration delay) {
+    on(1, {event::KeysHeld{.clock = now += delay, .is_ready = true}});
+    return finish();
+  }
+};
+
+TEST_F(KeyReadiness, AProcessThatIsReadyTooEarlyIsFound) {
+  EXPECT_THAT(become_ready_after(14s), Contains(HasSubstr("is ready without it")));
+}
+
+TEST_F(KeyReadiness, AProcessThatHasWaitedIsCounted) {
+  EXPECT_THAT(become_ready_after(15s), Not(Contains(HasSubstr("is ready without it"))));
+  EXPECT_EQ(excused(Exception::key_ready_without), 1U);
 }
 
 }  // namespace

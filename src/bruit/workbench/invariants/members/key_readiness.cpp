@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "bruit/workbench/checkers/members/key_checker.h"
+#include "bruit/workbench/invariants/members/key_checker.h"
 
 namespace bruit::workbench {
 namespace {

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/members/key_checker.h"
+#include "bruit/workbench/invariants/members/key_checker.h"
 
 #include <fmt/format.h>
 

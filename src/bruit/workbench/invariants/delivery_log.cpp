@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/delivery_log.h"
+#include "bruit/workbench/invariants/delivery_log.h"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 // Each invariant catches a strategy that breaks it, names it, and leaves the others alone; a right
 // strategy breaks none. And the finer points of when a value is owed.
-#include "bruit/workbench/checkers/invariants.h"
+#include "bruit/workbench/invariants/invariants.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

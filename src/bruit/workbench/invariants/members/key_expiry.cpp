@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "bruit/workbench/checkers/members/key_checker.h"
+#include "bruit/workbench/invariants/members/key_checker.h"
 
 namespace bruit::workbench {
 namespace {

@@ -27,12 +27,12 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/members/exceptions.h"
-#include "bruit/workbench/checkers/members/identities.h"
-#include "bruit/workbench/checkers/members/ledger.h"
-#include "bruit/workbench/checkers/members/member_memory.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/member_event.h"
+#include "bruit/workbench/invariants/members/exceptions.h"
+#include "bruit/workbench/invariants/members/identities.h"
+#include "bruit/workbench/invariants/members/ledger.h"
+#include "bruit/workbench/invariants/members/member_memory.h"
 #include "bruit/workbench/trace/violation.h"
 
 namespace bruit::workbench {

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/members/member_checker.h"
+#include "bruit/workbench/invariants/members/member_checker.h"
 
 #include <fmt/format.h>
 

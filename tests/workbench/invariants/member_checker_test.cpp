@@ -1,5 +1,5 @@
 // The checker of open clusters finds each kind of violation, and excuses only the documented cases.
-#include "bruit/workbench/checkers/members/member_checker.h"
+#include "bruit/workbench/invariants/members/member_checker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/membership.h"
+#include "bruit/workbench/invariants/membership.h"
 
 #include <fmt/format.h>
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "bruit/core/entry.h"
-#include "bruit/workbench/checkers/members/exceptions.h"
 #include "bruit/workbench/history/element_list.h"
+#include "bruit/workbench/invariants/members/exceptions.h"
 
 namespace bruit::workbench {
 

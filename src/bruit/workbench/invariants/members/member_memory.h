@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "bruit/workbench/checkers/members/ledger.h"
+#include "bruit/workbench/invariants/members/ledger.h"
 
 namespace bruit::workbench {
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/checkers/invariants.h"
+#include "bruit/workbench/invariants/invariants.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "bruit/core/duration.h"
-#include "bruit/workbench/checkers/membership.h"
+#include "bruit/workbench/invariants/membership.h"
 
 namespace bruit::workbench {
 namespace {

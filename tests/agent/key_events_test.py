@@ -1,0 +1,61 @@
+"""Keyspace events, FLUSHDB and FLUSHALL."""
+from harness import AgentTest, numbered, wait_for
+
+
+class KeyspaceEvents(AgentTest):
+    def test_a_subscriber_gets_the_changes_of_every_member_and_no_old_key(self):
+        a, b = self.cluster("ab")
+        a.call("SET", "routes/old", 1)
+        b.wait_for_status(keys=1)
+        pattern = "__keyspace*:routes*"
+        routes, expiries, everything = b.client(), b.client(), b.client()
+        routes.call("PSUBSCRIBE", pattern)
+        expiries.call("SUBSCRIBE", "__keyevent@3__:expired")
+        everything.call("PSUBSCRIBE", "*")
+        client = a.client()
+        client.call("SET", "unrelated", 1)
+        for words, database, event in ((("SET", "routes/a", 1), 0, "set"), (("DEL", "routes/a"), 0, "del"),
+                                       (("SET", "routes/a", 1), 3, "set"), (("PEXPIRE", "routes/a", 1), 3, "expired")):
+            client.pipeline([("SELECT", database), words])
+            message = routes.read()
+            if event == "expired" and message[-1] == "set":  # A touch may show as a write.
+                message = routes.read()
+            self.assertEqual(message, ["pmessage", pattern, f"__keyspace@{database}__:routes/a", event])
+        self.assertEqual(expiries.read(), ["message", "__keyevent@3__:expired", "routes/a"])
+        routes.call("PUNSUBSCRIBE")
+        b.call("SET", "routes/b", 1)
+        b.call("PUBLISH", "t", "value")
+        self.assertEqual(everything.read(), ["pmessage", "*", "t", "value"])
+        self.assertEqual(routes.call("PING"), "+PONG")
+
+    def test_a_subscriber_that_reads_late_still_hears_of_every_key(self):
+        agent = self.agent(durable=False)
+        subscriber = agent.client()
+        subscriber.call("SUBSCRIBE", "__keyevent@0__:set")
+        keys = numbered("k" * 500, 5000)
+        agent.client().pipeline([("SET", key, 1) for key in keys])
+        self.assertEqual({subscriber.read()[2] for _ in keys}, set(keys))
+
+
+class Flushes(AgentTest):
+    def test_a_flush_deletes_more_keys_than_a_batch_holds_on_every_member_and_no_stream(self):
+        a, b = self.cluster("ab")
+        client = a.client()
+        client.pipeline([("SET", key, 1) for key in numbered("k" * 1000, 5000)])
+        client.pipeline([("XADD", "t", "*", "value", 1), ("SELECT", 1), ("SET", "other", 1), ("SELECT", 0)])
+        b.wait_for_status(keys=5001)
+        self.assertIn("too many for a transaction", client.pipeline([("MULTI",), ("FLUSHDB",), ("EXEC",)])[-1])
+        self.assertEqual(client.pipeline([("SET", "last", 1), ("FLUSHDB", "ASYNC"), ("DBSIZE",)]), ["+OK", "+OK", 0])
+        b.wait_for_status(keys=1)
+        self.assertEqual(client.pipeline([("FLUSHDB", "x"), ("FLUSHALL",)]), ["-ERR syntax error", "+OK"])
+        b.wait_for_status(keys=0)
+        wait_for(lambda: b.call("XLEN", "t") == 1)
+
+    def test_a_flush_in_a_transaction_deletes_the_writes_before_it(self):
+        agent = self.agent()
+        client = agent.client()
+        client.pipeline([("SELECT", 2), ("SET", "a", 1), ("SELECT", 0), ("SET", "b", 1)])
+        replies = client.pipeline([("MULTI",), ("SET", "c", 1), ("FLUSHALL",), ("SET", "d", 1), ("KEYS", "*"),
+                                   ("EXEC",)])
+        self.assertEqual(replies[-1], ["+OK", "+OK", "+OK", ["d"]])
+        self.assertEqual(agent.status()["keys"], 1)

@@ -1,0 +1,83 @@
+"""When an agent is ready, what it says until then, and what a rollout that waits for it keeps."""
+import json
+import socket
+
+from harness import PATIENCE, AgentTest, numbered, wait_for
+from host import Host
+
+
+def status(agent):
+    return json.loads(agent.call("BRUIT", "STATUS", "JSON"))
+
+
+def when_ready(agent):
+    """Returns the first status in which the agent is ready."""
+    return wait_for(lambda: (found := status(agent))["ready"] and found, f"agent {agent.name} to be ready")
+
+
+class Readiness(AgentTest):
+    def restart(self, agent, *flags):
+        agent.stop()
+        agent.flags = list(flags)
+        agent.start()
+
+    def test_a_name_stands_for_all_its_addresses(self):
+        environment = Host(self).environment
+        old, new = self.agent("old"), self.agent("new", durable=False, environment=environment)
+        old.call("SET", "revoked", 1)
+        old.listen, new.listen = f"127.0.0.2:{old.port}", f"127.0.0.3:{old.port}"
+        old.stop()
+        self.restart(new, "--join", f"members.test:{old.port}")
+        wait_for(lambda: f"an answer from {old.listen}" in new.log.read_text(), "the cause in the log")
+        self.assertRegex(new.call("GET", "revoked"), "^-LOADING")
+        old.start()
+        for _ in range(10):
+            self.assertEqual(when_ready(new)["keys"], 1)
+            self.restart(new, *new.flags)
+
+    def test_a_rollout_in_memory_through_the_first_host_keeps_the_keys(self):
+        agents = [self.agent(name, durable=False) for name in "abc"]
+        for agent in agents:
+            self.restart(agent, "--join", agents[0].listen)
+        self.wait_for_roster(*agents)
+        agents[0].call("SET", "revoked", 1)
+        for agent in agents:
+            agent.wait_for_status(ready=True, keys=1)
+        for agent in agents:
+            self.restart(agent, *agent.flags)
+            self.assertEqual(when_ready(agent)["keys"], 1)
+
+    def test_a_returning_member_tells_its_supervisor_only_when_it_has_what_it_missed(self):
+        a, b = self.cluster("ab")
+        a.call("SET", "old", 1)
+        b.wait_for_status(ready=True, keys=1)
+        b.stop()
+        a.client().pipeline([("SET", key, 1) for key in numbered("revoked", 3000)])
+        a.stop()
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as supervisor:
+            supervisor.bind(str(self.directory / "notify"))
+            supervisor.settimeout(PATIENCE)
+            b.environment = {"NOTIFY_SOCKET": "notify"}
+            b.start()
+            self.assertEqual(b.call("GET", "old"), "1")
+            self.assertRegex(supervisor.recv(1000), rb"^EXTEND_TIMEOUT_USEC=\d+\nSTATUS=.*the keys of a")
+            a.start()
+            wait_for(lambda: supervisor.recv(1000) == b"READY=1")
+        self.assertEqual(b.call("DBSIZE"), 3001)
+
+    def test_a_cold_start_with_a_dead_seed_ends_for_later_members_too(self):
+        a = self.agent("a", "--join", f"127.0.0.1:{self.reserve_port()}", "--map-accept-incomplete")
+        a.call("SET", "flag", "on")
+        b = self.agent("b", "--join", a.listen)
+        wait_for(lambda: "the keys of a" in status(b).get("problem", ""), "the cause in the status")
+        self.assertEqual(when_ready(b)["keys"], 1)
+        wait_for(lambda: b.log.read_text().endswith("info ready\n"))
+
+    def test_leave_on_stop_hands_the_keys_of_a_disk_over_and_the_last_holder_warns(self):
+        a, b = self.cluster("ab", "--leave-on-stop")
+        b.call("SET", "k", 1)
+        b.stop()
+        a.wait_for_status(members=1, missing_members=0, keys=1)
+        a.stop()
+        self.assertNotIn("warning left", b.log.read_text())
+        self.assertRegex(a.log.read_text(), "warning left the cluster as its last member.* 1 keys")

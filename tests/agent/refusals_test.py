@@ -1,0 +1,57 @@
+"""What the agent records of the commands that it refuses, and what it says of those that it has."""
+import itertools
+import re
+import shutil
+import string
+import unittest
+import urllib.request
+
+from harness import PATIENCE, AgentTest, lines_of
+
+
+def metrics(agent):
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with opener.open(f"http://127.0.0.1:{agent.port_of('serving metrics')}/metrics", timeout=PATIENCE) as response:
+        return dict(line.rsplit(" ", 1) for line in response.read().decode().splitlines() if line[0] != "#")
+
+
+def logged_refusals(agent):
+    return re.findall(r"refused the command '(.*?)'", agent.log.read_text())
+
+
+class Refusals(AgentTest):
+    def test_each_refusal_is_counted_and_the_first_of_its_kind_is_logged(self):
+        agent = self.agent("a", "--metrics-listen", "127.0.0.1:0", "--key-bytes", "64KiB")
+        agent.client().pipeline(3 * [
+            ("INCRBY", "k", 1), ("SET", "k", 1), ("SET", "k", 1, "NX"), ("SET", "k", "x" * 70_000), ("CLIENT", "LIST"),
+            ("MULTI",), ("EXPIRE", "k", 1, "GT"), ("EXEC",), ("SUBSCRIBE", "t" * 300)])
+        found = metrics(agent)
+        for name, calls, refusals in ("incrby", 3, 3), ("set", 9, 6), ("expire", 3, 3), ("multi", 3, 0):
+            counts = [found[f'bruit_commands{kind}_total{{command="{name}"}}'] for kind in ("", "_refused")]
+            self.assertEqual(counts, [str(calls), str(refusals)], name)
+        self.assertEqual(logged_refusals(agent), ["incrby", "set", "set", "client", "expire", "exec", "subscribe"])
+        self.assertEqual(found[f'bruit_build_info{{version="{agent.status()["version"]}"}}'], "1")
+
+    def test_clients_cannot_grow_the_labels_or_the_log(self):
+        agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
+        names = ["zz" + "".join(letters) for letters in itertools.product(string.ascii_lowercase, repeat=2)]
+        agent.client().pipeline([(name,) for name in ['a"b\n', *names, "HSET"]] + [("CLIENT", name) for name in names])
+        labels = [name for name in metrics(agent) if name.startswith("bruit_commands_refused_total")]
+        self.assertLess(len(labels), 80)
+        self.assertTrue(all(re.fullmatch(r'\w+\{command="[a-z|]+"\}', label) for label in labels))
+        self.assertIn("hset", logged_refusals(agent))
+        self.assertLess(len(lines_of(agent.log)), 300)
+
+    @unittest.skipUnless(shutil.which("redis-cli"), "./check installs it")
+    def test_command_gives_the_arity_and_the_keys_that_redis_gives(self):
+        client, redis = self.agent().client(), self.connect(self.redis_server())
+        described = client.call("COMMAND")
+        self.assertEqual(len(described), client.call("COMMAND", "COUNT"))
+        self.assertIn("client|id", client.call("COMMAND", "LIST"))
+        self.assertEqual(client.call("COMMAND", "INFO", "incr"), ["$-1"])
+        for name, arity, flags, *places in described:
+            if name not in ("bruit", "waitaof"):
+                [[_, its_arity, its_flags, *its_places]] = redis.call("COMMAND", "INFO", name)
+                self.assertEqual((arity, places[:3]), (its_arity, its_places[:3]), name)
+                for flag in "+write", "+readonly":
+                    self.assertEqual(flag in flags, flag in its_flags, name)

@@ -1,0 +1,55 @@
+"""WAIT, WAITAOF, and the flags of the commands that use them."""
+import shutil
+
+from harness import AgentTest, wait_for
+
+
+class Wait(AgentTest):
+    def test_what_waitaof_has_confirmed_survives_the_loss_of_the_writers_disk(self):
+        a, b = self.cluster("ab")
+        b.wait_for_status(ready=True)
+        replies = a.client().pipeline([("SET", "k", 1), ("PUBLISH", "t", "value"), ("WAITAOF", 1, 1, 0), ("PING",)])
+        self.assertEqual(replies, ["+OK", 0, [1, 1], "+PONG"])
+        for agent in b, a:
+            agent.kill()
+        shutil.rmtree(self.directory / "a")
+        b.start()
+        self.assertEqual((b.call("GET", "k"), b.reader.read()), ("1", ["value"]))
+
+    def test_a_timeout_gives_the_count_and_undoes_nothing(self):
+        a = self.agent("a", durable=False)
+        b = self.agent("b", "--join", a.listen, durable=False)
+        client = a.client()
+        self.assertEqual(client.pipeline([("SET", "k", 1), ("WAIT", 1, 0), ("WAITAOF", 0, 1, 50)]), ["+OK", 1, [0, 0]])
+        b.kill()
+        self.assertEqual(client.pipeline([("SET", "k", 2), ("WAIT", 1, 50), ("GET", "k")]), ["+OK", 0, "2"])
+        self.assertEqual(client.pipeline([("MULTI",), ("WAIT", 1, 0), ("EXEC",)])[-1], [0])
+        for words, error in ((("WAITAOF", 1, 0, 0), "--data-dir"), (("WAIT", 1, -1), "negative"),
+                             (("WAIT", "x", 0), "integer"), (("WAITAOF", 2, 0, 0), "out of range")):
+            self.assertRegex(client.call(*words), f"^-ERR .*{error}")
+
+    def test_a_wait_without_end_holds_neither_its_connection_nor_the_agent(self):
+        a = self.agent()
+        gone, waiting = a.client(), a.client()
+        for client in gone, waiting:
+            client.send("WAIT", 1, 0)
+            client.send("PING")
+        gone.close()
+        a.wait_for_status(clients=2)
+        a.stop()
+        self.assertEqual(waiting.read(), 0)
+
+    def test_commands_wait_for_copies_and_exit_with_2_without_them(self):
+        a, b = self.cluster("ab")
+        b.wait_for_status(ready=True)
+        a.cli("set", "k", "v", "--wait", 1)
+        self.assertEqual(b.call("GET", "k"), "v")
+        a.cli("del", "k", "--wait-durable", 1)
+        self.assertEqual(b.call("DBSIZE"), 0)
+        a.cli("publish", "t", "--wait", 1, input="one\ntwo\n")
+        self.assertEqual(b.reader.read(), ["one", "two"])
+        for words in ("set", "k", "w"), ("del", "other"), ("publish", "t", "three"):
+            ended = a.cli(*words, "--wait", 2, "--wait-timeout", "100ms", check=False)
+            self.assertEqual(ended.returncode, 2)
+            self.assertRegex(ended.stderr, "only [01] of 2")
+        wait_for(lambda: b.call("GET", "k") == "w")

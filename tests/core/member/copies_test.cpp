@@ -1,0 +1,143 @@
+// The census of the members that hold a member's writes.
+#include <gmock/gmock.h>
+
+#include "core/member/member_cluster.h"
+
+namespace bruit::core::member_copies_test {
+namespace {
+
+using namespace member_cluster;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+// Each test runs with a value, and with a key.
+class MemberCopies : public testing::TestWithParam<bool> {
+ protected:
+  MemberCopies() { start_three(cluster); }
+
+  void write(const std::string& text) {
+    if (GetParam()) {
+      cluster.call("b", [&](Member& at, auto& output) {
+        at.commit({{0, text, "1"}}, {}, cluster.now.time_since_epoch(), cluster.now, output);
+      });
+    } else {
+      cluster.publish("b", text);
+    }
+    cluster.run(3ms);  // until it is durable
+  }
+  std::size_t stored(const std::string& address) {
+    const Disk& disk = cluster[address].disk.value();
+    return GetParam() ? disk.keys.read().rows.size() : disk.entries.size();
+  }
+  void await(std::size_t members, bool is_durable, Duration timeout = 10s) {
+    cluster.call("b", [&](Member& at, auto& output) {
+      at.await_copies({members, is_durable, cluster.now + timeout}, output);
+    });
+  }
+  std::vector<std::size_t> results() {
+    std::vector<std::size_t> members;
+    for (const Copies::Result& result : std::exchange(cluster["b"].copies, {})) {
+      members.push_back(result.members);
+    }
+    return members;
+  }
+
+  MemberCluster cluster;
+};
+
+TEST_P(MemberCopies, APeerAnswersForItsMemoryAtOnceAndForItsDiskAfterTheWrite) {
+  cluster["c"].disk_result.reset();
+  write("x");
+  await(2, false);
+  await(2, true);
+  cluster.run(2s);
+  EXPECT_THAT(results(), ElementsAre(2));
+  EXPECT_EQ(stored("c"), 0U);
+  cluster["c"].disk_result = Member::WriteResult::durable;
+  cluster.run(20ms);
+  EXPECT_THAT(results(), ElementsAre(2));
+  EXPECT_EQ(stored("a") + stored("c"), 2U);
+}
+
+TEST_P(MemberCopies, AQuestionMakesThePeerWriteItsJournalEarly) {
+  write("x");
+  await(2, true);
+  cluster.run(150ms);
+  EXPECT_THAT(results(), ElementsAre(2));
+}
+
+TEST_P(MemberCopies, APeerThatHearsOnlyTheQuestionDoesNotConfirm) {
+  write("old");
+  await(2, false);
+  cluster.run(1s);
+  EXPECT_THAT(results(), ElementsAre(2));
+  cluster.loses = [&](auto&, const Send& send) {
+    return send.to == cluster.member("c").self() &&
+           !std::holds_alternative<roster::Update>(send.message);
+  };
+  write("new");
+  await(2, false, 3s);
+  cluster.run(2999ms);
+  EXPECT_THAT(results(), IsEmpty());
+  cluster.run(1ms);
+  EXPECT_THAT(results(), ElementsAre(1));
+}
+
+TEST_P(MemberCopies, LostQuestionsAreRepeatedWhileACallIsOpen) {
+  write("x");
+  cluster.run(1s);
+  cluster.isolate("b");
+  await(2, true);
+  cluster.run(2500ms);
+  cluster.heal();
+  cluster.run(600ms);
+  EXPECT_THAT(results(), ElementsAre(2));
+  int questions = 0;
+  cluster.loses = [&](auto&, const Send& send) {
+    const auto* update = std::get_if<roster::Update>(&send.message);
+    if (update != nullptr && update->is_of_copies) ++questions;
+    return false;
+  };
+  cluster.run(5s);
+  EXPECT_EQ(questions, 0);
+}
+
+TEST_P(MemberCopies, AMemberInMemoryHasNoDiskAndOneThatLeavesNoCopy) {
+  cluster.start("d", {"a"});
+  cluster.run(1s);
+  write("x");
+  await(9, false, 1s);
+  await(9, true, 1s);
+  cluster.run(1s);
+  EXPECT_THAT(results(), ElementsAre(3, 2));
+  cluster.loses = [](const std::string& from, const Send& send) {
+    return from == "c" && !std::holds_alternative<roster::Update>(send.message);
+  };
+  cluster.publish("c", "keeps it from leaving");
+  cluster.leave("c");
+  await(9, false, 1s);
+  cluster.run(1s);
+  EXPECT_FALSE(cluster.member("c").has_left());
+  EXPECT_THAT(results(), ElementsAre(2));
+}
+
+TEST_P(MemberCopies, CallsEndWhileLaterWritesKeepComing) {
+  for (int i = 0; i < 300; ++i) {
+    write(std::to_string(i));
+    await(2, true);
+  }
+  EXPECT_GT(results().size(), 200U);
+}
+
+TEST_P(MemberCopies, AStopEndsEveryCall) {
+  await(3, false);
+  cluster.run(1s);
+  cluster.call("b", [&](Member& at, auto& output) { at.stop(cluster.now, output); });
+  await(1, false);
+  EXPECT_THAT(results(), ElementsAre(2, 0));
+}
+
+INSTANTIATE_TEST_SUITE_P(ValuesAndKeys, MemberCopies, testing::Bool());
+
+}  // namespace
+}  // namespace bruit::core::member_copies_test

@@ -1,0 +1,178 @@
+// When a member is ready (M7 and M11), and what a rollout that waits for that keeps.
+#include <gmock/gmock.h>
+
+#include "core/member/member_cluster.h"
+
+namespace bruit::core::member_readiness_test {
+namespace {
+
+using namespace member_cluster;
+using testing::ElementsAre;
+
+class MemberReadiness : public testing::Test {
+ protected:
+  void set(const std::string& address, const std::string& key) {
+    cluster.call(address, [&](Member& at, auto& output) {
+      at.commit({{0, key, "1"}}, {}, cluster.now.time_since_epoch(), cluster.now, output);
+    });
+  }
+  bool has(const std::string& address, const std::string& key) {
+    return cluster.member(address).view_keys(false, cluster.now).find(0, key) != nullptr;
+  }
+  bool is_ready(const std::string& address) { return cluster.member(address).keys().is_ready(); }
+  // Stops within a millisecond of the moment at which the member becomes ready.
+  Duration run_until_ready(const std::string& address) {
+    const Time start = cluster.now;
+    while (!is_ready(address) && cluster.now < start + 1min) cluster.run(1ms);
+    return cluster.now - start;
+  }
+  void restart(const std::string& address, std::vector<std::string> seeds) {
+    cluster.start(address, std::move(seeds), Disk(cluster[address].disk.value()));
+  }
+  void retire(const std::string& address) {
+    cluster.leave(address);
+    for (int i = 0; i < 300 && !cluster.member(address).has_left(); ++i) cluster.run(10ms);
+    EXPECT_TRUE(cluster.member(address).has_left());
+    cluster.kill(address);
+  }
+
+  MemberCluster cluster;
+};
+
+TEST_F(MemberReadiness, AMemberWaitsToBeDialledOnlyIfItsSeedsLeadToItself) {
+  cluster.names["own"] = {"c"};
+  cluster.start("a", {});
+  EXPECT_LE(run_until_ready("a"), 1ms);
+  cluster.start("b", {"b"});
+  EXPECT_EQ(run_until_ready("b"), 15s);
+  cluster.start("c", {"own"});
+  EXPECT_EQ(run_until_ready("c"), 15s);
+}
+
+TEST_F(MemberReadiness, ANameStandsForAllItsAddresses) {
+  cluster.start("old", {});
+  set("old", "k");
+  cluster.names["all"] = {"old", "new"};
+  cluster.isolate("old");
+  cluster.start("new", {"all"});
+  cluster.run(1min);
+  EXPECT_FALSE(is_ready("new") || cluster.member("new").node().has_joined());
+  EXPECT_THAT(cluster.member("new").node().seeds(cluster.now).silent, ElementsAre("old"));
+  cluster.heal();
+  EXPECT_LT(run_until_ready("new"), 3s);
+  EXPECT_TRUE(has("new", "k"));
+}
+
+TEST_F(MemberReadiness, AColdStartFollowsTheAddressesOfItsName) {
+  cluster.names["all"] = {"a", "b", "gone"};
+  for (const char* address : {"a", "b"}) cluster.start(address, {"all"});
+  cluster.run(1min);
+  EXPECT_TRUE(cluster.member("a").keys().is_settled());
+  EXPECT_FALSE(is_ready("a") || is_ready("b"));
+  cluster.names["all"] = {"a", "b", "c"};
+  cluster.start("c", {"all"});
+  cluster.run(15s);
+  EXPECT_TRUE(is_ready("a") && is_ready("b") && is_ready("c"));
+}
+
+TEST_F(MemberReadiness, ANameThatListsTheOldMemberLateLosesNoKey) {
+  cluster.start("old", {});
+  set("old", "k");
+  cluster.names["all"] = {"new"};
+  cluster.start("new", {"all"});
+  cluster.run(10s);
+  cluster.names["all"] = {"old", "new"};
+  run_until_ready("new");
+  EXPECT_TRUE(has("new", "k"));
+}
+
+TEST_F(MemberReadiness, ARolloutInMemoryThroughTheFirstHostKeepsTheKeys) {
+  for (const char* address : {"a", "b", "c"}) cluster.start(address, {"a"});
+  EXPECT_LT(run_until_ready("a"), 1s);
+  set("a", "k");
+  for (const Duration pause : {1s, 14s, 33s}) {
+    cluster.run(pause);
+    for (const char* address : {"a", "b", "c"}) {
+      retire(address);
+      cluster.start(address, {"a"});
+      EXPECT_LT(run_until_ready(address), 11s);
+      ASSERT_TRUE(has(address, "k")) << address;
+    }
+  }
+}
+
+TEST_F(MemberReadiness, AReturningMemberAnswersAtOnceButIsReadyOnlyWithWhatItMissed) {
+  start_three(cluster);
+  const Disk disk = cluster["b"].disk.value();
+  cluster.kill("b");
+  set("a", "k");
+  cluster.run(1s);
+  cluster.kill("c");
+  cluster.loses = [](auto&, const Send& send) {
+    const auto* page = std::get_if<keys::Page>(&send.message);
+    return page != nullptr && !page->is_empty;
+  };
+  cluster.start("b", {"a"}, disk);
+  cluster.run(40s);
+  EXPECT_TRUE(cluster.member("b").keys().is_readable());
+  EXPECT_FALSE(is_ready("b")) << "a sync may outlast any timeout";
+  cluster.loses = [](auto&, auto&) { return false; };
+  EXPECT_LT(run_until_ready("b"), 3s);
+  EXPECT_TRUE(has("b", "k"));
+}
+
+TEST_F(MemberReadiness, MembersThatReturnTogetherDoNotVouchForEachOther) {
+  start_three(cluster);
+  cluster.isolate("c");
+  set("c", "k");
+  cluster.run(1s);
+  restart("a", {"a"});
+  restart("b", {"a"});
+  cluster.run(5s);
+  EXPECT_FALSE(is_ready("a") || is_ready("b"));
+  EXPECT_THAT(cluster.member("a").keys().awaited(), ElementsAre(cluster.member("c").self()));
+  cluster.heal();
+  run_until_ready("a");
+  EXPECT_TRUE(has("a", "k"));
+}
+
+TEST_F(MemberReadiness, AnIsolatedMemberComesUpAfter15SecondsAndKnowsItsLastSync) {
+  start_three(cluster);
+  set("a", "k");
+  cluster.run(1s);
+  cluster.isolate("b");
+  const std::optional<Time> synced_at = cluster.member("b").keys_synced_at();
+  cluster.call("b", [&](Member& at, auto& output) { at.stop(cluster.now, output); });
+  cluster.run(20s);
+  restart("b", {"a"});
+  const Duration waited = run_until_ready("b");
+  EXPECT_TRUE(waited >= 15s && waited < 16s);
+  ASSERT_TRUE(synced_at);
+  EXPECT_EQ(cluster.member("b").keys_synced_at(), synced_at);
+}
+
+TEST_F(MemberReadiness, AMemberThatAcceptsLessGivesItsSilentSeedsUpOnlyWhenItHasSettled) {
+  cluster.options.keys.accepts_incomplete = true;
+  cluster.start("b", {"dead"});
+  cluster.options.keys.accepts_incomplete = false;
+  cluster.start("c", {"b"});
+  cluster.run(14s);
+  EXPECT_TRUE(cluster.member("b").keys().is_readable());
+  EXPECT_FALSE(is_ready("b") || cluster.member("c").keys().is_readable());
+  cluster.run(5s);
+  EXPECT_TRUE(is_ready("b") && is_ready("c"));
+}
+
+TEST_F(MemberReadiness, TheLastHolderOfKeysTriesItsSeedsBeforeItLeaves) {
+  cluster.names["all"] = {"old"};
+  cluster.start("old", {"all"});
+  cluster.run(20s);
+  set("old", "k");
+  cluster.names["all"] = {"new", "old"};
+  cluster.start("new", {});
+  retire("old");
+  EXPECT_TRUE(has("new", "k"));
+}
+
+}  // namespace
+}  // namespace bruit::core::member_readiness_test
