@@ -12,7 +12,7 @@ import time
 from concurrent.futures import ProcessPoolExecutor
 from itertools import repeat
 
-from agent_systems import NODES, System, exchange, running, values_from
+from agent_systems import NODES, System, running, values_from
 
 
 class Trial:
@@ -32,10 +32,7 @@ class Trial:
         try:
             with system.publisher(node) as connection:
                 connection.settimeout(1)
-                if system.acknowledgement:
-                    exchange(connection, system.publish(value), re.escape(system.acknowledgement))
-                else:
-                    exchange(connection, system.publish(value) + system.barrier, b"PONG")
+                system.publish_and_wait(connection, value)
         except OSError:
             self.refused += 1
             return
@@ -147,7 +144,8 @@ def measure(name: str, seconds: float, destroys_disk: bool) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("systems", nargs="*",
-                        default=["bruit", "jetstream", "nats", "redis-always", "valkey-always", "redis-pubsub", "serf"])
+                        default=["bruit", "bruit-waitaof", "jetstream", "nats", "redis-always", "valkey-always",
+                                 "redis-pubsub", "serf"])
     parser.add_argument("--seconds", type=float, default=10, help="Keep the partition for this long")
     parser.add_argument("--destroy-disk", action="store_true",
                         help="Instead, isolate node 0, kill it, and restart it without its data")

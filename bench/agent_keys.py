@@ -55,6 +55,10 @@ class Server:
         self.process.terminate()
         self.process.wait()
 
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
     def fill(self, first: int, end: int) -> None:
         for start in range(first, end, 2000):
             self.client.mset({key(number): VALUE for number in range(start, min(start + 2000, end))})
@@ -68,8 +72,11 @@ class Server:
     def memory(self) -> int:
         return int(Path(f"/proc/{self.process.pid}/statm").read_text().split()[1]) * 4096
 
-    def journal_bytes(self) -> int:
-        return sum(path.stat().st_size for path in (self.directory / self.name).iterdir())
+    def peak_memory(self) -> int:
+        return int(Path(f"/proc/{self.process.pid}/status").read_text().split("VmHWM:")[1].split()[0]) * 1024
+
+    def journal_bytes(self, pattern: str = "*") -> int:
+        return sum(path.stat().st_size for path in (self.directory / self.name).glob(pattern))
 
     def rate(self, requests: int, options: str, keys: int, *command: str) -> float:
         output = subprocess.check_output(
@@ -168,6 +175,58 @@ def measure_syncs(servers: Servers, count: int) -> None:
     print(f"a restart takes {restarted:.1f} s; ten differences cost {a.peer_bytes() - before:,} bytes")
 
 
+def receive_keys(member: Server, count: int) -> int:
+    """Waits until the member has `count` keys. Returns the largest write-ahead log, which bounds each transaction."""
+    sizes = []
+
+    def has_keys() -> bool:
+        sizes.append(member.journal_bytes("*-wal"))
+        return int(member.status("keys")) >= count
+
+    wait_for(has_keys)
+    return max(sizes)
+
+
+def measure_steps(servers: Servers, count: int) -> None:
+    def received(member: Server) -> int:
+        return int(member.status("peer_received_bytes_total"))
+
+    def finish(member: Server) -> str:
+        start = time.monotonic()
+        wait_for(lambda: member.client.dbsize() == count)
+        return f"complete after {time.monotonic() - start:.1f} s"
+
+    a = servers.agent("a")
+    a.fill(0, count)
+    b = servers.agent("b", a)
+    log_bytes = receive_keys(b, count)
+    finish(b)
+    b.client.set(key(0), VALUE)  # The reply waits for the disk.
+    log_bytes = max(log_bytes, b.journal_bytes("*-wal"))
+    time.sleep(2)
+    print(f"a whole sync receives {received(b) / 1e6:.1f} MB; largest write-ahead log {log_bytes / 1e6:.1f} MB; "
+          f"memory {b.peak_memory() / 1e6:.0f} MB at its peak and {b.memory() / 1e6:.0f} MB afterwards")
+
+    c = servers.agent("c", a)
+    receive_keys(c, count // 2)
+    held, before = int(c.status("keys")), received(c)
+    c.kill()
+    c.start()
+    print(f"receiver killed with {held:,} keys after {before / 1e6:.1f} MB: it restarts with "
+          f"{int(c.status('keys')):,} keys, is {finish(c)}, and receives {received(c) / 1e6:.1f} MB more")
+    c.stop()
+
+    b.stop()  # So that a serves the first half alone.
+    d = servers.agent("d", a)
+    receive_keys(d, count // 2)
+    a.kill()
+    time.sleep(1)
+    held, before = int(d.status("keys")), received(d)
+    b.start()
+    print(f"peer killed at {held:,} keys after {before / 1e6:.1f} MB: with another peer the receiver is {finish(d)}, "
+          f"and receives {(received(d) - before) / 1e6:.1f} MB more")
+
+
 def measure_expiry(servers: Servers, count: int) -> None:
     a = servers.agent("a")
     b = servers.agent("b", a)
@@ -184,7 +243,7 @@ def measure_expiry(servers: Servers, count: int) -> None:
 
 
 def main() -> None:
-    parts = {"commands": measure_commands, "syncs": measure_syncs, "expiry": measure_expiry}
+    parts = {"commands": measure_commands, "syncs": measure_syncs, "steps": measure_steps, "expiry": measure_expiry}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("agent", type=Path, help="the program bruit-agent")
     parser.add_argument("--keys", type=int, default=1_000_000)

@@ -4,6 +4,8 @@
 Values of 128 bytes are due at random times (a Poisson process), whatever the system does, and the nodes publish in
 turn. A latency runs from the time at which a value was due until the subscribers on all nodes have it. Above 1,000
 values per second the values are due in 1,000 bursts per second, and the last value of each burst is timed.
+
+With --acknowledgements, one value at a time is published, and a latency runs until its publisher has the reply.
 """
 import argparse
 import contextlib
@@ -107,6 +109,10 @@ def percentile(latencies: list[float], percent: int) -> str:
     return "never" if math.isinf(milliseconds) else f"{milliseconds:.{2 if milliseconds < 10 else 0}f}"
 
 
+def cells_of(latencies: list[float], packet_rate: float) -> list[str]:
+    return [f"{percentile(latencies, 50)} ({percentile(latencies, 99)})", f"{packet_rate:,.0f}"]
+
+
 def measure_row(system: System, rates: list[int], seconds: float, values_min: int) -> list[str]:
     loop = OpenLoop(system)
     time.sleep(0.5)  # The subscriptions spread.
@@ -115,8 +121,23 @@ def measure_row(system: System, rates: list[int], seconds: float, values_min: in
     for rate in rates:
         start, packets = time.perf_counter(), system.packets_sent()
         latencies = loop.measure(rate, max(seconds, values_min / rate))
-        packet_rate = (system.packets_sent() - packets) / (time.perf_counter() - start)
-        cells += [f"{percentile(latencies, 50)} ({percentile(latencies, 99)})", f"{packet_rate:,.0f}"]
+        cells += cells_of(latencies, (system.packets_sent() - packets) / (time.perf_counter() - start))
+    return cells
+
+
+def acknowledgement_row(system: System, rates: list[int], seconds: float, values_min: int) -> list[str]:
+    """The nodes publish in turn. A slow system gets less than the rate, because each value waits for the last reply."""
+    connections = itertools.cycle([system.publisher(node) for node in system.network.nodes])
+    pauses, cells = random.Random(1), []
+    for rate in rates:
+        latencies: list[float] = []
+        began, packets = time.perf_counter(), system.packets_sent()
+        while len(latencies) < values_min or time.perf_counter() < began + seconds:
+            time.sleep(pauses.expovariate(rate))
+            start = time.perf_counter()
+            system.publish_and_wait(next(connections), b"x" * SIZE)
+            latencies.append(time.perf_counter() - start)
+        cells += cells_of(sorted(latencies), (system.packets_sent() - packets) / (time.perf_counter() - began))
     return cells
 
 
@@ -128,13 +149,16 @@ def main() -> None:
     parser.add_argument("--values", type=int, default=60, help="Publish at least this many values at each rate")
     parser.add_argument("--nodes", type=int, default=3, help="Start this many servers, at least three")
     parser.add_argument("--flag", action="append", default=[], help="Pass this to bruit-agent: --flag=--NAME=VALUE")
+    parser.add_argument("--acknowledgements", action="store_true",
+                        help="Time the publisher's reply instead of the delivery; bruit-waitaof then adds WAITAOF")
     options = parser.parse_args()
+    row = acknowledgement_row if options.acknowledgements else measure_row
     Bruit.flags = options.flag
     print("| system |", *(f"{rate:,}/s: median (99th percentile), ms | packets/s |" for rate in options.rates))
     print("|---" * (2 * len(options.rates) + 1) + "|")
     for name in options.systems:
         with running(name, options.nodes) as system:
-            cells = measure_row(system, options.rates, options.seconds, options.values)
+            cells = row(system, options.rates, options.seconds, options.values)
             print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
 

@@ -112,6 +112,13 @@ class System:
     def publisher(self, node: int) -> socket.socket:
         return self.network.connect(node, node)
 
+    def publish_and_wait(self, connection: socket.socket, value: bytes) -> None:
+        """Returns when the value is acknowledged. Raises OSError at the connection's timeout."""
+        if self.acknowledgement:
+            exchange(connection, self.publish(value), re.escape(self.acknowledgement))
+        else:
+            exchange(connection, self.publish(value) + self.barrier, b"PONG")
+
     def start(self, node: int) -> None:
         with open(self.directory / f"{node}.log", "ab") as log:
             self.processes[node] = subprocess.Popen(
@@ -162,6 +169,13 @@ class Bruit(System):
         connection = self.network.connect(node, node)
         connection.sendall(resp(b"SUBSCRIBE", b"t"))
         return connection
+
+
+class BruitWaitAof(Bruit):
+    """A value is acknowledged when WAITAOF has confirmed it on the disks of its agent and of another one."""
+
+    def publish_and_wait(self, connection: socket.socket, value: bytes) -> None:
+        exchange(connection, self.publish(value) + resp(*b"WAITAOF 1 1 1000".split()), rb"^:\d+\r\n\*2\r\n:1\r\n:[1-9]")
 
 
 class Redis(Bruit):
@@ -293,6 +307,8 @@ SYSTEMS: dict[str, tuple[type[System], bool]] = {
     "bruit-memory": (Bruit, False), "redis-pubsub": (Redis, False), "valkey-pubsub": (Valkey, False),
     "nats": (Nats, False), "serf": (Serf, False),
 }
+# These differ only in publish_and_wait(), which the measurements of throughput and of delivery do not use.
+WAITING_SYSTEMS: dict[str, tuple[type[System], bool]] = {"bruit-waitaof": (BruitWaitAof, True)}
 
 
 class Subscriber:
@@ -338,7 +354,7 @@ def values_from(system: System, node: int) -> Iterator[bytes]:
 
 @contextlib.contextmanager
 def running(name: str, count: int = len(NODES)) -> Iterator[System]:
-    kind, durable = SYSTEMS[name]
+    kind, durable = (SYSTEMS | WAITING_SYSTEMS)[name]
     if not shutil.which(kind.program):
         sys.exit(f"{kind.program} is missing. docs/benchmarks.md says how to install each system.")
     with tempfile.TemporaryDirectory(prefix="bruit-bench-", dir="/var/tmp") as directory:

@@ -1,16 +1,21 @@
 #!/usr/bin/env python3
-"""Upgrades three agents with data directories one after the other, while all three publish.
+"""Upgrades three agents with data directories one after the other, while all three publish and write keys.
 
     bench/agent_upgrade.py OLD_AGENT NEW_AGENT
 
 Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. Members of different wire versions
 refuse each other, so the cluster is partitioned until the last upgrade. The script exits with status 1 unless every
-subscriber prints every acknowledged value, in the order of its publisher, and meets no gap.
+subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also
+end with the same keys, as the acknowledged writes, deletes and times to live have left them. An old agent without keys
+gets only values until it is upgraded. The script needs redis-py.
 """
 
 import argparse
 import collections
+import itertools
 import json
+import math
+import random
 import socket
 import subprocess
 import sys
@@ -18,10 +23,14 @@ import tempfile
 import threading
 import time
 from pathlib import Path
+from typing import NamedTuple
+
+import redis  # type: ignore
 
 from agent_waiting import PATIENCE, wait_for
 
 BATCH = 10
+TTL_SLACK = 2  # Seconds by which a deadline may move in transit and in a restart.
 
 
 def free_addresses(count: int) -> list[str]:
@@ -32,6 +41,14 @@ def free_addresses(count: int) -> list[str]:
     return addresses
 
 
+class Entry(NamedTuple):
+    value: str | None = None  # None if the key is absent.
+    deadline: float = math.inf
+
+    def matches(self, other: "Entry") -> bool:
+        return self.value == other.value and math.isclose(self.deadline, other.deadline, rel_tol=0, abs_tol=TTL_SLACK)
+
+
 class Host:
     """One data directory and one cursor, with the agent and the subscriber that use them."""
 
@@ -40,6 +57,7 @@ class Host:
         self.socket = directory / f"{name}.sock"
         self.flags = ["--name", name, "--listen", address, "--key-file", "key", "--data-dir", name]
         self.flags += [word for seed in seeds for word in ("--join", seed)]
+        self.client = redis.Redis(unix_socket_path=str(self.socket), socket_timeout=PATIENCE, decode_responses=True)
         self.program = ""
         self.processes: list[subprocess.Popen[bytes]] = []  # The agent, then the subscriber.
 
@@ -79,6 +97,13 @@ class Host:
     def values(self) -> list[str]:
         return (self.directory / f"{self.name}.values").read_text().splitlines()
 
+    def keys(self) -> dict[str, Entry]:
+        keys = {}
+        for key in self.client.keys():
+            value, milliseconds = self.client.get(key), self.client.pttl(key)
+            keys[key] = Entry(value, math.inf if milliseconds == -1 else time.time() + milliseconds / 1000)
+        return keys
+
     def gaps(self) -> int:
         path = self.directory / f"{self.name}.gaps"
         return path.stat().st_size if path.exists() else 0
@@ -113,6 +138,74 @@ class Publisher(threading.Thread):
                 self.acknowledged += [value for value in values if replies.readline().startswith(b":")]
 
 
+class Writer(threading.Thread):
+    """Changes keys that no other writer changes, so that the last acknowledged command decides each of them."""
+
+    def __init__(self, host: Host, rate: int) -> None:
+        super().__init__(daemon=True)
+        self.host, self.pause, self.random = host, 1 / rate, random.Random(host.name)
+        self.outcomes: dict[str, list[Entry]] = {}  # A key has several after a command without a reply.
+        self.acknowledged = 0
+        self.ends = threading.Event()
+
+    def run(self) -> None:
+        for number in itertools.count():
+            if self.ends.wait(self.pause):
+                return
+            # The range grows, so that some keys keep what the old agent wrote.
+            key = f"{self.host.name}:{self.random.randrange(number // 2 + 1)}"
+            before = self.outcomes.get(key, [Entry()])
+            command, after = self.draw(key, str(number), before)
+            try:
+                self.host.client.execute_command(*command)
+                self.outcomes[key] = after
+                self.acknowledged += 1
+            except redis.ResponseError:  # It was refused.
+                self.outcomes[key] = before
+            except redis.RedisError:
+                self.outcomes[key] = before + after
+                self.ends.wait(0.05)
+
+    def draw(self, key: str, value: str, before: list[Entry]) -> tuple[list[object], list[Entry]]:
+        """Returns a command, and what the key may be after it."""
+        seconds = self.random.randrange(10_000, 100_000)
+        deadline = time.time() + seconds
+        choices: list[tuple[list[object], list[Entry]]] = [
+            (["SET", key, value], [Entry(value)]),
+            (["SET", key, value, "EX", seconds], [Entry(value, deadline)]),
+            (["SET", key, value, "PX", 500], [Entry()]),
+            (["DEL", key], [Entry()])]
+        if all(entry.value for entry in before):  # A key that seems absent may still have some of its 500 ms.
+            choices += [(["EXPIRE", key, seconds], [Entry(entry.value, deadline) for entry in before]),
+                        (["PERSIST", key], [Entry(entry.value) for entry in before])]
+        return self.random.choice(choices)
+
+
+def check_keys(hosts: list[Host], outcomes: dict[str, list[Entry]]) -> bool:
+    """Prints what each agent holds, and returns whether that is correct."""
+    def wrong(keys: dict[str, Entry]) -> list[str]:
+        return [key for key in keys.keys() | outcomes.keys()
+                if not any(keys.get(key, Entry()).matches(entry) for entry in outcomes.get(key, []))]
+
+    def different(keys: dict[str, Entry], others: dict[str, Entry]) -> list[str]:
+        return [key for key in outcomes if not keys.get(key, Entry()).matches(others.get(key, Entry()))]
+
+    states: list[dict[str, Entry]] = []
+
+    def have_converged() -> bool:
+        states[:] = [host.keys() for host in hosts]
+        return not any(wrong(keys) or different(keys, states[0]) for keys in states)
+
+    is_correct = wait_for(have_converged)
+    for host, keys in zip(hosts, states):
+        expiring = sum(entry.deadline < math.inf for entry in keys.values())
+        print(f"{host.name}: {len(keys)} keys, {expiring} with a time to live, {len(outcomes.keys() - keys)} absent, "
+              f"{len(wrong(keys))} wrong, {len(different(keys, states[0]))} different from {hosts[0].name}")
+        for key in wrong(keys)[:5]:
+            print(f"{key} is {keys.get(key)}, but should be one of {outcomes.get(key)}", file=sys.stderr)
+    return is_correct
+
+
 def check(host: Host, acknowledged: set[str], allows_repeats: bool) -> bool:
     """Prints what the host's subscriber has seen, and returns whether that is correct."""
     values = host.values()
@@ -137,26 +230,32 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
         host.start(arguments.old_agent)
     if not wait_for(lambda: all(host.members() == len(hosts) for host in hosts)):
         raise RuntimeError("The old agents did not form a cluster:\n" + hosts[0].log())
+    had_keys = subprocess.run([arguments.old_agent, "set", "--socket", hosts[0].socket, "--ttl", "1ms", "probe", "1"],
+                              capture_output=True, timeout=PATIENCE, check=False).returncode == 0
     publishers = [Publisher(host, arguments.rate) for host in hosts]
-    for publisher in publishers:
-        publisher.start()
+    writers = [Writer(host, arguments.key_rate) for host in hosts]
+    clients: list[Publisher | Writer] = [*publishers, *writers]
+    for client in clients:
+        client.start()
     time.sleep(arguments.seconds)
     is_loaded = True
-    for host, publisher in zip(hosts, publishers):
+    for host, publisher, writer in zip(hosts, publishers, writers):
         host.stop(arguments.kill)
-        before = len(publisher.acknowledged)
+        before, writes_before = len(publisher.acknowledged), writer.acknowledged
         host.start(arguments.new_agent)
         time.sleep(arguments.seconds)
-        after = len(publisher.acknowledged) - before
-        print(f"{host.name}: upgraded after {before} acknowledged values, and acknowledged {after} more")
-        is_loaded = is_loaded and before > 0 and after > 0
-    for publisher in publishers:
-        publisher.ends.set()
-        publisher.join()
+        after, writes_after = len(publisher.acknowledged) - before, writer.acknowledged - writes_before
+        print(f"{host.name}: upgraded after {before} acknowledged values and {writes_before} changes of keys, "
+              f"and acknowledged {after} and {writes_after} more")
+        is_loaded = is_loaded and min(before, after, writes_after) > 0 and (writes_before > 0 or not had_keys)
+    for client in clients:
+        client.ends.set()
+        client.join()
     acknowledged = {value for publisher in publishers for value in publisher.acknowledged}
     wait_for(lambda: all(acknowledged <= set(host.values()) for host in hosts))
     print(f"{len(acknowledged)} values were acknowledged")
-    return all([is_loaded, *(check(host, acknowledged, arguments.kill) for host in hosts)])
+    outcomes = {key: entries for writer in writers for key, entries in writer.outcomes.items()}
+    return all([is_loaded, *(check(host, acknowledged, arguments.kill) for host in hosts), check_keys(hosts, outcomes)])
 
 
 def main() -> int:
@@ -165,6 +264,7 @@ def main() -> int:
         parser.add_argument(name, type=lambda path: str(Path(path).resolve()))
     parser.add_argument("--seconds", type=float, default=5, help="the time before and after each upgrade (default: 5)")
     parser.add_argument("--rate", type=int, default=500, help="the most values per second and agent (default: 500)")
+    parser.add_argument("--key-rate", type=int, default=200, help="the same for changes of keys (default: 200)")
     parser.add_argument("--kill", action="store_true", help="stop the old agents with SIGKILL; values may then repeat")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="bruit-upgrade-") as name:
