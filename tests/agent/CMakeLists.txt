@@ -25,6 +25,10 @@ if(CMAKE_SYSTEM_NAME STREQUAL Linux)
   add_test(NAME agent.key_chaos COMMAND "${BRUIT_AGENT_PYTHON}" -B "${PROJECT_SOURCE_DIR}/bench/agent_key_chaos.py"
            $<TARGET_FILE:bruit-agent> --seconds 10)
   list(APPEND slow_suites key_chaos)
+  add_test(NAME agent.rollouts COMMAND "${BRUIT_AGENT_PYTHON}" -B "${PROJECT_SOURCE_DIR}/bench/agent_rollouts.py"
+           $<TARGET_FILE:bruit-agent> --rollouts 1)
+  set_tests_properties(agent.rollouts PROPERTIES SKIP_RETURN_CODE 77)
+  list(APPEND slow_suites rollouts)
 endif()
 list(TRANSFORM slow_suites PREPEND agent.)
 set_tests_properties(${slow_suites} agent.demonstration PROPERTIES LABELS slow TIMEOUT 600)

@@ -68,7 +68,8 @@ class Deadlines(AgentTest):
         time.sleep(max(0, deadline + 1 - time.time()))
         for agent in agents:
             agent.start()
-            self.assertEqual(agent.client().pipeline([("TTL", "reset"), ("KEYS", "*"), ("DBSIZE",)]), [-2, ["marker"], 1])
+            replies = agent.client().pipeline([("TTL", "reset"), ("KEYS", "*"), ("DBSIZE",)])
+            self.assertEqual(replies, [-2, ["marker"], 1])
 
     def test_a_member_that_was_down_does_not_show_an_expired_value_again(self):
         a, b = self.cluster("ab")
@@ -106,7 +107,8 @@ class Deadlines(AgentTest):
         b.kill()
         client = a.client()
         for part in range(20):
-            self.assertEqual(set(client.pipeline([("SET", f"{part}:{i}", "x" * 790, "PX", 1) for i in range(200)])), {"+OK"})
+            replies = client.pipeline([("SET", f"{part}:{i}", "x" * 790, "PX", 1) for i in range(200)])
+            self.assertEqual(set(replies), {"+OK"})
         a.wait_for_status(keys=0, key_bytes=0)
         status = a.status()
         self.assertTrue(100 * 1024 - 1000 < status["expired_key_bytes"] <= 100 * 1024, status)
