@@ -31,6 +31,12 @@ class Languages(Case):
     def test_node_js(self):
         self.check_language("Node.js")
 
+    def test_perl(self):
+        self.check_language("Perl")
+
+    def test_elixir(self):
+        self.check_language("Elixir")
+
     def test_python_threads(self):
         self.check_language("Python threads")
 

@@ -57,7 +57,7 @@ class Emulation(Case):
         self.assertEqual(len(self.log()), 21)
 
     def test_a_blocking_write_to_a_pipe_of_the_node_completes(self):
-        self.awkward("write_to_a_slow_reader")
+        self.assertEqual(self.awkward("write_to_a_slow_reader").obstacles, [])
         self.assertEqual(self.log(), ["300000", "300000"])
 
     def test_times_shows_virtual_time(self):
@@ -118,7 +118,7 @@ class Limits(Case):
 
         threading.Thread(target=open_after_the_node, daemon=True).start()
         run = self.awkward("open_a_named_pipe", pipe)
-        self.assertEqual(run.obstacles, ["n0 blocked in open()"])
+        self.assertEqual(run.obstacles, ["n0 used a named pipe", "n0 blocked in openat()"])
         self.assertGreater(run.results["waited-in-real-time"], 0)
 
     def test_a_server_outside_the_test_has_real_time_to_reply(self):

@@ -27,8 +27,8 @@ struct Incident {
   enum class Kind : std::uint8_t {
     polls,           // A thread polls in a busy loop. This is slow, but repeatable.
     interrupted,     // A thread computed for too long without a system call.
-    unhandled_call,  // A thread blocked in a call that the sandbox does not emulate.
-    outside,         // A thread waited for something that is not part of the sandbox.
+    unhandled_call,  // A thread made a call that the sandbox does not emulate.
+    outside,         // A thread used something that is not part of the sandbox.
   };
   Kind kind{};
   std::string what;  // follows the program's name: "waited for a file lock"

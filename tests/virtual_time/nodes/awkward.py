@@ -35,16 +35,21 @@ def spin_until_another_thread_runs():
     libc.pthread_spin_lock(spin_lock)
 
 
+def real_id(pid):
+    with open(f"/proc/{pid}/stat") as file:
+        return file.read().split()[0]
+
+
 def start_processes(count):
     for _ in range(int(count)):
-        log(os.posix_spawn("/bin/sleep", ["sleep", "1000"], {}, setsid=True))
+        log(real_id(os.posix_spawn("/bin/sleep", ["sleep", "1000"], {}, setsid=True)))
 
 
 def start_a_process_and_spin(path):
     """Writes the real ids of both processes to a file."""
     child = subprocess.Popen(["sleep", "1000"], start_new_session=True)
     with open(path + ".new", "w") as file:
-        print(os.readlink("/proc/self"), child.pid, file=file)
+        print(real_id(os.getpid()), real_id(child.pid), file=file)
     os.rename(path + ".new", path)
     spin()
 

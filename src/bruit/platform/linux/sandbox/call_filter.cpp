@@ -2,18 +2,21 @@
 
 #include <fcntl.h>
 #include <linux/audit.h>
+#include <linux/fs.h>
 #include <linux/futex.h>
 #include <linux/seccomp.h>
+#include <signal.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 
-#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/call_classes.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -23,12 +26,13 @@ class FilterBuilder {
   FilterBuilder() {
     load(offsetof(seccomp_data, arch));
     branch(AUDIT_ARCH_X86_64, 1, 0);
-    give(SECCOMP_RET_ALLOW);  // map_clock() refuses such a program
+    give(SECCOMP_RET_ERRNO | ENOSYS);  // as on a kernel without 32-bit calls
     load(offsetof(seccomp_data, nr));
   }
 
-  void on(long call, std::uint32_t action) {
-    branch(static_cast<std::uint32_t>(call), 0, 1);
+  // Takes `action` for the calls below `end` that no earlier rule has decided.
+  void below(long end, std::uint32_t action) {
+    code_.push_back({BPF_JMP | BPF_JGE | BPF_K, 1, 0, static_cast<std::uint32_t>(end)});
     give(action);
   }
 
@@ -45,7 +49,7 @@ class FilterBuilder {
   }
 
   std::vector<sock_filter> finish() {
-    give(SECCOMP_RET_ALLOW);
+    give(SECCOMP_RET_TRACE);
     return code_;
   }
 
@@ -63,27 +67,46 @@ class FilterBuilder {
   std::vector<sock_filter> code_;
 };
 
-}  // namespace
-
-std::vector<sock_filter> make_call_filter() {
+void allow_harmless_arguments(FilterBuilder& filter) {
   constexpr std::uint32_t all_bits = ~std::uint32_t{0};
-  constexpr long io_uring_setup = 425;  // older kernel headers lack these numbers
-  constexpr long futex_waitv = 449;
-  constexpr long futex_wait = 455;
-  FilterBuilder filter;
-  // The first rule for a call decides, so these narrow the list below.
+  constexpr std::uint32_t get_terminal_2 = 0x802c542a;  // TCGETS2, whose macro needs a kernel type
   filter.on(SYS_futex, 1, static_cast<std::uint32_t>(FUTEX_CMD_MASK),
-            {FUTEX_WAIT, FUTEX_WAIT_BITSET}, SECCOMP_RET_TRACE);
+            {FUTEX_WAKE, FUTEX_WAKE_BITSET, FUTEX_WAKE_OP, FUTEX_REQUEUE, FUTEX_CMP_REQUEUE},
+            SECCOMP_RET_ALLOW);
   for (const long call : {SYS_write, SYS_writev}) {
     filter.on(call, 0, all_bits, {STDOUT_FILENO, STDERR_FILENO}, SECCOMP_RET_ALLOW);
   }
-  filter.on(SYS_fcntl, 1, all_bits, {F_SETFL, F_SETLKW, F_OFD_SETLKW}, SECCOMP_RET_TRACE);
-  filter.on(SYS_ioctl, 1, all_bits, {FIONBIO}, SECCOMP_RET_TRACE);
+  filter.on(SYS_fcntl, 1, all_bits,
+            {F_GETFD, F_SETFD, F_GETFL, F_SETLK, F_OFD_SETLK, F_GETPIPE_SZ, F_GETSIG, F_SETSIG,
+             F_ADD_SEALS, F_GET_SEALS},
+            SECCOMP_RET_ALLOW);
+  filter.on(
+      SYS_ioctl, 1, all_bits,
+      {FIONREAD,       FIOCLEX,        FIONCLEX,    FIOASYNC,     FICLONE,     FS_IOC_GETFLAGS,
+       TCGETS,         get_terminal_2, TCSETS,      TCSETSW,      TCSETSF,     TIOCGWINSZ,
+       TIOCGPGRP,      TIOCOUTQ,       SIOCGIFCONF, SIOCGIFFLAGS, SIOCGIFADDR, SIOCGIFBRDADDR,
+       SIOCGIFNETMASK, SIOCGIFHWADDR,  SIOCGIFMTU,  SIOCGIFINDEX, SIOCGIFNAME},
+      SECCOMP_RET_ALLOW);
   filter.on(SYS_mmap, 2, PROT_EXEC | PROT_WRITE, {PROT_EXEC}, SECCOMP_RET_TRACE);
-  for (const CallRule& rule : call_rules()) filter.on(rule.number, SECCOMP_RET_TRACE);
-  // These could wait unseen. Runtimes fall back to older calls.
-  for (const long call : {long{SYS_splice}, io_uring_setup, futex_waitv, futex_wait}) {
-    filter.on(call, SECCOMP_RET_ERRNO | ENOSYS);
+  filter.on(SYS_rt_sigaction, 0, all_bits, {SIGSEGV}, SECCOMP_RET_TRACE);
+  // With this flag, libraries pass a descriptor instead of a path.
+  filter.on(SYS_newfstatat, 3, AT_EMPTY_PATH, {AT_EMPTY_PATH}, SECCOMP_RET_ALLOW);
+  filter.on(SYS_statx, 2, AT_EMPTY_PATH, {AT_EMPTY_PATH}, SECCOMP_RET_ALLOW);
+}
+
+}  // namespace
+
+std::vector<sock_filter> make_call_filter() {
+  std::vector<std::uint32_t> actions(classified_calls().back().number + 1, SECCOMP_RET_TRACE);
+  for (const auto& [number, call_class] : classified_calls()) {
+    if (call_class == CallClass::harmless) actions[number] = SECCOMP_RET_ALLOW;
+    if (call_class == CallClass::absent) actions[number] = SECCOMP_RET_ERRNO | ENOSYS;
+  }
+  FilterBuilder filter;
+  allow_harmless_arguments(filter);  // the first rule for a call decides
+  for (std::size_t end = 1; end <= actions.size(); ++end) {
+    if (end < actions.size() && actions[end] == actions[end - 1]) continue;
+    filter.below(static_cast<long>(end), actions[end - 1]);
   }
   return filter.finish();
 }

@@ -7,8 +7,8 @@
 
 namespace bruit::platform::sandbox {
 
-// Stops the calls that wait, tell the time, return random bytes or process ids, or may end the wait
-// of another thread. FUTEX_WAKE and writes to stdout and stderr run at full speed.
+// Stops every call that is not known to be harmless or absent (call_classes.h). Some frequent calls
+// are harmless with certain arguments, such as FUTEX_WAKE and writes to stdout and stderr.
 std::vector<sock_filter> make_call_filter();
 
 }  // namespace bruit::platform::sandbox

@@ -1,9 +1,13 @@
 #include "bruit/platform/linux/sandbox/calls.h"
 
+#include <sys/syscall.h>
+#include <sys/un.h>
+
 #include <algorithm>
 #include <ctime>
 #include <unordered_map>
 
+#include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/timers.h"
 
 namespace bruit::platform::sandbox {
@@ -16,7 +20,8 @@ constexpr Nanos outside_retry_interval = std::chrono::milliseconds(2);
 std::span<const CallRule> call_rules() {
   static const std::vector<CallRule> all = [] {
     std::vector<CallRule> rules;
-    for (const auto& group : {wait_rules(), file_rules(), time_rules(), process_rules()}) {
+    for (const auto& group : {wait_rules(), transfer_rules(), descriptor_rules(), path_rules(),
+                              signal_rules(), time_rules(), process_rules()}) {
       rules.insert(rules.end(), group.begin(), group.end());
     }
     return rules;
@@ -38,20 +43,72 @@ Next handle_call(Machine& machine, Thread& thread) {
   if (!std::exchange(thread.is_repeating, false) || !is_same) {
     thread.deadline = {};
     thread.is_readable = false;
+    thread.transferred = 0;
   }
   if (write_expirations(machine, thread)) return repeat(thread);
-  // The program's own seccomp filter may stop other calls.
   const auto found = handlers.find(thread.tracee.number());
-  return found == handlers.end() ? Next::run : found->second(machine, thread);
+  return found == handlers.end() ? report(machine, thread) : found->second(machine, thread);
+}
+
+Next report(Machine& machine, const Thread& thread, const std::string& argument) {
+  machine.note(Incident::Kind::unhandled_call, "used " + name_of_call(thread.tracee.number()) +
+                                                   (argument.empty() ? "" : " with " + argument) +
+                                                   ", which virtual time does not emulate");
+  ++machine.changes;
+  return Next::run;
+}
+
+// The call runs as a substitute, because the program expects its registers to keep their values.
+Next run_with_real_ids(Machine& machine, Thread& thread, std::initializer_list<int> indices) {
+  Tracee& tracee = thread.tracee;
+  Registers call = tracee.call();
+  bool is_changed = false;
+  for (const int index : indices) {
+    const pid_t real = machine.ids.to_real(tracee.int_arg(index));
+    is_changed = is_changed || real != tracee.int_arg(index);
+    argument(call, index) = static_cast<Word>(real);
+  }
+  return is_changed ? finish(thread, tracee.substitute(call)) : Next::run;
+}
+
+Next return_id(const Machine& machine, Thread& thread, long result) {
+  return finish(thread, result > 0 ? machine.ids.to_virtual(static_cast<pid_t>(result)) : result);
+}
+
+void note_socket(Machine& machine) {
+  machine.neighbourhood.outside = "the network";
+  machine.note(Incident::Kind::outside, "used a socket");
+}
+
+// The C library tries a socket of nscd, which rarely exists, whenever it looks up a user.
+void note_address(Machine& machine, const Tracee& tracee, Word address, socklen_t size) {
+  sockaddr_un target{};
+  if (address == 0 || !tracee.read(address, &target, std::min<Word>(size, sizeof target - 1)))
+    return;
+  if (target.sun_family == AF_UNSPEC || target.sun_family == AF_NETLINK) return;
+  if (target.sun_family != AF_UNIX || target.sun_path[0] != '/' ||
+      ::access(target.sun_path, F_OK) == 0) {
+    note_socket(machine);
+  }
+}
+
+// select() carries excess microseconds over.
+bool is_valid_time(const Tracee& tracee, Word address, Nanos unit) {
+  std::timespec time{};
+  if (address != 0 && !tracee.read(address, &time, sizeof time)) return false;
+  return time.tv_sec >= 0 && time.tv_nsec >= 0 &&
+         (time.tv_nsec < std::chrono::seconds(1) / unit || tracee.number() == SYS_select);
+}
+
+Nanos to_nanos(std::timespec time, Nanos unit) {
+  constexpr std::time_t seconds_max = 9'000'000'000;
+  if (time.tv_sec > seconds_max) return never;
+  return std::chrono::seconds(std::max<std::time_t>(time.tv_sec, 0)) +
+         unit * std::clamp<long>(time.tv_nsec, 0, INT_MAX);
 }
 
 Nanos read_time(const Tracee& tracee, Word address, Nanos unit) {
-  constexpr std::time_t seconds_max = 9'000'000'000;
-  if (address == 0) return never;
-  const auto time = tracee.get<std::timespec>(address);
-  if (time.tv_sec > seconds_max) return never;
-  return std::chrono::seconds(std::max<std::time_t>(time.tv_sec, 0)) +
-         unit * std::clamp<long>(time.tv_nsec, 0, 1'000'000'000);
+  return address == 0 ? never : to_nanos(tracee.get<std::timespec>(address), unit);
 }
 
 void write_time(const Tracee& tracee, Word address, Nanos time, Nanos unit) {
@@ -59,12 +116,26 @@ void write_time(const Tracee& tracee, Word address, Nanos time, Nanos unit) {
   tracee.put(address, std::timespec{.tv_sec = time / second, .tv_nsec = time % second / unit});
 }
 
+void write_time_left(const Machine& machine, const Thread& thread) {
+  if (thread.deadline.time == never) return;
+  const Tracee& tracee = thread.tracee;
+  const Nanos left = std::max(thread.deadline.time - machine.clock.data().monotonic, Nanos::zero());
+  const long call = tracee.number();
+  if (call == SYS_nanosleep) write_time(tracee, tracee.arg(1), left);
+  if (call == SYS_clock_nanosleep && (tracee.arg(1) & TIMER_ABSTIME) == 0) {
+    write_time(tracee, tracee.arg(3), left);
+  }
+  if (call == SYS_select) write_time(tracee, tracee.arg(4), left, std::chrono::microseconds(1));
+  if (call == SYS_pselect6) write_time(tracee, tracee.arg(4), left);
+  if (call == SYS_ppoll) write_time(tracee, tracee.arg(2), left);
+}
+
 Next await_change(Machine& machine, Thread& thread, Deadline deadline, long timeout_result,
                   const char* outside) {
   if (outside != nullptr) {
     machine.note(Incident::Kind::outside, std::string("waited for ") + outside);
-  } else if (machine.neighbourhood.uses_network) {
-    outside = "the network";
+  } else {
+    outside = machine.neighbourhood.outside;
   }
   thread.outside = outside;
   if (outside != nullptr) thread.retry_at = machine.now + outside_retry_interval;

@@ -1,7 +1,13 @@
 // The system calls that the sandbox intercepts, and their handlers.
 #pragma once
 
+#include <sys/socket.h>
+
+#include <cstring>
+#include <ctime>
+#include <initializer_list>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "bruit/platform/linux/sandbox/machine.h"
@@ -16,7 +22,10 @@ struct CallRule {
 
 // One file defines each group.
 std::vector<CallRule> wait_rules();
-std::vector<CallRule> file_rules();
+std::vector<CallRule> transfer_rules();
+std::vector<CallRule> descriptor_rules();
+std::vector<CallRule> path_rules();
+std::vector<CallRule> signal_rules();
 std::vector<CallRule> time_rules();
 std::vector<CallRule> process_rules();
 
@@ -26,10 +35,50 @@ std::span<const CallRule> call_rules();
 // Handles the call at which the filter has stopped the thread.
 Next handle_call(Machine& machine, Thread& thread);
 
+// Lets the kernel run a call that is not emulated, which makes the run not repeatable. `argument`
+// names what is unusual about a call that has a handler.
+Next report(Machine& machine, const Thread& thread, const std::string& argument = {});
+
+// Copies a value to where a substituted call can use it, and returns its address there. Only one
+// value is lent at a time.
+template <typename Value>
+Word lend(Machine& machine, const Thread& thread, const Value& value) {
+  static_assert(sizeof value <= ClockPages::scratch_size);
+  std::memcpy(machine.clock.data().scratch.data(), &value, sizeof value);
+  return thread.process->clock_pages + ClockPages::scratch_offset;
+}
+template <typename Value>
+Value take_back(const Machine& machine) {
+  Value value;
+  std::memcpy(static_cast<void*>(&value), machine.clock.data().scratch.data(), sizeof value);
+  return value;
+}
+
+// Runs a call that cannot block, with real ids in the given arguments.
+Next run_with_real_ids(Machine& machine, Thread& thread, std::initializer_list<int> indices);
+// Finishes a call whose result is a real id or an error.
+Next return_id(const Machine& machine, Thread& thread, long result);
+// Replaces the path in argument `index` if it has a virtual id. The register keeps the new value.
+void use_real_path(Machine& machine, const Thread& thread, int index);
+
+// The program depends on the network from now on; for note_address(), only if that address exists.
+void note_socket(Machine& machine);
+void note_address(Machine& machine, const Tracee& tracee, Word address, socklen_t size);
+
+// Whether the kernel would accept this timespec or timeval. If not, it should return the error.
+bool is_valid_time(const Tracee& tracee, Word address, Nanos unit = Nanos(1));
+// `unit` is that of `tv_nsec`.
+Nanos to_nanos(std::timespec time, Nanos unit);
 // Reads a timespec, or a timeval if `unit` is a microsecond. A null address means `never`.
 Nanos read_time(const Tracee& tracee, Word address, Nanos unit = Nanos(1));
 // The opposite. Does nothing at a null address.
 void write_time(const Tracee& tracee, Word address, Nanos time, Nanos unit = Nanos(1));
+
+// Stores the time until the thread's deadline, if its call does that.
+void write_time_left(const Machine& machine, const Thread& thread);
+
+// Repeats a call with `command` as argument 1 until it gets its file lock.
+Next await_lock(Machine& machine, Thread& thread, Word command);
 
 // Parks a thread whose call had nothing to report. `outside` names what it waits for if that is not
 // part of the sandbox, in which case the call is also repeated at short intervals.

@@ -13,12 +13,13 @@
 // The functions of the vDSO, which are copied to offset 1024 of the first page. Label 1 takes a
 // clock id in edi, and returns seconds in rax and nanoseconds in rdx. 0x921 has a bit for each wall
 // clock, and call 24 is sched_yield. bruit_vdso_finish_write is for ClockPages::finish_write().
+// The numbers after label 2 are those of ClockPages::read().
 asm(R"(
   .pushsection .rodata
   .globl bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
   .hidden bruit_vdso_clock_gettime, bruit_vdso_gettimeofday, bruit_vdso_time, bruit_vdso_end
-  .globl bruit_vdso_finish_write
-  .hidden bruit_vdso_finish_write
+  .globl bruit_vdso_getcpu, bruit_vdso_finish_write, bruit_vdso_injected_call
+  .hidden bruit_vdso_getcpu, bruit_vdso_finish_write, bruit_vdso_injected_call
 bruit_vdso_clock_gettime:
 0:call 1f
   mov %rax, (%rsi)
@@ -55,8 +56,12 @@ bruit_vdso_time:
   jns 2f
   mov $24, %eax
   syscall
-2:addq $1000, (%r8)
-  mov (%r8), %rax
+2:addq $1100, (%r8)
+  decq 24(%r8)
+  jns 9f
+  movq $14, 24(%r8)
+  addq $15000, (%r8)
+9:mov (%r8), %rax
   cmp $11, %edi
   ja 3f
   mov $0x921, %ecx
@@ -67,6 +72,18 @@ bruit_vdso_time:
   mov $1000000000, %ecx
   div %rcx
   ret
+bruit_vdso_getcpu:
+  xor %eax, %eax
+  test %rdi, %rdi
+  jz 6f
+  mov %eax, (%rdi)
+6:test %rsi, %rsi
+  jz 5f
+  mov %eax, (%rsi)
+5:ret
+bruit_vdso_injected_call:
+  syscall
+  int3
 bruit_vdso_finish_write:
   push %rsi
   push %rdx
@@ -86,16 +103,21 @@ bruit_vdso_end:
   .popsection
 )");
 extern "C" const char bruit_vdso_clock_gettime[], bruit_vdso_gettimeofday[], bruit_vdso_time[],
-    bruit_vdso_finish_write[], bruit_vdso_end[];
+    bruit_vdso_getcpu[], bruit_vdso_injected_call[], bruit_vdso_finish_write[], bruit_vdso_end[];
 
 namespace bruit::platform::sandbox {
 namespace {
 
 constexpr Word vdso_code_offset = 1024;
 // With less, a program that reads microseconds could see the same time twice, unlike in real time.
-constexpr Nanos clock_read_cost = std::chrono::microseconds(1);
+constexpr Nanos clock_read_cost(1100);
+// Runtimes calibrate by doubling some work until it takes a few microseconds. Work takes no virtual
+// time, so such a loop ends only at a slow read. The period is odd, because loops read in pairs.
+constexpr std::int64_t reads_per_slow_read = 15;
+constexpr Nanos slow_read_delay = std::chrono::microseconds(15);
 
-constexpr char vdso_names[] = "\0__vdso_clock_gettime\0__vdso_gettimeofday\0__vdso_time\0LINUX_2.6";
+constexpr char vdso_names[] =
+    "\0__vdso_clock_gettime\0__vdso_gettimeofday\0__vdso_time\0__vdso_getcpu\0LINUX_2.6";
 
 // The smallest ELF image in which libc and Go find the functions. It has no getrandom, so programs
 // make that system call.
@@ -103,11 +125,11 @@ struct VdsoImage {
   Elf64_Ehdr header;
   std::array<Elf64_Phdr, 2> segments;
   std::array<Elf64_Dyn, 8> dynamic;
-  std::array<Elf64_Sym, 4> symbols;
-  std::array<Elf64_Word, 7> hash;
+  std::array<Elf64_Sym, 5> symbols;
+  std::array<Elf64_Word, 8> hash;
   Elf64_Verdef version;  // Go crashes without one.
   Elf64_Verdaux version_name;
-  std::array<Elf64_Versym, 4> symbol_versions;
+  std::array<Elf64_Versym, 5> symbol_versions;
   std::array<char, sizeof vdso_names> strings;
 };
 static_assert(sizeof(VdsoImage) <= vdso_code_offset);
@@ -158,11 +180,12 @@ void write_vdso(char* page) {
                     {DT_NULL, {0}}}};
   image.symbols = {Elf64_Sym{}, vdso_symbol("__vdso_clock_gettime", bruit_vdso_clock_gettime),
                    vdso_symbol("__vdso_gettimeofday", bruit_vdso_gettimeofday),
-                   vdso_symbol("__vdso_time", bruit_vdso_time)};
-  image.hash = {1, 4, 1, 0, 2, 3, 0};  // one bucket, which chains all symbols
+                   vdso_symbol("__vdso_time", bruit_vdso_time),
+                   vdso_symbol("__vdso_getcpu", bruit_vdso_getcpu)};
+  image.hash = {1, 5, 1, 0, 2, 3, 4, 0};  // one bucket, which chains all symbols
   image.version = {VER_DEF_CURRENT, 0, 2, 1, hash_of_version_name, sizeof(Elf64_Verdef), 0};
   image.version_name = {offset_of_name("LINUX_2.6"), 0};
-  image.symbol_versions = {0, 2, 2, 2};
+  image.symbol_versions = {0, 2, 2, 2, 2};
   std::memcpy(image.strings.data(), vdso_names, sizeof vdso_names);
   std::memcpy(page, &image, sizeof image);
   std::memcpy(page + vdso_code_offset, bruit_vdso_clock_gettime, offset_in_code(bruit_vdso_end));
@@ -196,8 +219,16 @@ Word ClockPages::finish_write() {
   return vdso_code_offset + offset_in_code(bruit_vdso_finish_write);
 }
 
+Word ClockPages::injected_call() {
+  return vdso_code_offset + offset_in_code(bruit_vdso_injected_call);
+}
+
 Nanos ClockPages::read(clockid_t id) {
   data_->monotonic += clock_read_cost;
+  if (--data_->fast_reads_left < 0) {
+    data_->fast_reads_left = reads_per_slow_read - 1;
+    data_->monotonic += slow_read_delay;
+  }
   return data_->monotonic + (is_wall_clock(id) ? data_->wall_offset : Nanos::zero());
 }
 

@@ -24,14 +24,16 @@ class ClockPages {
  public:
   static constexpr std::size_t page_size = 4096;
   static constexpr std::size_t size = 2 * page_size;
+  static constexpr std::size_t scratch_size = 1024;
 
-  // The second page. The code of the vDSO depends on the order of the first three fields.
+  // The second page. The code of the vDSO depends on the order of the first four fields.
   struct Data {
     Nanos monotonic;
     Nanos wall_offset;
-    std::int64_t reads_left;      // until the reader yields to other threads
-    std::array<Word, 2> zero;     // a timeout for substituted calls
-    std::array<Word, 2> scratch;  // a buffer for substituted calls
+    std::int64_t reads_left;  // until the reader yields to other threads
+    std::int64_t fast_reads_left;
+    std::array<Word, 2> zero;                // a timeout for substituted calls
+    std::array<char, scratch_size> scratch;  // a buffer for substituted calls
   };
   static constexpr Word zero_offset = page_size + offsetof(Data, zero);
   static constexpr Word scratch_offset = page_size + offsetof(Data, scratch);
@@ -46,9 +48,11 @@ class ClockPages {
   // The offset of code that writes what a short write() has left, and returns the total. It takes
   // the registers after that call, and a return address below the 128 bytes of the red zone.
   static Word finish_write();
+  // The offset of syscall_then_breakpoint (injector.h).
+  static Word injected_call();
   Data& data() const { return *data_; }
 
-  // Reads a clock as the vDSO does: each read takes a microsecond.
+  // Reads a clock as the vDSO does, which takes some time.
   Nanos read(clockid_t id);
   // These return deadlines on the monotonic clock, and keep `never`.
   Nanos after(Nanos timeout) const;

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
@@ -11,15 +12,20 @@
 #include <filesystem>
 #include <string_view>
 
+#include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/injector.h"
+
 namespace bruit::platform::sandbox {
 namespace {
 
 using Code = std::array<std::uint8_t, 8>;
 
-// rdrand and rdseed of a 32-bit register are 0F C7 Fx. ud1 has the same operand: 0F B9 Fx.
+// rdrand and rdseed of a 32-bit register are 0F C7 Fx. A move from a debug register has the same
+// operand: 0F 21 Fx.
 constexpr std::uint8_t escape_opcode = 0x0f;
 constexpr std::uint8_t random_opcode = 0xc7;
-constexpr std::uint8_t invalid_opcode = 0xb9;
+constexpr std::uint8_t privileged_opcode = 0x21;
 constexpr std::uint8_t register_operand_min = 0xf0;
 constexpr std::uint8_t store_opcode = 0x89;
 
@@ -112,7 +118,7 @@ bool emulate_rdrand(Machine& machine, const Code& code, Registers& registers) {
   constexpr Word carry_flag = 1;  // reports success
   constexpr std::array targets{&Registers::rax, &Registers::rcx, &Registers::rdx, &Registers::rbx,
                                &Registers::rsp, &Registers::rbp, &Registers::rsi, &Registers::rdi};
-  if (code[1] != invalid_opcode || code[2] < register_operand_min || code[3] != store_opcode) {
+  if (code[1] != privileged_opcode || code[2] < register_operand_min || code[3] != store_opcode) {
     return false;
   }
   registers.*targets[code[2] % targets.size()] = machine.random() & 0xffffffff;
@@ -133,18 +139,39 @@ void trap_random_instructions(Machine& machine, const Tracee& tracee, const std:
   for (const Word offset : random_instructions_in(machine.neighbourhood, path)) {
     if (offset < mapping.offset || offset - mapping.offset >= mapping.size) continue;
     const Word address = mapping.address + (offset - mapping.offset);
-    tracee.patch(address, tracee.get<Word>(address) ^ Word{random_opcode ^ invalid_opcode} << 8);
+    tracee.patch(address, tracee.get<Word>(address) ^ Word{random_opcode ^ privileged_opcode} << 8);
   }
 }
 
-bool emulate_instruction(Machine& machine, const Tracee& tracee, int signal) {
-  if (signal != SIGSEGV && signal != SIGILL) return false;
+// Without SA_RESTORER the kernel cannot call a handler, and ends the process with SIGSEGV instead.
+SignalAction real_fault_action(const SignalAction& wanted) {
+  constexpr Word unused_handler = 8;
+  return wanted.handler > SignalAction::ignore ? wanted : SignalAction{.handler = unused_handler};
+}
+
+void install_fault_action(Machine& machine, const Thread& thread) {
+  const Process& process = *thread.process;
+  const Word action = lend(machine, thread, real_fault_action(process.fault_action));
+  Injector(thread.tracee, process.clock_pages + ClockPages::injected_call())
+      .call(SYS_rt_sigaction, {SIGSEGV, action, 0, sizeof(Word)});
+}
+
+bool emulate_instruction(Machine& machine, const Thread& thread, int signal) {
+  constexpr int caught_signals_field = 34;  // of /proc/TID/stat
+  if (signal != SIGSEGV) return false;
+  const Tracee& tracee = thread.tracee;
   Registers registers = tracee.registers();
   const auto code = tracee.get<Code>(registers.rip);
   if (code[0] != escape_opcode) return false;
-  const auto emulate = signal == SIGSEGV ? emulate_rdtsc : emulate_rdrand;
-  if (!emulate(machine, code, registers)) return false;
+  if (!emulate_rdtsc(machine, code, registers) && !emulate_rdrand(machine, code, registers)) {
+    return false;
+  }
   tracee.set_registers(registers);
+  const Word caught = field_of(read_proc_file(tracee.proc_path("stat")), caught_signals_field);
+  if ((caught & signal_bit(SIGSEGV)) == 0) {
+    install_fault_action(machine, thread);
+    tracee.block_signals(tracee.blocked_signals() | signal_bit(SIGSEGV));
+  }
   return true;
 }
 

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 
 #include <array>
+#include <cstdlib>
 #include <string_view>
 #include <system_error>
 
@@ -58,10 +59,14 @@ struct ChildSetup {
 };
 
 // The JVM locks a file that is named after its process id, and prints a warning to stdout if that
-// fails. Tests with the same seed have the same ids.
+// fails. Tests with the same seed have the same ids. .NET would wait for a debugger on a named
+// pipe.
 std::vector<std::string> child_environment() {
   constexpr std::string_view java_options = "JAVA_TOOL_OPTIONS=";
   std::vector<std::string> variables;
+  if (std::getenv("DOTNET_EnableDiagnostics") == nullptr) {
+    variables.emplace_back("DOTNET_EnableDiagnostics=0");
+  }
   std::string java(java_options);
   for (char** variable = environ; *variable != nullptr; ++variable) {
     if (std::string_view(*variable).starts_with(java_options)) {

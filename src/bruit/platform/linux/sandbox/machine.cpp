@@ -6,19 +6,24 @@
 #include <algorithm>
 #include <array>
 
+#include "bruit/platform/linux/sandbox/futexes.h"
+
 namespace bruit::platform::sandbox {
 namespace {
 
-// Virtual process ids lie above all real ones, which end at 2^22.
-constexpr pid_t virtual_pid_min = 5'000'000;
-constexpr std::uint64_t virtual_pid_range = 1'000'000'000;
-
 // Runtimes yield a few times while they wait for each other's threads, which must take no time.
-constexpr std::uint32_t free_polls = 100;
-// Each further poll takes this much longer than the previous one, up to the maximum.
-constexpr Nanos poll_cost_step = std::chrono::microseconds(50);
+constexpr std::uint32_t first_free_polls = 100;
+// Threads that keep polling can still pass an input to each other at once.
+constexpr std::uint32_t free_polls_per_input = 10;
+// A further poll takes about as long as on Linux, plus a share of the time for which the thread has
+// been polling. A thread that spins before it sleeps thus loses almost no time, and one that spins
+// forever does not stop the clock. Threads that yield in turn may be handing work to each other,
+// which the tracer cannot see, so their share is smaller.
+constexpr Nanos poll_cost_min = std::chrono::microseconds(1);
 constexpr Nanos poll_cost_max = std::chrono::milliseconds(10);
-constexpr std::uint32_t polls_of_a_busy_loop = 400;
+constexpr int poll_cost_divisor_alone = 1000;
+constexpr int poll_cost_divisor_in_turn = 20'000;
+constexpr Nanos duration_of_a_busy_loop = std::chrono::seconds(2);
 // How far a thread that only reads the clock may push it ahead of the caller's time.
 constexpr Nanos clock_lead_max = std::chrono::milliseconds(1);
 
@@ -35,14 +40,13 @@ int reap_thread(pid_t tid) {
 }  // namespace
 
 Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
-    : neighbourhood(shared),
-      random(options.seed),
-      now(options.now),
-      next_virtual_pid_(virtual_pid_min + static_cast<pid_t>(random() % virtual_pid_range)) {
+    : neighbourhood(shared), random(options.seed), ids(random()), now(options.now) {
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
   Launched child = launch(std::move(options.command), options.directory);
-  processes.push_back({.pid = child.pid, .virtual_pid = next_virtual_pid_++});
+  ids.add(::getpid());
+  ids.add(child.pid);
+  processes.push_back({.pid = child.pid});
   threads.push_back({.tracee = Tracee(child.pid), .process = &processes.back()});
   streams.emplace(std::move(child), std::move(options.on_stdout), std::move(options.on_stderr));
 }
@@ -67,16 +71,28 @@ Next Machine::hold(Thread& thread, Wait wait, Deadline deadline, long timeout_re
 }
 
 Next Machine::yield(Thread& thread) {
-  const Nanos shown = clock.data().monotonic;
-  if (++thread.empty_polls <= free_polls) {
-    return shown - now > clock_lead_max ? hold(thread, Wait::poll, {shown})
-                                        : hold(thread, Wait::turn);
+  Nanos& shown = clock.data().monotonic;
+  const bool is_alone = std::exchange(last_to_yield_, thread.tracee.tid()) == thread.tracee.tid();
+  Nanos cost{};
+  if (++thread.empty_polls <= first_free_polls + 1) {
+    thread.polls_since = shown;
+  } else if (thread.free_polls > 0) {
+    --thread.free_polls;
+  } else {
+    const Nanos polled = shown - thread.polls_since;
+    if (polled >= duration_of_a_busy_loop) note(Incident::Kind::polls, "polled in a busy loop");
+    const int divisor = is_alone ? poll_cost_divisor_alone : poll_cost_divisor_in_turn;
+    cost = std::min(poll_cost_max, poll_cost_min + polled / divisor);
   }
-  if (thread.empty_polls >= polls_of_a_busy_loop) {
-    note(Incident::Kind::polls, "polled in a busy loop");
-  }
-  const Nanos cost = std::min(poll_cost_max, poll_cost_step * (thread.empty_polls - free_polls));
-  return hold(thread, Wait::poll, {shown + cost});
+  if (shown + cost - now > clock_lead_max) return hold(thread, Wait::poll, {shown + cost});
+  shown += cost;
+  return hold(thread, Wait::turn);
+}
+
+void Machine::note_input() {
+  ++changes;
+  ++activity;
+  for (Thread& thread : threads) thread.free_polls = free_polls_per_input;
 }
 
 void Machine::note(Incident::Kind kind, std::string what) {
@@ -102,31 +118,42 @@ void Machine::note_signal(const Process* target) {
   ++changes;
 }
 
-Process* Machine::find_process(pid_t any_pid) {
+Process* Machine::find_process(pid_t real_pid) {
   const auto found = std::find_if(processes.begin(), processes.end(), [&](const Process& each) {
-    return !each.has_ended && (each.pid == any_pid || each.virtual_pid == any_pid);
+    return !each.has_ended && each.pid == real_pid;
   });
   return found == processes.end() ? nullptr : &*found;
 }
 
-void Machine::adopt(pid_t tid, Process& parent) {
+pid_t Machine::adopt(pid_t tid, Process& parent) {
   await_status(tid);
   Process* process = &parent;
   const bool is_thread = ::syscall(SYS_tgkill, parent.pid, tid, 0) == 0;
   if (!is_thread) {
     processes.push_back({.pid = tid,
-                         .virtual_pid = next_virtual_pid_++,
                          .parent = parent.pid,
                          .clock_pages = parent.clock_pages,
-                         .is_redirected = parent.is_redirected});
+                         .is_redirected = parent.is_redirected,
+                         .timer_files = parent.timer_files,
+                         .fault_action = parent.fault_action});
     process = &processes.back();
   }
   threads.push_back({.tracee = Tracee(tid), .process = process});
+  return ids.add(tid);
 }
 
 // The kernel reports the end of the main thread only after all other threads were reaped.
 void Machine::end_process(Process& process) {
   if (std::exchange(process.has_ended, true)) return;
+  for (const Thread& thread : threads) {
+    if (thread.process == &process && !thread.has_ended)
+      release_robust_futexes(*this, thread.tracee);
+  }
+  for (Process& child : processes) {
+    if (child.parent != process.pid || child.parent_death_signal == 0) continue;
+    note_signal(&child);
+    if (child.parent_death_signal == SIGKILL) end_process(child);
+  }
   ::kill(process.pid, SIGKILL);
   Tracee(process.pid).resume();
   for (Thread& thread : threads) {

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <signal.h>
+#include <sys/time.h>
 #include <sys/types.h>
 
 #include <cstdint>
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <random>
 #include <string>
@@ -14,6 +16,7 @@
 #include <vector>
 
 #include "bruit/platform/linux/sandbox/clock_pages.h"
+#include "bruit/platform/linux/sandbox/ids.h"
 #include "bruit/platform/linux/sandbox/streams.h"
 #include "bruit/platform/linux/sandbox/tracee.h"
 #include "bruit/platform/sandbox.h"
@@ -35,34 +38,55 @@ struct Timer {
   // A timerfd is replaced by an eventfd, to which a thread of the process adds the expirations.
   Word unwritten_expirations = 0;
   bool is_readable = false;
+  // Other timers queue one signal at a time, which stands for all expirations until it is taken.
+  Word unsignalled_expirations = 0;
+  int overrun = 0;  // of the last signal that was taken
+};
+
+inline constexpr int alarm_id = -1;  // in Process::timers
+
+// The kernel's struct sigaction.
+struct SignalAction {
+  static constexpr Word ignore = 1;  // SIG_IGN; SIG_DFL is 0
+  Word handler = 0;
+  Word flags = 0;
+  Word restorer = 0;
+  Word mask = 0;
 };
 
 // How a read of a descriptor behaves.
 enum class FileKind : std::uint8_t {
-  plain,     // returns at once
-  random,    // /dev/random or /dev/urandom
-  input,     // the sandbox's stdin
-  internal,  // a pipe, a socket or an eventfd, which another thread can make ready
-  outside,   // a named pipe or a terminal
+  plain,   // returns at once
+  random,  // /dev/random or /dev/urandom
+  input,   // the sandbox's stdin
+  pipe,    // Another thread can make it ready, and likewise the next three.
+  socket,
+  events,   // an eventfd or the like
+  signals,  // a signalfd
+  outside,  // a named pipe or a terminal
 };
 
 struct OpenFile {
   FileKind kind = FileKind::plain;
-  bool blocks = false;
+  bool blocks_reads = false;
+  bool blocks_writes = false;
+  std::map<int, timeval> socket_options{};  // those that were needed so far
 };
 
 struct Process {
   pid_t pid = 0;
-  pid_t virtual_pid = 0;  // what getpid() returns
-  pid_t parent = 0;       // its real id; 0 for the first process
-  Word clock_pages = 0;   // their address
+  pid_t parent = 0;      // its real id; 0 for the first process
+  Word clock_pages = 0;  // their address
   // Its stdout or stderr, whose writes are not seen, may lead to another thread of the sandbox.
   bool is_redirected = false;
   bool has_ended = false;
-  Nanos cpu_time{};                    // when the watchdog last read it
-  std::map<int, OpenFile> files{};     // a cache, by descriptor
-  std::map<int, Timer> timer_files{};  // by descriptor
-  std::map<int, Timer> timers{};       // by id
+  Nanos cpu_time{};                 // when the watchdog last read it
+  std::map<int, OpenFile> files{};  // a cache, by descriptor
+  std::map<int, Timer> timers{};    // by id
+  // By descriptor. A timer belongs to the open file, which copies and children share.
+  std::map<int, std::shared_ptr<Timer>> timer_files{};
+  SignalAction fault_action{};  // what the program has chosen for SIGSEGV (instructions.h)
+  int parent_death_signal = 0;
 };
 
 // Why a thread does not run. Every wait also ends at the thread's deadline.
@@ -85,10 +109,11 @@ struct Thread {
 
   Wait wait = Wait::turn;
   Deadline deadline{};
-  long timeout_result = 0;        // of its call, at the deadline
+  long timeout_result = 0;        // of its call, at the deadline or after a vfork
   const char* outside = nullptr;  // what it waits for, if that is not part of the sandbox
   std::uint64_t seen_changes = 0;
   std::uint64_t seen_activity = 0;
+  std::uint32_t futex_value = 0;  // that the word had when the wait began
   bool has_futex_changed = false;
   bool may_have_signal = false;
   pid_t vfork_child = 0;
@@ -96,10 +121,13 @@ struct Thread {
   // Set while it is about to make the same call again, which keeps its deadline.
   bool is_repeating = false;
   bool is_readable = false;  // The descriptor of the repeated call was found ready.
+  long transferred = 0;      // the bytes that the repeated call has read or written so far
   std::vector<std::pair<Word, std::string>> saved_fd_sets{};  // select() overwrites them
 
   // Consecutive events, by which busy loops are recognised.
   std::uint32_t empty_polls = 0;
+  std::uint32_t free_polls = 0;  // granted after an input
+  Nanos polls_since{};           // when its polls began to take time
   std::uint32_t short_sleeps = 0;
   std::uint32_t blocks = 0;
   Nanos retry_at = never;  // when a wait for a change is repeated without one
@@ -110,8 +138,9 @@ enum class Next : std::uint8_t { run, wait };
 
 // The state that the sandboxes of one test share.
 struct Neighbourhood {
-  // Once a program has connected to an address, any descriptor may become ready at any time.
-  bool uses_network = false;
+  // Once a program has connected to an address or opened a named pipe, any descriptor may become
+  // ready at any time. This names the cause.
+  const char* outside = nullptr;
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
 };
@@ -126,15 +155,17 @@ struct Machine {
   Next hold(Thread& thread, Wait wait, Deadline deadline = {}, long timeout_result = 0) const;
   // Lets other threads run first. If the thread keeps yielding, virtual time passes.
   Next yield(Thread& thread);
+  // Call this when input has arrived.
+  void note_input();
   void note(Incident::Kind kind, std::string what);
   // Returns false if the address is invalid.
   bool write_random(const Tracee& tracee, Word address, std::size_t size);
   // A signal was sent to `target`, or to any process if it is null.
   void note_signal(const Process* target);
-  Process* find_process(pid_t any_pid);
+  Process* find_process(pid_t real_pid);
 
-  // Adds the stopped child of a clone, fork or vfork.
-  void adopt(pid_t tid, Process& parent);
+  // Adds the stopped child of a clone, fork or vfork, and returns its virtual id.
+  pid_t adopt(pid_t tid, Process& parent);
   // Kills the process, unless it has ended by itself, and reaps its threads.
   void end_process(Process& process);
   // Forgets the threads and processes that have ended, which invalidates references to them.
@@ -143,6 +174,7 @@ struct Machine {
   Neighbourhood& neighbourhood;
   ClockPages clock;
   std::mt19937_64 random;
+  Ids ids;
   std::list<Process> processes;  // in the order of their creation
   std::list<Thread> threads;     // likewise
   std::optional<Streams> streams;
@@ -150,11 +182,12 @@ struct Machine {
   std::optional<int> status;  // of the first process
   // The caller's time. The program's clock is ahead of it by the cost of recent reads.
   Nanos now{};
-  std::uint64_t changes = 0;   // events that may have made a descriptor ready
-  std::uint64_t activity = 0;  // inputs, and turns in which a thread did more than poll
+  std::uint64_t changes = 0;          // events that may have made a descriptor ready
+  std::uint64_t activity = 0;         // inputs, and turns in which a thread did more than poll
+  bool has_signal_driven_io = false;  // Any change may have caused SIGIO.
 
  private:
-  pid_t next_virtual_pid_;
+  pid_t last_to_yield_ = 0;
   std::vector<pid_t> zombies_;  // ended processes that their parent may not have reaped
 };
 

@@ -1,32 +1,79 @@
-// System calls that name processes, send signals or replace the program.
-//
-// Programs seed generators with their process id, so getpid() returns a virtual one. Calls that
-// take an id accept both kinds.
+// System calls that create, name or configure processes and threads, or replace the program.
+#include <linux/capability.h>
+#include <sched.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <climits>
+#include <array>
 #include <thread>
 
+#include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/clones.h"
 #include "bruit/platform/linux/sandbox/program_image.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
-constexpr long pidfd_send_signal_number = 424;  // Linux 5.1
-constexpr long pidfd_open_number = 434;         // Linux 5.3
 // Runtimes size their thread pools by the CPUs, so every machine shows the same two.
 constexpr Word cpu_mask = 0b11;
 
-Next on_getpid(Machine&, Thread& thread) { return finish(thread, thread.process->virtual_pid); }
+Next on_getpid(Machine& machine, Thread& thread) {
+  return return_id(machine, thread, thread.process->pid);
+}
 
-Next on_getppid(Machine& machine, Thread& thread) {
-  if (thread.process->parent == 0) return finish(thread, thread.process->virtual_pid - 1);
-  const Process* const parent = machine.find_process(thread.process->parent);
-  return parent == nullptr ? Next::run : finish(thread, parent->virtual_pid);
+Next on_gettid(Machine& machine, Thread& thread) {
+  return return_id(machine, thread, thread.tracee.tid());
+}
+
+// For any other call that returns an id, and that takes one if `TakesId`.
+template <bool TakesId>
+Next on_id_result(Machine& machine, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const Word first = TakesId ? machine.ids.to_real(tracee.int_arg(0)) : tracee.arg(0);
+  return return_id(machine, thread, tracee.substitute(tracee.call_with(0, first)));
+}
+
+// For a call whose given arguments are ids.
+template <int... Indices>
+Next on_ids(Machine& machine, Thread& thread) {
+  return run_with_real_ids(machine, thread, {Indices...});
+}
+
+// The kernel may write its own version into the header.
+Next on_capabilities(Machine& machine, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  auto header = tracee.get<__user_cap_header_struct>(tracee.arg(0));
+  const pid_t id = std::exchange(header.pid, machine.ids.to_real(header.pid));
+  if (id == header.pid) return Next::run;
+  const long result = tracee.substitute(tracee.call_with(0, lend(machine, thread, header)));
+  tracee.put(tracee.arg(0), take_back<__user_cap_header_struct>(machine).version);
+  return finish(thread, result);
+}
+
+Next on_prctl(Machine& machine, Thread& thread) {
+  constexpr int names_memory = 0x53564d41;  // PR_SET_VMA
+  constexpr std::array harmless{
+      PR_SET_NAME,         PR_GET_NAME,        PR_GET_PDEATHSIG,       PR_GET_DUMPABLE,
+      PR_SET_KEEPCAPS,     PR_GET_KEEPCAPS,    PR_GET_SECUREBITS,      PR_CAPBSET_READ,
+      PR_CAP_AMBIENT,      PR_SET_TIMERSLACK,  PR_GET_TIMERSLACK,      PR_SET_NO_NEW_PRIVS,
+      PR_GET_NO_NEW_PRIVS, PR_GET_TID_ADDRESS, PR_GET_CHILD_SUBREAPER, PR_SET_THP_DISABLE,
+      PR_GET_THP_DISABLE,  PR_SET_PTRACER,     PR_GET_SECCOMP,         names_memory};
+  const int option = thread.tracee.int_arg(0);
+  if (option == PR_SET_PDEATHSIG) {
+    thread.process->parent_death_signal = thread.tracee.int_arg(1);
+  } else if (std::find(harmless.begin(), harmless.end(), option) == harmless.end()) {
+    return report(machine, thread, "option " + std::to_string(option));
+  }
+  return Next::run;
+}
+
+Next on_getcpu(Machine&, Thread& thread) {
+  for (const int index : {0, 1}) thread.tracee.put(thread.tracee.arg(index), 0U);
+  return finish(thread, 0);
 }
 
 Next on_getaffinity(Machine&, Thread& thread) {
@@ -36,66 +83,6 @@ Next on_getaffinity(Machine&, Thread& thread) {
 }
 
 Next on_setaffinity(Machine&, Thread& thread) { return finish(thread, 0); }
-
-// A negative id names a process group.
-pid_t real_id(Machine& machine, pid_t id) {
-  const Process* const process = machine.find_process(id < 0 && id != INT_MIN ? -id : id);
-  if (process == nullptr) return id;
-  return id < 0 ? -process->pid : process->pid;
-}
-
-// For a call whose first `Count` arguments are ids. It runs as a substitute, because the program
-// expects its registers to keep their values.
-template <int Count>
-Next on_ids(Machine& machine, Thread& thread) {
-  Tracee& tracee = thread.tracee;
-  Registers call = tracee.call();
-  bool is_changed = false;
-  for (int index = 0; index < Count; ++index) {
-    const pid_t real = real_id(machine, tracee.int_arg(index));
-    is_changed = is_changed || real != tracee.int_arg(index);
-    argument(call, index) = static_cast<Word>(real);
-  }
-  return is_changed ? finish(thread, tracee.substitute(call)) : Next::run;
-}
-
-// SIGKILL takes effect even in a stopped thread, so the tracer delivers it, at a repeatable moment.
-// Returns whether the target belongs to the sandbox.
-bool kill_now(Machine& machine, const Thread& sender, pid_t target) {
-  const pid_t group = target == 0 ? ::getpgid(sender.process->pid) : -target;
-  bool is_found = false;
-  for (Process& process : machine.processes) {
-    if (process.has_ended) continue;
-    if (target > 0 ? process.pid != target : ::getpgid(process.pid) != group) continue;
-    machine.end_process(process);
-    is_found = true;
-  }
-  return is_found;
-}
-
-Next on_kill(Machine& machine, Thread& thread) {
-  const pid_t target = real_id(machine, thread.tracee.int_arg(0));
-  if (thread.tracee.int_arg(1) == SIGKILL && kill_now(machine, thread, target)) {
-    return thread.has_ended ? Next::wait : finish(thread, 0);
-  }
-  machine.note_signal(machine.find_process(target));
-  return on_ids<1>(machine, thread);
-}
-
-Next on_tgkill(Machine& machine, Thread& thread) {
-  const pid_t tid = real_id(machine, thread.tracee.int_arg(1));
-  for (Thread& target : machine.threads) {
-    if (target.tracee.tid() != tid) continue;
-    target.may_have_signal = true;
-    target.retry_at = machine.now;  // its call may wait for this signal
-  }
-  return on_ids<2>(machine, thread);
-}
-
-Next on_other_signal(Machine& machine, Thread& thread) {
-  machine.note_signal(nullptr);
-  return on_ids<1>(machine, thread);
-}
 
 // Returns the status of a stop of `caller` or of the exec event, or nothing if neither is there
 // yet.
@@ -113,6 +100,7 @@ std::optional<int> poll_threads_in_exec(Machine& machine, const Thread& caller) 
 // A successful exec ends all other threads and waits until the tracer has reaped them. The caller
 // then continues with the id of the main thread.
 Next on_execve(Machine& machine, Thread& thread) {
+  use_real_path(machine, thread, thread.tracee.number() == SYS_execve ? 0 : 1);
   const auto is_sibling = [&](const Thread& other) {
     return other.process == thread.process && &other != &thread && !other.has_ended;
   };
@@ -133,20 +121,41 @@ Next on_execve(Machine& machine, Thread& thread) {
 
 std::vector<CallRule> process_rules() {
   return {{SYS_getpid, on_getpid},
-          {SYS_getppid, on_getppid},
+          {SYS_gettid, on_gettid},
+          {SYS_getppid, on_id_result<false>},
+          {SYS_getpgrp, on_id_result<false>},
+          {SYS_setsid, on_id_result<false>},
+          {SYS_set_tid_address, on_id_result<false>},
+          {SYS_getpgid, on_id_result<true>},
+          {SYS_getsid, on_id_result<true>},
+          {SYS_setpgid, on_ids<0, 1>},
+          {SYS_kcmp, on_ids<0, 1>},
+          {SYS_prlimit64, on_ids<0>},
+          {pidfd_open_number, on_ids<0>},
+          {SYS_get_robust_list, on_ids<0>},
+          {SYS_process_vm_readv, on_ids<0>},
+          {SYS_process_vm_writev, on_ids<0>},
+          {SYS_sched_getparam, on_ids<0>},
+          {SYS_sched_setparam, on_ids<0>},
+          {SYS_sched_getscheduler, on_ids<0>},
+          {SYS_sched_setscheduler, on_ids<0>},
+          {SYS_sched_getattr, on_ids<0>},
+          {SYS_sched_setattr, on_ids<0>},
+          {SYS_sched_rr_get_interval, on_ids<0>},
+          {SYS_getpriority, on_ids<1>},
+          {SYS_setpriority, on_ids<1>},
+          {SYS_ioprio_get, on_ids<1>},
+          {SYS_ioprio_set, on_ids<1>},
+          {SYS_capget, on_capabilities},
+          {SYS_capset, on_capabilities},
+          {SYS_prctl, on_prctl},
+          {SYS_getcpu, on_getcpu},
           {SYS_sched_getaffinity, on_getaffinity},
           {SYS_sched_setaffinity, on_setaffinity},
-          {SYS_kill, on_kill},
-          {SYS_tgkill, on_tgkill},
-          {SYS_rt_tgsigqueueinfo, on_tgkill},
-          {SYS_tkill, on_other_signal},
-          {SYS_rt_sigqueueinfo, on_other_signal},
-          {pidfd_send_signal_number, on_other_signal},
-          {SYS_setpgid, on_ids<2>},
-          {SYS_getpgid, on_ids<1>},
-          {SYS_getsid, on_ids<1>},
-          {SYS_prlimit64, on_ids<1>},
-          {pidfd_open_number, on_ids<1>},
+          {SYS_fork, on_clone_call},
+          {SYS_vfork, on_clone_call},
+          {SYS_clone, on_clone_call},
+          {clone3_number, on_clone_call},
           {SYS_execve, on_execve},
           {SYS_execveat, on_execve}};
 }

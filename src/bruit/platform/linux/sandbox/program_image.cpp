@@ -3,12 +3,11 @@
 #include <elf.h>
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 
+#include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/instructions.h"
 #include "bruit/platform/linux/sandbox/throw_error.h"
 
@@ -20,66 +19,21 @@ constexpr Word code_segment_64_bit = 0x33;
 // do not depend on the size of the environment. Exec maps 128 KiB of stack beyond its strings.
 constexpr Word stack_alignment = 64 * 1024;
 
-// Makes system calls in a process that has not begun to run, from code at its entry point.
-class Injector {
- public:
-  explicit Injector(const Tracee& tracee)
-      : tracee_(tracee),
-        start_(tracee.registers()),
-        code_(tracee.patch(start_.rip, syscall_then_breakpoint)) {}
-  ~Injector() {
-    tracee_.patch(start_.rip, code_);
-    tracee_.set_registers(start_);
-    for (const int signal : postponed_) ::kill(tracee_.tid(), signal);
-  }
-  Injector(const Injector&) = delete;
-  Injector& operator=(const Injector&) = delete;
-
-  Word call(long number, std::initializer_list<Word> arguments) {
-    Registers registers = start_;
-    registers.rax = number;
-    set_arguments(registers, arguments);
-    tracee_.set_registers(registers);
-    run_to_breakpoint();
-    const auto result = static_cast<long>(tracee_.registers().rax);
-    if (result < 0) throw_error("cannot map the virtual clock", static_cast<int>(-result));
-    return static_cast<Word>(result);
-  }
-
- private:
-  static constexpr Word syscall_then_breakpoint = 0xcc050f;
-
-  void run_to_breakpoint() {
-    while (true) {
-      tracee_.resume();
-      const std::optional<int> status = await_status(tracee_.tid());
-      const bool has_failed = !status || !WIFSTOPPED(*status) || WSTOPSIG(*status) == SIGSEGV ||
-                              WSTOPSIG(*status) == SIGILL || event_of(*status) == PTRACE_EVENT_EXIT;
-      if (has_failed) throw std::runtime_error("cannot run code in a traced process");
-      if (event_of(*status) != 0) continue;
-      if (WSTOPSIG(*status) == SIGTRAP) return;
-      postponed_.push_back(WSTOPSIG(*status));
-    }
-  }
-
-  const Tracee& tracee_;
-  Registers start_;
-  Word code_;
-  std::vector<int> postponed_;  // signals
-};
-
 Word map_clock_pages(const ClockPages& clock, const Tracee& tracee) {
   const std::string path = clock.path();
   const Word buffer = tracee.registers().rsp - path.size() - 1;
   if (!tracee.write(buffer, path.c_str(), path.size() + 1)) {
     throw_error("cannot write to the memory of a traced process");
   }
-  Injector injector(tracee);
+  const Word entry = tracee.registers().rip;
+  const Word code = tracee.patch(entry, syscall_then_breakpoint);
+  Injector injector(tracee, entry);
   const Word file = injector.call(SYS_open, {buffer, O_RDWR});
   const Word address =
       injector.call(SYS_mmap, {0, ClockPages::size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0});
   injector.call(SYS_mprotect, {address, ClockPages::page_size, PROT_READ | PROT_EXEC});
   injector.call(SYS_close, {file});
+  tracee.patch(entry, code);
   const std::string zeros(path.size(), '\0');  // the path holds the tracer's process id
   tracee.write(buffer, zeros.data(), zeros.size());
   return address;
@@ -138,7 +92,11 @@ void trap_instructions_of_executable(Machine& machine, const Tracee& tracee, Sta
 
 void forget_previous_image(Machine& machine, Process& process) {
   process.files.clear();
-  process.timer_files.clear();
+  std::erase_if(process.timer_files, [&](const auto& entry) {
+    const std::string path = Tracee(process.pid).proc_path("fd/" + std::to_string(entry.first));
+    return ::access(path.c_str(), F_OK) != 0;
+  });
+  process.fault_action = {};
   std::erase_if(process.timers, [](const auto& timer) { return timer.first >= 0; });
   for (Thread& thread : machine.threads) {
     if (thread.vfork_child == process.pid) thread.vfork_child = 0;
@@ -162,6 +120,7 @@ void prepare_image(Machine& machine, Thread& thread) {
   constexpr std::size_t random_bytes = 16;
   forget_previous_image(machine, *thread.process);
   map_clock(machine, thread);
+  install_fault_action(machine, thread);
   const Tracee& tracee = thread.tracee;
   Registers registers = tracee.registers();
   StartVector start(tracee, registers.rsp);

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/machine.h"
 #include "bruit/platform/linux/sandbox/program_image.h"
 #include "bruit/platform/linux/sandbox/scheduler.h"
@@ -37,8 +38,6 @@ namespace {
 
 // Loads this executable into a sandbox, and lets it make one call instead of running its code.
 void test_interception() {
-  using sandbox::Word;
-  constexpr Word syscall_then_breakpoint = 0xcc050f;
   constexpr long answer = 123'456'789;
   sandbox::Neighbourhood alone;
   Sandbox::Options options;
@@ -49,7 +48,7 @@ void test_interception() {
 
   sandbox::Tracee& tracee = machine.threads.front().tracee;
   sandbox::Registers registers = tracee.registers();
-  tracee.patch(registers.rip, syscall_then_breakpoint);
+  tracee.patch(registers.rip, sandbox::syscall_then_breakpoint);
   registers.rax = SYS_getpid;
   tracee.set_registers(registers);
   tracee.resume();
@@ -93,8 +92,7 @@ void Sandbox::write_input(std::string_view bytes) { state_->machine.streams->que
 
 void Sandbox::close_input() {
   state_->machine.streams->close_input();
-  ++state_->machine.changes;
-  ++state_->machine.activity;
+  state_->machine.note_input();
 }
 
 void Sandbox::run(Nanos now) { state_->scheduler.run(now); }

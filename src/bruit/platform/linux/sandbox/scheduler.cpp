@@ -9,9 +9,13 @@
 #include <utility>
 
 #include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/clones.h"
+#include "bruit/platform/linux/sandbox/futexes.h"
 #include "bruit/platform/linux/sandbox/instructions.h"
 #include "bruit/platform/linux/sandbox/program_image.h"
+#include "bruit/platform/linux/sandbox/signals.h"
 #include "bruit/platform/linux/sandbox/timers.h"
 #include "bruit/platform/linux/sandbox/wakeups.h"
 
@@ -33,23 +37,6 @@ constexpr int allowance_per_virtual_time = 3;
 constexpr Nanos cost_of_stop = std::chrono::microseconds(5);
 constexpr Nanos debt_max = std::chrono::seconds(10);
 constexpr std::uint32_t interruptions_max = 30;
-
-std::string name_of_call(long number) {
-  switch (number) {
-    case SYS_open:
-    case SYS_openat:
-      return "open()";
-    case SYS_write:
-    case SYS_writev:
-      return "write()";
-    case SYS_connect:
-      return "connect()";
-    case SYS_futex:
-      return "futex()";
-    default:
-      return "system call " + std::to_string(number);
-  }
-}
 
 // The tracer's interruption cuts a write short, which a program without signals does not expect.
 void continue_short_write(const Thread& thread) {
@@ -77,10 +64,7 @@ void Scheduler::run(Nanos now) {
       postponed_until_ = now + pause_of_busy_threads;
       break;
     }
-    if (machine_.streams->feed()) {
-      ++machine_.changes;
-      ++machine_.activity;
-    }
+    if (machine_.streams->feed()) machine_.note_input();
     if (run_round()) continue;
     if (machine_.streams->drain() < nearly_full_pipe) return;
     ++machine_.changes;
@@ -114,6 +98,10 @@ std::vector<Thread*> Scheduler::candidates() {
 
 bool Scheduler::run_round() {
   fire_timers(machine_);
+  if (machine_.has_signal_driven_io && signalled_changes_ != machine_.changes) {
+    machine_.note_signal(nullptr);
+    signalled_changes_ = machine_.changes;
+  }
   find_changed_futexes(machine_);
   bool has_run = false;
   for (Thread* thread : candidates()) {
@@ -175,7 +163,7 @@ Next Scheduler::on_event(Thread& thread, int status, int& signal) {
     case PTRACE_EVENT_CLONE:
     case PTRACE_EVENT_FORK:
     case PTRACE_EVENT_VFORK:
-      return on_clone(thread, event_of(status));
+      return on_clone_event(machine_, thread, event_of(status));
     case PTRACE_EVENT_EXEC:
       thread.tracee = Tracee(thread.process->pid);
       prepare_image(machine_, thread);
@@ -188,8 +176,8 @@ Next Scheduler::on_event(Thread& thread, int status, int& signal) {
       }
       return Next::run;
     default:
-      if (!emulate_instruction(machine_, thread.tracee, WSTOPSIG(status))) {
-        signal = WSTOPSIG(status);
+      if (!emulate_instruction(machine_, thread, WSTOPSIG(status))) {
+        signal = prepare_delivery(machine_, thread, WSTOPSIG(status));
         return Next::run;
       }
       return --machine_.clock.data().reads_left >= 0 ? Next::run : machine_.yield(thread);
@@ -209,18 +197,12 @@ Next Scheduler::on_interruption(Thread& thread, Stop::Kind kind) {
   if (!watchdog_.should_stop()) {
     machine_.note(Incident::Kind::interrupted, "had to be interrupted while computing or spinning");
   }
-  if (watchdog_.interruptions() > interruptions_max) {
+  // A thread that reads the clock may be timing its own work, which the pause below completes.
+  const bool has_read_clock = machine_.clock.data().reads_left < clock_reads_per_turn;
+  if (!has_read_clock && ++blind_interruptions_ > interruptions_max) {
     throw std::runtime_error("spins: a thread keeps using the CPU without a system call");
   }
   return machine_.hold(thread, Wait::turn, {machine_.now + pause_of_busy_threads});
-}
-
-Next Scheduler::on_clone(Thread& thread, int event) {
-  const auto child = static_cast<pid_t>(thread.tracee.event_message());
-  machine_.adopt(child, *thread.process);
-  if (event != PTRACE_EVENT_VFORK) return Next::run;
-  thread.vfork_child = child;
-  return machine_.hold(thread, Wait::vfork);
 }
 
 // The kernel wakes the threads that join this one before it becomes a zombie.
@@ -237,6 +219,7 @@ Next Scheduler::on_exit(Thread& thread) {
     machine_.end_process(*thread.process);
     return Next::wait;
   }
+  release_robust_futexes(machine_, thread.tracee);
   thread.tracee.resume();
   thread.has_ended = true;
   if (thread.tracee.tid() != thread.process->pid) {

@@ -26,7 +26,6 @@ class Scheduler {
   std::uint32_t run_until_wait(Thread& thread);
   Next on_event(Thread& thread, int status, int& signal);
   Next on_interruption(Thread& thread, Stop::Kind kind);
-  Next on_clone(Thread& thread, int event);
   Next on_exit(Thread& thread);
   void charge(Nanos work);
 
@@ -34,7 +33,9 @@ class Scheduler {
   Watchdog& watchdog_;
   // The real time that the program has used beyond its allowance. It bounds the duration of a test.
   Nanos debt_{};
-  Nanos postponed_until_ = never;  // set if run() left threads that can run
+  std::uint32_t blind_interruptions_ = 0;  // of turns in which no clock was read
+  std::uint64_t signalled_changes_ = 0;    // Machine::changes when SIGIO was last considered
+  Nanos postponed_until_ = never;          // set if run() left threads that can run
 };
 
 }  // namespace bruit::platform::sandbox

@@ -1,5 +1,7 @@
-// System calls that read a clock, sleep, or set a timer.
+// System calls that read a clock or a measure of the machine, sleep, or set a timer.
+#include <sys/resource.h>
 #include <sys/syscall.h>
+#include <sys/sysinfo.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/times.h>
@@ -15,7 +17,6 @@ namespace {
 constexpr Nanos microsecond = std::chrono::microseconds(1);
 // A thread that repeats shorter sleeps is polling, as Go's monitor thread does.
 constexpr Nanos short_sleep_max = std::chrono::microseconds(500);
-constexpr int alarm_id = -1;  // in Process::timers
 
 Next return_time(Machine& machine, Thread& thread, long result) {
   finish(thread, result);
@@ -43,8 +44,41 @@ Next on_time(Machine& machine, Thread& thread) {
 
 Next on_times(Machine& machine, Thread& thread) {
   constexpr std::chrono::milliseconds tick(10);
-  thread.tracee.put(thread.tracee.arg(0), tms{});
-  return return_time(machine, thread, machine.clock.read(CLOCK_MONOTONIC) / tick);
+  tms used{};
+  used.tms_utime = machine.clock.read(CLOCK_MONOTONIC) / tick;
+  thread.tracee.put(thread.tracee.arg(0), used);
+  return return_time(machine, thread, used.tms_utime);
+}
+
+// Like the clocks of CPU time, this shows the monotonic clock.
+Next on_getrusage(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  tracee.put(tracee.arg(1), rusage{});
+  if (tracee.int_arg(0) != RUSAGE_CHILDREN) {
+    write_time(tracee, tracee.arg(1), machine.clock.read(CLOCK_MONOTONIC), microsecond);
+  }
+  return return_time(machine, thread, 0);
+}
+
+// The machine is idle, and half of its memory is free.
+Next on_sysinfo(Machine& machine, Thread& thread) {
+  struct sysinfo real {};
+  ::sysinfo(&real);
+  struct sysinfo shown {};
+  shown.uptime = machine.clock.read(CLOCK_MONOTONIC) / std::chrono::seconds(1);
+  shown.totalram = real.totalram;
+  shown.freeram = real.totalram / 2;
+  shown.procs = 1;
+  shown.mem_unit = real.mem_unit;
+  thread.tracee.put(thread.tracee.arg(0), shown);
+  return return_time(machine, thread, 0);
+}
+
+// A negative clock id contains a process id.
+Next on_clock_getres(Machine&, Thread& thread) {
+  if (thread.tracee.int_arg(0) >= 0) return Next::run;
+  write_time(thread.tracee, thread.tracee.arg(1), Nanos(1));
+  return finish(thread, 0);
 }
 
 Next on_sched_yield(Machine& machine, Thread& thread) {
@@ -65,12 +99,14 @@ Deadline deadline_of(const Machine& machine, Nanos time, clockid_t clock, bool i
 }
 
 Next on_nanosleep(Machine& machine, Thread& thread) {
+  if (!is_valid_time(thread.tracee, thread.tracee.arg(0))) return Next::run;
   const Nanos length = read_time(thread.tracee, thread.tracee.arg(0));
   return sleep_until(machine, thread, {machine.clock.after(length)});
 }
 
 Next on_clock_nanosleep(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
+  if (!is_valid_time(tracee, tracee.arg(2))) return Next::run;
   return sleep_until(machine, thread,
                      deadline_of(machine, read_time(tracee, tracee.arg(2)), tracee.int_arg(0),
                                  (tracee.arg(1) & TIMER_ABSTIME) != 0));
@@ -87,6 +123,11 @@ void write_setting(const Machine& machine, const Tracee& tracee, Word address, c
   if (address == 0) return;
   write_time(tracee, address, timer.period, unit);
   write_time(tracee, address + sizeof(std::timespec), time_left(machine, timer), unit);
+}
+
+bool is_valid_setting(const Tracee& tracee, Word address, Nanos unit = Nanos(1)) {
+  return address == 0 || (is_valid_time(tracee, address, unit) &&
+                          is_valid_time(tracee, address + sizeof(std::timespec), unit));
 }
 
 void read_setting(const Machine& machine, const Tracee& tracee, Word address, Timer& timer,
@@ -123,6 +164,7 @@ Next on_alarm(Machine& machine, Thread& thread) {
 // Timers of CPU time never expire, because computing takes no time.
 Next on_setitimer(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
+  if (!is_valid_setting(tracee, tracee.arg(1), microsecond)) return finish(thread, -EINVAL);
   Timer unused;
   Timer& timer = tracee.int_arg(0) == ITIMER_REAL ? alarm_of(*thread.process) : unused;
   const Timer previous = timer;
@@ -138,7 +180,7 @@ Next on_getitimer(Machine& machine, Thread& thread) {
   return finish(thread, 0);
 }
 
-Next on_timer_create(Machine&, Thread& thread) {
+Next on_timer_create(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   auto& timers = thread.process->timers;
   int id = 0;
@@ -147,6 +189,7 @@ Next on_timer_create(Machine&, Thread& thread) {
   timer.clock = tracee.int_arg(0);
   timer.event.sigev_value.sival_int = id;
   if (tracee.arg(1) != 0) timer.event = tracee.get<sigevent>(tracee.arg(1));
+  timer.event._sigev_un._tid = machine.ids.to_real(timer.event._sigev_un._tid);
   const bool counts_cpu_time = timer.clock < 0 || timer.clock == CLOCK_PROCESS_CPUTIME_ID ||
                                timer.clock == CLOCK_THREAD_CPUTIME_ID;
   if (counts_cpu_time) timer.event.sigev_notify = SIGEV_NONE;
@@ -163,30 +206,34 @@ Next on_timerfd_create(Machine&, Thread& thread) {
   // Both calls have the same flags.
   const long descriptor = tracee.substitute(SYS_eventfd2, {0, tracee.arg(1)});
   if (descriptor >= 0) {
-    thread.process->timer_files[static_cast<int>(descriptor)] = {.clock = tracee.int_arg(0)};
+    thread.process->timer_files[static_cast<int>(descriptor)] =
+        std::make_shared<Timer>(Timer{.clock = tracee.int_arg(0)});
   }
   return finish(thread, descriptor);
 }
 
 // The timer_ and timerfd_ calls take the same arguments. Returns null for an unknown timer.
-Timer* timer_in_call(Machine& machine, const Thread& thread) {
+Timer* timer_in_call(const Thread& thread) {
   const long call = thread.tracee.number();
-  const bool is_file = call == SYS_timerfd_settime || call == SYS_timerfd_gettime;
-  auto& timers = is_file ? thread.process->timer_files : thread.process->timers;
-  const auto found = timers.find(thread.tracee.int_arg(0));
-  if (found != timers.end()) return &found->second;
-  if (is_file) machine.note(Incident::Kind::unhandled_call, "used a copy of a timerfd");
-  return nullptr;
+  const int id = thread.tracee.int_arg(0);
+  Process& process = *thread.process;
+  if (call == SYS_timerfd_settime || call == SYS_timerfd_gettime) {
+    return process.timer_files.contains(id) ? process.timer_files[id].get() : nullptr;
+  }
+  return process.timers.contains(id) ? &process.timers[id] : nullptr;
 }
 
 Next on_timer_settime(Machine& machine, Thread& thread) {
   static_assert(TIMER_ABSTIME == TFD_TIMER_ABSTIME);
-  Timer* const timer = timer_in_call(machine, thread);
-  if (timer == nullptr) return finish(thread, -EINVAL);
+  Timer* const timer = timer_in_call(thread);
   Tracee& tracee = thread.tracee;
+  if (timer == nullptr) return Next::run;  // the kernel does not know it either
+  if (!is_valid_setting(tracee, tracee.arg(2))) return finish(thread, -EINVAL);
+  if ((tracee.arg(1) & TFD_TIMER_CANCEL_ON_SET) != 0) {
+    report(machine, thread, "TFD_TIMER_CANCEL_ON_SET");
+  }
   if (std::exchange(timer->is_readable, false)) {  // setting a timerfd discards its expirations
-    const Word buffer = thread.process->clock_pages + ClockPages::scratch_offset;
-    tracee.substitute(SYS_read, {tracee.arg(0), buffer, sizeof(Word)});
+    tracee.substitute(SYS_read, {tracee.arg(0), lend(machine, thread, Word{}), sizeof(Word)});
   }
   const Timer previous = *timer;
   read_setting(machine, tracee, tracee.arg(2), *timer, (tracee.arg(1) & TIMER_ABSTIME) != 0);
@@ -195,14 +242,15 @@ Next on_timer_settime(Machine& machine, Thread& thread) {
 }
 
 Next on_timer_gettime(Machine& machine, Thread& thread) {
-  const Timer* const timer = timer_in_call(machine, thread);
-  if (timer == nullptr) return finish(thread, -EINVAL);
+  const Timer* const timer = timer_in_call(thread);
+  if (timer == nullptr) return Next::run;
   write_setting(machine, thread.tracee, thread.tracee.arg(1), *timer);
   return finish(thread, 0);
 }
 
-Next on_timer_getoverrun(Machine& machine, Thread& thread) {
-  return finish(thread, timer_in_call(machine, thread) == nullptr ? -EINVAL : 0);
+Next on_timer_getoverrun(Machine&, Thread& thread) {
+  const Timer* const timer = timer_in_call(thread);
+  return timer == nullptr ? Next::run : finish(thread, timer->overrun);
 }
 
 }  // namespace
@@ -212,6 +260,9 @@ std::vector<CallRule> time_rules() {
           {SYS_gettimeofday, on_gettimeofday},
           {SYS_time, on_time},
           {SYS_times, on_times},
+          {SYS_getrusage, on_getrusage},
+          {SYS_sysinfo, on_sysinfo},
+          {SYS_clock_getres, on_clock_getres},
           {SYS_sched_yield, on_sched_yield},
           {SYS_nanosleep, on_nanosleep},
           {SYS_clock_nanosleep, on_clock_nanosleep},

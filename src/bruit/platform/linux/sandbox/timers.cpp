@@ -3,6 +3,10 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <set>
+
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -29,9 +33,17 @@ void send_timer_signal(const Process& process, int id, const sigevent& event) {
   info.si_value = event.sigev_value;
   if (event.sigev_notify == SIGEV_THREAD_ID) {
     ::syscall(SYS_rt_tgsigqueueinfo, process.pid, event._sigev_un._tid, info.si_signo, &info);
-  } else if (event.sigev_notify != SIGEV_NONE) {
+  } else {
     ::syscall(SYS_rt_sigqueueinfo, process.pid, info.si_signo, &info);
   }
+}
+
+// A queued signal can also vanish, for example when the program begins to ignore it.
+bool has_queued_signal(const Process& process, const Timer& timer) {
+  if (timer.unsignalled_expirations == 0) return false;
+  const sigevent& event = timer.event;
+  const Tracee receiver(event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : process.pid);
+  return (pending_signals(receiver) & signal_bit(event.sigev_signo)) != 0;
 }
 
 void shift(Deadline& deadline, Nanos by) {
@@ -44,13 +56,18 @@ void shift(Deadline& deadline, Nanos by) {
 void fire_timers(Machine& machine) {
   for (Process& process : machine.processes) {
     for (auto& [descriptor, timer] : process.timer_files) {
-      const Word count = take_expirations(timer, machine.now);
-      timer.unwritten_expirations += count;
+      const Word count = take_expirations(*timer, machine.now);
+      timer->unwritten_expirations += count;
       if (count > 0) ++machine.changes;
     }
     for (auto& [id, timer] : process.timers) {
-      if (take_expirations(timer, machine.now) == 0) continue;
-      send_timer_signal(process, id, timer.event);
+      const Word count = take_expirations(timer, machine.now);
+      if (count == 0 || timer.event.sigev_notify == SIGEV_NONE) continue;
+      if (!has_queued_signal(process, timer)) {
+        timer.unsignalled_expirations = 0;
+        send_timer_signal(process, id, timer.event);
+      }
+      timer.unsignalled_expirations += count;
       machine.note_signal(&process);
     }
   }
@@ -58,10 +75,9 @@ void fire_timers(Machine& machine) {
 
 bool write_expirations(Machine& machine, Thread& thread) {
   for (auto& [descriptor, timer] : thread.process->timer_files) {
-    if (timer.unwritten_expirations == 0) continue;
-    machine.clock.data().scratch[0] = std::exchange(timer.unwritten_expirations, 0);
-    timer.is_readable = true;
-    const Word buffer = thread.process->clock_pages + ClockPages::scratch_offset;
+    if (timer->unwritten_expirations == 0) continue;
+    const Word buffer = lend(machine, thread, std::exchange(timer->unwritten_expirations, 0));
+    timer->is_readable = true;
     thread.tracee.substitute(SYS_write, {static_cast<Word>(descriptor), buffer, sizeof(Word)});
     return true;
   }
@@ -72,7 +88,7 @@ Nanos next_expiry(const Machine& machine) {
   Nanos first = never;
   for (const Process& process : machine.processes) {
     for (const auto& entry : process.timer_files)
-      first = std::min(first, entry.second.deadline.time);
+      first = std::min(first, entry.second->deadline.time);
     for (const auto& entry : process.timers) first = std::min(first, entry.second.deadline.time);
   }
   return first;
@@ -80,10 +96,12 @@ Nanos next_expiry(const Machine& machine) {
 
 void shift_wall_deadlines(Machine& machine, Nanos by) {
   for (Thread& thread : machine.threads) shift(thread.deadline, by);
+  std::set<Timer*> timers;  // each once, although descriptors share them
   for (Process& process : machine.processes) {
-    for (auto& entry : process.timer_files) shift(entry.second.deadline, by);
-    for (auto& entry : process.timers) shift(entry.second.deadline, by);
+    for (auto& entry : process.timer_files) timers.insert(entry.second.get());
+    for (auto& entry : process.timers) timers.insert(&entry.second);
   }
+  for (Timer* const timer : timers) shift(timer->deadline, by);
 }
 
 }  // namespace bruit::platform::sandbox

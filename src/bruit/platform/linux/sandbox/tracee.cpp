@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
@@ -65,6 +66,20 @@ bool Tracee::write(Word address, const void* data, std::size_t size) const {
   return ::process_vm_writev(tid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
+std::string Tracee::read_path(Word address) const {
+  std::string path;
+  std::array<char, 256> piece;  // An aligned piece never crosses the end of a page.
+  while (path.size() < PATH_MAX) {
+    const Word at = address + path.size();
+    const std::size_t size = piece.size() - at % piece.size();
+    if (!read(at, piece.data(), size)) break;
+    const std::size_t length = ::strnlen(piece.data(), size);
+    path.append(piece.data(), length);
+    if (length < size) break;
+  }
+  return path;
+}
+
 Word Tracee::patch(Word address, Word value) const {
   const auto previous = static_cast<Word>(::ptrace(PTRACE_PEEKTEXT, tid_, address, nullptr));
   ::ptrace(PTRACE_POKETEXT, tid_, address, value);
@@ -87,6 +102,16 @@ Word Tracee::event_message() const {
   return message;
 }
 
+Word Tracee::blocked_signals() const {
+  Word mask = 0;
+  ::ptrace(PTRACE_GETSIGMASK, tid_, sizeof mask, &mask);
+  return mask;
+}
+
+void Tracee::block_signals(Word mask) const {
+  ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof mask, &mask);
+}
+
 void Tracee::resume(int signal) const { ::ptrace(PTRACE_CONT, tid_, nullptr, long{signal}); }
 
 void Tracee::resume_until_return() const { ::ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr); }
@@ -98,11 +123,21 @@ void Tracee::enter_call() {
 
 Word Tracee::arg(int index) const { return call_.*argument_registers.at(index); }
 
-long Tracee::substitute(const Registers& call) {
-  set_registers(call);
+Registers Tracee::call_with(int index, Word value) const {
+  Registers call = call_;
+  argument(call, index) = value;
+  return call;
+}
+
+void Tracee::complete() {
   resume_until_return();
   await_status(tid_);
   has_entered_ = false;
+}
+
+long Tracee::substitute(const Registers& call) {
+  set_registers(call);
+  complete();
   return ::ptrace(PTRACE_PEEKUSER, tid_, offsetof(Registers, rax), nullptr);
 }
 

@@ -20,8 +20,11 @@ using Registers = user_regs_struct;
 
 // Results by which the kernel restarts a call after a signal. Programs never see them.
 inline constexpr long restart_if_asked = -512;      // ERESTARTSYS: if the handler has SA_RESTART
+inline constexpr long restart_always = -513;        // ERESTARTNOINTR
 inline constexpr long restart_if_unhandled = -514;  // ERESTARTNOHAND: if no handler runs
 inline constexpr long restart_last = -516;
+
+constexpr Word signal_bit(int signal) { return Word{1} << (signal - 1); }
 
 Word& argument(Registers& registers, int index);
 void set_arguments(Registers& registers, std::initializer_list<Word> values);
@@ -55,12 +58,17 @@ class Tracee {
   void put(Word address, const Value& value) const {
     if (address != 0) write(address, &value, sizeof value);
   }
+  // Reads a string of at most PATH_MAX bytes. Returns what precedes an invalid address.
+  std::string read_path(Word address) const;
   // Replaces eight bytes, even of read-only code, and returns the previous ones.
   Word patch(Word address, Word value) const;
 
   Registers registers() const;
   void set_registers(const Registers& registers) const;
   Word event_message() const;
+  // The signal mask, as signal_bit()s.
+  Word blocked_signals() const;
+  void block_signals(Word mask) const;
   // Lets the thread run, and delivers `signal` unless it is 0.
   void resume(int signal = 0) const;
   // The same, but it also stops when its current call returns.
@@ -69,6 +77,8 @@ class Tracee {
   // Reads the call at which the filter has stopped the thread. The rest applies to that call.
   void enter_call();
   const Registers& call() const { return call_; }
+  // The call with another value for one argument.
+  Registers call_with(int index, Word value) const;
   long number() const { return static_cast<long>(call_.orig_rax); }
   Word arg(int index) const;
   // An argument of type int, whose upper half is undefined.
@@ -78,6 +88,8 @@ class Tracee {
   // three functions must follow.
   long substitute(const Registers& call);
   long substitute(long number, std::initializer_list<Word> arguments);
+  // From a ptrace event within the call, runs to its end. finish() must follow.
+  void complete();
   // The call returns `result` when the thread resumes.
   void finish(long result) const;
   // The thread makes the call again when it resumes.

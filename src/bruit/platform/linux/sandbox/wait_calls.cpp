@@ -1,69 +1,61 @@
-// System calls that wait for another thread or process: futexes, polls, children, signals, locks.
+// System calls that wait for another thread or process: polls, children, signals, locks.
 #include <fcntl.h>
-#include <linux/futex.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 
+#include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/futexes.h"
+#include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
-constexpr long epoll_pwait2_number = 441;  // Linux 5.11
 // Event loops poll without a timeout between their tasks. So many of these calls run unexamined.
 constexpr std::uint32_t unexamined_polls = 100;
 
-// A wait ends when its word has changed, so wake-ups need not be intercepted. The program sees the
-// same as if the thread had been preempted just before its call.
-Next on_futex(Machine& machine, Thread& thread) {
-  const Tracee& tracee = thread.tracee;
-  const Nanos time = read_time(tracee, tracee.arg(3));
-  const bool is_relative = (tracee.int_arg(1) & FUTEX_CMD_MASK) == FUTEX_WAIT;
-  const bool is_wall_time = !is_relative && (tracee.int_arg(1) & FUTEX_CLOCK_REALTIME) != 0;
-  const Nanos end = is_relative ? machine.clock.after(time) : machine.clock.at(time, is_wall_time);
-  return machine.hold(thread, Wait::futex, {end, is_wall_time}, -ETIMEDOUT);
-}
-
 // How to make a call without blocking.
 struct Attempt {
-  int index = 0;  // of the argument to replace
-  Word value = 0;
+  Registers call{};
   Nanos timeout = never;  // that the program asked for
   long empty_result = 0;  // with which the call reports nothing
   const char* outside = nullptr;
+  // Turns any other result into what the program sees.
+  long (*convert)(Machine&, Thread&, long result) = nullptr;
 };
 
-bool is_empty(const Tracee& tracee, const Attempt& how, long result) {
+bool is_empty(const Machine& machine, const Tracee& tracee, const Attempt& how, long result) {
   if (tracee.number() == SYS_fcntl && result == -EACCES) return true;
   if (result != how.empty_result) return false;
-  return tracee.number() != SYS_waitid || tracee.get<siginfo_t>(tracee.arg(2)).si_pid == 0;
+  return tracee.number() != SYS_waitid || take_back<siginfo_t>(machine).si_pid == 0;
 }
 
 Next attempt(Machine& machine, Thread& thread, const Attempt& how) {
   const bool only_polls = how.timeout == Nanos::zero();
-  if (only_polls && thread.empty_polls < unexamined_polls) {
+  if (only_polls && how.convert == nullptr && thread.empty_polls < unexamined_polls) {
     ++thread.empty_polls;
     return Next::run;
   }
   Tracee& tracee = thread.tracee;
-  Registers call = tracee.call();
-  argument(call, how.index) = how.value;
-  const long result = tracee.substitute(call);
+  const long result = tracee.substitute(how.call);
   if (result <= restart_if_asked && result >= restart_last) {
+    write_time_left(machine, thread);
     tracee.interrupt(result == restart_last ? restart_if_unhandled : result);
     thread.is_repeating = true;
     return Next::run;
   }
-  if (!is_empty(tracee, how, result)) return finish(thread, result);
-  if (only_polls) {
-    finish(thread, result);
-    return machine.yield(thread);
+  const bool has_nothing = is_empty(machine, tracee, how, result);
+  if (has_nothing && !only_polls) {
+    const Nanos end = std::min(thread.deadline.time, machine.clock.after(how.timeout));
+    return await_change(machine, thread, {end}, how.empty_result, how.outside);
   }
-  const Nanos end = std::min(thread.deadline.time, machine.clock.after(how.timeout));
-  return await_change(machine, thread, {end}, how.empty_result, how.outside);
+  write_time_left(machine, thread);
+  finish(thread, how.convert == nullptr ? result : how.convert(machine, thread, result));
+  return has_nothing ? machine.yield(thread) : Next::run;
 }
 
 // For a call whose timeout is a number of milliseconds.
@@ -71,19 +63,30 @@ template <int Index>
 Next on_poll(Machine& machine, Thread& thread) {
   const int count = thread.tracee.int_arg(Index);
   const Nanos timeout = count < 0 ? never : Nanos(std::chrono::milliseconds(count));
-  return attempt(machine, thread, {.index = Index, .timeout = timeout});
+  return attempt(machine, thread, {.call = thread.tracee.call_with(Index, 0), .timeout = timeout});
 }
 
-// For a call whose timeout is a structure.
+// For a call whose timeout is a structure. The kernel gets to see an invalid one, and refuses it.
 Attempt without_timeout(const Thread& thread, int index, Nanos unit = Nanos(1)) {
-  return {.index = index,
-          .value = thread.process->clock_pages + ClockPages::zero_offset,
-          .timeout = read_time(thread.tracee, thread.tracee.arg(index), unit)};
+  const Tracee& tracee = thread.tracee;
+  if (!is_valid_time(tracee, tracee.arg(index), unit)) return {.call = tracee.call()};
+  return {.call = tracee.call_with(index, thread.process->clock_pages + ClockPages::zero_offset),
+          .timeout = read_time(tracee, tracee.arg(index), unit)};
 }
 
 template <int Index>
 Next on_precise_poll(Machine& machine, Thread& thread) {
   return attempt(machine, thread, without_timeout(thread, Index));
+}
+
+// Without a timeout, epoll ignores a signal that only its mask unblocks. sigsuspend() delivers it.
+template <Next (*Poll)(Machine&, Thread&)>
+Next on_epoll_with_mask(Machine& machine, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const Word mask = mask_of_call(tracee);
+  if (mask == 0 || !has_signal(tracee, tracee.get<Word>(mask))) return Poll(machine, thread);
+  tracee.substitute(SYS_rt_sigsuspend, {mask, sizeof(Word)});
+  return finish(thread, -EINTR);
 }
 
 Next on_select(Machine& machine, Thread& thread) {
@@ -103,17 +106,49 @@ Next on_select(Machine& machine, Thread& thread) {
   return next;
 }
 
-// For wait4() and waitid(), whose options are argument `Index`.
+// Returns how to attempt wait4() or waitid(), given the arguments that hold the id and the options.
+Attempt child_attempt(const Machine& machine, const Tracee& tracee, int id, int options) {
+  Attempt how{.call = tracee.call_with(options, tracee.arg(options) | WNOHANG),
+              .timeout = (tracee.arg(options) & WNOHANG) != 0 ? Nanos::zero() : never};
+  argument(how.call, id) = static_cast<Word>(machine.ids.to_real(tracee.int_arg(id)));
+  return how;
+}
+
+long convert_child(Machine& machine, Thread& thread, long result) {
+  if (result <= 0) return result;
+  thread.tracee.put(thread.tracee.arg(3), rusage{});
+  return machine.ids.to_virtual(static_cast<pid_t>(result));
+}
+
+Next on_wait4(Machine& machine, Thread& thread) {
+  Attempt how = child_attempt(machine, thread.tracee, 0, 2);
+  how.convert = convert_child;
+  return attempt(machine, thread, how);
+}
+
+// For a call that has filled a lent siginfo_t in place of its argument `Index`, which may be null.
 template <int Index>
-Next on_wait_for_child(Machine& machine, Thread& thread) {
-  const Word options = thread.tracee.arg(Index);
-  if ((options & WNOHANG) != 0) return Next::run;
-  return attempt(machine, thread, {.index = Index, .value = options | WNOHANG});
+long convert_signal(Machine& machine, Thread& thread, long result) {
+  if (result < 0) return result;
+  auto info = take_back<siginfo_t>(machine);
+  take_signal(machine, *thread.process, info);
+  thread.tracee.put(thread.tracee.arg(Index), info);
+  if (thread.tracee.number() == SYS_waitid) thread.tracee.put(thread.tracee.arg(4), rusage{});
+  return result;
+}
+
+Next on_waitid(Machine& machine, Thread& thread) {
+  Attempt how = child_attempt(machine, thread.tracee, 1, 3);
+  argument(how.call, 2) = lend(machine, thread, siginfo_t{});
+  how.convert = convert_signal<2>;
+  return attempt(machine, thread, how);
 }
 
 Next on_sigtimedwait(Machine& machine, Thread& thread) {
   Attempt how = without_timeout(thread, 2);
+  argument(how.call, 1) = lend(machine, thread, siginfo_t{});
   how.empty_result = -EAGAIN;
+  how.convert = convert_signal<1>;
   return attempt(machine, thread, how);
 }
 
@@ -122,48 +157,36 @@ Next on_suspend(Machine& machine, Thread& thread) {
   return machine.hold(thread, Wait::signal);
 }
 
-Next attempt_lock(Machine& machine, Thread& thread, Word command) {
-  return attempt(machine, thread,
-                 {.index = 1, .value = command, .empty_result = -EAGAIN, .outside = "a file lock"});
-}
-
 Next on_flock(Machine& machine, Thread& thread) {
   const Word operation = thread.tracee.arg(1);
   if ((operation & (LOCK_NB | LOCK_UN)) != 0) return Next::run;
-  return attempt_lock(machine, thread, operation | LOCK_NB);
-}
-
-// Other processes may share the file whose O_NONBLOCK changes.
-Next on_file_flags(Machine& machine, Thread&) {
-  for (Process& process : machine.processes) process.files.clear();
-  return Next::run;
-}
-
-Next on_fcntl(Machine& machine, Thread& thread) {
-  const int command = thread.tracee.int_arg(1);
-  if (command == F_SETFL) return on_file_flags(machine, thread);
-  return attempt_lock(machine, thread, command == F_SETLKW ? F_SETLK : F_OFD_SETLK);
+  return await_lock(machine, thread, operation | LOCK_NB);
 }
 
 }  // namespace
 
+Next await_lock(Machine& machine, Thread& thread, Word command) {
+  return attempt(machine, thread,
+                 {.call = thread.tracee.call_with(1, command),
+                  .empty_result = -EAGAIN,
+                  .outside = "a file lock"});
+}
+
 std::vector<CallRule> wait_rules() {
   return {{SYS_futex, on_futex},
           {SYS_epoll_wait, on_poll<3>},
-          {SYS_epoll_pwait, on_poll<3>},
-          {epoll_pwait2_number, on_precise_poll<3>},
+          {SYS_epoll_pwait, on_epoll_with_mask<on_poll<3>>},
+          {epoll_pwait2_number, on_epoll_with_mask<on_precise_poll<3>>},
           {SYS_poll, on_poll<2>},
           {SYS_ppoll, on_precise_poll<2>},
           {SYS_select, on_select},
           {SYS_pselect6, on_select},
-          {SYS_wait4, on_wait_for_child<2>},
-          {SYS_waitid, on_wait_for_child<3>},
+          {SYS_wait4, on_wait4},
+          {SYS_waitid, on_waitid},
           {SYS_rt_sigtimedwait, on_sigtimedwait},
           {SYS_pause, on_suspend},
           {SYS_rt_sigsuspend, on_suspend},
-          {SYS_flock, on_flock},
-          {SYS_fcntl, on_fcntl},
-          {SYS_ioctl, on_file_flags}};
+          {SYS_flock, on_flock}};
 }
 
 }  // namespace bruit::platform::sandbox

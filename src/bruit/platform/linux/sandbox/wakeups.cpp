@@ -4,10 +4,13 @@
 #include <sys/uio.h>
 
 #include <algorithm>
-#include <ctime>
+#include <array>
 #include <span>
 
+#include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/futexes.h"
+#include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -30,25 +33,20 @@ void read_futex_words(std::span<Thread* const> waiters) {
   const std::size_t count = bytes < 0 ? 0 : static_cast<std::size_t>(bytes) / sizeof(std::uint32_t);
   for (std::size_t index = 0; index < count; ++index) {
     Thread& waiter = *waiters[index];
-    waiter.has_futex_changed = words[index] != static_cast<std::uint32_t>(waiter.tracee.arg(2));
+    waiter.has_futex_changed = words[index] != waiter.futex_value;
   }
   if (count == waiters.size()) return;
   waiters[count]->has_futex_changed = true;  // its word was unmapped
   if (count + 1 < waiters.size()) read_futex_words(waiters.subspan(count + 1));
 }
 
-constexpr Word signal_bit(int signal) { return Word{1} << (signal - 1); }
-
-// Whether a signal is pending that would run a handler in this thread, or end its process.
-bool has_signal(const Tracee& tracee) {
-  constexpr Word ignored_by_default =
-      signal_bit(SIGCHLD) | signal_bit(SIGCONT) | signal_bit(SIGURG) | signal_bit(SIGWINCH);
-  const auto set = [&](const char* label) { return tracee.proc_number("status", label, 16); };
-  const Word pending = set("SigPnd:") | set("ShdPnd:");
-  if (pending == 0) return false;
-  const Word blocked =
-      tracee.number() == SYS_rt_sigsuspend ? tracee.get<Word>(tracee.arg(0)) : set("SigBlk:");
-  return (pending & ~blocked & ~set("SigIgn:") & (set("SigCgt:") | ~ignored_by_default)) != 0;
+// A signal that only the call's own mask unblocks is noticed when the call is repeated.
+bool is_interrupted(const Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const Word mask = mask_of_call(tracee);
+  const Word in_call = mask == 0 ? 0 : tracee.get<Word>(mask);
+  const bool is_repeated = mask == 0 || thread.wait != Wait::signal;
+  return has_signal(tracee, in_call | (is_repeated ? tracee.blocked_signals() : 0));
 }
 
 void restore_fd_sets(Thread& thread) {
@@ -57,45 +55,27 @@ void restore_fd_sets(Thread& thread) {
   }
 }
 
-// As signal(7) lists them.
+// As signal(7) lists them. A timeout, such as that of a socket, prevents the restart.
 bool obeys_sa_restart(const Thread& thread) {
-  switch (thread.tracee.number()) {
-    case SYS_futex:
-      return thread.deadline.time == never;
-    case SYS_read:
-    case SYS_readv:
-    case SYS_recvfrom:
-    case SYS_recvmsg:
-    case SYS_accept:
-    case SYS_accept4:
-    case SYS_wait4:
-    case SYS_waitid:
-    case SYS_flock:
-    case SYS_fcntl:
-      return true;
-    default:
-      return false;
-  }
+  constexpr std::array<long, 8> never_restarted{
+      SYS_poll,       SYS_ppoll,       SYS_select,          SYS_pselect6,
+      SYS_epoll_wait, SYS_epoll_pwait, epoll_pwait2_number, SYS_rt_sigtimedwait};
+  return thread.wait != Wait::sleep && thread.deadline.time == never &&
+         std::find(never_restarted.begin(), never_restarted.end(), thread.tracee.number()) ==
+             never_restarted.end();
 }
 
-// Programs continue an interrupted wait with the time that the kernel reports as left.
-void report_time_left(const Machine& machine, const Thread& thread) {
-  const Tracee& tracee = thread.tracee;
-  const Nanos left = std::max(thread.deadline.time - machine.clock.data().monotonic, Nanos::zero());
-  const long call = tracee.number();
-  if (call == SYS_nanosleep) write_time(tracee, tracee.arg(1), left);
-  if (call == SYS_clock_nanosleep && (tracee.arg(1) & TIMER_ABSTIME) == 0) {
-    write_time(tracee, tracee.arg(3), left);
-  }
-  if (call == SYS_select) write_time(tracee, tracee.arg(4), left, std::chrono::microseconds(1));
-  if (call == SYS_pselect6) write_time(tracee, tracee.arg(4), left);
+bool waits_for_futex_lock(const Thread& thread) {
+  return thread.wait == Wait::futex && takes_futex_lock(thread.tracee);
 }
 
 void interrupt_wait(const Machine& machine, Thread& thread) {
   if (thread.wait == Wait::signal) return;  // the real call returns at once
+  if (thread.transferred > 0) return thread.tracee.finish(thread.transferred);
+  if (waits_for_futex_lock(thread)) return thread.tracee.interrupt(restart_always);
   if (obeys_sa_restart(thread)) return thread.tracee.interrupt(restart_if_asked);
   restore_fd_sets(thread);
-  report_time_left(machine, thread);
+  write_time_left(machine, thread);
   thread.tracee.finish(-EINTR);
 }
 
@@ -161,17 +141,22 @@ bool may_wake(const Machine& machine, const Thread& thread) {
 
 bool wake(Machine& machine, Thread& thread) {
   const bool is_due = deadline_of(machine, thread) <= machine.now;
+  if (thread.wait == Wait::vfork && is_ready(machine, thread)) {
+    thread.tracee.complete();
+    finish(thread, thread.timeout_result);
+  }
   if (!is_in_call(thread)) return is_due || is_ready(machine, thread);
-  if (std::exchange(thread.may_have_signal, false) && has_signal(thread.tracee)) {
+  if (std::exchange(thread.may_have_signal, false) && is_interrupted(thread)) {
     interrupt_wait(machine, thread);
   } else if (is_ready(machine, thread)) {
-    if (thread.wait == Wait::futex) finish(thread, 0);
-    if (thread.wait == Wait::change) {
+    if (thread.wait == Wait::change || waits_for_futex_lock(thread)) {
       restore_fd_sets(thread);
       repeat(thread);
+    } else if (thread.wait == Wait::futex) {
+      finish(thread, 0);
     }
   } else if (is_due) {
-    if (thread.wait == Wait::change) report_time_left(machine, thread);
+    if (thread.wait == Wait::change) write_time_left(machine, thread);
     finish(thread, thread.timeout_result);
   } else {
     return false;

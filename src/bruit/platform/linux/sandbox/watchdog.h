@@ -35,8 +35,6 @@ class Watchdog {
   Stop await_stop(Machine& machine, Thread& thread);
 
   bool should_stop() const { return should_stop_ && should_stop_(); }
-  // How often a computing thread of any sandbox was interrupted.
-  std::uint32_t interruptions() const { return interruptions_; }
 
  private:
   // What the ticks have seen of a thread since it was resumed.
@@ -53,7 +51,7 @@ class Watchdog {
   Stop::Kind observe(Machine& machine, Thread& thread, Observation& seen, Nanos& cpu_time) const;
 
   std::function<bool()> should_stop_;
-  std::uint32_t interruptions_ = 0;
+  std::uint32_t interruptions_ = 0;  // of computing threads in any sandbox
   int timer_ = 0;
   sigset_t tick_{};
   sigset_t previous_mask_{};

@@ -1,0 +1,125 @@
+// System calls that look up a path. /proc knows only real ids, so virtual ones are translated.
+#include <fcntl.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <string_view>
+
+#include "bruit/platform/linux/sandbox/call_names.h"
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/open_files.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+constexpr std::string_view proc_prefix = "/proc/";
+
+void translate_id_at(const Ids& ids, std::string& path, std::size_t start) {
+  pid_t id = 0;
+  const char* const first = path.data() + start;
+  const auto [end, error] = std::from_chars(first, path.data() + path.size(), id);
+  if (error != std::errc() || (*end != '/' && *end != '\0') || ids.to_real(id) == id) return;
+  path.replace(start, end - first, std::to_string(ids.to_real(id)));
+}
+
+// Returns the call with real ids in its path, or nothing if the path has no virtual id.
+std::optional<Registers> call_with_real_path(Machine& machine, const Thread& thread, int index,
+                                             const std::string& path) {
+  constexpr std::string_view threads = "/task/";
+  std::array<char, ClockPages::scratch_size> text{};
+  if (!path.starts_with(proc_prefix) || path.size() >= text.size()) return std::nullopt;
+  std::string real = path;
+  translate_id_at(machine.ids, real, proc_prefix.size());
+  if (const std::size_t at = real.find(threads); at != std::string::npos) {
+    translate_id_at(machine.ids, real, at + threads.size());
+  }
+  if (real == path) return std::nullopt;
+  real.copy(text.data(), real.size());
+  return thread.tracee.call_with(index, lend(machine, thread, text));
+}
+
+Next run_with_real_path(Machine& machine, Thread& thread, int index, const std::string& path) {
+  const std::optional<Registers> call = call_with_real_path(machine, thread, index, path);
+  return call ? finish(thread, thread.tracee.substitute(*call)) : Next::run;
+}
+
+// In the following, the path is argument `Index`. If that is 1, argument 0 is a directory.
+template <int Index>
+Next on_path(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  return run_with_real_path(machine, thread, Index, tracee.read_path(tracee.arg(Index)));
+}
+
+template <int Index>
+Next on_readlink(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const std::string path = tracee.read_path(tracee.arg(Index));
+  const int room = tracee.int_arg(Index + 2);
+  if ((path != "/proc/self" && path != "/proc/thread-self") || room <= 0) {
+    return run_with_real_path(machine, thread, Index, path);
+  }
+  std::string target = std::to_string(machine.ids.to_virtual(thread.process->pid));
+  if (path != "/proc/self") {
+    target += "/task/" + std::to_string(machine.ids.to_virtual(tracee.tid()));
+  }
+  const int size = std::min(room, static_cast<int>(target.size()));
+  return finish(thread, tracee.write(tracee.arg(Index + 1), target.data(), size) ? size : -EFAULT);
+}
+
+// The path by which the tracer finds the same file.
+std::string path_for_tracer(const Tracee& tracee, int directory, const std::string& path) {
+  if (path.starts_with('/')) return path;
+  return tracee.proc_path(directory == AT_FDCWD ? "cwd/"
+                                                : "fd/" + std::to_string(directory) + "/") +
+         path;
+}
+
+template <int Index>
+Next on_open(Machine& machine, Thread& thread) {
+  constexpr std::array<std::string_view, 3> changing{"/proc/sys/kernel/random/uuid", "/proc/uptime",
+                                                     "/proc/loadavg"};
+  Tracee& tracee = thread.tracee;
+  const std::string path = tracee.read_path(tracee.arg(Index));
+  if (std::find(changing.begin(), changing.end(), path) != changing.end()) {
+    machine.note(Incident::Kind::outside, "read " + path);
+  }
+  if (const std::optional<Registers> call = call_with_real_path(machine, thread, Index, path)) {
+    // A substitute must not block.
+    if (!is_named_pipe(take_back<std::array<char, ClockPages::scratch_size>>(machine).data())) {
+      return finish(thread, tracee.substitute(*call));
+    }
+    return report(machine, thread, "a named pipe in /proc");
+  }
+  // Links such as /dev/stdin would lead to the tracer's own files.
+  if (path.starts_with(proc_prefix) || path.starts_with("/dev/")) return Next::run;
+  const bool only_writes =
+      tracee.number() != openat2_number && (tracee.int_arg(Index + 1) & O_ACCMODE) == O_WRONLY;
+  const int directory = Index == 0 ? AT_FDCWD : tracee.int_arg(0);
+  if (!only_writes && is_named_pipe(path_for_tracer(tracee, directory, path))) {
+    machine.neighbourhood.outside = "a named pipe";
+    machine.note(Incident::Kind::outside, "used a named pipe");
+  }
+  return Next::run;
+}
+
+}  // namespace
+
+void use_real_path(Machine& machine, const Thread& thread, int index) {
+  const std::string path = thread.tracee.read_path(thread.tracee.arg(index));
+  if (const std::optional<Registers> call = call_with_real_path(machine, thread, index, path)) {
+    thread.tracee.set_registers(*call);
+  }
+}
+
+std::vector<CallRule> path_rules() {
+  return {
+      {SYS_open, on_open<0>},         {SYS_openat, on_open<1>},        {openat2_number, on_open<1>},
+      {SYS_stat, on_path<0>},         {SYS_lstat, on_path<0>},         {SYS_newfstatat, on_path<1>},
+      {SYS_statx, on_path<1>},        {SYS_statfs, on_path<0>},        {SYS_access, on_path<0>},
+      {SYS_faccessat, on_path<1>},    {faccessat2_number, on_path<1>}, {SYS_chdir, on_path<0>},
+      {SYS_readlink, on_readlink<0>}, {SYS_readlinkat, on_readlink<1>}};
+}
+
+}  // namespace bruit::platform::sandbox

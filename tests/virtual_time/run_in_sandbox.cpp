@@ -1,0 +1,56 @@
+// Runs any program in a sandbox, for the tests of system calls.
+//
+//   run_in_sandbox SEED PROGRAM ARGUMENT...   prints its output, its incidents and its wait status
+//   run_in_sandbox                            prints the number, name and class of each system call
+#include <array>
+#include <csignal>
+#include <iostream>
+#include <string>
+
+#include "bruit/platform/linux/sandbox/call_classes.h"
+#include "bruit/platform/linux/sandbox/call_names.h"
+#include "bruit/platform/sandbox.h"
+
+namespace {
+
+using bruit::platform::Sandbox;
+namespace sandbox = bruit::platform::sandbox;
+
+void print_classes() {
+  constexpr std::array names{"emulated", "absent", "harmless", "reported"};
+  for (const auto& [number, call_class] : sandbox::classified_calls()) {
+    std::cout << number << ' ' << sandbox::name_of_call(number) << ' '
+              << names.at(static_cast<std::size_t>(call_class)) << '\n';
+  }
+}
+
+void run(Sandbox::Options options) {
+  const Sandbox::Nanos end = options.now + std::chrono::seconds(60);
+  std::optional due = options.now;
+  bruit::platform::Tracer tracer;
+  Sandbox program(tracer, std::move(options));
+  for (Sandbox::Nanos now{}; due && *due < end && !program.status(); due = program.next_timer()) {
+    now = std::max(*due, now + std::chrono::microseconds(20));
+    program.run(now);
+  }
+  for (const auto& incident : program.incidents())
+    std::cout << "incident: " << incident.what << '\n';
+  std::cout << "status " << (program.status() ? std::to_string(*program.status()) : "none") << '\n';
+}
+
+}  // namespace
+
+int main(int count, char** arguments) {
+  std::signal(SIGPIPE, SIG_IGN);
+  if (count < 3) {
+    print_classes();
+    return 0;
+  }
+  run({.command = {arguments + 2, arguments + count},
+       .directory = ".",
+       .seed = std::stoull(arguments[1]),
+       .now = std::chrono::seconds(1000),
+       .wall_offset = std::chrono::seconds(1'800'000'000),
+       .on_stdout = [](std::string_view bytes) { std::cout << bytes; },
+       .on_stderr = [](std::string_view bytes) { std::cerr << bytes; }});
+}
