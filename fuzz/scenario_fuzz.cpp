@@ -23,7 +23,7 @@ void make_requests(const Scenario& scenario, const TestOptions& test) {
   if (!scenario.operations) return;
   ElementTable elements;
   const auto rules = make_workload(test, elements);
-  for (const auto& [at, client, what] : *scenario.operations) {
+  for (const auto& [at, client, what, is_for_node] : *scenario.operations) {
     Operation operation = rules->listed(what);
     require(operation.f == to_string(what.verb));
     if (!rules->begin(client, operation)) rules->request(operation, 1);

@@ -3,7 +3,8 @@ find_program(BRUIT_VIRTUAL_TIME_PYTHON NAMES python3 HINTS /usr/bin DOC "The Pyt
 if(NOT BRUIT_VIRTUAL_TIME_PYTHON)
   return()
 endif()
-foreach(suite languages limits faults hunt skipped_work stale_cause diagnosis)
+add_executable(raft ../wrong_nodes/raft.cpp)
+foreach(suite languages limits faults hunt raft skipped_work stale_cause diagnosis)
   add_test(NAME virtual_time.${suite} COMMAND "${BRUIT_VIRTUAL_TIME_PYTHON}" -m unittest -v ${suite}_test
            WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
   set_tests_properties(virtual_time.${suite} PROPERTIES LABELS slow TIMEOUT 900 PROCESSORS 2 COST 20

@@ -3,6 +3,7 @@ import ctypes
 import functools
 import json
 import os
+import shlex
 import struct
 import subprocess
 import sys
@@ -21,6 +22,11 @@ SYS_PTRACE, SYS_PERSONALITY = 101, 135
 def python(script, *arguments):
     """The arguments of bruit that run a script without the shim of a version manager."""
     return ["--bin", sys.executable, "--", str(script), *map(str, arguments)]
+
+
+def printed_command(run):
+    """The arguments of the `bruit test` command that a hunt has printed."""
+    return shlex.split(next(line for line in run.said.splitlines() if line.startswith("  bruit test ")))[1:]
 
 
 def refusing(call):

@@ -1,13 +1,9 @@
 """`bruit hunt` with programs in virtual time, and with failures that do not repeat."""
 import os
-import shlex
 from pathlib import Path
 
-from harness import Case, NODES, WRONG_NODES, python
-
-
-def printed_command(run):
-    return shlex.split(next(line for line in run.said.splitlines() if line.startswith("  bruit test ")))[1:]
+from harness import Case, NODES, WRONG_NODES, printed_command, python
+from languages import EXAMPLES
 
 
 class Findings(Case):
@@ -34,6 +30,52 @@ class Findings(Case):
         run = self.find("--kinds", "none", "--exact-node-count", 4, "--shrink-for", "3s", "--seed", 1,
                         *python(WRONG_NODES / "keeps-to-itself"))
         self.assertEqual(run.results["nodes"], 4)
+
+
+class Explanations(Case):
+    def hunt(self, workload, bug, *flags, status=1, **options):
+        return self.bruit("hunt", "-w", workload, "--kinds", "none", "--shrink-for", "2s", "--seed", 1, *flags,
+                          *python(NODES / "misleading.py", bug), status=status, **options)
+
+    def test_a_file_that_tests_share_is_named_and_the_result_is_inconclusive(self):
+        run = self.hunt("lin-kv", "shared-file", "--node-count", 1, status=2,
+                        env={**os.environ, "HOME": str(self.directory)})
+        self.assertEqual(run.results["shared_files"], [str(self.directory / "n0.writes")])
+        self.assertRegex(run.said, r"n0\.writes, which other tests see too.*\{node\}")
+
+    def test_a_key_that_has_lost_its_writes_is_a_failure(self):
+        run = self.hunt("lin-kv", "forgets-keys", "--node-count", 1)
+        self.assertRegex(run.results["why"], r"a key lost its acknowledged writes.*\nKey \d+: the read that ended at")
+        self.bruit(*printed_command(run), status=1)
+
+    def test_a_poll_that_timed_out_is_named(self):
+        self.assertRegex(self.hunt("kafka", "slow-polls", "--node-count", 1).results["why"],
+                         "timed out without a reply; the last was a `poll`")
+
+    def test_a_message_with_the_value_in_an_unknown_field_is_not_denied(self):
+        run = self.hunt("broadcast", "drops-gossip", "--exact-node-count", 2)
+        self.assertRegex(run.said, r"lacks value (\d+)\. A message from n\d to n\d at .* contains \1 and arrived")
+
+
+class CommandLine(Case):
+    needs_virtual_time = False
+
+    def test_a_list_flag_leaves_the_arguments_of_the_node_alone(self):
+        _, interpreter, _, script = python(NODES / "awkward.py")
+        for command in (["test", "--time-limit", "0.3", "--rate", 50, "--nemesis", "none"],
+                        ["test", "--time-limit", "0.3", "--rate", 50, "-n", "a"],
+                        ["hunt", "--for", "2s", "--kinds=loss,cut"]):
+            with self.subTest(command):
+                self.bruit(command[0], "-w", "echo", "--bin", interpreter, *command[1:],
+                           "--", "-u", script, "show_randomness")
+
+    def test_mistaken_arguments_get_a_suggestion(self):
+        self.assertIn("Did you mean --for?", self.bruit("hunt", "--time-limit=5", status=254).said)
+        self.assertIn("`go build -o node ", self.bruit("hunt", "--bin", EXAMPLES / "broadcast.go", status=254).said)
+
+    def test_the_bound_of_the_whole_command_is_printed(self):
+        run = self.bruit("hunt", "--for", "20s", "--shrink-for", "10s", "--strategy", "flood", "--seed", 1, status=1)
+        self.assertIn("with shrinking and reruns, at most 90s", run.said)
 
 
 class Coverage(Case):

@@ -37,8 +37,8 @@ def build_for_dotnet(tool: str, directory: Path) -> Path:
     subprocess.run([tool, "new", "console", "--no-restore", "-n", "Gossip", "-o", directory],
                    check=True, stdout=subprocess.DEVNULL)
     shutil.copy(NODES / "Gossip.cs", directory / "Program.cs")
-    subprocess.run([tool, "build", directory, "--disable-build-servers", "-p:UseAppHost=false", "-o", directory / "out"],
-                   check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([tool, "build", directory, "--disable-build-servers", "-p:UseAppHost=false",
+                    "-o", directory / "out"], check=True, stdout=subprocess.DEVNULL)
     return directory / "out/Gossip.dll"
 
 

@@ -36,6 +36,7 @@ class Languages(Case):
 
     def test_elixir(self):
         self.check_language("Elixir")
+        self.assertNotIn("erl_child_setup", (self.directory / "store/latest/results.edn").read_text())
 
     def test_python_threads(self):
         self.check_language("Python threads")

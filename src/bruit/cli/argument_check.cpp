@@ -200,6 +200,24 @@ std::vector<std::string> check_arguments(const CLI::App& app, std::span<const st
   return ArgumentChecker(app).check(words);
 }
 
+std::vector<std::string> keep_end_of_flags(const CLI::App& app, std::vector<std::string> words) {
+  const auto end = std::find(words.begin(), words.end(), "--");
+  const CLI::App* command = &app;
+  const CLI::Option* last_flag = nullptr;
+  for (auto word = words.begin(); word != end; ++word) {
+    const auto named = command->get_subcommands(
+        [&](const CLI::App* one) { return !word->empty() && one->get_name() == *word; });
+    if (!named.empty()) command = named.front();
+    if (!word->starts_with('-')) continue;
+    const std::string name = word->substr(0, word->starts_with("--") ? word->find('=') : 2);
+    if (const CLI::Option* flag = command->get_option_no_throw(name)) last_flag = flag;
+  }
+  const bool is_list = last_flag != nullptr && last_flag->get_items_expected_max() > 0 &&
+                       last_flag->get_allow_extra_args();
+  if (is_list && end != words.end()) words.insert(end, "--");
+  return words;
+}
+
 std::vector<std::string> describe_odd_characters(std::span<const std::string> words) {
   std::vector<std::string> notes;
   for (const std::string& word : words) {

@@ -18,6 +18,10 @@ std::vector<std::string> long_flags_of(const CLI::App& command);
 // flag but is passed to the node or taken as a value, as Maelstrom does with such words.
 std::vector<std::string> check_arguments(const CLI::App& app, std::span<const std::string> words);
 
+// A flag that takes a list consumes a `--` that follows its values. Returns the words with a second
+// `--` in that case, which then ends the flags.
+std::vector<std::string> keep_end_of_flags(const CLI::App& app, std::vector<std::string> words);
+
 // Returns a note for each word that contains a character which word processors, web pages or
 // Windows editors put into a command line. For use after the parser has rejected the words.
 std::vector<std::string> describe_odd_characters(std::span<const std::string> words);

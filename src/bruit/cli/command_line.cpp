@@ -71,7 +71,8 @@ std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
   const std::string_view written = text.substr(begin, text.find_first_of(" =,", begin) - begin);
   std::vector<std::string> names;
   for (const auto* command : app.get_subcommands()) names = long_flags_of(*command);
-  const std::string meant = nearest_name(written, names);
+  const bool limits_search = written == "--time-limit" && app.got_subcommand("hunt");
+  const std::string meant = limits_search ? "--for" : nearest_name(written, names);
   return meant.empty() ? meant : "Did you mean " + meant + "?\n";
 }
 
@@ -154,7 +155,9 @@ int parse_and_run(int argc, char** argv) {
     for (const std::string& warning : check_arguments(app, words)) {
       workbench::say("warning: {}\n", warning);
     }
-    app.parse(argc, argv);
+    std::vector<std::string> reversed = keep_end_of_flags(app, words);
+    std::reverse(reversed.begin(), reversed.end());
+    app.parse(reversed);
   } catch (const CLI::ExtrasError& error) {
     std::fprintf(stderr, "%s\n%sRun with --help for more information.\n", error.what(),
                  suggestion_for(error, app).c_str());

@@ -42,11 +42,13 @@
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/report/outline.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
+#include "bruit/workbench/runs/virtual_time_report.h"
 
 namespace bruit::cli {
 namespace {
@@ -65,6 +67,8 @@ constexpr unsigned jobs_a_core = 10;
 constexpr std::uint64_t most_jobs = 1000;
 constexpr std::uint64_t nodes_most_allowed = 25;
 constexpr std::size_t story_lines = 60;
+// Beyond --for and --shrink-for, for the last tests and the reruns.
+constexpr std::chrono::seconds extra_time(60);
 
 // Most programs keep nothing on a disk, and would fail by any kill. Many may trust their clocks.
 std::vector<std::string> usual_kinds() {
@@ -166,7 +170,8 @@ struct HuntCommand {
     const std::optional<std::string> obstacle = choose_time(plan);
     HuntFolder folder(store);
     const std::unique_ptr<workbench::TestJobs> running = make_jobs(plan, folder.path());
-    say("searching for {}, seed {}\n", core::format_duration(time), plan.seed);
+    say("searching for {}, seed {}; with shrinking and reruns, at most {}\n",
+        core::format_duration(time), plan.seed, core::format_duration(time_max()));
     if (!hunts_strategy() && !platform::can_observe_waiting()) {
       say("note: tests run in real time, because skipping idle time needs Linux\n");
     } else if (obstacle) {
@@ -198,6 +203,8 @@ struct HuntCommand {
  private:
   // A program, or a strategy in virtual time.
   bool hunts_strategy() const { return program.empty(); }
+
+  std::chrono::nanoseconds time_max() const { return time + shrinking_time + extra_time; }
 
   // Uses virtual time if it can, and returns the obstacle if it cannot.
   std::optional<std::string> choose_time(workbench::HuntPlan& plan) const {
@@ -266,6 +273,7 @@ struct HuntCommand {
                                              to_string(plan.workload), workload));
     }
     plan.faults = parse_kinds(kinds);
+    if (app->count("--node-count") > 0) plan.long_test_nodes_max = nodes_most;
     plan.has_fixed_node_count = exact_nodes.has_value();
     return plan;
   }
@@ -292,7 +300,8 @@ struct HuntCommand {
         .search_is_over = [&] { return searched >= time; },
         .stop = [&interrupted] { return interrupted.load(); },
         .shrinking_time = std::chrono::duration_cast<std::chrono::milliseconds>(shrinking_time),
-        .keep_going = keep_going};
+        .keep_going = keep_going,
+        .deadline = steady_clock::now() + time_max()};
     StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
     const auto began = steady_clock::now();
     return workbench::hunt(plan, limits, running, [&](const HuntProgress& now) {
@@ -325,6 +334,7 @@ struct HuntCommand {
     const fs::path schedule = folder / "schedule.txt";
     workbench::write_whole_file(schedule, workbench::schedule_of(find.test));
     std::vector<std::string> words = running.command(find.test, schedule);
+    if (find.outcome.needs_strict) words.insert(words.begin() + 1, "--strict");
     words.insert(words.begin(), "bruit");
     const fs::path report = workbench::report::write_report(find.outcome.folder);
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
@@ -335,7 +345,10 @@ struct HuntCommand {
                                  : "";
     say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
     if (!result.progress.why_real_time.empty()) say_to(out, "{}", describe_time(result.progress));
-    if (find.is_doubtful) {
+    if (!find.outcome.shared_files.empty()) {
+      say_to(out, "The result is inconclusive, because another test may have caused it. {}\n",
+             workbench::describe_shared_files(find.outcome.shared_files));
+    } else if (find.is_doubtful) {
       say_to(out,
              "The result is inconclusive: the failure is too rare to tell whether the nodes are "
              "wrong, or needed more than {} to recover.\n",
@@ -348,8 +361,13 @@ struct HuntCommand {
     say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
            describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
            describe_repeatability(find), shell_line(words));
-    say_to(out, "Messages of one failing run:\n\n{}\n",
-           workbench::report::story_of(record, story_lines));
+    if (find.test.time_scale) {
+      say_to(out, "Outline of one failing run:\n\n{}\n",
+             workbench::report::outline_of(record, *find.test.time_scale, story_lines));
+    } else {
+      say_to(out, "Messages of one failing run:\n\n{}\n",
+             workbench::report::story_of(record, story_lines));
+    }
     say_to(out, "Explanation: {}\nReport: {}\n",
            shell_line({"bruit", "explain", find.outcome.folder.string()}), report.string());
     return find.is_doubtful ? exit_unknown : exit_invalid;
@@ -411,7 +429,8 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->add_option("--bin", state->program, "Test this program, which speaks Maelstrom's protocol")
       ->type_name("PROGRAM");
   add_duration_option(*command, "--for", state->time,
-                      "Search for this long; shrinking takes extra time");
+                      "Search for this long. The whole command takes at most --shrink-for and a "
+                      "minute more");
   add_duration_option(*command, "--shrink-for", state->shrinking_time,
                       "Shrink a failing test for at most this long (0s: do not shrink)",
                       std::chrono::nanoseconds::zero());
@@ -427,9 +446,10 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
                    "or none. Default: all except kill and the faults of clocks")
       ->delimiter(',')
       ->type_name("KINDS");
-  command->add_option("--node-count", state->nodes_most, "Use at most N nodes in a test")
-      ->check(whole_number(1, nodes_most_allowed))
-      ->capture_default_str();
+  command
+      ->add_option("--node-count", state->nodes_most,
+                   "Use at most N nodes in a test. Default: 3, and 5 in long tests")
+      ->check(whole_number(1, nodes_most_allowed));
   command
       ->add_option("--exact-node-count", state->exact_nodes,
                    "Use exactly N nodes in every test, also while shrinking")
@@ -471,7 +491,9 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       command->add_option_group("Instead of --bin", "Test a built-in strategy in virtual time");
   state->strategy.add_to(*state->strategy_flags);
   add_store_option(*command, state->store);
-  command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
+  command->add_option("arguments", state->arguments,
+                      "Pass these arguments to the node program. {node} becomes a new directory "
+                      "for each node and test");
   command->footer(
       "A failing test is kept in store/hunt/<time>/. See docs/hunt.md.\n"
       "Exit status: 0 nothing found, 1 failure found, 2 inconclusive or interrupted, 254 invalid "

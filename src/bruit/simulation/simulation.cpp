@@ -45,7 +45,8 @@ std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& sche
                                                          const workbench::TestOptions& test) {
   const bool complete = schedule.find(workbench::scenario_header) != std::string::npos ||
                         schedule.find(workbench::scenario_header_2) != std::string::npos ||
-                        schedule.find(workbench::scenario_header_3) != std::string::npos;
+                        schedule.find(workbench::scenario_header_3) != std::string::npos ||
+                        schedule.find(workbench::scenario_header_4) != std::string::npos;
   const workbench::ScenarioBounds bounds{.nodes = test.nodes,
                                          .clients = test.concurrency,
                                          .time_limit = test.time_limit,

@@ -44,6 +44,16 @@ class ScenarioText : public testing::Test {
   const std::vector<std::string> names_ = numbered_nodes(5);
 };
 
+TEST_F(ScenarioText, AnOperationForANodeNeedsVersion4) {
+  const Scenario scenario = parse("scenario 4\n1s client n3 read\n1s client 3 read\n");
+  EXPECT_EQ(scenario.operations->front().client, 3U);
+  EXPECT_TRUE(scenario.operations->front().is_for_node);
+  EXPECT_FALSE(scenario.operations->back().is_for_node);
+  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 4\n"));
+  EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
+  EXPECT_THAT(error_of_line("1s client n9 read"), HasSubstr("below 5, or a node"));
+}
+
 TEST_F(ScenarioText, EveryFaultSurvivesBeingWrittenAndReadAgain) {
   const Links one{{0}, {1}, false};
   const Links many{{1, 3}, {0, 2, 4}, true};
@@ -148,7 +158,7 @@ TEST_F(ScenarioText, IsWhatPeopleWouldWrite) {
 TEST_F(ScenarioText, ErrorsNameTheLine) {
   EXPECT_EQ(error_of(""), "the file is empty; expected \"scenario 1\"");
   EXPECT_THAT(error_of("# nothing\n\n"), HasSubstr("empty"));
-  EXPECT_THAT(error_of("\nscenario 4\n"), StartsWith("line 2: expected \"scenario 1\""));
+  EXPECT_THAT(error_of("\nscenario 5\n"), StartsWith("line 2: expected \"scenario 1\""));
   EXPECT_THAT(error_of("scenario 1\n\n1s heal\n2s hael\n"),
               StartsWith("line 4: \"hael\" is not a valid fault; expected partition, heal, cut"));
 }

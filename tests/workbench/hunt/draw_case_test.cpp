@@ -8,6 +8,7 @@
 
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/hunt/smaller_cases.h"
 
 namespace bruit::workbench::draw_case_test {
 namespace {
@@ -26,6 +27,45 @@ TEST(DrawCase, HasSchedulesThatCanBeReadBack) {
     const std::string text = schedule_of(test);
     const Scenario scenario = parse_scenario(text, {names, test.clients, test.time_limit});
     EXPECT_EQ(scenario.faults, test.scenario.faults) << text;
+  }
+}
+
+HuntPlan slow_cluster(Workload workload) {
+  HuntPlan plan = every_fault(workload);
+  plan.virtual_time = true;
+  plan.time_scale = {.start = std::chrono::seconds(2), .unit = std::chrono::seconds(3)};
+  return plan;
+}
+
+TEST(DrawCase, LongTestsAndTheirSmallerCasesCanBeReadBack) {
+  std::set<std::uint32_t> node_counts;
+  for (std::uint64_t number = 0; number < 10; ++number) {
+    const HuntCase test = draw_case(slow_cluster(Workload::lin_kv), number);
+    ASSERT_EQ(test.time_scale, std::chrono::seconds(3));
+    node_counts.insert(test.nodes);
+    std::vector<HuntCase> tests = smaller_cases(test);
+    tests.push_back(test);
+    for (const HuntCase& each : tests) {
+      EXPECT_EQ(each.clients % (2 * each.nodes), 0U);
+      EXPECT_LE(each.clients / each.nodes, test.clients / test.nodes);
+      const auto names = numbered_nodes(each.nodes);
+      EXPECT_EQ(
+          parse_scenario(schedule_of(each), {names, each.clients, each.time_limit, each.workload}),
+          each.scenario);
+    }
+  }
+  EXPECT_THAT(node_counts, testing::ElementsAre(3, 5));
+}
+
+TEST(DrawCase, LongTestsKeepToThePlan) {
+  HuntPlan plan = slow_cluster(Workload::broadcast);
+  plan.faults = {HuntFault::cut};
+  plan.long_test_nodes_max = 3;
+  for (std::uint64_t number = 0; number < 100; ++number) {
+    const HuntCase test = draw_case(plan, number);
+    EXPECT_LE(test.nodes, 3U);
+    EXPECT_GE(test.warm_up, plan.time_scale->unit);
+    EXPECT_FALSE((has_fault<Kill, StallLinks, SetDuplication, SetReordering>(test.scenario)));
   }
 }
 

@@ -100,6 +100,34 @@ bool has(const HuntCase& test) {
   });
 }
 
+TEST(Hunt, MeasuresTheLongerOfStartAndFailoverAndDiscountsEarlierTests) {
+  using std::chrono::seconds;
+  InstantJobs jobs([](const HuntCase& test) {
+    return test.warm_up >= seconds(2) ? Kind::passed : Kind::undecided;
+  });
+  jobs.amend = [](const HuntCase& test, TestOutcome& outcome) {
+    const seconds needed(has<CutLinks>(test) ? 5 : 2);
+    if (test.is_probe && test.time_limit > needed) outcome.first_success = needed;
+  };
+  const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
+  ASSERT_TRUE(progress.time_scale);
+  EXPECT_EQ(progress.time_scale->unit, seconds(5));
+  EXPECT_EQ(progress.undecided, 0U);
+  EXPECT_GT(2 * progress.long_tests, progress.runs);
+}
+
+TEST(Hunt, EndsAtItsDeadlineAlthoughNoRerunEnds) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
+  HuntLimits limits = until(jobs, 1000);
+  limits.last_tests = {};
+  limits.deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  const HuntResult result = hunt(plan(), limits, jobs, [&](const HuntProgress& progress) {
+    if (progress.phase != HuntProgress::Phase::search) jobs.waits_in_vain = 1;
+  });
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->repeated, 0U);
+}
+
 TEST(Hunt, FindsTheOneFaultThatBreaksAProgram) {
   InstantJobs jobs(
       [](const HuntCase& test) { return has<Kill>(test) ? Kind::failed : Kind::passed; });

@@ -123,7 +123,7 @@ constexpr std::array<NamedFlags, 9> flag_topics{{
      "--random-options --keys"},
     {"Load",
      "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
-     "--max-writes-per-key --only-operations --values"},
+     "--max-writes-per-key --only-operations --values --warm-up --client-timeout"},
     {"Network",
      "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
      "--network"},
@@ -147,7 +147,9 @@ constexpr std::array<NamedFlags, 9> flag_topics{{
 }};
 
 constexpr std::array<NamedFlags, 3> flag_value_names{{
-    {"DURATION", "--time-limit --latency --nemesis-interval --recovery --region-latency"},
+    {"DURATION",
+     "--time-limit --latency --nemesis-interval --recovery --region-latency --warm-up "
+     "--client-timeout"},
     {"FILE", "--json --csv --nodes-file"},
     {"DIR", "--store"},
 }};

@@ -274,6 +274,17 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
 
 void TestFlags::add_to(CLI::App& app) {
   add_broadcast_to(app);
+  app.add_option("--warm-up", warm_up_seconds_,
+                 "Wait this long between init and the load, for example for an election (a bare "
+                 "number is in seconds)")
+      ->transform(optional_unit(std::chrono::seconds(1)))
+      ->check(decimal_number(Bound::from, 0, longest_seconds))
+      ->default_str("0");
+  app.add_option("--client-timeout", client_timeout_seconds_,
+                 "Let clients wait this long for a reply (a bare number is in seconds). Default: "
+                 "5 s, or for lin-kv ten times the latency and at least 1 s")
+      ->transform(optional_unit(std::chrono::seconds(1)))
+      ->check(decimal_number(Bound::from, 0.001, longest_seconds));
   app.add_option("--max-txn-length", max_txn_length_,
                  "Limit each transaction to N operations (txn-*). Default: 4")
       ->check(whole_number(1, most_txn_operations));
@@ -368,6 +379,8 @@ workbench::TestOptions TestFlags::options(workbench::TestOptions options) const 
     if (nemesis_.empty()) options.partition = true;  // who names a shape wants partitions
   }
   if (recovery_seconds_) options.recovery = from_seconds(*recovery_seconds_);
+  if (warm_up_seconds_) options.warm_up = from_seconds(*warm_up_seconds_);
+  if (client_timeout_seconds_) options.request_timeout = from_seconds(*client_timeout_seconds_);
   if (nemesis_interval_seconds_) {
     options.nemesis_interval = from_seconds(*nemesis_interval_seconds_);
   }

@@ -64,6 +64,8 @@ class TestFlags {
   std::string nemesis_shape_;
   std::optional<double> nemesis_interval_seconds_;
   std::optional<double> recovery_seconds_;
+  std::optional<double> warm_up_seconds_;
+  std::optional<double> client_timeout_seconds_;
   std::optional<std::string> availability_;
   std::optional<std::uint32_t> max_txn_length_;
   std::optional<std::uint32_t> max_writes_per_key_;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bruit/cli/output/table.h"
+#include "bruit/core/duration.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
@@ -120,6 +121,8 @@ void add(const workbench::HuntFind& find, const HuntProgress& progress,
   whole["has_timers"] = find.outcome.has_timers();
   whole["repeatable"] = find.outcome.is_repeatable && find.failed_again == find.repeated;
   whole["shrinking_cut_short"] = progress.is_shrinking_cut_short;
+  whole["shared_files"] =
+      boost::json::array(find.outcome.shared_files.begin(), find.outcome.shared_files.end());
   whole["doubtful"] = find.is_doubtful;
   whole["run"] = find.outcome.folder.string();
 }
@@ -204,7 +207,14 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
     if (count > 0) text += fmt::format(", {} with {}", count, shown_name(to_string(fault)));
   }
-  text += ".\n" + describe_time(progress) + what_faults_met(progress, plan);
+  text += ".\n" + describe_time(progress);
+  if (progress.time_scale) {
+    text += fmt::format("The cluster's time scale is {}; {} long, in multiples of it.\n",
+                        core::format_duration(progress.time_scale->unit),
+                        workbench::count_of(progress.long_tests, "test") +
+                            (progress.long_tests == 1 ? " was" : " were"));
+  }
+  text += what_faults_met(progress, plan);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);
@@ -223,7 +233,9 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         workbench::count_of(progress.failed, "run"));
   }
   if (!plan.challenge && !may_be_drawn(plan, to_string(HuntFault::kill))) {
-    text += "No node was killed. If the program stores its state, test that with --kinds kill.\n";
+    text +=
+        "No node was killed. If the program stores its state, test that with --kinds kill. An "
+        "argument {node} gives each node a directory for it.\n";
   }
   return text + describe_warnings(progress);
 }
@@ -254,6 +266,10 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"messages", std::move(messages)},
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
+  whole["long_tests"] = progress.long_tests;
+  if (progress.time_scale) {
+    whole["time_scale"] = std::chrono::duration<double>(progress.time_scale->unit).count();
+  }
   whole["inconclusive"] = result.find ? result.find->is_doubtful : result.is_inconclusive();
   boost::json::object warnings;
   for (const auto& entry : progress.warnings) {

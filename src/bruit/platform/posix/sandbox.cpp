@@ -15,6 +15,7 @@ std::optional<std::string> sandbox_obstacle() { return "it needs Linux on x86-64
 Tracer::Tracer(std::function<bool()>) { throw std::runtime_error(*sandbox_obstacle()); }
 Tracer::~Tracer() = default;
 bool Tracer::has_fixed_addresses() const { return false; }
+std::vector<std::string> Tracer::changed_inputs() const { return {}; }
 
 // These are unreachable, because a sandbox needs a tracer.
 Sandbox::Sandbox(Tracer&, Options) : state_(std::make_unique<State>()) {}

@@ -96,10 +96,16 @@ void Clients::invoke_listed(const std::vector<TimedOperation>& operations, Time 
       queue_.push(started_at_ + next.at, EventKind::generator);
       return;
     }
-    if (workers_[next.client].busy) {
-      workers_[next.client].waiting.push(&next.what);
+    std::uint32_t client = next.client;
+    // If all clients of the node are busy, the operation waits for the last one.
+    const auto stride = static_cast<std::uint32_t>(options_.nodes.size());
+    while (next.is_for_node && workers_[client].busy && client + stride < workers_.size()) {
+      client += stride;
+    }
+    if (workers_[client].busy) {
+      workers_[client].waiting.push(&next.what);
     } else {
-      invoke(next.client, rules_.listed(next.what), false, now);
+      invoke(client, rules_.listed(next.what), false, now);
     }
   }
 }
@@ -169,7 +175,8 @@ void Clients::ask(std::uint32_t index, Time now) {
   network_.send(now, Endpoint::client(static_cast<std::uint32_t>(worker.client)),
                 Endpoint::node(cluster_.node_of_worker(index)),
                 rules_.request(worker.operation, worker.msg_id));
-  queue_.push(now + rules_.timeout(), EventKind::request_timeout, index, worker.token);
+  queue_.push(now + options_.request_timeout.value_or(rules_.timeout()), EventKind::request_timeout,
+              index, worker.token);
 }
 
 void Clients::on_reply(Packet&& packet, Time now) {

@@ -26,6 +26,8 @@ std::string_view to_string(Phase phase) {
       return "starting nodes";
     case Phase::topology:
       return "sending the topology";
+    case Phase::warm_up:
+      return "warm-up";
     case Phase::load:
       return "load";
     case Phase::drain:
@@ -147,6 +149,8 @@ void Engine::dispatch(const Event& event, Time now) {
       if (event.token != static_cast<std::uint64_t>(phase_)) break;
       if (phase_ == Phase::quiet) {
         end_recovery(now);
+      } else if (phase_ == Phase::warm_up) {
+        enter(Phase::load, now);
       } else if (phase_ == Phase::load) {
         clients_.end_load();
         advance(now);
@@ -181,10 +185,10 @@ void Engine::advance(Time now) {
   switch (phase_) {
     case Phase::init:
       if (start_up_.everybody_answered())
-        enter(rules_->sends_topology() ? Phase::topology : Phase::load, now);
+        enter(rules_->sends_topology() ? Phase::topology : Phase::warm_up, now);
       break;
     case Phase::topology:
-      if (start_up_.everybody_answered()) enter(Phase::load, now);
+      if (start_up_.everybody_answered()) enter(Phase::warm_up, now);
       break;
     case Phase::load:
       if (clients_.load_is_over()) enter(Phase::drain, now);
@@ -194,6 +198,7 @@ void Engine::advance(Time now) {
         enter(has_final_reads(options_.workload) ? Phase::quiet : Phase::done, now);
       }
       break;
+    case Phase::warm_up:
     case Phase::quiet:
       break;
     case Phase::final_reads:
@@ -212,6 +217,11 @@ void Engine::enter(Phase phase, Time now) {
       break;
     case Phase::topology:
       ask_every_node(StartUp::Stage::topology, now);
+      break;
+    case Phase::warm_up:
+      if (options_.warm_up == Duration::zero()) return enter(Phase::load, now);
+      queue_.push(now + options_.warm_up, EventKind::phase, 0,
+                  static_cast<std::uint64_t>(Phase::warm_up));
       break;
     case Phase::load:
       if (log_ != nullptr) log_->on_load(now);

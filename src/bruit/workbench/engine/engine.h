@@ -10,7 +10,7 @@
 // Phases, each of which waits for all outstanding operations (Maelstrom 0.2.4, core.clj):
 // init -> topology -> load (with the nemesis) -> drain -> heal -> quiet (10 s) -> final reads ->
 // done. Workloads without a topology leave that phase out, and those without final reads are done
-// after the drain (workloads/workload_rules.h).
+// after the drain (workloads/workload_rules.h). An optional warm-up precedes the load.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +38,7 @@
 
 namespace bruit::workbench {
 
-enum class Phase : std::uint8_t { init, topology, load, drain, quiet, final_reads, done };
+enum class Phase : std::uint8_t { init, topology, warm_up, load, drain, quiet, final_reads, done };
 
 std::string_view to_string(Phase phase);
 

@@ -200,6 +200,7 @@ struct TimedOperation {
   Duration at{};
   std::uint32_t client = 0;  // below TestOptions::concurrency; talks to node `client` mod n
   Invocation what{};         // one that the workload has
+  bool is_for_node = false;  // `client` is the first client of a node, and any idle one may ask
   friend bool operator==(const TimedOperation&, const TimedOperation&) = default;
 };
 

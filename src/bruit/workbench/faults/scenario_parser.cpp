@@ -85,7 +85,8 @@ class ScenarioParser {
 
   void check_header(Words words, std::string_view line) const {
     const std::string header = words.size() == 2 ? fmt::format("{} {}", words[0], words[1]) : "";
-    for (const std::string_view known : {scenario_header, scenario_header_2, scenario_header_3}) {
+    for (const std::string_view known :
+         {scenario_header, scenario_header_2, scenario_header_3, scenario_header_4}) {
       if (header == known) return;
     }
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
@@ -117,14 +118,21 @@ class ScenarioParser {
     if (words.size() == 1 && words[0] == "none") return;
     Invocation what = invocation(words.empty() ? words : words.subspan(1));
     std::uint32_t client = 0;
-    if (!number(words[0], client) || client >= bounds_.clients) {
-      fail(fmt::format("\"{}\" is not a valid client; expected a number below {}", words[0],
-                       bounds_.clients));
+    const bool is_number = number(words[0], client);
+    const bool is_for_node = !is_number && numbers_.contains(words[0]);
+    if (is_for_node) client = node(words[0]);
+    if (is_for_node && client >= bounds_.clients) {
+      fail(fmt::format("{} has no client; raise --concurrency", words[0]));
+    }
+    if (!is_for_node && (!is_number || client >= bounds_.clients)) {
+      fail(fmt::format("\"{}\" is not a valid client; expected a number below {}, or a node",
+                       words[0], bounds_.clients));
     }
     if (!operations->empty() && at < operations->back().at) {
       fail("this operation is earlier than the one above it; sort the operations by time");
     }
-    operations->push_back({.at = at, .client = client, .what = std::move(what)});
+    operations->push_back(
+        {.at = at, .client = client, .what = std::move(what), .is_for_node = is_for_node});
   }
 
   Invocation invocation(Words words) const {

@@ -139,6 +139,10 @@ class Printer {
 
 // The oldest version of the format that can express the scenario.
 std::string_view header_of(const Scenario& scenario) {
+  if (scenario.operations &&
+      std::ranges::any_of(*scenario.operations, &TimedOperation::is_for_node)) {
+    return scenario_header_4;
+  }
   if (has_fault<SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup, RevertMemory,
                 CloneDisk>(scenario)) {
     return scenario_header_3;
@@ -161,9 +165,9 @@ std::string to_text(const Scenario& scenario, std::span<const std::string> names
   if (scenario.operations) {
     // Without a line there would be the random load.
     if (scenario.operations->empty()) text += fmt::format("{:<15} client none\n", "0s");
-    for (const auto& [at, client, what] : *scenario.operations) {
-      text +=
-          fmt::format("{:<15} client {} {}\n", core::format_duration(at), client, to_text(what));
+    for (const auto& [at, client, what, is_for_node] : *scenario.operations) {
+      text += fmt::format("{:<15} client {} {}\n", core::format_duration(at),
+                          is_for_node ? names[client] : std::to_string(client), to_text(what));
     }
   }
   return text;

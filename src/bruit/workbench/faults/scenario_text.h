@@ -43,6 +43,7 @@
 //     23s     clone n1 to n2
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
+//     2s      client n1 read           # version 4: any client of n1 that is idle
 //     0s      client none              # alone: neither operations nor a random load
 //
 // Times are durations as in duration.h and do not descend, apart for faults and for operations.
@@ -67,6 +68,8 @@ inline constexpr std::string_view scenario_header = "scenario 1";
 inline constexpr std::string_view scenario_header_2 = "scenario 2";
 // For scenarios with a slow link, or with a fault of a member's machine.
 inline constexpr std::string_view scenario_header_3 = "scenario 3";
+// For scenarios with an operation that is addressed to a node.
+inline constexpr std::string_view scenario_header_4 = "scenario 4";
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
 inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;

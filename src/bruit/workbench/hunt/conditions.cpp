@@ -44,6 +44,8 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
             [&](const LoseMessage&) { return beyond("a message lost outside a partition"); },
             [&](const DoubleMessage&) { return beyond("a duplicated message"); },
             [&](const HoldMessage&) { return beyond("one message held back"); },
+            [&](const SetDuplication&) { return beyond("duplicated messages"); },
+            [&](const StallLinks&) { return beyond("messages held back between groups of nodes"); },
             [&](const Pause&) { return beyond("a paused node"); },
             [&](const Kill&) { return beyond("a node that crashes and restarts"); },
             [&](const SetClockRate&) { return beyond("a clock that drifts"); },
@@ -70,8 +72,9 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
     add(count_of(test.nodes, "node"),
         [&](const TestOptions& each) { return each.nodes.size() >= test.nodes; });
   }
+  // Most clients of a long test are only a reserve.
   if (const std::uint32_t clients = test.clients / test.nodes;
-      clients > fewest_clients_per_node(test.workload)) {
+      clients > fewest_clients_per_node(test.workload) && !test.time_scale) {
     add(count_of(clients, "client") + " per node",
         [&](const TestOptions& each) { return each.concurrency / each.nodes.size() >= clients; });
   }

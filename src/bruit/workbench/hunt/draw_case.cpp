@@ -11,6 +11,7 @@
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/hunt/draw_long_case.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
@@ -41,6 +42,9 @@ constexpr std::uint32_t clients_with_kill = 4;
 // An outage that outlasts a node's patience is affordable only in virtual time.
 constexpr double long_outage_share = 0.2;  // of the cuts
 constexpr double long_outage_operations = 15;
+// Of the tests of a quick cluster, one in so many is long. Of one that needs an election to start,
+// one in so many is short.
+constexpr std::uint64_t other_length_every = 15;
 // Times of schedules are read by people.
 constexpr Duration time_step = milliseconds(10);
 
@@ -53,6 +57,10 @@ class Drawing {
     test_.workload = plan_.workload;
     test_.seed = random_.below(1'000'000);
     test_.time = choose_time();
+    if (is_long()) return draw_long_case(plan_, number_);
+    if (plan_.time_scale && plan_.time_scale->needs_warm_up()) {
+      test_.warm_up = 2 * plan_.time_scale->unit;
+    }
     test_.nodes = plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes();
     test_.has_fixed_node_count = plan_.has_fixed_node_count;
     test_.clients = test_.nodes * draw_clients();
@@ -81,6 +89,13 @@ class Drawing {
     if (!plan_.virtual_time) return HuntTime::usual;
     const bool is_real = number_ % real_threads_every == real_threads_every - 1;
     return is_real ? HuntTime::real_threads : HuntTime::virtual_time;
+  }
+
+  bool is_long() const {
+    if (!plan_.time_scale || test_.time != HuntTime::virtual_time) return false;
+    const bool is_other = number_ % other_length_every == other_length_every - 1;
+    if (plan_.time_scale->needs_warm_up()) return !is_other;
+    return plan_.time_scale->is_slow() ? number_ % 2 == 1 : is_other;
   }
 
   void use_cluster_of(const TestOptions& challenge) {

@@ -52,6 +52,17 @@ std::string_view to_string(HuntFault fault);
 // Also accepts the synonyms of fault_words.h, and "partition" for "cut".
 std::optional<HuntFault> parse_hunt_fault(std::string_view name);
 
+// What time_scale.h has measured.
+struct TimeScale {
+  Duration start{};  // until the first operation succeeds
+  Duration unit{};   // the longer of that and the recovery from the loss of a node
+
+  // Whether short tests mostly end before the cluster has recovered from a fault.
+  bool is_slow() const { return unit > std::chrono::milliseconds(250); }
+  // Whether they would also end before it is ready.
+  bool needs_warm_up() const { return is_slow() && start > std::chrono::milliseconds(100); }
+};
+
 struct HuntPlan {
   Workload workload = Workload::broadcast;
   std::vector<HuntFault> faults;  // those that may be drawn
@@ -63,6 +74,9 @@ struct HuntPlan {
   bool has_fixed_node_count = false;  // every test has `nodes_most` nodes
   // Programs run in virtual time, where some tests have an outage of up to a minute.
   bool virtual_time = false;
+  // Once this is known, some tests in virtual time are long ones (draw_long_case.h).
+  std::optional<TimeScale> time_scale{};
+  std::uint32_t long_test_nodes_max = 5;
 };
 
 // Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The

@@ -11,8 +11,10 @@
 
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/shrink_queue.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
+#include "bruit/workbench/hunt/time_scale.h"
 
 namespace bruit::workbench {
 namespace {
@@ -46,6 +48,8 @@ std::optional<HuntFault> kind_of(const TimedFault& timed) {
   if (std::holds_alternative<LoseMessage>(fault)) return HuntFault::loss;
   if (std::holds_alternative<DoubleMessage>(fault)) return HuntFault::doubled;
   if (std::holds_alternative<HoldMessage>(fault)) return HuntFault::hold;
+  if (std::holds_alternative<SetDuplication>(fault)) return HuntFault::doubled;
+  if (std::holds_alternative<StallLinks>(fault)) return HuntFault::hold;
   if (std::holds_alternative<CutLinks>(fault)) return HuntFault::cut;
   if (std::holds_alternative<StartPartition>(fault)) return HuntFault::cut;
   if (std::holds_alternative<Pause>(fault)) return HuntFault::freeze;
@@ -65,7 +69,13 @@ class Hunt {
 
   HuntResult run() {
     while (std::optional<Failure> found = search()) {
-      if (std::optional<HuntFind> find = examine(*std::move(found))) return {progress_, find};
+      if (std::optional<HuntFind> find = examine(*std::move(found))) {
+        // The smallest test may only read what the others wrote.
+        find->outcome.shared_files.assign(shared_files_.begin(), shared_files_.end());
+        find->is_doubtful = !shared_files_.empty();
+        return {progress_, find};
+      }
+      if (stopped()) break;
       is_hurried_ = false;
       progress_.smallest.reset();
     }
@@ -130,7 +140,25 @@ class Hunt {
     return false;
   }
 
-  bool stopped() const { return limits_.stop && limits_.stop(); }
+  std::optional<TestJobs::Done> await_test() {
+    tell();
+    auto done = jobs_.wait(breath);
+    if (done) {
+      shared_files_.insert(done->outcome.shared_files.begin(), done->outcome.shared_files.end());
+    }
+    return done;
+  }
+
+  bool is_interrupted() const { return limits_.stop && limits_.stop(); }
+  std::chrono::steady_clock::time_point before_deadline(std::chrono::milliseconds margin) const {
+    return limits_.deadline ? *limits_.deadline - margin : no_end;
+  }
+  bool stopped() const {
+    return is_interrupted() || std::chrono::steady_clock::now() >= before_deadline({});
+  }
+  bool must_end_search() const {
+    return stopped() || std::chrono::steady_clock::now() >= before_deadline(limits_.last_tests);
+  }
   void begin(HuntProgress::Phase phase) {
     note_time();
     progress_.phase = phase;
@@ -235,8 +263,7 @@ class Hunt {
 
   // Waits for a test to end, a moment long.
   void take_one(Search& search) {
-    tell();
-    auto done = jobs_.wait(breath);
+    auto done = await_test();
     if (!done) return;
     auto test = search.running.extract(done->ticket);
     if (leaves_virtual_time(done->outcome)) {
@@ -247,6 +274,7 @@ class Hunt {
     if (!progress_.why_real_time.empty()) check_real_time_run(search, *done);
     count_faults(test.mapped());
     if (test.mapped().time == HuntTime::virtual_time) ++progress_.in_virtual_time;
+    if (test.mapped().time_scale) ++progress_.long_tests;
     if (test.mapped().time == HuntTime::real_threads) ++progress_.with_real_threads;
     add(progress_.fates, done->outcome.fates);
     for (const auto& [kind, example] : done->outcome.warnings) {
@@ -272,8 +300,49 @@ class Hunt {
     search.smallest = {std::move(test.mapped()), std::move(done->outcome), progress_.runs};
   }
 
+  bool should_probe() const {
+    const bool has_begun = progress_.runs > progress_.never_began;
+    if (!plan_.virtual_time || plan_.challenge || has_probed_ || !has_begun) return false;
+    return drawn_ >= limits_.tests_before_probes || progress_.undecided > progress_.never_began;
+  }
+
+  std::vector<std::optional<Duration>> run_probes(std::span<const HuntCase> probes) {
+    std::vector<std::optional<Duration>> successes(probes.size());
+    std::size_t started = 0;
+    std::size_t ended = 0;
+    while (ended < probes.size() && !must_end_search()) {
+      for (; started < probes.size() && started - ended < jobs_.width(); ++started) {
+        jobs_.start(probes[started], started);
+      }
+      const auto done = await_test();
+      if (!done) continue;
+      ++ended;
+      successes[done->ticket] = done->outcome.first_success;
+    }
+    jobs_.cancel();
+    return successes;
+  }
+
+  // Tests that ended before the cluster was ready were no tests of it, so the search starts anew.
+  void probe(Search& search) {
+    jobs_.cancel();
+    search.running.clear();
+    has_probed_ = true;
+    drawn_ = std::max(drawn_, limits_.tests_before_probes);
+    plan_.time_scale =
+        measure_time_scale(plan_, [this](auto probes) { return run_probes(probes); });
+    if (plan_.time_scale && plan_.time_scale->needs_warm_up()) progress_ = {};
+    progress_.time_scale = plan_.time_scale;
+    tell();
+  }
+
   void fill(Search& search) {
-    while (search.running.size() < jobs_.width()) {
+    if (should_probe()) {
+      if (search.virtual_tests() > 0) return;  // one with real threads is not worth the wait
+      probe(search);
+      if (must_end_search() || limits_.search_is_over()) return;
+    }
+    while (search.running.size() < jobs_.width() && !should_probe()) {
       const std::uint64_t ticket = drawn_;
       jobs_.start(search.running.emplace(ticket, next_test()).first->second, ticket);
     }
@@ -289,7 +358,7 @@ class Hunt {
       return progress_.runs >= limits_.hopeless && progress_.never_began == progress_.runs;
     };
     const auto is_over = [&] {
-      return stopped() || (smallest && !limits_.keep_going) || is_hopeless() ||
+      return must_end_search() || (smallest && !limits_.keep_going) || is_hopeless() ||
              limits_.search_is_over();
     };
     // Leaving virtual time starts the search anew, even while it waits for its last tests.
@@ -310,7 +379,7 @@ class Hunt {
         take_one(search);
       }
     } while (!is_over());
-    if (!smallest && !stopped() && !is_hopeless()) count_unfinished(search);
+    if (!smallest && !is_interrupted() && !is_hopeless()) count_unfinished(search);
     jobs_.cancel();
     return smallest;
   }
@@ -353,8 +422,7 @@ class Hunt {
         started.push_back(waiting.front());
         waiting.pop_front();
       }
-      tell();
-      auto done = jobs_.wait(breath);
+      auto done = await_test();
       if (!done) continue;
       --running;
       ++progress_.runs;
@@ -395,7 +463,8 @@ class Hunt {
   // What failed each time that it was tried: the smallest first, and of equals the tidiest.
   std::vector<Failure> shrink(const Failure& found) {
     begin(HuntProgress::Phase::shrink);
-    const auto end = std::chrono::steady_clock::now() + limits_.shrinking_time;
+    const auto end = std::min(std::chrono::steady_clock::now() + limits_.shrinking_time,
+                              before_deadline(limits_.counting_time));
     mistakes_ = found.outcome.mistakes;
     is_exhausted_ = false;
     std::vector<Failure> failed{found};
@@ -406,7 +475,8 @@ class Hunt {
     queue.restart_from(best);
     for (std::uint32_t round = 0; round < limits_.shrinking_rounds && !stopped(); ++round) {
       if (std::chrono::steady_clock::now() >= end) break;
-      std::vector<HuntCase> tests = queue.take(round_size(best));
+      std::vector<HuntCase> tests = first_shorter_cases(best, round);
+      if (tests.empty()) tests = queue.take(round_size(best));
       if (guess != best) tests.push_back(std::exchange(guess, best));
       is_exhausted_ = tests.empty();
       if (tests.empty() && size_of(best).operations <= few_operations) break;
@@ -489,6 +559,8 @@ class Hunt {
   HuntProgress progress_;
   std::chrono::steady_clock::time_point noted_ = std::chrono::steady_clock::now();
   bool is_hurried_ = !limits_.keep_going;  // tests get the short time to recover
+  bool has_probed_ = false;
+  std::set<std::string> shared_files_;  // of all tests so far
   std::optional<HuntFind> doubtful_;
   bool is_exhausted_ = false;                // shrinking has tried every smaller test
   std::uint64_t verdicts_in_real_time_ = 0;  // since the search left virtual time

@@ -4,6 +4,9 @@
 //     shrink    everything that is a little smaller, side by side; the smallest that fails is next
 //     count     the smallest one again and again
 //
+// In virtual time, the search also measures how long the cluster takes to become ready, and then
+// adds long tests in multiples of that time.
+//
 // Programs do not always repeat themselves. So a smaller test counts only if it fails each time
 // that it is tried, and by the same mistake. The last figure says how far the outcome can be
 // trusted. If the smallest fails too seldom, the next larger one is counted too, and the surer one
@@ -57,6 +60,11 @@ struct HuntLimits {
   // None but the first is counted later than that.
   std::chrono::milliseconds counting_time = std::chrono::seconds(20);
   bool keep_going = false;  // search to the end, and go on with the smallest that failed
+  // Everything ends then. The search and the shrinking end earlier, to leave time for what follows.
+  std::optional<std::chrono::steady_clock::time_point> deadline{};
+  // The time scale is measured after so many short tests, which find most bugs of simple nodes, or
+  // as soon as one is inconclusive.
+  std::uint64_t tests_before_probes = 24;
 };
 
 struct HuntWarning {
@@ -73,6 +81,8 @@ struct HuntProgress {
   // Of the search: the tests in virtual time, and those beside them with real threads.
   std::uint64_t in_virtual_time = 0;
   std::uint64_t with_real_threads = 0;
+  std::optional<TimeScale> time_scale;
+  std::uint64_t long_tests = 0;  // of the search
   std::string why_real_time;  // set if the search has left virtual time
   // Set if nothing else showed that the program works, after virtual time could not run it.
   std::string why_unchecked;
@@ -94,7 +104,8 @@ struct HuntFind {
   std::uint32_t repeated = 0;
   std::uint32_t failed_again = 0;
   bool is_minimal = false;  // shrinking ended by itself, and this is the smallest test it found
-  // It failed once, with a short time to recover, so the nodes may have been merely slow.
+  // It failed once, with a short time to recover, so the nodes may have been merely slow. Or the
+  // nodes share files with other tests, which may have caused the failure.
   bool is_doubtful = false;
 };
 

@@ -7,6 +7,7 @@
 #include <memory>
 #include <variant>
 
+#include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
@@ -66,7 +67,8 @@ HuntSize size_of(const HuntCase& test) {
 std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }
 
 Duration full_recovery(const HuntCase& test) {
-  return test.time_limit <= quiet_period ? quiet_period : 2 * test.time_limit;
+  const bool is_long = test.time_limit > quiet_period && has_final_reads(test.workload);
+  return is_long ? 2 * test.time_limit : quiet_period;
 }
 
 TestOptions options_of(const HuntCase& test) {
@@ -80,6 +82,9 @@ TestOptions options_of(const HuntCase& test) {
   options.key_count = test.keys;
   options.recovery = test.recovery;
   options.seed = test.seed;
+  options.warm_up = test.warm_up;
+  options.request_timeout = test.request_timeout;
+  if (test.time_scale) options.network = NetworkModel::ideal;
   options.virtual_time = test.time == HuntTime::virtual_time;
   if (test.has_schedule()) {
     options.scenario = std::make_shared<const Scenario>(test.scenario);
@@ -113,6 +118,13 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   if (!test.scenario.operations && test.keys != TestOptions().key_count) {
     flags.insert(flags.end(), {"--key-count", std::to_string(test.keys)});
   }
+  if (test.warm_up > Duration::zero()) {
+    flags.insert(flags.end(), {"--warm-up", core::format_duration(test.warm_up)});
+  }
+  if (test.request_timeout) {
+    flags.insert(flags.end(), {"--client-timeout", core::format_duration(*test.request_timeout)});
+  }
+  if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
   return flags;
 }

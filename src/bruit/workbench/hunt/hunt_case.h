@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,12 @@ struct HuntCase {
   bool has_fixed_cluster = false;
   bool has_fixed_node_count = false;  // the user chose it, so shrinking must keep it
   HuntTime time = HuntTime::usual;
+  Duration warm_up{};
+  std::optional<Duration> request_timeout{};
+  // Set in a long test (draw_long_case.h). Such a test has an ideal network, on which a message
+  // that is held back does not block the others.
+  std::optional<Duration> time_scale{};
+  bool is_probe = false;  // Only TestOutcome::first_success matters.
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }

@@ -6,6 +6,7 @@
 
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
+#include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/tidy_case.h"
 
 namespace bruit::workbench {
@@ -16,6 +17,8 @@ constexpr std::size_t fewest = 3;
 constexpr std::size_t most_stretches = 12;
 // Pieces into which the operations are cut, to leave one out.
 constexpr std::size_t most_pieces = 32;
+// With more faults, a long test first loses them in groups. It loses operations last.
+constexpr std::size_t single_faults_max = 24;
 
 template <typename List>
 auto at(List& list, std::size_t position) {
@@ -27,6 +30,7 @@ class Smaller {
   explicit Smaller(const HuntCase& from) : from_(from), operations_(*from.scenario.operations) {}
 
   std::vector<HuntCase> run() {
+    if (from_.time_scale) return of_long_test();
     fewer_faults();
     for (std::uint32_t node = from_.nodes; node-- > 0;) without(node);
     fewer_of_all();
@@ -40,6 +44,18 @@ class Smaller {
   }
 
  private:
+  std::vector<HuntCase> of_long_test() {
+    for (HuntCase& test : shorter_cases(from_)) add(std::move(test));
+    if (size_of(from_).faults <= single_faults_max) fewer_faults();
+    for (std::uint32_t node = from_.nodes; node-- > 0;) without(node);
+    if (size_of(from_).faults <= single_faults_max / 2) fewer_operations();
+    fewer_kinds();
+    add_changed(keep_fewest_clients);
+    if (operations_.size() <= few_operations) simpler_times();
+    sort_by(cases_, weight_of);
+    return std::move(cases_);
+  }
+
   void add(HuntCase test) {
     if (test.scenario.operations->empty() && !operations_.empty())
       return;  // there is nothing to judge
@@ -88,10 +104,12 @@ class Smaller {
     HuntCase moved = from_;
     for (TimedOperation& operation : *moved.scenario.operations) {
       if (operation.client % from_.nodes != node) continue;
-      operation.client += from_.clients - node + (node + 1) % from_.nodes;
+      operation.client +=
+          (operation.is_for_node ? 0 : from_.clients) - node + (node + 1) % from_.nodes;
     }
     for (HuntCase test : {from_, moved}) {
       test.scenario = without_node(test.scenario, node, test.nodes--);
+      test.clients = from_.clients / from_.nodes * test.nodes;
       drop_idle_clients(test);
       add(std::move(test));
     }

@@ -31,6 +31,7 @@ void drop_idle_clients(HuntCase& test) {
   std::vector<std::vector<std::uint32_t>> asking(test.nodes);  // by node, as they first ask
   std::uint32_t most = 1;
   for (TimedOperation& operation : *test.scenario.operations) {
+    if (operation.is_for_node) return;  // any client may be needed
     const std::uint32_t node = operation.client % test.nodes;
     auto& clients = asking[node];
     const auto place = static_cast<std::uint32_t>(

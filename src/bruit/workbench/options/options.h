@@ -199,6 +199,10 @@ struct TestOptions {
   bool keys = false;
   // Programs run in virtual time (platform/sandbox.h), which also allows faults of their clocks.
   bool virtual_time = false;
+  // From the end of the start-up to the load, from whose beginning a scenario's times count.
+  Duration warm_up{};
+  // How long a client waits for a reply, if not as long as in Maelstrom.
+  std::optional<Duration> request_timeout{};
 };
 
 std::string_view to_string(Workload workload);

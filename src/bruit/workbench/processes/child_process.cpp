@@ -102,6 +102,24 @@ std::string hint(const std::string& path, int exec_error) {
   }
 }
 
+// How to build a program from the file, if that is source code which cannot run as a script.
+std::string build_advice(const std::filesystem::path& file) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> compilers{
+      {{".go", "go build"}, {".rs", "rustc -O"}, {".c", "cc"}, {".cc", "c++"}, {".cpp", "c++"}}};
+  std::string first;
+  std::getline(std::ifstream(file), first);
+  // A shell takes "//usr/bin/env go run" for a command, and a compiler for a comment.
+  const bool is_script = first.starts_with("#!") || first.starts_with("//usr/") ||
+                         first.starts_with("//bin/") || first.starts_with("///");
+  const bool runs = ::access(file.c_str(), X_OK) == 0 && (is_script || !is_text(file));
+  for (const auto& [extension, compiler] : compilers) {
+    if (file.extension() != extension || runs || first.starts_with("#!")) continue;
+    return fmt::format("Build it with `{} -o node {}`, and use --bin ./node", compiler,
+                       file.string());
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string Program::command() const {
@@ -131,6 +149,10 @@ Program::Program(const std::filesystem::path& path, std::vector<std::string> arg
   if (!std::filesystem::is_regular_file(canonical)) {
     throw std::invalid_argument(
         fmt::format("--bin {}: not a file; expected the path of a program", path.string()));
+  }
+  if (const std::string advice = build_advice(path); !advice.empty()) {
+    throw std::invalid_argument(
+        fmt::format("--bin {}: source code; expected a program. {}", path.string(), advice));
   }
   if (::access(canonical.c_str(), X_OK) != 0) {
     throw std::invalid_argument(fmt::format("--bin {}: not executable ({}); try chmod +x",

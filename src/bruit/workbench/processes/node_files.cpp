@@ -32,4 +32,11 @@ void NodeFiles::remove_folder(std::uint32_t node) const {
   std::filesystem::remove_all(node_folders_ / options_.nodes[node], ignored);
 }
 
+bool NodeFiles::is_in_node_folder(const std::filesystem::path& file) const {
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(file, ignored)
+      .string()
+      .starts_with(std::filesystem::weakly_canonical(node_folders_, ignored).string());
+}
+
 }  // namespace bruit::workbench

@@ -25,6 +25,7 @@ class NodeFiles {
   // Also prints the line if the options ask for that.
   void log(std::uint32_t node, std::string_view line);
   void remove_folder(std::uint32_t node) const;
+  bool is_in_node_folder(const std::filesystem::path& file) const;
 
  private:
   Program program_;

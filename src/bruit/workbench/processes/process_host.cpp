@@ -286,8 +286,10 @@ std::vector<pid_t> ProcessHost::end_descendants() {
     const pid_t group = ::getpgid(process.pid);
     auto node = node_of.find(process.ancestor);
     if (node == node_of.end()) node = node_of.find(group);
-    context_.left_behind(node == node_of.end() ? std::nullopt : std::optional(node->second),
-                         left_behind_text(process.pid, process.command));
+    if (!ends_with_its_node(process.command)) {
+      context_.left_behind(node == node_of.end() ? std::nullopt : std::optional(node->second),
+                           left_behind_text(process.pid, process.command));
+    }
     if (!node_of.contains(group)) ::kill(process.pid, SIGKILL);
     ended.push_back(process.pid);
   }

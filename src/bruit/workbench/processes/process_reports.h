@@ -34,6 +34,12 @@ inline std::string early_end_text(std::string_view how_it_ended) {
   return fmt::format("{} during the test. A node must run until its stdin ends", how_it_ended);
 }
 
+// Erlang starts these helpers, which end by themselves when the node does.
+inline bool ends_with_its_node(std::string_view command) {
+  const std::string_view program = command.substr(0, command.find(' '));
+  return program.ends_with("erl_child_setup") || program.ends_with("inet_gethost");
+}
+
 // For HostContext::left_behind().
 inline std::string left_behind_text(pid_t pid, std::string_view command) {
   return fmt::format(

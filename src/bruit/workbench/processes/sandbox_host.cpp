@@ -253,12 +253,22 @@ bool SandboxHost::waits_for_outside() const {
   });
 }
 
+// Python caches compiled modules, which does not affect what a node does.
+std::vector<std::string> SandboxHost::shared_files() const {
+  std::vector<std::string> paths = tracer_.changed_inputs();
+  std::erase_if(paths, [this](const std::string& path) {
+    return files_.is_in_node_folder(path) || path.ends_with(".pyc");
+  });
+  return paths;
+}
+
 void SandboxHost::report_descendants() {
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     if (!nodes_[index].process) continue;
     nodes_[index].process->drain_stderr();
     for (const pid_t pid : nodes_[index].process->sandbox().descendants()) {
-      context_.left_behind(index, left_behind_text(pid, platform::command_line_of(pid)));
+      const std::string command = platform::command_line_of(pid);
+      if (!ends_with_its_node(command)) context_.left_behind(index, left_behind_text(pid, command));
     }
   }
 }

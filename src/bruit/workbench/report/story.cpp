@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/json/object.hpp>
+#include <cctype>
 #include <chrono>
 #include <cstddef>
 #include <span>
@@ -48,18 +49,21 @@ std::string shortened(std::string text) {
   return text.size() > longest_body ? excerpt(text.substr(0, longest_body)) + "..." : text;
 }
 
-// The type, and of the rest what is not only there to match answers to questions.
-std::string in_words(std::string_view type, std::string_view body) {
-  std::string words(type);
+// What is not only there to match answers to questions, without the type.
+std::string fields_in_words(std::string_view body) {
   const auto parsed = maelstrom::read_json(body, maelstrom::InexactNumbers::kept_as_written);
   const auto* value = std::get_if<json::value>(&parsed);
-  if (value == nullptr || !value->is_object()) return words + " " + shortened(std::string(body));
+  if (value == nullptr || !value->is_object()) return " " + std::string(body);
   std::string fields;
   for (const auto& [key, field] : value->as_object()) {
     if (key == "type" || key == "msg_id" || key == "in_reply_to") continue;
     fields += fmt::format(" {}={}", std::string_view(key), maelstrom::json_text(field));
   }
-  return words + shortened(std::move(fields));
+  return fields;
+}
+
+std::string in_words(std::string_view type, std::string_view body) {
+  return std::string(type) + shortened(fields_in_words(body));
 }
 
 std::string_view fate_of(const Message& message) {
@@ -164,6 +168,18 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
   return told;
 }
 
+// Whether the value occurs anywhere in the message, other than as a message id.
+bool mentions(const RunRecord& record, std::size_t message, const std::string& value) {
+  const std::string fields = fields_in_words(body_of(record, message));
+  const auto joins = [&](std::size_t at) {
+    return at < fields.size() && std::isalnum(static_cast<unsigned char>(fields[at])) != 0;
+  };
+  for (auto at = fields.find(value); at != std::string::npos; at = fields.find(value, at + 1)) {
+    if (!joins(at - 1) && !joins(at + value.size())) return true;
+  }
+  return false;
+}
+
 // No message to `node` is known to have carried the value.
 std::string why_never_sent(const RunRecord& record, const Explanation& told, std::uint32_t node) {
   const std::string& value = record.history.elements.text(told.element);
@@ -185,12 +201,24 @@ std::string why_never_sent(const RunRecord& record, const Explanation& told, std
   const auto is_later = [&](const Message& each) {
     return each.between_nodes() && each.sent >= since;
   };
+  std::optional<std::size_t> mention;  // preferably in a message to the node
+  for (std::size_t i = 0; i < record.messages.size(); ++i) {
+    const Message& message = record.messages[i];
+    if (mention && record.messages[*mention].to == node) break;
+    const bool is_wanted = message.to == node || (!mention && told.carried_by.empty());
+    if (is_wanted && is_later(message) && mentions(record, i, value)) mention = i;
+  }
+  if (mention && record.messages[*mention].fate == Message::Fate::received) {
+    return fmt::format("{} lacks value {}. A message {} contains {} and arrived.", name, value,
+                       route(record.messages[*mention]), value);
+  }
   if (!told.carried_by.empty() || std::ranges::none_of(record.messages, is_later)) {
     return fmt::format("No node sent {} a message with value {}.", name, value);
   }
   const auto lost = std::ranges::find_if(record.messages, [&](const Message& each) {
     return is_later(each) && each.fate == Message::Fate::lost;
   });
+  if (lost == record.messages.end() && mention) return {};
   if (lost == record.messages.end()) {
     return fmt::format("{} lacks value {}, which bruit recognised in no message between nodes.",
                        name, value);

@@ -114,14 +114,16 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const fs::path schedule = folder / "schedule.txt";
   write_whole_file(schedule, schedule_of(test));
   // Who asked a node that was killed or cut off waits so long, on any machine.
-  const Duration timeout = test.scenario.faults.empty() ? Duration::zero() : client_timeout;
+  const Duration timeout = test.scenario.faults.empty()
+                               ? Duration::zero()
+                               : test.request_timeout.value_or(client_timeout);
   std::vector<std::string> words = command(test, schedule);
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
   running_.emplace(ticket, Job{ChildProcess(Program(options_.bruit, std::move(words))),
                                folder,
                                test,
                                JobPace::Clock::now(),
-                               test.time_limit + test.recovery + timeout,
+                               test.warm_up + test.time_limit + test.recovery + timeout,
                                {}});
   guardian_.watch(running_.at(ticket).process.pid());
 }

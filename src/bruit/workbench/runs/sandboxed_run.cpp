@@ -82,7 +82,8 @@ class SandboxedRun {
   VirtualTimeReport report() const {
     VirtualTimeReport result{.simulated = engine_.now() - Time{},
                              .waited = waited_,
-                             .environment_hash = hash_of_environment()};
+                             .environment_hash = hash_of_environment(),
+                             .shared_files = host_.shared_files()};
     if (!host_.has_fixed_addresses()) {
       result.obstacles.emplace_back("this system enforces address randomisation");
     }

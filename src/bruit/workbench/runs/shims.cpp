@@ -42,6 +42,8 @@ std::optional<fs::path> shim_before(const fs::path& program) {
   if (!words || word.find('/') != std::string::npos) return std::nullopt;
   const auto interpreter = find_in_path(word);
   if (!interpreter || first_line_of_script(*interpreter).empty()) return std::nullopt;
+  // The system's own launcher, such as that of Elixir, is all that there is.
+  if (interpreter->parent_path() == "/usr/bin") return std::nullopt;
   return interpreter;
 }
 

@@ -1,5 +1,7 @@
 #include "bruit/workbench/runs/test_outcome.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <fstream>
 #include <iterator>
@@ -10,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/processes/log_traceback.h"
@@ -34,12 +37,34 @@ Edn results_in(const fs::path& folder) {
 }
 
 // Empty if the history cannot be read, as on a full disk. The test has failed all the same.
-std::vector<TimedOperation> load_in(const fs::path& folder, const HuntCase& test) {
+History history_in(const fs::path& folder) {
   try {
-    return load_of(read_history_file(folder / "history.edn"), options_of(test));
+    return read_history_file(folder / "history.edn");
   } catch (const HistoryError&) {
     return {};
   }
+}
+
+std::optional<Duration> first_success_in(const History& history) {
+  const auto found = std::ranges::find(history.ops, OpType::ok, &Op::type);
+  return found == history.ops.end() ? std::nullopt : std::optional(found->time);
+}
+
+// What a client never got may only look lost. Returns a further line for the reason, or nothing.
+std::string describe_timeouts(const History& history) {
+  std::uint64_t count = 0;
+  const Op* last = nullptr;
+  for (const Op& op : history.ops) {
+    const auto* const text = op.error.get_if<std::string>();
+    if (op.error == Edn::keyword("net-timeout") ||
+        (text != nullptr && text->ends_with("timeout"))) {
+      ++count;
+      last = &op;
+    }
+  }
+  if (last == nullptr) return {};
+  return fmt::format("\n{} timed out without a reply; the last was a `{}` {}",
+                     count_of(count, "operation"), last->f, at_time(last->time));
 }
 
 bool is_invalid(const Edn& results, std::string_view part) {
@@ -82,6 +107,13 @@ bool only_lacks_luck(const Edn& results) {
            const auto* const text = reason.get_if<std::string>();
            return text != nullptr && may_be_chance(*text);
          });
+}
+
+// Under faults, every operation of one kind may fail for good reasons, however many there are.
+bool only_lacks_successes(const Edn& results, const HuntCase& test) {
+  const Edn* const valid = results.at("workload", "valid?");
+  return !test.scenario.faults.empty() && valid != nullptr && *valid == Edn(true) &&
+         count_at(results.at("stats", "ok-count")) > 0 && results.at("early-end") == nullptr;
 }
 
 // What is wrong with a history, as far as its checker tells kinds apart. A cycle of transactions is
@@ -207,12 +239,55 @@ void read_virtual_time(const Edn& results, TestOutcome& outcome) {
     if (reasons != nullptr && !reasons->empty())
       outcome.why_not_repeatable = text_at(&reasons->back());
   }
+  if (const Edn* const shared = results.at("shared-files");
+      shared != nullptr && items_of(*shared)) {
+    for (const Edn& path : *items_of(*shared)) outcome.shared_files.push_back(text_at(&path));
+  }
   if (results.at("needs-real-time?") != nullptr) {
     outcome.why = text_at(results.at("early-end", "reason"));
     outcome.why_real_time = outcome.why.substr(0, outcome.why.find(". "));
   } else if (seconds_at(results.at("waited-in-real-time")) > wait_worth_leaving) {
     outcome.why_real_time = outcome.why_not_repeatable;
   }
+}
+
+// Names the first read of lin-kv that missed a key, in a further line for the reason.
+std::string describe_empty_read(const History& history) {
+  std::map<std::string, Duration> written;   // by key: the first acknowledgement
+  std::map<std::int64_t, Duration> invoked;  // by process
+  for (const Op& op : history.ops) {
+    const Edn value = value_edn(op, history.elements);
+    const auto* const pair = items_of(value);
+    if (op.process.is_nemesis() || pair == nullptr || pair->size() != 2) continue;
+    const std::string key = to_string(pair->front());
+    if (op.type == OpType::invoke) invoked[op.process.id] = op.time;
+    if (op.type == OpType::ok && op.f != "read") written.emplace(key, op.time);
+    const bool is_empty = op.type == OpType::ok
+                              ? pair->back().is_nil()
+                              : to_string(op.error).starts_with("[:key-does-not-exist");
+    if (op.f == "read" && is_empty && written.contains(key) &&
+        written[key] <= invoked[op.process.id]) {
+      return fmt::format(
+          "\nKey {}: the read that ended {} missed a write that was acknowledged {}.", key,
+          at_time(op.time), at_time(written[key]));
+    }
+  }
+  return {};
+}
+
+// A read that finds no value is a failed operation, which linearizability ignores. So a key that
+// has lost all its writes is only a warning in `bruit test`.
+void fail_if_key_is_lost(const fs::path& run, const HuntCase& test, TestOutcome& outcome) {
+  const auto warning = outcome.warnings.find("empty-read");
+  if (warning == outcome.warnings.end()) return;
+  outcome.kind = TestOutcome::Kind::failed;
+  const History history = history_in(run);
+  outcome.why =
+      "a key lost its acknowledged writes: " + warning->second + describe_empty_read(history);
+  outcome.mistakes = {"wrong history"};
+  outcome.folder = run;
+  outcome.needs_strict = outcome.rules_out_slowness = true;
+  if (!test.scenario.operations) outcome.load = load_of(history, options_of(test));
 }
 
 }  // namespace
@@ -234,7 +309,8 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   const bool failed = !is_abandoned && (is_wrong || broke_off || breached || unavailable);
   const Edn* const valid = results.at("valid?");
   const bool is_valid =
-      (valid != nullptr && *valid == Edn(true)) || (!failed && only_lacks_luck(results));
+      (valid != nullptr && *valid == Edn(true)) ||
+      (!failed && (only_lacks_luck(results) || only_lacks_successes(results, test)));
   TestOutcome outcome{.kind = is_valid ? TestOutcome::Kind::passed : TestOutcome::Kind::undecided,
                       .why = failed     ? reason_in(results, "the history is invalid")
                              : is_valid ? std::string()
@@ -250,12 +326,21 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   read_virtual_time(results, outcome);
   const bool timed_out = outcome.why.find("did not reply to `") != std::string::npos;
   outcome.broke_at_start = outcome.never_began && (!timed_out || outcome.is_repeatable);
+  if (test.is_probe) {
+    outcome.first_success = first_success_in(history_in(run));
+    return outcome;
+  }
+  if (!failed && !is_abandoned) fail_if_key_is_lost(run, test, outcome);
   if (!failed || (outcome.never_began && !outcome.broke_at_start)) return outcome;
   if (!outcome.never_began) outcome.kind = TestOutcome::Kind::failed;
   outcome.folder = run;
   outcome.mistakes = all_mistakes_in(results, is_wrong);
   outcome.rules_out_slowness = rules_out_slowness(results, test.workload, outcome.mistakes);
-  if (!test.scenario.operations) outcome.load = load_in(run, test);
+  const History history = history_in(run);
+  if (!outcome.rules_out_slowness && has_final_reads(test.workload)) {
+    outcome.why += describe_timeouts(history);
+  }
+  if (!test.scenario.operations) outcome.load = load_of(history, options_of(test));
   return outcome;
 }
 

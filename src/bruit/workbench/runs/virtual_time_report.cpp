@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/trace/trace_hash.h"
@@ -48,6 +49,7 @@ std::vector<std::string> VirtualTimeReport::notes() const {
   for (const std::string& remark : remarks) {
     all.push_back(fmt::format("Virtual time was slow: {}.", remark));
   }
+  if (!shared_files.empty()) all.push_back(describe_shared_files(shared_files));
   return all;
 }
 
@@ -57,6 +59,14 @@ void VirtualTimeReport::add_to(EdnMap& results) const {
   results.set("trace-hash", fmt::format("{:016x}", trace_hash));
   results.set("environment-hash", fmt::format("{:016x}", environment_hash));
   results.set("waited-in-real-time", seconds_of(waited));
+  results.set("shared-files", EdnVector{{shared_files.begin(), shared_files.end()}});
+}
+
+std::string describe_shared_files(const std::vector<std::string>& paths) {
+  return fmt::format(
+      "The nodes read and change {}, which other tests see too. To give each node a new directory, "
+      "pass it an argument that contains {{node}}, as in `-- --data {{node}}`.",
+      fit_to_show(enumerate(paths)));
 }
 
 std::uint64_t hash_of_environment() {

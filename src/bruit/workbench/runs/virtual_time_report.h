@@ -20,6 +20,7 @@ struct VirtualTimeReport {
   // Why the same command may give another history. Empty if the run is repeatable.
   std::vector<std::string> obstacles{};
   std::vector<std::string> remarks{};  // on incidents that leave it repeatable
+  std::vector<std::string> shared_files{};  // see SandboxHost::shared_files()
 
   // Adds one sentence for each kind of incident, which names the nodes.
   void add(std::span<const SandboxHost::NodeIncident> incidents,
@@ -31,6 +32,9 @@ struct VirtualTimeReport {
   std::vector<std::string> notes() const;
   void add_to(EdnMap& results) const;
 };
+
+// Names files that outlive a test, and the remedy, in whole sentences.
+std::string describe_shared_files(const std::vector<std::string>& paths);
 
 // Of this process's variables, in their order.
 std::uint64_t hash_of_environment();

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -141,6 +142,7 @@ struct Neighbourhood {
   // Once a program has connected to an address or opened a named pipe, any descriptor may become
   // ready at any time. This names the cause.
   const char* outside = nullptr;
+  std::set<std::string> input_files;  // the paths that were opened for reading
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
 };

@@ -2,6 +2,7 @@
 #include "bruit/platform/sandbox.h"
 
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include <stdexcept>
@@ -17,8 +18,11 @@
 namespace bruit::platform {
 
 struct Tracer::State {
-  explicit State(std::function<bool()> should_stop) : watchdog(std::move(should_stop)) {}
+  explicit State(std::function<bool()> should_stop) : watchdog(std::move(should_stop)) {
+    ::clock_gettime(CLOCK_REALTIME_COARSE, &created);  // the clock that dates files
+  }
 
+  std::timespec created{};
   sandbox::Watchdog watchdog;
   sandbox::Neighbourhood neighbourhood;
   bool has_fixed_addresses = sandbox::can_fix_addresses();
@@ -82,6 +86,18 @@ Tracer::Tracer(std::function<bool()> should_stop)
 Tracer::~Tracer() = default;
 
 bool Tracer::has_fixed_addresses() const { return state_->has_fixed_addresses; }
+
+std::vector<std::string> Tracer::changed_inputs() const {
+  const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
+  std::vector<std::string> paths;
+  for (const std::string& path : state_->neighbourhood.input_files) {
+    if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
+    struct stat file {};
+    if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
+    if (std::pair(file.st_ctim.tv_sec, file.st_ctim.tv_nsec) >= created) paths.push_back(path);
+  }
+  return paths;
+}
 
 Sandbox::Sandbox(Tracer& tracer, Options options)
     : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}

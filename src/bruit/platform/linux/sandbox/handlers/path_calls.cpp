@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <filesystem>
 #include <string_view>
 
 #include "bruit/platform/linux/sandbox/call_names.h"
@@ -68,11 +69,12 @@ Next on_readlink(Machine& machine, Thread& thread) {
   return finish(thread, tracee.write(tracee.arg(Index + 1), target.data(), size) ? size : -EFAULT);
 }
 
-// The path by which the tracer finds the same file.
-std::string path_for_tracer(const Tracee& tracee, int directory, const std::string& path) {
+std::string absolute_path(const Tracee& tracee, int directory, const std::string& path) {
   if (path.starts_with('/')) return path;
-  return tracee.proc_path(directory == AT_FDCWD ? "cwd/"
-                                                : "fd/" + std::to_string(directory) + "/") +
+  std::error_code ignored;
+  return std::filesystem::read_symlink(
+             tracee.proc_path(directory == AT_FDCWD ? "cwd" : "fd/" + std::to_string(directory)),
+             ignored) /
          path;
 }
 
@@ -94,10 +96,12 @@ Next on_open(Machine& machine, Thread& thread) {
   }
   // Links such as /dev/stdin would lead to the tracer's own files.
   if (path.starts_with(proc_prefix) || path.starts_with("/dev/")) return Next::run;
-  const bool only_writes =
-      tracee.number() != openat2_number && (tracee.int_arg(Index + 1) & O_ACCMODE) == O_WRONLY;
-  const int directory = Index == 0 ? AT_FDCWD : tracee.int_arg(0);
-  if (!only_writes && is_named_pipe(path_for_tracer(tracee, directory, path))) {
+  const int flags = tracee.number() == openat2_number ? tracee.get<int>(tracee.arg(2))
+                                                      : tracee.int_arg(Index + 1);
+  if ((flags & O_ACCMODE) == O_WRONLY || (flags & (O_EXCL | O_DIRECTORY)) != 0) return Next::run;
+  const std::string input = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0), path);
+  machine.neighbourhood.input_files.insert(input);
+  if (is_named_pipe(input)) {
     machine.neighbourhood.outside = "a named pipe";
     machine.note(Incident::Kind::outside, "used a named pipe");
   }

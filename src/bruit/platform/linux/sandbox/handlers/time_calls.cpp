@@ -170,6 +170,7 @@ Next on_setitimer(Machine& machine, Thread& thread) {
   const Timer previous = timer;
   read_setting(machine, tracee, tracee.arg(1), timer, false, microsecond);
   write_setting(machine, tracee, tracee.arg(2), previous, microsecond);
+  if (unused.deadline.time != never) report(machine, thread, "CPU time");
   return finish(thread, 0);
 }
 
@@ -192,7 +193,10 @@ Next on_timer_create(Machine& machine, Thread& thread) {
   timer.event._sigev_un._tid = machine.ids.to_real(timer.event._sigev_un._tid);
   const bool counts_cpu_time = timer.clock < 0 || timer.clock == CLOCK_PROCESS_CPUTIME_ID ||
                                timer.clock == CLOCK_THREAD_CPUTIME_ID;
-  if (counts_cpu_time) timer.event.sigev_notify = SIGEV_NONE;
+  if (counts_cpu_time) {
+    report(machine, thread, "CPU time");
+    timer.event.sigev_notify = SIGEV_NONE;
+  }
   tracee.put(tracee.arg(2), id);
   return finish(thread, 0);
 }

@@ -1,0 +1,22 @@
+// shorter_cases: what to try in place of a long test (draw_long_case.h).
+//
+// A long test has hundreds of events, and nearly any change gives its elections another course. So
+// the candidates remove much at once, above all what cannot have mattered: the end, and other keys.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt_case.h"
+
+namespace bruit::workbench {
+
+// The operations of `from` are listed. Some of the candidates may equal it.
+std::vector<HuntCase> shorter_cases(const HuntCase& from);
+
+// The candidates that are most likely to fail, for the first rounds of shrinking: beginnings of the
+// test, then its last phases with several seeds, then single keys. All are lighter than `from`.
+// Returns none for later rounds, and for a test that is not long.
+std::vector<HuntCase> first_shorter_cases(const HuntCase& from, std::uint32_t round);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,51 @@
+"""`bruit hunt` with a cluster that elects a leader, and the flags and schedules of its long tests."""
+import re
+from pathlib import Path
+
+from harness import BRUIT, Case, printed_command
+
+RAFT = ["-w", "lin-kv", "--bin", str(Path(BRUIT).with_name("raft"))]
+
+
+class Hunts(Case):
+    def find(self, bug, *flags):
+        run = self.bruit("hunt", "--for", "5min", "--shrink-for", "10s", "--seed", 1, *flags, *RAFT,
+                         "--", "--data", "{node}", "--bug", bug, status=1)
+        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (10, 10))
+        self.bruit(*printed_command(run), status=1)
+        return run
+
+    def test_a_stale_read_of_a_deposed_leader_is_told_with_the_leaders_and_the_cut(self):
+        run = self.find("leader-read")
+        self.assertRegex(run.said, r"n\d leads until \d+ ms: it keeps sending append_entries")
+        self.assertRegex(run.said, r"ms  (cut|stall) n\d")
+        self.assertRegex(run.said, r"n\d: read \[\d \w+\] -> ")
+
+    def test_a_vote_that_counts_twice_needs_more_than_three_nodes(self):
+        self.assertGreater(self.find("duplicate-votes").results["nodes"], 3)
+
+    def test_the_correct_node_gets_time_for_its_election(self):
+        run = self.bruit("hunt", "--for", "15s", "--seed", 1, *RAFT)
+        self.assertTrue(2 <= run.results["time_scale"] <= 12, run.results["time_scale"])
+        self.assertGreater(2 * run.results["long_tests"], run.results["runs"])
+
+
+class Flags(Case):
+    def operations(self, flags, *lines):
+        """The completions of a test of three nodes, as (node, type, seconds)."""
+        path = self.directory / "schedule.txt"
+        path.write_text("\n".join(["scenario 4", *lines, ""]))
+        self.virtual(*RAFT, "--node-count", 3, "--concurrency", "4n", "--time-limit", 5, "--seed", 1,
+                     "--schedule", path, *flags, status=(0, 1, 2))
+        history = (self.directory / "store/latest/history.edn").read_text()
+        ops = [dict(re.findall(r":(time|type|process) :?(\w+)", line)) for line in history.splitlines()]
+        return [(int(op["process"]) % 3, op["type"], round(int(op["time"]) / 1e9)) for op in ops
+                if op["type"] != "invoke" and op["process"] != "nemesis"]
+
+    def test_the_load_begins_after_the_warm_up(self):
+        self.assertEqual(self.operations([], "0s client n1 write 0 1"), [(1, "fail", 0)])
+        self.assertEqual(self.operations(["--warm-up", "20"], "0s client n1 write 0 1"), [(1, "ok", 0)])
+
+    def test_each_operation_of_a_node_gets_an_idle_client_that_waits_for_its_timeout(self):
+        lines = ["0s cut n2 <-> n0,n1", *["0s client n2 write 0 1"] * 3]
+        self.assertEqual(self.operations(["--warm-up", "20", "--client-timeout", "7s"], *lines), [(2, "info", 7)] * 3)
