@@ -2,11 +2,13 @@
 #include "bruit/platform/sandbox.h"
 
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include <stdexcept>
 #include <utility>
 
+#include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/machine.h"
 #include "bruit/platform/linux/sandbox/program_image.h"
 #include "bruit/platform/linux/sandbox/scheduler.h"
@@ -16,8 +18,11 @@
 namespace bruit::platform {
 
 struct Tracer::State {
-  explicit State(std::function<bool()> should_stop) : watchdog(std::move(should_stop)) {}
+  explicit State(std::function<bool()> should_stop) : watchdog(std::move(should_stop)) {
+    ::clock_gettime(CLOCK_REALTIME_COARSE, &created);  // the clock that dates files
+  }
 
+  std::timespec created{};
   sandbox::Watchdog watchdog;
   sandbox::Neighbourhood neighbourhood;
   bool has_fixed_addresses = sandbox::can_fix_addresses();
@@ -37,8 +42,6 @@ namespace {
 
 // Loads this executable into a sandbox, and lets it make one call instead of running its code.
 void test_interception() {
-  using sandbox::Word;
-  constexpr Word syscall_then_breakpoint = 0xcc050f;
   constexpr long answer = 123'456'789;
   sandbox::Neighbourhood alone;
   Sandbox::Options options;
@@ -49,7 +52,7 @@ void test_interception() {
 
   sandbox::Tracee& tracee = machine.threads.front().tracee;
   sandbox::Registers registers = tracee.registers();
-  tracee.patch(registers.rip, syscall_then_breakpoint);
+  tracee.patch(registers.rip, sandbox::syscall_then_breakpoint);
   registers.rax = SYS_getpid;
   tracee.set_registers(registers);
   tracee.resume();
@@ -84,6 +87,18 @@ Tracer::~Tracer() = default;
 
 bool Tracer::has_fixed_addresses() const { return state_->has_fixed_addresses; }
 
+std::vector<std::string> Tracer::changed_inputs() const {
+  const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
+  std::vector<std::string> paths;
+  for (const std::string& path : state_->neighbourhood.input_files) {
+    if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
+    struct stat file {};
+    if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
+    if (std::pair(file.st_ctim.tv_sec, file.st_ctim.tv_nsec) >= created) paths.push_back(path);
+  }
+  return paths;
+}
+
 Sandbox::Sandbox(Tracer& tracer, Options options)
     : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
 
@@ -93,8 +108,7 @@ void Sandbox::write_input(std::string_view bytes) { state_->machine.streams->que
 
 void Sandbox::close_input() {
   state_->machine.streams->close_input();
-  ++state_->machine.changes;
-  ++state_->machine.activity;
+  state_->machine.note_input();
 }
 
 void Sandbox::run(Nanos now) { state_->scheduler.run(now); }
