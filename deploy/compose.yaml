@@ -22,7 +22,7 @@ x-agent: &agent
     interval: 2s
     start_period: 1m
   restart: unless-stopped
-  # The handover of --leave-on-stop takes up to 25 s.
+  # Enough for --leave-on-stop, if you add it: its handover takes up to 25 s.
   stop_grace_period: 30s
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

@@ -57,7 +57,7 @@ spec:
       automountServiceAccountToken: false
       # The agent would warn of variables such as BRUIT_AGENT_PORT, which look like its settings.
       enableServiceLinks: false
-      # The handover of --leave-on-stop takes up to 25 s.
+      # Enough for --leave-on-stop, if you add it: its handover takes up to 25 s.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
