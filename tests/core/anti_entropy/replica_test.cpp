@@ -239,6 +239,32 @@ TEST(R3Exchange, TurnsToTheNextPeerWhenAReplyIsOverdue) {
   EXPECT_THAT(a.effects.sends, IsEmpty()) << "the silent peer is left to the sweep";
 }
 
+TEST(R3Exchange, AfterAnOverdueReplyPrefersAPeerThatItHasHeardMeanwhile) {
+  Site a(0, {.count = 5});
+  Site b(1, {.count = 5});
+  Site c(2, {.count = 5});
+  Site d(3, {.count = 5});
+  Site e(4, {.count = 5});
+  const auto hear = [&](Site& peer, Time now) {
+    a.receive(peer, peer.request_to(a), now);
+    a.effects.sends.clear();
+  };
+  const auto next_peer = [&](Time now) {
+    a.replica.tick(now);
+    return std::exchange(a.effects.sends, {}).at(0).first;
+  };
+  for (Site* peer : {&b, &c, &d, &e}) {
+    peer->publish(std::to_string(peer->id.bits()));
+    hear(*peer, start);
+  }
+  const Time overdue = start + timing::catch_up_step;
+  EXPECT_EQ(next_peer(overdue), c.id);
+  hear(b, overdue);
+  hear(e, overdue);
+  EXPECT_EQ(next_peer(overdue + timing::catch_up_step), e.id)
+      << "d has been silent, and b has left a request unanswered";
+}
+
 TEST(R3Exchange, OnlyOnePeerSendsAValueThatIsLargerThanAFirstReply) {
   Site a(0, {.count = 3});
   Site b(1, {.count = 3});

@@ -20,6 +20,7 @@ void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced
   Lead lead = known != leads_.end() ? std::move(*known) : Lead{from};
   if (known != leads_.end()) leads_.erase(known);
 
+  lead.is_heard = true;
   learn(lead, message, std::move(lack));
   if (message.reply_to) {
     lead.has_advanced = lead.has_advanced || has_advanced;
@@ -33,6 +34,15 @@ void CatchUp::on_message(NodeId from, const Exchange& message, bool has_advanced
   // A peer that is being fetched from stays first, and any other queues behind those before it.
   const bool goes_on = message.more || (message.reply_to && message.is_partial);
   leads_.insert(goes_on ? leads_.end() : leads_.begin(), std::move(lead));
+}
+
+// A partition can cut off many leads at once, and each would cost a timeout. So the peers that were
+// heard during the wait go first, unless they have left a request unanswered themselves.
+void CatchUp::expire(Time now) {
+  if (now < deadline()) return;
+  waiting_for_.reset();
+  std::ranges::stable_partition(
+      leads_, [](const Lead& lead) { return !lead.is_heard || lead.requested_at.has_value(); });
 }
 
 // A catch-up sizes its replies to take about timing::catch_up_step.
@@ -120,6 +130,7 @@ std::optional<CatchUp::Step> CatchUp::next_step(const Summary& summary, Time now
 // Origins and ranges are requested in ascending order, which is usually the order of their links.
 CatchUp::Step CatchUp::start_step(Lead& lead, const Summary& summary, Time now) {
   BRUIT_MARK("rounds.R3.catches-up");
+  for (Lead& each : leads_) each.is_heard = false;
   lead.is_due = false;
   lead.requested_at = now;
   deadline_ = now + patience_;

@@ -28,9 +28,7 @@ class CatchUp {
   // Follows the merging of the message. `has_advanced`: a count has risen by that.
   void on_message(NodeId from, const Exchange& message, bool has_advanced, Time now);
   // Stops waiting for a reply that is overdue. It can still arrive, and then counts.
-  void expire(Time now) {
-    if (now >= deadline()) waiting_for_.reset();
-  }
+  void expire(Time now);
   // A slow message of the peer is arriving, so its reply is not overdue.
   void on_progress(NodeId peer, Time now) {
     if (waiting_for_ == peer) deadline_ = std::max(deadline_, now + timing::catch_up_step);
@@ -53,7 +51,8 @@ class CatchUp {
     std::map<Origin, std::uint64_t> counts{};  // the peer's, where they were higher
     std::deque<Range> ranges{};                // still to be compared, ascending
     bool lists_everything = false;
-    bool is_due = false;  // the peer has shown this since the latest request to it
+    bool is_due = false;    // the peer has shown this since the latest request to it
+    bool is_heard = false;  // since the latest request to any peer
 
     // The latest request, until its reply, and this node's counts of what that was to bring.
     std::optional<Time> requested_at{};
