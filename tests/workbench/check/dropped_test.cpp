@@ -101,10 +101,73 @@ TEST_F(Dropped, ACompletionWithoutAValueKeepsTheArgument) {
       Validity::valid);
 }
 
+TEST_F(Dropped, AnAcknowledgementIsNotTheValueOfAWrite) {
+  for (const std::string reply : {"true", ":ok", R"("OK")"}) {
+    EXPECT_EQ(verdict(done("write", "5", reply) + done("read", "nil", "5")), Validity::valid);
+    EXPECT_EQ(verdict(done("write", "5", reply) + done("read", "nil", reply)), Validity::invalid);
+  }
+}
+
+TEST_F(Dropped, TheResultFalseIsNoSuccess) {
+  const std::string write = done("write", "1");
+  EXPECT_EQ(verdict(write + done("cas", "[3 2]", "false") + done("read", "nil", "1")),
+            Validity::unknown);
+  EXPECT_EQ(verdict(write + done("cas", "[1 2]", "false") + done("read", "nil", "2")),
+            Validity::unknown);
+  EXPECT_EQ(verdict(write + done("cas", "[1 false]") + done("read", "nil", "false")),
+            Validity::valid);
+  EXPECT_EQ(verdict(done("acquire", "nil") + done("acquire", "nil", "false")), Validity::unknown);
+}
+
+TEST_F(Dropped, ArgumentsThatMayNameOtherObjectsDoNotConvict) {
+  EXPECT_EQ(verdict(done("acquire", ":a") + done("acquire", ":b")), Validity::unknown);
+  EXPECT_EQ(verdict(done("acquire", ":a") + done("acquire", ":a")), Validity::invalid);
+  EXPECT_EQ(verdict(done("put", "{:key 1, :value 1}") + done("put", "{:key 2, :value 2}") +
+                    done("get", "{:key 1}", "{:key 1, :value 1}")),
+            Validity::unknown);
+}
+
+TEST_F(Dropped, OneOperationWithoutAKeyDoesNotMergeTheKeys) {
+  const std::string puts = done("put", "[:k 1]") + done("put", "[:j 2]");
+  const std::string timeout = entry("invoke", "1", "get", "nil") + entry("info", "1", "get", "nil");
+  EXPECT_EQ(verdict(puts + done("get", "[:k nil]", "[:k 1]") + timeout), Validity::valid);
+  EXPECT_EQ(verdict(puts + done("get", "[:k nil]", "[:k 2]") + timeout), Validity::invalid);
+  for (const std::string argument : {"nil", ":k", "[:k]"})
+    EXPECT_THAT(error(puts + done("get", argument, "[:j 2]")), HasSubstr("--pairs-are-values"));
+  EXPECT_EQ(
+      verdict(puts + done("get", "nil", "[:j 2]"), {.workload = "", .pairs = Pairs::are_values}),
+      Validity::valid);
+}
+
+TEST_F(Dropped, AddingAValueAgainDoesNotHideItsLoss) {
+  const std::string known = done("add", "1") + done("add", "2") + done("read", "nil", "[1 2]");
+  for (const std::string outcome : {"fail", "info"}) {
+    const std::string again = entry("invoke", "1", "add", "1") + entry(outcome, "1", "add", "1");
+    EXPECT_EQ(verdict(known + again + done("read", "nil", "[2]")), Validity::invalid);
+    EXPECT_EQ(verdict(known + again + done("read", "nil", "[1 2]")), Validity::valid);
+  }
+}
+
+TEST_F(Dropped, ATransactionThatEndsWithoutItsStepsKeepsItsWrites) {
+  for (const auto& [write, read] :
+       {std::pair("[[:w 1 2]]", "[[:r 1 2]]"), std::pair("[[:append 1 2]]", "[[:r 1 [2]]]")}) {
+    const std::string invoked = entry("invoke", "1", "txn", write);
+    const std::string seen = done("txn", "[[:r 1 nil]]", read) + done("txn", "[[:r 3 nil]]");
+    const JudgeOptions options{.workload = "", .models = "read-committed"};
+    EXPECT_THAT(judge(invoked + entry("fail", "1", "txn", "nil") + seen, options).words,
+                HasSubstr("G1a"));
+    EXPECT_THAT(judge(invoked + entry("info", "1", "txn", "nil") + seen, options).words,
+                Not(HasSubstr("no transaction")));
+  }
+}
+
 TEST_F(Dropped, AWriteWithoutAnOutcomeMayHaveChosenAnyValue) {
   const std::string rest = entry("invoke", "1", "write", "nil") + done("read", "nil", "6");
   EXPECT_EQ(verdict(done("write", "nil", "5") + rest), Validity::unknown);
   EXPECT_EQ(verdict(done("write", "5") + rest), Validity::invalid);
+  EXPECT_EQ(verdict(done("put", "nil", "5") + entry("invoke", "1", "put", "nil") +
+                    done("get", "nil", "6")),
+            Validity::unknown);
 }
 
 TEST_F(Dropped, AReadThatContradictsAnEarlierNilIsInternal) {

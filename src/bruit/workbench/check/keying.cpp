@@ -46,6 +46,7 @@ bool fits_pairs(const History& history, const Call& call, Keys keys) {
   const Op& invocation = history.ops[call.invoked];
   const auto argument = as_pair(invocation, history.elements);
   if (invocation.f == "cas") return argument && items_of(argument->value) != nullptr;
+  if (invocation.f == "get" && call.outcome != OpType::ok) return true;
   if (invocation.f != "read" || keys == Keys::of_registers) return argument.has_value();
   if (call.outcome != OpType::ok || !call.completed) return true;
   const Op& completion = history.ops[*call.completed];
@@ -124,13 +125,17 @@ Keying find_keying(const History& history, const OperationNames& operations, Key
       ++without_field;
     }
   }
-  return {
-      .by_field = with_field > 0 && without_field == 0,
-      .by_pair =
-          std::ranges::all_of(calls,
-                              [&](const Call& call) { return fits_pairs(history, call, keys); }) &&
-          std::ranges::any_of(calls, [&](const Call& call) { return proves_pairs(history, call); }),
-      .without_field = with_field == 0 ? 0 : without_field};
+  const auto fits = [&](const Call& call) { return fits_pairs(history, call, keys); };
+  const auto proves = [&](const Call& call) { return proves_pairs(history, call); };
+  Keying keying{.by_field = with_field > 0 && without_field == 0,
+                .by_pair = std::ranges::all_of(calls, fits) && std::ranges::any_of(calls, proves),
+                .without_field = with_field == 0 ? 0 : without_field};
+  if (keys != Keys::of_values || keying.has_keys()) return keying;
+  const auto stray = std::ranges::find_if(calls, [&](const Call& call) {
+    return proves(call) && as_pair(history.ops[call.invoked], history.elements);
+  });
+  if (stray != calls.end()) keying.stray_pair = stray->invoked;
+  return keying;
 }
 
 void KeyedHistory::for_each(const KeyVisitor& visit) const {

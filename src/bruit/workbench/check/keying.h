@@ -31,6 +31,8 @@ struct Keying {
   bool by_pair = false;
   // Operations without a :key, if others have one. The field is then no key.
   std::size_t without_field = 0;
+  // The position of an invocation that seems to name a key with a pair, although others do not.
+  std::optional<std::size_t> stray_pair{};
 
   bool has_keys() const { return by_field || by_pair; }
 };

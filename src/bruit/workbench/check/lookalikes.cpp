@@ -34,7 +34,7 @@ class ValueForms {
     const bool reads_all_writes =
         writes_scalars_ && !writes_collections_ && reads_collections_ && !reads_scalars_;
     return remark_.empty() && reads_all_writes
-               ? "single values are written, but collections are read"
+               ? "its reads return collections of the single values that are written"
                : remark_;
   }
 

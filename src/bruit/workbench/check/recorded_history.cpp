@@ -271,6 +271,12 @@ class ElementCheck {
           fmt::format("{} no :key, but the others have one. Name the register in every operation",
                       count_of(keying_.without_field, "operation has", "operations have")));
     }
+    if (keying_.stray_pair && options_.pairs != Pairs::are_values && !options_.is_of_maelstrom) {
+      throw std::invalid_argument(fmt::format(
+          "operation {} has the form [key value], but others do not. Invoke each with its key, as "
+          "in [key nil]. If the pairs are values, pass --pairs-are-values",
+          history_->ops[*keying_.stray_pair].index));
+    }
     if (named_->choose_jepsen_rules == nullptr) return;
     if (options_.linearizable || (!options_.is_of_maelstrom && !has_final_read_phase(*history_))) {
       checker_ = &checker_named(named_->choose_jepsen_rules(keyed, options_));

@@ -167,6 +167,7 @@ std::vector<Checker> make_table() {
              return possible_if(survey.has({"acquire", "release"}));
            },
        .check = rows::check_mutex,
+       .cover = rows::cover_mutex,
        .has_pictures = true},
       {.name = "queue",
        .operations = {"enqueue", "dequeue", "drain"},
@@ -175,6 +176,7 @@ std::vector<Checker> make_table() {
        .idle = "No operation on the queue succeeded, so nothing was compared",
        .fit =
            [](const Survey& survey) {
+             if (survey.has({"enqueue"}) && survey.has({"dequeue"})) return Fit::clear;
              return possible_if(survey.has({"enqueue", "dequeue"}));
            },
        .check = rows::check_queue,
@@ -188,12 +190,15 @@ std::vector<Checker> make_table() {
        .idle = "No get succeeded, so no value was compared",
        .fit =
            [](const Survey& survey) {
+             if (survey.has({"put", "append"}) && survey.has({"get"})) return Fit::clear;
              return possible_if(survey.has({"put", "append"}));
            },
        .check =
            [](const Subject& subject) {
              return check_key_value(subject.history, subject.options.initial_value.value_or(Edn()));
            },
+       .cover = [](const Subject& subject, const CheckResult&,
+                   Coverage& coverage) { cover_key_value(subject.history, coverage); },
        .has_pictures = true},
   };
 }

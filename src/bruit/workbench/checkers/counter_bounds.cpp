@@ -108,6 +108,10 @@ std::vector<BoundedRead> find_read_bounds(const History& history, StaleReads sta
 
 std::string describe(const BoundedRead& read, const History& history) {
   const Op& op = history.ops[read.completed];
+  if (read.lower > read.upper) {
+    return fmt::format("process {} read {} (index {}), but more was acknowledged than was added",
+                       op.process.id, read.value, op.index);
+  }
   return fmt::format(
       "process {} read {} (index {}), but the additions up to that point allow only {}",
       op.process.id, read.value, op.index,

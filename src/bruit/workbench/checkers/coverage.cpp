@@ -12,6 +12,7 @@
 #include "bruit/workbench/checkers/counter_bounds.h"
 #include "bruit/workbench/checkers/lin_kv.h"
 #include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/history/edn_items.h"
 
 namespace bruit::workbench {
 namespace {
@@ -70,6 +71,11 @@ void Coverage::add_unchecked(std::string_view f, std::string_view reason, Doubt 
 
 void Coverage::add_dropped(std::uint64_t index) {
   first_dropped = std::min(first_dropped.value_or(index), index);
+}
+
+void Coverage::add_unrecorded_write(std::string_view f, std::uint64_t index) {
+  add_unchecked(f, "the system chooses the value, and no completion records it", Doubt::never);
+  add_dropped(index);
 }
 
 void Coverage::add_error(std::string sentence) {
@@ -190,6 +196,20 @@ void add_changed_arguments(const History& history, std::string_view f, Coverage&
     if (invocation.value == history.ops[*call.completed].value) continue;
     coverage.add_unchecked(f, "the completion has another value than the invocation",
                            Coverage::Doubt::if_complete);
+    coverage.add_dropped(invocation.index);
+  }
+}
+
+void add_false_results(const History& history, std::string_view f, Coverage& coverage) {
+  for (const Call& call : calls_of(history, {f})) {
+    if (call.outcome != OpType::ok || !call.completed) continue;
+    const Op& invocation = history.ops[call.invoked];
+    if (invocation.value == history.ops[*call.completed].value) continue;
+    const Edn result = value_edn(history.ops[*call.completed], history.elements);
+    const auto* const keyed = items_of(result);
+    if ((keyed != nullptr && keyed->size() == 2 ? keyed->back() : result) != Edn(false)) continue;
+    coverage.add_unchecked(f, "it is :ok with the result false; if it had no effect, make it :fail",
+                           Coverage::Doubt::always);
     coverage.add_dropped(invocation.index);
   }
 }

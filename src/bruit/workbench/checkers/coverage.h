@@ -50,6 +50,8 @@ struct Coverage {
   void add_dropped(std::uint64_t index);
   void add_unchecked(std::string_view f, std::string_view reason, Doubt doubt,
                      std::uint64_t operations = 1);
+  // A write without an outcome, whose value the system chooses.
+  void add_unrecorded_write(std::string_view f, std::uint64_t index);
   void add_error(std::string sentence);
   // Counts the successful `known` operations that the file attributes to the nemesis.
   void add_nemesis_operations(const OperationNames& known, const ReadSummary& summary);
@@ -75,6 +77,8 @@ void add_ignored_set_results(const History& history, bool has_only_added_values,
 // Jepsen's sets, counters and queues take attempts from invocations and acknowledgements from
 // completions. Counts the successful operations `f` in which the two values differ.
 void add_changed_arguments(const History& history, std::string_view f, Coverage& coverage);
+// Counts the operations `f` that succeeded with the result false, which may mean that they failed.
+void add_false_results(const History& history, std::string_view f, Coverage& coverage);
 
 // {:valid? .. :count .. :checked-count .. :unchecked-count .. :unchecked [{:f :count :reason}]},
 // with :nothing-compared, :error-count and :errors where they apply.

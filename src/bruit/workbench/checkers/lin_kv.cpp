@@ -72,6 +72,10 @@ bool reports_missing_key(const Op& completion) {
          (name.is_keyword("key-does-not-exist") || name == Edn("key-does-not-exist"));
 }
 
+bool is_acknowledgement(const Edn& value) {
+  return value == Edn(true) || value.is_keyword("ok") || value == Edn("ok") || value == Edn("OK");
+}
+
 class Collector {
  public:
   Collector(const History& history, const RegisterRules& rules)
@@ -133,10 +137,11 @@ class Collector {
 
   // As in Knossos, the value of a successful write or cas is that of its completion, since the
   // system may have chosen it. Nothing if the completion reports no such value.
-  std::optional<Edn> reported_by(const Op& completion) const {
+  std::optional<Edn> reported_by(const Op& completion, const Edn& argument) const {
     const Edn whole = value_edn(completion, history_.elements);
     const Edn* const value = has_keys_ ? second_of_pair(whole) : &whole;
     if (value == nullptr || value->is_nil()) return std::nullopt;
+    if (!argument.is_nil() && is_acknowledgement(*value)) return std::nullopt;
     if (completion.f == "cas" && second_of_pair(*value) == nullptr) return std::nullopt;
     return *value;
   }
@@ -146,7 +151,7 @@ class Collector {
     const Edn asked = value_edn(op, history_.elements);
     const Edn& argument = second(asked, op);
     const std::optional<Edn> reported = outcome == OpType::ok && op.f != "read"
-                                            ? reported_by(history_.ops[completed])
+                                            ? reported_by(history_.ops[completed], argument)
                                             : std::nullopt;
     const Edn& value = reported ? *reported : argument;
     KeyInProgress& at = key(asked);

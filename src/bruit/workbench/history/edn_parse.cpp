@@ -210,6 +210,7 @@ class EdnParser {
     const char next = text_[start + 1];
     if (next == '{') return parse_set(depth);
     if (next == ':') return parse_namespaced_map(depth);
+    if (next == '"') fail(start, "expected a value of EDN, found a regular expression");
     if (next == '#') {
       position_ += 2;
       const std::string_view name = take_token();

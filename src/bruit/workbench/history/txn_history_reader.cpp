@@ -2,6 +2,7 @@
 
 #include <new>
 #include <stdexcept>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -138,9 +139,19 @@ class TxnReader final : public OpReader {
 
   // ---- Into the history.
 
+  // The checkers take the writes of a transaction that did not succeed from its completion.
+  void repeat_writes(OpPlace invocation) {
+    const auto view = history_.mops(invocation);
+    for (const txn::MicroOp& mop : std::vector(view.begin(), view.end())) {
+      if (mop.kind == txn::MicroOp::Kind::write) history_.add_write(mop.key, mop.atom());
+    }
+  }
+
   void add_op(const Entry& entry) override {
     if (entry.process.is_nemesis()) return;
     const auto place = static_cast<OpPlace>(history_.ops().size());
+    const bool has_no_steps = history_.mops().size() == mops_before_;
+    if (entry.invocation && entry.type != OpType::ok && has_no_steps) repeat_writes(*entry.invocation);
     history_.add_op(entry.type, static_cast<std::int32_t>(entry.process.id), entry.time,
                     static_cast<std::uint32_t>(entry.index), mops_before_,
                     entry.f.empty() ? "txn" : entry.f, rest_);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "bruit/workbench/checkers/echo.h"
@@ -48,6 +49,23 @@ void cover_bank(const Subject& subject, const CheckResult& result, Coverage& cov
 }
 
 CheckResult check_mutex(const Subject& subject) { return jepsen::check_mutex(subject.history); }
+
+// Different arguments may be the names of clients, or those of several locks.
+void cover_mutex(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  const History& history = subject.history;
+  for (const char* f : {"acquire", "release"}) add_false_results(history, f, coverage);
+  const Op* first = nullptr;
+  for (const Call& call : calls_of(history, {"acquire"})) {
+    const Op& invocation = history.ops[call.invoked];
+    if (std::holds_alternative<Nil>(invocation.value)) continue;
+    if (first == nullptr) first = &invocation;
+    if (invocation.value == first->value) continue;
+    coverage.add_unchecked("acquire",
+                           "its argument may name another lock; write keys as [key value]",
+                           Coverage::Doubt::never);
+    coverage.add_dropped(invocation.index);
+  }
+}
 
 CheckResult check_queue(const Subject& subject) { return jepsen::check_queue(subject.history); }
 

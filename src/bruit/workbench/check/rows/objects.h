@@ -14,6 +14,7 @@ CheckResult check_bank(const Subject& subject);
 void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage);
 
 CheckResult check_mutex(const Subject& subject);
+void cover_mutex(const Subject& subject, const CheckResult& result, Coverage& coverage);
 
 CheckResult check_queue(const Subject& subject);
 void cover_queue(const Subject& subject, const CheckResult& result, Coverage& coverage);

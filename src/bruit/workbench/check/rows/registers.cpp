@@ -36,11 +36,9 @@ CheckResult check_registers(const Subject& subject) {
 }
 
 void cover_registers(const Subject& subject, const CheckResult& result, Coverage& coverage) {
-  for (const std::uint64_t index : result.pictures.linearizations.chosen.unknown_writes) {
-    coverage.add_unchecked("write", "the system chooses the value, and no completion records it",
-                           Coverage::Doubt::never);
-    coverage.add_dropped(index);
-  }
+  for (const std::uint64_t index : result.pictures.linearizations.chosen.unknown_writes)
+    coverage.add_unrecorded_write("write", index);
+  add_false_results(subject.history, "cas", coverage);
   add_ignored_register_results(subject.history, subject.options.pairs, coverage);
 }
 

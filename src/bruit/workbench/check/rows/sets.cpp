@@ -2,12 +2,33 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <variant>
+#include <vector>
 
 #include "bruit/workbench/check/rows/set_reasons.h"
 #include "bruit/workbench/checkers/counter_bounds.h"
 #include "bruit/workbench/checkers/jepsen/sets.h"
 
 namespace bruit::workbench::rows {
+namespace {
+
+// Jepsen's set-full forgets what it knew of a value that is added again, which hides a loss.
+// Returns the history without the values of such invocations, or nothing if it has none.
+std::optional<History> without_repeated_additions(const History& history) {
+  std::optional<History> changed;
+  std::vector<bool> is_added(history.elements.size());
+  for (std::size_t i = 0; i < history.ops.size(); ++i) {
+    const Op& op = history.ops[i];
+    const auto* const element = std::get_if<ElementId>(&op.value);
+    if (element == nullptr || op.type != OpType::invoke || op.f != "add") continue;
+    if (is_added[*element]) (changed ? *changed : changed.emplace(history)).ops[i].value = Nil{};
+    is_added[*element] = true;
+  }
+  return changed;
+}
+
+}  // namespace
 
 Fit fit_of_set(const Survey& survey) {
   if (!survey.has({"add"})) return Fit::none;
@@ -74,8 +95,9 @@ void cover_last_read(const Subject& subject, const CheckResult& result, Coverage
 }
 
 CheckResult check_every_read(const Subject& subject) {
+  const std::optional<History> changed = without_repeated_additions(subject.history);
   return jepsen::check_all_reads(
-      subject.history,
+      changed ? *changed : subject.history,
       subject.is_substitute ? jepsen::UnexpectedValues::are_errors
                             : jepsen::UnexpectedValues::are_ignored,
       subject.options.linearizable ? StaleReads::are_errors : StaleReads::are_allowed);

@@ -141,8 +141,10 @@ KeyResult collect_key_value_operations(const History& history, const Edn& initia
     return object;
   for (const Edn& value : object.values) {
     if (value.is_nil() || value.get_if<std::string>() != nullptr) continue;
-    throw std::invalid_argument(fmt::format(
-        "expected a key with :append to hold only strings, found {}", excerpt(to_string(value))));
+    throw std::invalid_argument(
+        fmt::format("expected the key of operation {}, which has an :append, to hold only strings, "
+                    "found {}",
+                    history.ops.front().index, excerpt(to_string(value))));
   }
   return object;
 }
@@ -191,6 +193,26 @@ CheckResult check_key_value(const History& history, const Edn& initial) {
                                   describe_limit(object.result.limit))};
   }
   return result;
+}
+
+void cover_key_value(const History& history, Coverage& coverage) {
+  std::vector<const Op*> unrecorded;
+  bool lets_system_choose = false;
+  for (const Call& call : calls_of(history, {"get", "put", "append"})) {
+    const Op& invocation = history.ops[call.invoked];
+    const Edn argument = value_edn(invocation, history.elements);
+    const Edn value = value_of_call(call, history);
+    if (invocation.f != "get") {
+      lets_system_choose = lets_system_choose || argument != value;
+      if (call.outcome == OpType::info && argument.is_nil()) unrecorded.push_back(&invocation);
+    } else if (!bytes_of(argument).empty() && argument != value) {
+      coverage.add_unchecked("get", "its argument may name a key; write keys as [key value]",
+                             Coverage::Doubt::always);
+      coverage.add_dropped(0);
+    }
+  }
+  if (!lets_system_choose) return;
+  for (const Op* write : unrecorded) coverage.add_unrecorded_write(write->f, write->index);
 }
 
 }  // namespace bruit::workbench

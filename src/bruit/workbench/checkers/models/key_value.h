@@ -3,6 +3,7 @@
 #pragma once
 
 #include "bruit/workbench/checkers/check_result.h"
+#include "bruit/workbench/checkers/coverage.h"
 #include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench {
@@ -10,5 +11,8 @@ namespace bruit::workbench {
 // A key without appends may hold any value. Throws std::invalid_argument if a key with appends has
 // a value that is no string.
 CheckResult check_key_value(const History& history, const Edn& initial = {});
+
+// Accounts for the arguments of gets, and for writes whose value nothing records.
+void cover_key_value(const History& history, Coverage& coverage);
 
 }  // namespace bruit::workbench
