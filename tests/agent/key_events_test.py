@@ -51,6 +51,28 @@ class Flushes(AgentTest):
         b.wait_for_status(keys=0)
         wait_for(lambda: b.call("XLEN", "t") == 1)
 
+    def test_a_flush_deletes_the_expired_keys_that_a_late_touch_would_show_again(self):
+        a, b = self.cluster("ab")
+        writes = [("SELECT", 1), ("SET", "k", 1, "PX", 3000), ("SELECT", 0), ("SET", "k", 1, "PX", 3000)]
+        a.client().pipeline([*writes, ("WAITAOF", 1, 1, 0)])
+        a.stop()
+        b.client().pipeline([("PERSIST", "k"), ("SELECT", 1), ("PERSIST", "k"), ("SET", "marker", 1)])
+        b.stop()
+        a.start()
+        a.wait_for_status(keys=0)
+        a.client().pipeline([("FLUSHDB",), ("SELECT", 1), ("MULTI",), ("FLUSHDB",), ("EXEC",)])
+        b.start()
+        for agent in b, a:
+            agent.wait_for_status(keys=1, ready=True)
+
+    def test_the_pattern_of_the_redis_manual_gets_both_kinds_of_events(self):
+        agent = self.agent()
+        subscriber = agent.client()
+        subscriber.call("PSUBSCRIBE", "__key*__:*")
+        agent.call("SET", "k", 1)
+        self.assertEqual([subscriber.read()[2:] for _ in range(2)],
+                         [["__keyspace@0__:k", "set"], ["__keyevent@0__:set", "k"]])
+
     def test_a_flush_in_a_transaction_deletes_the_writes_before_it(self):
         agent = self.agent()
         client = agent.client()

@@ -16,6 +16,20 @@ class Wait(AgentTest):
         b.start()
         self.assertEqual((b.call("GET", "k"), b.reader.read()), ("1", ["value"]))
 
+    def test_a_delete_that_is_retried_after_a_restart_waits_for_the_first_one(self):
+        a, b = self.cluster("ab")
+        a.cli("set", "k", "v", "--wait-durable", 1)
+        b.stop()
+        a.call("DEL", "k")
+        a.stop()
+        for agent in a, b:
+            agent.start()
+        a.cli("del", "k", "--wait-durable", 1)
+        for agent in b, a:
+            agent.kill()
+        b.start()
+        self.assertIsNone(b.call("GET", "k"))
+
     def test_a_timeout_gives_the_count_and_undoes_nothing(self):
         a = self.agent("a", durable=False)
         b = self.agent("b", "--join", a.listen, durable=False)

@@ -29,6 +29,9 @@ struct KeyOptions {
   // caller on the member's thread sets this to read what its next commit will replace. If it shows
   // others what it has read, see Batch::await_pending_keys().
   bool includes_pending = false;
+  // For scan() alone. It also visits the values that have expired or lost a conflict, which can
+  // still show again unless they are erased. A key may then come several times.
+  bool includes_hidden = false;
 };
 
 struct KeyValue {

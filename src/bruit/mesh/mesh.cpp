@@ -381,9 +381,12 @@ std::uint64_t Mesh::scan(std::uint64_t cursor, std::size_t effort, const OnKey& 
                          const KeyOptions& options) const {
   return driver_->call([&](Engine& engine) {
     const core::keys::View view = engine.view_keys(options);
-    return view.scan(options.space, cursor, effort, [&](const core::keys::Row& row) {
+    const auto visit = [&](const core::keys::Row& row) {
       if (on_key) on_key({row.key, row.value, view.ttl(row)});
-    });
+    };
+    using Hidden = core::keys::View::Hidden;
+    return view.scan(options.space, cursor, effort, visit,
+                     options.includes_hidden ? Hidden::are_visited : Hidden::are_skipped);
   });
 }
 

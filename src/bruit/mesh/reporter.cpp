@@ -159,7 +159,7 @@ PublishResult Reporter::result_of(const core::Completion& completion) const {
       return refused(RefusalCause::stopped, "The member has stopped.");
     case Outcome::leaving:
       return refused(RefusalCause::leaving,
-                     "The member is leaving the cluster. Publish on another member.");
+                     "The member is leaving the cluster. Use another member.");
     case Outcome::unconfirmed:
       return refused(RefusalCause::back_pressure, why_unconfirmed());
     case Outcome::slow_journal:

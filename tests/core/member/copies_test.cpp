@@ -137,6 +137,30 @@ TEST_P(MemberCopies, AStopEndsEveryCall) {
   EXPECT_THAT(results(), ElementsAre(2, 0));
 }
 
+TEST_P(MemberCopies, ADeleteThatFindsNothingWaitsForTheDeleteBeforeIt) {
+  const auto commit = [&](const std::string& address, std::optional<std::string> value) {
+    cluster.call(address, [&](Member& at, auto& output) {
+      at.commit({{0, "k", value}}, {}, cluster.now.time_since_epoch(), cluster.now, output);
+    });
+    cluster.run(1s);
+  };
+  commit("b", "1");
+  await(2, GetParam());
+  cluster.run(1s);
+  EXPECT_THAT(results(), ElementsAre(2));
+  cluster.loses = [&](auto&, const Send& send) {
+    return send.to == cluster.member("c").self() &&
+           !std::holds_alternative<roster::Update>(send.message);
+  };
+  commit("a", std::nullopt);
+  commit("b", std::nullopt);
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    await(2, GetParam(), 1s);
+    cluster.run(1s);
+    EXPECT_THAT(results(), ElementsAre(1));
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(ValuesAndKeys, MemberCopies, testing::Bool());
 
 }  // namespace

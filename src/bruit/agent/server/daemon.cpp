@@ -104,6 +104,10 @@ class Daemon {
     StartReporter start(context_, *mesh_);
     context_.run();
     notify_supervisor(context_, "STOPPING=1");
+    if (config_.leaves_on_stop && has_failed_to_leave_) {
+      throw std::runtime_error(
+          "stopped without a handover. Keep the data directory, if it has one");
+    }
   }
 
  private:
@@ -164,6 +168,7 @@ class Daemon {
       if (has_left) {
         log_departure(*mesh_, true);
       } else {
+        has_failed_to_leave_ = true;
         log_event(LogLevel::warning,
                   "no other member has confirmed the handover, so the values and keys that only "
                   "this agent holds may be lost");
@@ -201,6 +206,7 @@ class Daemon {
   std::optional<Server> server_;
   std::optional<MetricsEndpoint> metrics_;
   bool is_stopping_ = false;
+  bool has_failed_to_leave_ = false;
 };
 
 }  // namespace

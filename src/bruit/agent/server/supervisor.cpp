@@ -47,6 +47,7 @@ StartReporter::StartReporter(asio::io_context& context, const mesh::Mesh& mesh)
 
 void StartReporter::check() {
   const mesh::Status status = mesh_.status();
+  if (status.is_leaving) return;
   if (status.is_settled && !std::exchange(has_sent_ready_, true)) {
     notify_supervisor(context_, "READY=1");
   }

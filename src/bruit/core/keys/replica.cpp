@@ -37,7 +37,9 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
 void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
   state_.set_wall(wall, now);
   writer_.observe_clock(wall, now);
+  const std::size_t expected = writer_.staged() + writes.size();
   for (Write& write : writes) writer_.stage(std::move(write), wall, now);
+  if (writes.empty() || writer_.staged() != expected) ++idle_writes_;
 }
 
 // --- Messages ---

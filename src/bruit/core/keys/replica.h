@@ -150,6 +150,8 @@ class Replica {
   std::set<NodeId> awaited() const { return readiness_.awaited(self_, others_); }
   // The counts that include exactly the changes that this process has committed.
   const std::map<std::uint64_t, std::uint64_t>& committed() const { return committed_; }
+  // Rises with each write that changes nothing, such as the delete of an absent key.
+  std::uint64_t idle_writes() const { return idle_writes_; }
   // Whether a leaving member may stop.
   bool has_handed_over() const { return has_heir_ || state_.counts().all().empty(); }
   // When it last found that it has all that some peer has.
@@ -210,6 +212,7 @@ class Replica {
   std::uint64_t begun_revision_ = 0, durable_revision_ = 0;
   std::size_t writing_ = 0;  // the staged changes that the running transaction has
   std::map<std::uint64_t, std::uint64_t> committed_;
+  std::uint64_t idle_writes_ = 0;
 };
 
 }  // namespace bruit::core::keys

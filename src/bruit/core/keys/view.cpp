@@ -36,7 +36,7 @@ std::size_t View::size(std::uint32_t space) const {
 }
 
 std::uint64_t View::scan(std::uint32_t space, std::uint64_t cursor, std::size_t effort,
-                         const std::function<void(const Row&)>& visit) const {
+                         const std::function<void(const Row&)>& visit, Hidden hidden) const {
   if (cursor >> cursor_bits != 0) return 0;
   const std::uint64_t first = first_hash_of(cursor, cursor_bits);
   std::uint64_t next = 0, latest = cursor;
@@ -48,13 +48,15 @@ std::uint64_t View::scan(std::uint32_t space, std::uint64_t cursor, std::size_t 
     }
     latest = cursor_of(slot.hash);
     const Row& row = *slot.row;
-    if (row.space == space && find(row.name()) == &row) visit(row);
+    if (row.space != space || row.is_touch()) return true;
+    if (hidden == Hidden::are_visited || find(row.name()) == &row) visit(row);
     return true;
   });
   if (staged_ == nullptr) return next;
   for (auto at = staged_->latest().lower_bound({first}); at != staged_->latest().end(); ++at) {
     if (next != 0 && cursor_of(at->first.hash) >= next) break;
-    if (at->first.space == space && find(at->first) != nullptr) visit(*at->second);
+    if (at->first.space != space || at->second->is_delete()) continue;
+    if (hidden == Hidden::are_visited || find(at->first) != nullptr) visit(*at->second);
   }
   return next;
 }

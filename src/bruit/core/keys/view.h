@@ -14,6 +14,9 @@ namespace bruit::core::keys {
 
 class View {
  public:
+  // Whether a scan also visits the values that are hidden, and then a key once for each value.
+  enum class Hidden : std::uint8_t { are_skipped, are_visited };
+
   // With `staged`, the view includes the changes that are not durable yet.
   View(const Table& table, const Writer* staged, Time now)
       : table_(table), staged_(staged), now_(now) {}
@@ -30,7 +33,8 @@ class View {
   // starts with the cursor 0 and continues with the returned one, which is below 2^53, until that
   // is 0. It visits each key once that is present all the while, and no key twice.
   std::uint64_t scan(std::uint32_t space, std::uint64_t cursor, std::size_t effort,
-                     const std::function<void(const Row&)>& visit) const;
+                     const std::function<void(const Row&)>& visit,
+                     Hidden hidden = Hidden::are_skipped) const;
 
  private:
   const Row* find(const Name& name) const;

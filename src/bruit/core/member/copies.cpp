@@ -17,7 +17,11 @@ constexpr std::size_t owed_max = 64;
 
 Copies::Copies(const roster::Node& node, const keys::Replica& keys, bool has_journal,
                std::uint64_t random)
-    : node_(node), keys_(keys), has_journal_(has_journal), last_number_(random >> 2) {
+    : node_(node),
+      keys_(keys),
+      has_journal_(has_journal),
+      first_number_(random >> 2),
+      last_number_(first_number_) {
   question_.question = last_number_;
 }
 
@@ -36,9 +40,7 @@ void Copies::receive(NodeId from, const roster::Update& update, Time now) {
     owed.push_back({update, now});
     return;
   }
-  const bool is_awaited = !open_.empty() && update.answer >= open_.begin()->first &&
-                          update.answer <= question_.question;
-  if (!is_awaited) return;
+  if (update.answer <= first_number_ || update.answer > question_.question) return;
   Answered& answered = answered_[from];
   answered.held = std::max(answered.held, update.answer);
   if (update.is_durable) answered.durable = std::max(answered.durable, update.answer);
@@ -79,6 +81,7 @@ void Copies::ask(Time now, Outbox& outbox) {
     for (const auto& [origin, count] : keys_.committed()) {
       question_.key_writes.push_back({origin, count});
     }
+    if (idle_writes_ != keys_.idle_writes()) note_all_counts();
   }
   repeat_at_ = now + question_interval;
   for (const NodeId member : node_.roster().by_rank()) {
@@ -86,13 +89,26 @@ void Copies::ask(Time now, Outbox& outbox) {
   }
 }
 
+void Copies::note_all_counts() {
+  idle_writes_ = keys_.idle_writes();
+  all_counts_from_ = last_number_;
+  all_counts_.clear();
+  for (const auto& [origin, steps] : keys_.state().counts().all()) {
+    all_counts_.push_back({origin, steps.min()});
+  }
+}
+
 void Copies::repeat(NodeId peer, Outbox& outbox) const {
   if (open_.empty() || question_.question != last_number_) return;
   const auto found = answered_.find(peer);
   const Answered answered = found != answered_.end() ? found->second : Answered{};
-  if ((question_.is_durable ? answered.durable : answered.held) < question_.question) {
-    outbox.send(peer, question_);
+  const std::uint64_t latest = question_.is_durable ? answered.durable : answered.held;
+  if (latest >= question_.question) return;
+  roster::Update question = question_;
+  if (latest < all_counts_from_) {
+    question.key_writes.insert(question.key_writes.end(), all_counts_.begin(), all_counts_.end());
   }
+  outbox.send(peer, std::move(question));
 }
 
 std::size_t Copies::count(std::uint64_t number, bool is_durable) const {
@@ -117,7 +133,8 @@ void Copies::end_due(Time now, std::vector<Result>& results) {
     return true;
   });
   if (!open_.empty()) return;
-  answered_.clear();
+  std::erase_if(answered_,
+                [this](const auto& each) { return !node_.roster().is_present(each.first); });
   repeat_at_ = Time::max();
 }
 

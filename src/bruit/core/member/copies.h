@@ -4,6 +4,9 @@
 // soon as it has them, and again when they are on its disk. Each question includes the earlier
 // ones, so the calls of a batch share one, and an answer counts for all calls before it. A census
 // only confirms: it neither sends the writes nor undoes them.
+//
+// A delete that finds nothing writes nothing, and rests on the delete of an earlier process or of
+// another member. After one, and after a start, each peer must once confirm all counts of the keys.
 #pragma once
 
 #include <chrono>
@@ -64,6 +67,7 @@ class Copies {
   };
 
   void ask(Time now, Outbox& outbox);
+  void note_all_counts();
   std::size_t count(std::uint64_t number, bool is_durable) const;
   void answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const;
   bool holds(const roster::Update& question) const;
@@ -74,10 +78,14 @@ class Copies {
   bool has_journal_;
 
   std::set<Origin> origins_;
-  std::uint64_t last_number_;
+  std::uint64_t first_number_, last_number_;
   std::map<std::uint64_t, Wanted> open_;  // by number
   roster::Update question_;               // the latest
-  std::map<NodeId, Answered> answered_;   // empty while no call is open
+  std::map<NodeId, Answered> answered_;
+  // These counts belong to every question from this number on.
+  std::vector<keys::Count> all_counts_;
+  std::uint64_t all_counts_from_ = 0;
+  std::optional<std::uint64_t> idle_writes_;  // of the keys, at that time
   Time deadline_ = Time::max(), repeat_at_ = Time::max();
 
   std::map<NodeId, std::deque<Owed>> owed_;  // by asker, oldest first

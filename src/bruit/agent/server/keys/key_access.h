@@ -23,6 +23,7 @@ class KeyAccess {
   std::optional<mesh::KeyValue> get(std::string_view key) const;
   // See mesh::Mesh::scan(). A key that only the batch has comes with the last part.
   std::uint64_t scan(std::uint64_t cursor, std::size_t effort, const mesh::OnKey& on_key) const;
+  void include_hidden() { options_.includes_hidden = true; }  // in scans
   std::size_t size() const;
 
   // These need a stage.

@@ -39,14 +39,12 @@ FlushPlace parse_flush(Arguments arguments, mesh::Space selected) {
 // It goes on if the client disconnects, as any other write does.
 void continue_flush(Server& server, const std::shared_ptr<Session>& session, const Command& command,
                     FlushPlace place) {
-  const auto options = [&] { return mesh::KeyOptions{place.database, true}; };
-  while (!place.is_end() && server.mesh().count_keys(options()) == 0) place.advance(0);
+  const mesh::KeyOptions options{
+      .space = place.database, .includes_pending = true, .includes_hidden = true};
   mesh::Batch batch;
   batch.await_pending_keys();
-  if (!place.is_end()) {
-    const auto erase = [&](const mesh::KeyEntry& entry) { batch.erase(entry.key, place.database); };
-    place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options()));
-  }
+  const auto erase = [&](const mesh::KeyEntry& entry) { batch.erase(entry.key, options.space); };
+  place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options));
   const auto go_on = [&server, session, &command, place](const mesh::PublishResult& result) {
     if (result && !place.is_end() && !server.context().stopped()) {
       return continue_flush(server, session, command, place);
@@ -80,8 +78,8 @@ StagedReply stage_flush(Stage& stage, Arguments arguments) {
     KeyAccess keys(stage);
     std::vector<std::string> names;
     const auto note = [&](const mesh::KeyEntry& entry) { names.emplace_back(entry.key); };
-    const bool is_empty = place.cursor == 0 && keys.size() == 0;
-    place.advance(is_empty ? 0 : keys.scan(place.cursor, flush_effort, note));
+    keys.include_hidden();
+    place.advance(keys.scan(place.cursor, flush_effort, note));
     for (const std::string& name : names) keys.erase(name);
     if (stage.batch.bytes() > mesh::batch_size_max) {
       throw UnsupportedWrite("ERR the keys are too many for a transaction. Flush them outside it");

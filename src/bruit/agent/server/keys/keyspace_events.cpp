@@ -77,9 +77,7 @@ bool may_be_of_database(std::string_view name, mesh::Space database) {
 
 }  // namespace
 
-bool is_keyspace_subscription(std::string_view name) {
-  return name.starts_with("__keyspace") || name.starts_with("__keyevent");
-}
+bool is_keyspace_subscription(std::string_view name) { return name.starts_with("__key"); }
 
 // The session's subscriptions end before it does, so the callbacks never outlive it.
 void update_keyspace_watches(Server& server, Session& session) {
