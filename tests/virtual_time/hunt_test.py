@@ -43,6 +43,13 @@ class Explanations(Case):
         self.assertEqual(run.results["shared_files"], [str(self.directory / "n0.writes")])
         self.assertRegex(run.said, r"n0\.writes, which other tests see too.*\{node\}")
 
+    def test_a_directory_that_tests_share_is_named(self):
+        (self.directory / "values").mkdir()
+        run = self.virtual("-w", "g-set", "--node-count", 1, "--time-limit", 2, "--rate", 10, "--seed", 1,
+                           *python(NODES / "misleading.py", "shared-directory"),
+                           env={**os.environ, "HOME": str(self.directory)})
+        self.assertEqual(run.results["shared-files"], [str(self.directory / "values")])
+
     def test_a_key_that_has_lost_its_writes_is_a_failure(self):
         run = self.hunt("lin-kv", "forgets-keys", "--node-count", 1)
         self.assertRegex(run.results["why"], r"a key lost its acknowledged writes.*\nKey \d+: the read that ended at")
@@ -71,6 +78,7 @@ class CommandLine(Case):
 
     def test_mistaken_arguments_get_a_suggestion(self):
         self.assertIn("Did you mean --for?", self.bruit("hunt", "--time-limit=5", status=254).said)
+        self.assertIn("Did you mean --for?", self.bruit("hunt", "--time-limit", 5, "--", "a", "b", status=254).said)
         self.assertIn("`go build -o node ", self.bruit("hunt", "--bin", EXAMPLES / "broadcast.go", status=254).said)
 
     def test_the_bound_of_the_whole_command_is_printed(self):

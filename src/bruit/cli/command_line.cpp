@@ -15,6 +15,7 @@
 #include <exception>
 #include <memory>
 #include <stdexcept>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,6 +75,20 @@ std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
   const bool limits_search = written == "--time-limit" && app.got_subcommand("hunt");
   const std::string meant = limits_search ? "--for" : nearest_name(written, names);
   return meant.empty() ? meant : "Did you mean " + meant + "?\n";
+}
+
+// After an unknown flag, CLI11 blames the words that follow `--` instead.
+std::optional<CLI::ExtrasError> unknown_flag_in(const CLI::App& app,
+                                                const std::vector<std::string>& words) {
+  const auto end = std::find(words.begin(), words.end(), "--");
+  if (end == words.end() || app.get_subcommands().empty()) return std::nullopt;
+  const std::vector<std::string> flags = long_flags_of(*app.get_subcommands().back());
+  const auto unknown = std::find_if(words.begin(), end, [&](const std::string& word) {
+    const std::string name = word.substr(0, word.find('='));
+    return name.starts_with("--") && std::find(flags.begin(), flags.end(), name) == flags.end();
+  });
+  if (unknown == end) return std::nullopt;
+  return CLI::ExtrasError(std::vector{*unknown});
 }
 
 // A file that is opened would else become what was closed, and get what is meant for a terminal.
@@ -159,8 +174,9 @@ int parse_and_run(int argc, char** argv) {
     std::reverse(reversed.begin(), reversed.end());
     app.parse(reversed);
   } catch (const CLI::ExtrasError& error) {
-    std::fprintf(stderr, "%s\n%sRun with --help for more information.\n", error.what(),
-                 suggestion_for(error, app).c_str());
+    const CLI::ExtrasError cause = unknown_flag_in(app, words).value_or(error);
+    std::fprintf(stderr, "%s\n%sRun with --help for more information.\n", cause.what(),
+                 suggestion_for(cause, app).c_str());
     return reject_arguments(words);
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? exit_valid : reject_arguments(words);

@@ -49,6 +49,7 @@ class Tracer {
   // False if the system enforces address randomisation, which some runtimes use as a seed.
   bool has_fixed_addresses() const;
   // The files that a program has opened for reading, and that have changed since this was created.
+  // Also the directories that programs have both listed and created files in.
   std::vector<std::string> changed_inputs() const;
 
   struct State;

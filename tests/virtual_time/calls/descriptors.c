@@ -317,7 +317,7 @@ USE(virtual_randomness) {
   for (int index = 0; index < 6; ++index) dprintf(1, "%lx\n", words[index]);
   const pid_t child = fork();
   if (child == 0) _exit(0);
-  dprintf(1, "%d\n%d\n", gettid(), child);
+  dprintf(1, "%d\n%d\n%d\n", gettid(), child, getsid(0));
 }
 
 USE(virtual_reported_calls) {

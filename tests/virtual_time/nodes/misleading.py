@@ -27,6 +27,15 @@ def shared_file(body):
         return {}
 
 
+def shared_directory(body):
+    """A correct g-set node that keeps a file for each value below $HOME."""
+    directory = os.path.expanduser("~/values")
+    if body["type"] == "add":
+        open(f"{directory}/{body['element']}", "w").close()
+        return {}
+    return {"value": [int(name) for name in os.listdir(directory)]}
+
+
 def forgets_keys(body):
     return {} if body["type"] == "write" else {"type": "error", "code": 20}
 

@@ -116,6 +116,19 @@ TEST(Hunt, MeasuresTheLongerOfStartAndFailoverAndDiscountsEarlierTests) {
   EXPECT_GT(2 * progress.long_tests, progress.runs);
 }
 
+TEST(Hunt, GivesAWarmUpToAClusterThatStartsQuicklyButLeftATestInconclusive) {
+  using std::chrono::milliseconds;
+  InstantJobs jobs([](const HuntCase& test) {
+    return test.warm_up >= milliseconds(60) ? Kind::passed : Kind::undecided;
+  });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
+    outcome.first_success = milliseconds(60);
+  };
+  const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
+  EXPECT_EQ(progress.undecided, 0U);
+  EXPECT_GT(2 * progress.long_tests, progress.runs);
+}
+
 TEST(Hunt, EndsAtItsDeadlineAlthoughNoRerunEnds) {
   InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
   HuntLimits limits = until(jobs, 1000);

@@ -223,7 +223,9 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
   }
   if (!progress.why_unchecked.empty()) {
-    text += fmt::format("A node may be stuck in a loop: {}.\n",
+    text += fmt::format("{}: {}.\n",
+                        progress.why_real_time.empty() ? "The search is inconclusive"
+                                                       : "A node may be stuck in a loop",
                         workbench::fit_to_show(progress.why_unchecked));
   }
   if (progress.failed > 0) {

@@ -90,9 +90,10 @@ class ScenarioParser {
       if (header == known) return;
     }
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
+    const std::string_view versions = words[0] == "scenario" ? ". The versions are 1 to 4" : "";
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
                      scenario_header, excerpt(line),
-                     is_csv ? ". The file looks like CSV; save it as plain text" : ""));
+                     is_csv ? ". The file looks like CSV; save it as plain text" : versions));
   }
 
   void parse_line(Words words) {

@@ -56,11 +56,15 @@ std::optional<HuntFault> parse_hunt_fault(std::string_view name);
 struct TimeScale {
   Duration start{};  // until the first operation succeeds
   Duration unit{};   // the longer of that and the recovery from the loss of a node
+  bool follows_inconclusive_test = false;
 
   // Whether short tests mostly end before the cluster has recovered from a fault.
   bool is_slow() const { return unit > std::chrono::milliseconds(250); }
-  // Whether they would also end before it is ready.
-  bool needs_warm_up() const { return is_slow() && start > std::chrono::milliseconds(100); }
+  // Whether they would end before it is ready, or have done so.
+  bool needs_warm_up() const {
+    if (follows_inconclusive_test && start > std::chrono::milliseconds(20)) return true;
+    return is_slow() && start > std::chrono::milliseconds(100);
+  }
 };
 
 struct HuntPlan {

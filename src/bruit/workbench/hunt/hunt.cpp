@@ -249,6 +249,8 @@ class Hunt {
     } else if (lacks_real_time_verdicts()) {
       progress_.why_unchecked = "only " + count_of(verdicts_in_real_time_, "test") +
                                 " passed in real time. Use a longer --for";
+    } else if (is_slow_to_start() && progress_.long_tests == 0) {
+      progress_.why_unchecked = "the cluster needs long tests, and none ended. Use a longer --for";
     }
   }
 
@@ -331,20 +333,34 @@ class Hunt {
     drawn_ = std::max(drawn_, limits_.tests_before_probes);
     plan_.time_scale =
         measure_time_scale(plan_, [this](auto probes) { return run_probes(probes); });
-    if (plan_.time_scale && plan_.time_scale->needs_warm_up()) progress_ = {};
+    if (plan_.time_scale) {
+      plan_.time_scale->follows_inconclusive_test = progress_.undecided > progress_.never_began;
+    }
+    if (is_slow_to_start()) progress_ = {};
     progress_.time_scale = plan_.time_scale;
     tell();
   }
 
+  bool is_slow_to_start() const {
+    return plan_.virtual_time && plan_.time_scale && plan_.time_scale->needs_warm_up();
+  }
+
+  // A test with real threads mostly sleeps through a warm-up, and can outlast the search. One such
+  // test then runs beside the others.
   void fill(Search& search) {
     if (should_probe()) {
       if (search.virtual_tests() > 0) return;  // one with real threads is not worth the wait
       probe(search);
       if (must_end_search() || limits_.search_is_over()) return;
     }
-    while (search.running.size() < jobs_.width() && !should_probe()) {
+    const auto busy = [&] {
+      return is_slow_to_start() ? search.virtual_tests() : search.running.size();
+    };
+    while (busy() < jobs_.width() && !should_probe()) {
       const std::uint64_t ticket = drawn_;
-      jobs_.start(search.running.emplace(ticket, next_test()).first->second, ticket);
+      HuntCase test = next_test();
+      if (test.time == HuntTime::real_threads && busy() < search.running.size()) continue;
+      jobs_.start(search.running.emplace(ticket, std::move(test)).first->second, ticket);
     }
   }
 

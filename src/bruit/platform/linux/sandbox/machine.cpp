@@ -44,6 +44,8 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
   Launched child = launch(std::move(options.command), options.directory);
+  // The session has no id if its leader is in another namespace.
+  ids.add(::getsid(0) > 0 ? ::getsid(0) : ::getpid());
   ids.add(::getpid());
   ids.add(child.pid);
   processes.push_back({.pid = child.pid});

@@ -143,6 +143,8 @@ struct Neighbourhood {
   // ready at any time. This names the cause.
   const char* outside = nullptr;
   std::set<std::string> input_files;  // the paths that were opened for reading
+  // The directories that were opened, and those in which a file may have been created.
+  std::set<std::string> listed_directories, written_directories;
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
 };

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -95,6 +96,21 @@ std::vector<std::string> Tracer::changed_inputs() const {
     struct stat file {};
     if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
     if (std::pair(file.st_ctim.tv_sec, file.st_ctim.tv_nsec) >= created) paths.push_back(path);
+  }
+  const sandbox::Neighbourhood& seen = state_->neighbourhood;
+  for (const std::string& directory : seen.listed_directories) {
+    if (!seen.written_directories.contains(directory)) continue;
+    const auto is_within = [&](const std::string& file) {
+      return file.starts_with(directory + "/");
+    };
+    // Python lists the directory of its script, where a node may also write its log.
+    const auto is_script = [&](const std::string& file) {
+      return is_within(file) && file.ends_with(".py");
+    };
+    if (std::none_of(paths.begin(), paths.end(), is_within) &&
+        std::none_of(seen.input_files.begin(), seen.input_files.end(), is_script)) {
+      paths.push_back(directory);
+    }
   }
   return paths;
 }

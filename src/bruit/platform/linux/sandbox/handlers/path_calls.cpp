@@ -78,6 +78,14 @@ std::string absolute_path(const Tracee& tracee, int directory, const std::string
          path;
 }
 
+void note_directory(Neighbourhood& neighbourhood, const std::filesystem::path& path, int flags) {
+  if ((flags & O_CREAT) != 0) {
+    neighbourhood.written_directories.insert(path.lexically_normal().parent_path());
+  } else if ((flags & (O_TMPFILE | O_PATH)) == O_DIRECTORY) {
+    neighbourhood.listed_directories.insert((path / "").lexically_normal().parent_path());
+  }
+}
+
 template <int Index>
 Next on_open(Machine& machine, Thread& thread) {
   constexpr std::array<std::string_view, 3> changing{"/proc/sys/kernel/random/uuid", "/proc/uptime",
@@ -98,8 +106,9 @@ Next on_open(Machine& machine, Thread& thread) {
   if (path.starts_with(proc_prefix) || path.starts_with("/dev/")) return Next::run;
   const int flags = tracee.number() == openat2_number ? tracee.get<int>(tracee.arg(2))
                                                       : tracee.int_arg(Index + 1);
-  if ((flags & O_ACCMODE) == O_WRONLY || (flags & (O_EXCL | O_DIRECTORY)) != 0) return Next::run;
   const std::string input = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0), path);
+  note_directory(machine.neighbourhood, input, flags);
+  if ((flags & O_ACCMODE) == O_WRONLY || (flags & (O_EXCL | O_DIRECTORY)) != 0) return Next::run;
   machine.neighbourhood.input_files.insert(input);
   if (is_named_pipe(input)) {
     machine.neighbourhood.outside = "a named pipe";

@@ -29,7 +29,9 @@ Next on_kill(Machine& machine, Thread& thread) {
   if (signal == SIGKILL && kill_now(machine, thread, target)) {
     return thread.has_ended ? Next::wait : finish(thread, 0);
   }
-  if (signal != 0 && target > 0 && (target == ::getpid() || !machine.ids.contains(target))) {
+  const bool is_outside =
+      target == ::getpid() || target == ::getsid(0) || !machine.ids.contains(target);
+  if (signal != 0 && target > 0 && is_outside) {
     machine.note(Incident::Kind::outside, "sent a signal to a process outside the test");
   }
   machine.note_signal(machine.find_process(target));
