@@ -174,7 +174,7 @@ class ReportTest(unittest.TestCase):
         self.assertGreaterEqual(self.stats()["highlighted"], 5)
         journey = self.text("#journey")
         for part in ("Broadcast by process", "acknowledged at", "Reached all 5 nodes at", "set by the last read without it",
-                     "n0", "n4", "broadcast from client", "scatter from"):
+                     "n0", "n4", "broadcast from client", "exchange from"):
             self.assertIn(part, journey)
         self.assertEqual(len(self.driver.find_elements(By.CSS_SELECTOR, "#journey tbody tr")), 5)
         box = self.driver.find_element(By.ID, "value-input")

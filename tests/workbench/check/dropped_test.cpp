@@ -266,7 +266,7 @@ TEST_F(Dropped, FieldsThatNoCheckerReadsMayHoldWhateverClojurePrints) {
                 "no error");
     }
   }
-  EXPECT_THAT(error(done("write", "#\"a\"")), HasSubstr("after '#'"));
+  EXPECT_THAT(error(done("write", "#\"a\"")), HasSubstr("regular expression"));
 }
 
 TEST_F(Dropped, ANamespacedMapEqualsItsLongForm) {

@@ -94,7 +94,8 @@ TEST_F(Keys, MembersMustEndEqual) {
 }
 
 TEST_F(Keys, ACountedWriteMustBeHeldUntilItMayHaveExpired) {
-  write_first({.ttl = 2s});
+  issue(0, {.ttl = 2s});
+  show(0, 1, {0}, 2s);
   now += 1s;
   hold(1, 1, {});
   EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));

@@ -13,7 +13,7 @@
 #include "bruit/agent/server/command.h"
 #include "bruit/agent/server/connection_commands.h"
 #include "bruit/agent/server/log.h"
-#include "bruit/agent/server/reports.h"
+#include "bruit/agent/server/monitoring/reports.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 

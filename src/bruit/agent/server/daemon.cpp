@@ -17,9 +17,9 @@
 #include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/administration.h"
 #include "bruit/agent/server/log.h"
-#include "bruit/agent/server/metrics_endpoint.h"
+#include "bruit/agent/server/monitoring/metrics_endpoint.h"
+#include "bruit/agent/server/monitoring/supervisor.h"
 #include "bruit/agent/server/server.h"
-#include "bruit/agent/server/supervisor.h"
 #include "bruit/mesh/executor.h"
 
 namespace bruit::agent {

@@ -345,21 +345,23 @@ class Hunt {
     return plan_.virtual_time && plan_.time_scale && plan_.time_scale->needs_warm_up();
   }
 
-  // A test with real threads mostly sleeps through a warm-up, and can outlast the search. One such
-  // test then runs beside the others.
+  // With a warm-up, a test with real threads can outlast the search. It must leave room for others.
+  bool has_room_for_real_threads(const Search& search) const {
+    constexpr std::size_t width_min = 3;
+    return !is_slow_to_start() ||
+           (jobs_.width() >= width_min && search.virtual_tests() == search.running.size());
+  }
+
   void fill(Search& search) {
     if (should_probe()) {
       if (search.virtual_tests() > 0) return;  // one with real threads is not worth the wait
       probe(search);
       if (must_end_search() || limits_.search_is_over()) return;
     }
-    const auto busy = [&] {
-      return is_slow_to_start() ? search.virtual_tests() : search.running.size();
-    };
-    while (busy() < jobs_.width() && !should_probe()) {
+    while (search.running.size() < jobs_.width() && !should_probe()) {
       const std::uint64_t ticket = drawn_;
       HuntCase test = next_test();
-      if (test.time == HuntTime::real_threads && busy() < search.running.size()) continue;
+      if (test.time == HuntTime::real_threads && !has_room_for_real_threads(search)) continue;
       jobs_.start(search.running.emplace(ticket, std::move(test)).first->second, ticket);
     }
   }

@@ -1,4 +1,4 @@
-#include "bruit/agent/server/reports.h"
+#include "bruit/agent/server/monitoring/reports.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

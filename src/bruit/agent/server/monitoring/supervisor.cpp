@@ -1,4 +1,4 @@
-#include "bruit/agent/server/supervisor.h"
+#include "bruit/agent/server/monitoring/supervisor.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/log.h"
-#include "bruit/agent/server/reports.h"
+#include "bruit/agent/server/monitoring/reports.h"
 
 namespace bruit::agent {
 namespace {

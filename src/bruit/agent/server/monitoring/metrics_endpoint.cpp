@@ -1,4 +1,4 @@
-#include "bruit/agent/server/metrics_endpoint.h"
+#include "bruit/agent/server/monitoring/metrics_endpoint.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <boost/asio/write.hpp>
 #include <utility>
 
-#include "bruit/agent/server/reports.h"
+#include "bruit/agent/server/monitoring/reports.h"
 #include "bruit/agent/server/server.h"
 
 namespace bruit::agent {
