@@ -228,8 +228,9 @@ def measure_steps(servers: Servers, count: int) -> None:
 
 
 def measure_expiry(servers: Servers, count: int) -> None:
-    a = servers.agent("a")
-    b = servers.agent("b", a)
+    default_limit = ("--map-bytes", "256MiB")  # It also bounds the expired keys.
+    a = servers.agent("a", None, *default_limit)
+    b = servers.agent("b", a, *default_limit)
     pipeline, start, rate = a.client.pipeline(transaction=False), time.monotonic(), 20_000
     for number in range(1, count + 1):
         pipeline.set(key(number), VALUE, px=1000)

@@ -102,7 +102,7 @@ class Keys(AgentTest):
         for name, flags in ("c", ["--config", "c.toml"]), ("d", ["--map-accept-incomplete"]):
             agent = self.agent(name, "--join", a.listen, *flags)
             wait_for(lambda agent=agent: agent.call("GET", "k") == "v")
-            self.assertTrue(agent.status()["ready"])
+            agent.wait_for_status(ready=True)
         self.assertEqual(readiness(b), 503)
         self.agent("seed", "--listen", dead, "--join", a.listen)
         wait_for(lambda: readiness(b) == 200)

@@ -178,7 +178,7 @@ class Operations(AgentTest):
         for words, environment in ((["--secret-file", "key", "--key-bytes", "1kB"], {}), (["--config", "a.toml"], {}),
                                    ([], variables)):
             ended = self.cli("run", *words, check=False, env={**os.environ, **environment})
-            self.assertEqual(ended.stderr, "bruit-agent: --map-bytes must be at least 64KiB\n")
+            self.assertRegex(ended.stderr, '"1kB" for .*(map|key).bytes.* at least 64 KiB')
 
     @unittest.skipUnless(os.geteuid() == 0, "the file must belong to root")
     def test_keygen_warns_if_the_service_cannot_read_its_file(self):

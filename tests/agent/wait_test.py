@@ -28,7 +28,7 @@ class Wait(AgentTest):
         for agent in b, a:
             agent.kill()
         b.start()
-        self.assertIsNone(b.call("GET", "k"))
+        self.assertEqual(b.call("EXISTS", "k"), 0)
 
     def test_a_timeout_gives_the_count_and_undoes_nothing(self):
         a = self.agent("a", durable=False)

@@ -19,7 +19,7 @@ struct VirtualTimeReport {
   std::uint64_t environment_hash = 0;
   // Why the same command may give another history. Empty if the run is repeatable.
   std::vector<std::string> obstacles{};
-  std::vector<std::string> remarks{};  // on incidents that leave it repeatable
+  std::vector<std::string> remarks{};       // on incidents that leave it repeatable
   std::vector<std::string> shared_files{};  // see SandboxHost::shared_files()
 
   // Adds one sentence for each kind of incident, which names the nodes.
