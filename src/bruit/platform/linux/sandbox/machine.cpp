@@ -37,6 +37,13 @@ int reap_thread(pid_t tid) {
   }
 }
 
+void release_futexes_of(const Machine& machine, const Process& process) {
+  for (const Thread& thread : machine.threads) {
+    if (thread.process == &process && !thread.has_ended)
+      release_robust_futexes(machine, thread.tracee);
+  }
+}
+
 }  // namespace
 
 Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
@@ -147,10 +154,7 @@ pid_t Machine::adopt(pid_t tid, Process& parent) {
 // The kernel reports the end of the main thread only after all other threads were reaped.
 void Machine::end_process(Process& process) {
   if (std::exchange(process.has_ended, true)) return;
-  for (const Thread& thread : threads) {
-    if (thread.process == &process && !thread.has_ended)
-      release_robust_futexes(*this, thread.tracee);
-  }
+  release_futexes_of(*this, process);
   for (Process& child : processes) {
     if (child.parent != process.pid || child.parent_death_signal == 0) continue;
     note_signal(&child);
