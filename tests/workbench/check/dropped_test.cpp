@@ -154,10 +154,12 @@ TEST_F(Dropped, ATransactionThatEndsWithoutItsStepsKeepsItsWrites) {
     const std::string invoked = entry("invoke", "1", "txn", write);
     const std::string seen = done("txn", "[[:r 1 nil]]", read) + done("txn", "[[:r 3 nil]]");
     const JudgeOptions options{.workload = "", .models = "read-committed"};
-    EXPECT_THAT(judge(invoked + entry("fail", "1", "txn", "nil") + seen, options).words,
-                HasSubstr("G1a"));
-    EXPECT_THAT(judge(invoked + entry("info", "1", "txn", "nil") + seen, options).words,
-                Not(HasSubstr("no transaction")));
+    const auto words = [&](const std::string& end) {
+      return judge(fmt::format("{}{}{}", invoked, entry(end, "1", "txn", "nil"), seen), options)
+          .words;
+    };
+    EXPECT_THAT(words("fail"), HasSubstr("G1a"));
+    EXPECT_THAT(words("info"), Not(HasSubstr("no transaction")));
   }
 }
 
