@@ -4,7 +4,9 @@
 // was long enough, and another thread repeats a signal until it has had its effect.
 #pragma once
 
+#ifndef _GNU_SOURCE
 #define _GNU_SOURCE
+#endif
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
