@@ -49,6 +49,14 @@ TEST_F(MemberReadiness, AMemberWaitsToBeDialledOnlyIfItsSeedsLeadToItself) {
   EXPECT_EQ(run_until_ready("c"), 15s);
 }
 
+TEST_F(MemberReadiness, LeavingDoesNotMakeAMemberReady) {
+  cluster.start("a", {"a"});
+  cluster.leave("a");
+  cluster.run(20s);
+  EXPECT_TRUE(cluster.member("a").has_left());
+  EXPECT_FALSE(is_ready("a"));
+}
+
 TEST_F(MemberReadiness, ANameStandsForAllItsAddresses) {
   cluster.start("old", {});
   set("old", "k");

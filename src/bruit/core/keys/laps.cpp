@@ -22,6 +22,12 @@ constexpr std::size_t ranges_min = 64;
 // A page is late if another peer has been faster with more than one in this many of its bytes.
 constexpr std::size_t late_share = 4;
 
+// A reverted machine keeps its run. Within a run, no member stops being complete or ready.
+bool continues(const Sender& earlier, const Sender& later) {
+  return earlier.run == later.run && (later.is_complete || !earlier.is_complete) &&
+         (later.is_ready || !earlier.is_ready);
+}
+
 }  // namespace
 
 bool Laps::Lap::is_stalled(Time now) const { return fetch && now >= sent_at + timing::lap_stall; }
@@ -119,7 +125,7 @@ std::optional<Laps::Claim> Laps::receive(NodeId from, const Page& page, Time now
 
   // A peer that has restarted may have lost what it had at the first page, in the spans that
   // follow. Its pages are still true, but the claim needs a whole lap within one of its runs.
-  if (!lap.claim || lap.claim->peer.run != page.sender.run) {
+  if (!lap.claim || !continues(lap.claim->peer, page.sender)) {
     if (lap.claim) BRUIT_MARK("keys.M5.outlasts-a-run-of-its-peer");
     lap.claim = {page.sender, lap.sent_at};
     lap.begin = fetch.first;

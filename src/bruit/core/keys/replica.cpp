@@ -241,8 +241,9 @@ Time Replica::tick(Time now) {
   report_changes(now);
   const Time sync_at = laps_.tick(others_, now, effects_.sends);
   const Time seek_at = seek(now);
-  const Time settle_at =
-      laps_.is_idle(now) ? readiness_.conclude(self_, others_, now) : Time::max();
+  // A member that has left or was removed lists no others, which does not mean that it is alone.
+  const bool may_conclude = laps_.is_idle(now) && !is_leaving_;
+  const Time settle_at = may_conclude ? readiness_.conclude(self_, others_, now) : Time::max();
   answer_leaving_members();
   Time write_at = Time::max();
   if (has_journal_ && !must_write_ && has_deadlines()) {

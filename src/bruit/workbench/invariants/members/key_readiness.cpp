@@ -42,8 +42,15 @@ void KeyChecker::check_readiness(std::uint32_t node) {
   const auto is_lacking = [&](Number number) {
     return !counts(machine.held.copy, operations_[number]);
   };
+  // docs/keys.md: copies of a data directory are one member until they have met.
+  const auto has_clone = [&](std::uint32_t witness) {
+    return std::ranges::count_if(machines_, [&](const Machine& other) {
+             return other.is_running && other.member == machines_[witness].member;
+           }) > 1;
+  };
+  const bool has_witness = !std::ranges::all_of(machine.debt.witnesses, has_clone);
   for (const Number number : std::exchange(machine.debt, {}).operations) {
-    if (!is_lacking(number)) continue;
+    if (!has_witness || !is_lacking(number)) continue;
     if (machine.held.clock >= since + patience_at_start) {
       excused_[Exception::key_ready_without].insert(number);
     } else {
