@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bruit/core/check.h"
+#include "bruit/core/mix.h"
 
 namespace bruit::workbench {
 namespace {
@@ -246,7 +247,13 @@ void MemberHost::settle(std::uint32_t node, Time now) {
     carry_out(node, std::exchange(output_, {}), now);
   } while (has_input_);
   input(node, now, [](Member& member, Time time, auto&) { member.trim_feed(time); });
-  process.member->check_invariants();
+  // The check is linear in the origins, of which days of churn make thousands. Beyond this many, a
+  // sample of the moments is checked.
+  constexpr std::size_t checked_origins = 32;
+  const std::size_t origins = process.member->node().rounds().replica().store().rows().size();
+  if (origins <= checked_origins || core::mix(now.time_since_epoch().count()) % origins == 0) {
+    process.member->check_invariants();
+  }
   observe(node, now);
   machines_[node].arm(node, std::max(process.member->next_settle(), shown(node, now)), context_,
                       now);
