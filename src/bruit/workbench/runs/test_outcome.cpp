@@ -109,7 +109,7 @@ bool only_lacks_luck(const Edn& results) {
          });
 }
 
-// Under faults, every operation of one kind may fail for good reasons, however many there are.
+// Under faults, a correct node may fail every operation of one kind, such as cas.
 bool only_lacks_successes(const Edn& results, const HuntCase& test) {
   const Edn* const valid = results.at("workload", "valid?");
   return !test.scenario.faults.empty() && valid != nullptr && *valid == Edn(true) &&

@@ -151,8 +151,8 @@ Next on_connect(Machine& machine, Thread& thread) {
   return on_change(machine, thread);
 }
 
-// Anybody can send datagrams to a known address. Erlang binds to port 0, which is no such address,
-// to learn the host name. A listening socket is noted when it accepts.
+// Any process can send datagrams to a fixed address. Erlang binds to port 0, which is not fixed, to
+// look up the host name. A listening socket is reported when it accepts a connection.
 Next on_bind(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   if (open_file_of(machine, thread, tracee.int_arg(0)).kind != FileKind::socket) return Next::run;
