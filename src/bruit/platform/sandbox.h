@@ -2,11 +2,13 @@
 //
 // Only Linux on x86-64 has an implementation (linux/sandbox/README.md). Elsewhere
 // sandbox_obstacle() says so, and the constructor of Tracer throws. A sandbox is no security
-// boundary: the program keeps its access to files and to the network.
+// boundary: the program keeps its access to files, and to the real network unless there is a
+// virtual one.
 #pragma once
 
 #include <sys/types.h>
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -17,10 +19,18 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/platform/virtual_network.h"
+
 namespace bruit::platform {
 
 // Runs a self-test, which takes milliseconds. Returns why sandboxes do not work here, or nothing.
 std::optional<std::string> sandbox_obstacle();
+
+// A host with namespaces sees these directories empty, and its own directory below the next one.
+inline constexpr std::array host_private_directories{"/run", "/dev/shm"};
+inline constexpr const char* host_mount_directory = "/run/bruit";
+// Returns why hosts cannot have namespaces here, or nothing. Takes a millisecond.
+std::optional<std::string> namespace_obstacle();
 
 // Something that a program did and virtual time cannot model exactly.
 struct Incident {
@@ -29,6 +39,7 @@ struct Incident {
     interrupted,     // A thread computed for too long without a system call.
     unhandled_call,  // A thread made a call that the sandbox does not emulate.
     outside,         // A thread used something that is not part of the sandbox.
+    remark,          // The sandbox differed from Linux in a way that is repeatable.
   };
   Kind kind{};
   std::string what;  // follows the program's name: "waited for a file lock"
@@ -52,6 +63,18 @@ class Tracer {
   // Also the directories that programs have both listed and created files in.
   std::vector<std::string> changed_inputs() const;
 
+  // Gives the later sandboxes, which must be hosts, this network instead of the real one. Times are
+  // the caller's own, and begin at zero.
+  void create_network(NetworkOptions options);
+  // Delivers the packets that are due, and returns the hosts that should run. Call it with the
+  // current time before and after a sandbox runs or is destroyed.
+  std::vector<std::uint32_t> advance_network(std::chrono::nanoseconds now);
+  // When to call advance_network() next.
+  std::optional<std::chrono::nanoseconds> next_packet() const;
+  // Call this right after the host's sandbox was destroyed. Its peers are not told, and its
+  // unsynced writes are undone. Returns their number. Throws std::runtime_error.
+  std::size_t cut_power(std::uint32_t host);
+
   struct State;
 
  private:
@@ -64,6 +87,21 @@ class Sandbox {
  public:
   using Nanos = std::chrono::nanoseconds;
 
+  // A host outlives its sandboxes. It has a disk, and a place in the network if there is one.
+  struct Host {
+    std::uint32_t index = 0;
+    std::string directory{};  // the disk: an existing directory, by its canonical path, or empty
+    // If this is set, the host has namespaces, and sees its directory here. It is directly below
+    // host_mount_directory.
+    std::string mount_point{};
+  };
+  // A second program in the same sandbox. Its stdin is empty.
+  struct Server {
+    std::vector<std::string> command;
+    std::string directory;
+    std::function<void(std::string_view)> on_output;  // stdout and stderr together
+  };
+
   struct Options {
     std::vector<std::string> command;  // the path of the program, then its arguments
     std::string directory;
@@ -73,6 +111,9 @@ class Sandbox {
     // Receive the program's output during run(), in pieces of any size.
     std::function<void(std::string_view)> on_stdout;
     std::function<void(std::string_view)> on_stderr;
+    std::vector<std::string> environment{};  // NAME=value, beside those of this process
+    std::optional<Host> host{};
+    std::optional<Server> server{};
   };
 
   // Loads the program, but runs none of its code. Throws std::system_error with the error of
@@ -94,9 +135,12 @@ class Sandbox {
   std::optional<Nanos> next_timer() const;
   // Also moves the deadlines that the program has given as wall-clock times.
   void set_wall_offset(Nanos offset);
+  // With this probability, a thread is delayed by up to 8 ms before an intercepted system call.
+  void set_preemption(double probability);
 
   // The wait status of the first process, once it has ended.
   std::optional<int> status() const;
+  std::optional<int> server_status() const;
   bool has_closed_stdout() const;
   bool has_closed_stdin() const;
   std::size_t unread_input() const;

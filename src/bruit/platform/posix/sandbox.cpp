@@ -11,11 +11,16 @@ struct Sandbox::State {
 };
 
 std::optional<std::string> sandbox_obstacle() { return "it needs Linux on x86-64"; }
+std::optional<std::string> namespace_obstacle() { return sandbox_obstacle(); }
 
 Tracer::Tracer(std::function<bool()>) { throw std::runtime_error(*sandbox_obstacle()); }
 Tracer::~Tracer() = default;
 bool Tracer::has_fixed_addresses() const { return false; }
 std::vector<std::string> Tracer::changed_inputs() const { return {}; }
+void Tracer::create_network(NetworkOptions) {}
+std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { return {}; }
+std::optional<std::chrono::nanoseconds> Tracer::next_packet() const { return std::nullopt; }
+std::size_t Tracer::cut_power(std::uint32_t) { return 0; }
 
 // These are unreachable, because a sandbox needs a tracer.
 Sandbox::Sandbox(Tracer&, Options) : state_(std::make_unique<State>()) {}
@@ -25,7 +30,9 @@ void Sandbox::close_input() {}
 void Sandbox::run(Nanos) {}
 std::optional<Sandbox::Nanos> Sandbox::next_timer() const { return std::nullopt; }
 void Sandbox::set_wall_offset(Nanos) {}
+void Sandbox::set_preemption(double) {}
 std::optional<int> Sandbox::status() const { return std::nullopt; }
+std::optional<int> Sandbox::server_status() const { return std::nullopt; }
 bool Sandbox::has_closed_stdout() const { return false; }
 bool Sandbox::has_closed_stdin() const { return false; }
 std::size_t Sandbox::unread_input() const { return 0; }

@@ -17,6 +17,7 @@
 #include <initializer_list>
 
 #include "bruit/platform/linux/sandbox/call_classes.h"
+#include "bruit/platform/linux/sandbox/calls.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -46,6 +47,20 @@ class FilterBuilder {
     for (const std::uint32_t value : values) branch(value, left--, 0);
     give(action == SECCOMP_RET_TRACE ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE);
     give(action);
+  }
+
+  void stop_at(long call) {
+    branch(static_cast<std::uint32_t>(call), 0, 1);
+    give(SECCOMP_RET_TRACE);
+  }
+
+  // Later rules decide on the other requests.
+  void stop_at_ioctl(std::uint32_t request) {
+    branch(SYS_ioctl, 0, 4);
+    load(offsetof(seccomp_data, args) + sizeof(std::uint64_t));
+    branch(request, 0, 1);
+    give(SECCOMP_RET_TRACE);
+    load(offsetof(seccomp_data, nr));
   }
 
   std::vector<sock_filter> finish() {
@@ -96,13 +111,18 @@ void allow_harmless_arguments(FilterBuilder& filter) {
 
 }  // namespace
 
-std::vector<sock_filter> make_call_filter() {
+std::vector<sock_filter> make_call_filter(bool has_disk, bool has_network) {
   std::vector<std::uint32_t> actions(classified_calls().back().number + 1, SECCOMP_RET_TRACE);
   for (const auto& [number, call_class] : classified_calls()) {
     if (call_class == CallClass::harmless) actions[number] = SECCOMP_RET_ALLOW;
     if (call_class == CallClass::absent) actions[number] = SECCOMP_RET_ERRNO | ENOSYS;
   }
   FilterBuilder filter;
+  if (has_disk) {
+    for (const HostRule& rule : host_rules(has_network)) {
+      rule.number == SYS_ioctl ? filter.stop_at_ioctl(FIONREAD) : filter.stop_at(rule.number);
+    }
+  }
   allow_harmless_arguments(filter);  // the first rule for a call decides
   for (std::size_t end = 1; end <= actions.size(); ++end) {
     if (end < actions.size() && actions[end] == actions[end - 1]) continue;

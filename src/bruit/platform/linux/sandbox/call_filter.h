@@ -9,6 +9,7 @@ namespace bruit::platform::sandbox {
 
 // Stops every call that is not known to be harmless or absent (call_classes.h). Some frequent calls
 // are harmless with certain arguments, such as FUTEX_WAKE and writes to stdout and stderr.
-std::vector<sock_filter> make_call_filter();
+// It also stops the calls that have a rule of a host (calls.h).
+std::vector<sock_filter> make_call_filter(bool has_disk, bool has_network);
 
 }  // namespace bruit::platform::sandbox

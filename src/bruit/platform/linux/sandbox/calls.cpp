@@ -7,6 +7,7 @@
 #include <ctime>
 #include <unordered_map>
 
+#include "bruit/platform/linux/sandbox/call_classes.h"
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/timers.h"
 
@@ -14,6 +15,22 @@ namespace bruit::platform::sandbox {
 namespace {
 
 constexpr Nanos outside_retry_interval = std::chrono::milliseconds(2);
+
+bool is_harmless(long number) {
+  const auto& calls = classified_calls();
+  const auto found = std::ranges::lower_bound(calls, number, {}, &ClassifiedCall::number);
+  return found != calls.end() && found->number == number &&
+         found->call_class == CallClass::harmless;
+}
+
+std::optional<Next> handle_host_call(Machine& machine, Thread& thread) {
+  const long number = thread.tracee.number();
+  for (const HostRule& rule : host_rules(machine.network() != nullptr)) {
+    if (rule.number != number) continue;
+    if (const std::optional<Next> next = rule.handler(machine, thread)) return next;
+  }
+  return is_harmless(number) ? std::optional(Next::run) : std::nullopt;
+}
 
 }  // namespace
 
@@ -27,6 +44,19 @@ std::span<const CallRule> call_rules() {
     return rules;
   }();
   return all;
+}
+
+std::span<const HostRule> host_rules(bool has_network) {
+  static const std::vector<HostRule> of_disk = disk_rules();
+  static const std::vector<HostRule> all = [] {
+    std::vector<HostRule> rules;
+    for (const auto& group : {socket_rules(), socket_transfer_rules(), socket_option_rules(),
+                              isolation_rules(), disk_rules()}) {
+      rules.insert(rules.end(), group.begin(), group.end());
+    }
+    return rules;
+  }();
+  return has_network ? all : of_disk;
 }
 
 Next handle_call(Machine& machine, Thread& thread) {
@@ -46,6 +76,9 @@ Next handle_call(Machine& machine, Thread& thread) {
     thread.transferred = 0;
   }
   if (write_expirations(machine, thread)) return repeat(thread);
+  if (machine.host) {
+    if (const std::optional<Next> next = handle_host_call(machine, thread)) return *next;
+  }
   const auto found = handlers.find(thread.tracee.number());
   return found == handlers.end() ? report(machine, thread) : found->second(machine, thread);
 }
@@ -76,6 +109,7 @@ Next return_id(const Machine& machine, Thread& thread, long result) {
 }
 
 void note_socket(Machine& machine) {
+  if (machine.network() != nullptr) return;
   machine.neighbourhood.outside = "the network";
   machine.note(Incident::Kind::outside, "used a socket");
 }

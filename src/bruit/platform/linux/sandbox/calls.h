@@ -6,6 +6,7 @@
 #include <cstring>
 #include <ctime>
 #include <initializer_list>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,6 +32,22 @@ std::vector<CallRule> process_rules();
 
 // All groups together.
 std::span<const CallRule> call_rules();
+
+// On a host these come first, in their order. A handler that returns nothing leaves the call to the
+// next rule, and in the end to the call's class.
+struct HostRule {
+  long number;
+  std::optional<Next> (*handler)(Machine&, Thread&);
+};
+
+std::vector<HostRule> socket_rules();
+std::vector<HostRule> socket_transfer_rules();
+std::vector<HostRule> socket_option_rules();
+std::vector<HostRule> isolation_rules();
+std::vector<HostRule> disk_rules();
+
+// Without a network, a host has only the last group.
+std::span<const HostRule> host_rules(bool has_network);
 
 // Handles the call at which the filter has stopped the thread.
 Next handle_call(Machine& machine, Thread& thread);
@@ -61,7 +78,8 @@ Next return_id(const Machine& machine, Thread& thread, long result);
 // Replaces the path in argument `index` if it has a virtual id. The register keeps the new value.
 void use_real_path(Machine& machine, const Thread& thread, int index);
 
-// The program depends on the network from now on; for note_address(), only if that address exists.
+// The program depends on the real network from now on, unless it has a virtual one; for
+// note_address(), only if that address exists.
 void note_socket(Machine& machine);
 void note_address(Machine& machine, const Tracee& tracee, Word address, socklen_t size);
 

@@ -198,7 +198,10 @@ bool is_wall_clock(clockid_t id) {
          id == CLOCK_TAI;
 }
 
-ClockPages::ClockPages() : memory_(::memfd_create("bruit-clock", MFD_CLOEXEC)) {
+ClockPages::ClockPages() : ClockPages(Descriptor(::memfd_create("bruit-clock", MFD_CLOEXEC)), {}) {}
+
+ClockPages::ClockPages(Descriptor file, std::string path)
+    : memory_(std::move(file)), path_(std::move(path)) {
   if (!memory_.is_open() || ::ftruncate(memory_.get(), size) != 0) {
     throw_error("cannot create the shared clock");
   }
@@ -212,6 +215,7 @@ ClockPages::ClockPages() : memory_(::memfd_create("bruit-clock", MFD_CLOEXEC)) {
 ClockPages::~ClockPages() { ::munmap(pages_, size); }
 
 std::string ClockPages::path() const {
+  if (!path_.empty()) return path_;
   return proc_directory(::getpid()) + "/fd/" + std::to_string(memory_.get());
 }
 

@@ -39,6 +39,8 @@ class ClockPages {
   static constexpr Word scratch_offset = page_size + offsetof(Data, scratch);
 
   ClockPages();
+  // In an empty file, which the processes of the sandbox can open at `path`.
+  ClockPages(Descriptor file, std::string path);
   ~ClockPages();
   ClockPages(const ClockPages&) = delete;
   ClockPages& operator=(const ClockPages&) = delete;
@@ -60,6 +62,7 @@ class ClockPages {
 
  private:
   Descriptor memory_;
+  std::string path_;  // empty if /proc leads to the file
   char* pages_ = nullptr;
   Data* data_ = nullptr;
 };

@@ -8,6 +8,7 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <string_view>
@@ -47,10 +48,10 @@ struct LaunchFailure {
 // Everything that the child needs, because it must not allocate memory.
 struct ChildSetup {
   pid_t parent = ::getpid();
-  const char* directory = nullptr;
+  const LaunchOptions& options;
   std::vector<char*> arguments{};
   std::vector<char*> environment{};
-  std::vector<sock_filter> filter = make_call_filter();
+  std::vector<sock_filter> filter = make_call_filter(options.has_disk, options.has_network);
   PipeEnds input{};
   PipeEnds output{};
   PipeEnds errors{};
@@ -79,6 +80,20 @@ std::vector<std::string> child_environment() {
   return variables;
 }
 
+// A proxy is not part of the virtual network, so a client that used one would reach no other host.
+void adapt_environment(std::vector<std::string>& variables, LaunchOptions& options) {
+  const auto name_of = [](std::string_view each) { return each.substr(0, each.find('=')); };
+  if (options.namespaces != nullptr) {
+    options.environment.push_back(std::string("TMPDIR=") + Namespaces::temporary_directory);
+  }
+  std::erase_if(variables, [&](const std::string& variable) {
+    const std::string_view name = name_of(variable);
+    return (options.has_network && (name.ends_with("_proxy") || name.ends_with("_PROXY"))) ||
+           std::ranges::find(options.environment, name, name_of) != options.environment.end();
+  });
+  variables.insert(variables.end(), options.environment.begin(), options.environment.end());
+}
+
 std::vector<char*> pointers_to(std::vector<std::string>& strings) {
   std::vector<char*> pointers;
   pointers.reserve(strings.size() + 1);
@@ -89,18 +104,22 @@ std::vector<char*> pointers_to(std::vector<std::string>& strings) {
 
 // Returns the step that failed.
 const char* enter_program(ChildSetup& setup) {
+  const LaunchOptions& options = setup.options;
+  if (options.namespaces != nullptr && !options.namespaces->enter()) {
+    return "cannot enter the namespaces of the host";
+  }
   ::setpgid(0, 0);
   die_with_parent();
   if (::getppid() != setup.parent) return "the parent has ended";
   ::dup2(setup.input.read.get(), STDIN_FILENO);
-  ::dup2(setup.output.write.get(), STDOUT_FILENO);
+  ::dup2((options.joins_outputs ? setup.errors : setup.output).write.get(), STDOUT_FILENO);
   ::dup2(setup.errors.write.get(), STDERR_FILENO);
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   close_descriptors_on_exec_from(STDERR_FILENO + 1);
-  if (::chdir(setup.directory) != 0) return "cannot enter the working directory";
+  if (::chdir(options.directory.c_str()) != 0) return "cannot enter the working directory";
   ::personality(::personality(query_personality) | ADDR_NO_RANDOMIZE);  // see can_fix_addresses()
   setup.traced.write.close();
   for (char byte = 0; ::read(setup.traced.read.get(), &byte, 1) < 0 && errno == EINTR;) {
@@ -132,9 +151,11 @@ Descriptor without_blocking(Descriptor end) {
 
 }  // namespace
 
-Launched launch(std::vector<std::string> command, const std::string& directory) {
+Launched launch(LaunchOptions options) {
+  std::vector<std::string>& command = options.command;
   std::vector<std::string> environment = child_environment();
-  ChildSetup setup{.directory = directory.c_str(),
+  adapt_environment(environment, options);
+  ChildSetup setup{.options = options,
                    .arguments = pointers_to(command),
                    .environment = pointers_to(environment)};
   const pid_t child = ::fork();

@@ -7,8 +7,19 @@
 #include <vector>
 
 #include "bruit/platform/descriptor.h"
+#include "bruit/platform/linux/sandbox/host/namespaces.h"
 
 namespace bruit::platform::sandbox {
+
+struct LaunchOptions {
+  std::vector<std::string> command;
+  std::string directory;
+  std::vector<std::string> environment{};  // NAME=value, beside those of this process
+  bool has_disk = false;                   // These two select the rules of a host (calls.h).
+  bool has_network = false;
+  const Namespaces* namespaces = nullptr;
+  bool joins_outputs = false;  // Its stdout leads to Launched::errors too.
+};
 
 struct Launched {
   pid_t pid = 0;
@@ -20,7 +31,7 @@ struct Launched {
 
 // Returns when the child is stopped at its PTRACE_EVENT_EXEC. Throws std::system_error if execve()
 // fails, and std::runtime_error if anything else does.
-Launched launch(std::vector<std::string> command, const std::string& directory);
+Launched launch(LaunchOptions options);
 
 // Whether launch() can turn off address randomisation.
 bool can_fix_addresses();

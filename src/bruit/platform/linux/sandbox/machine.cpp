@@ -37,6 +37,15 @@ int reap_thread(pid_t tid) {
   }
 }
 
+std::optional<Namespaces> namespaces_for(const std::optional<Sandbox::Host>& host) {
+  if (!host || host->mount_point.empty()) return std::nullopt;
+  return Namespaces(host->directory, host->mount_point);
+}
+
+bool is_below(const std::string& path, const std::string& directory) {
+  return !directory.empty() && (path + "/").starts_with(directory + "/");
+}
+
 void release_futexes_of(const Machine& machine, const Process& process) {
   for (const Thread& thread : machine.threads) {
     if (thread.process == &process && !thread.has_ended)
@@ -47,23 +56,64 @@ void release_futexes_of(const Machine& machine, const Process& process) {
 }  // namespace
 
 Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
-    : neighbourhood(shared), random(options.seed), ids(random()), now(options.now) {
+    : neighbourhood(shared),
+      host(std::move(options.host)),
+      namespaces(namespaces_for(host)),
+      clock(namespaces ? ClockPages(namespaces->take_clock_file(), Namespaces::clock_path)
+                       : ClockPages()),
+      random(options.seed),
+      ids(random()),
+      now(options.now) {
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
-  Launched child = launch(std::move(options.command), options.directory);
   // The session has no id if its leader is in another namespace.
   ids.add(::getsid(0) > 0 ? ::getsid(0) : ::getpid());
   ids.add(::getpid());
+  LaunchOptions program{.command = std::move(options.command),
+                        .directory = std::move(options.directory),
+                        .environment = std::move(options.environment),
+                        .has_disk = host.has_value(),
+                        .has_network = network() != nullptr,
+                        .namespaces = namespaces ? &*namespaces : nullptr};
+  streams.emplace(start(program, 0), std::move(options.on_stdout), std::move(options.on_stderr));
+  if (network() != nullptr) network()->set_power(host->index, true);
+  if (!options.server) return;
+  program.command = std::move(options.server->command);
+  program.directory = std::move(options.server->directory);
+  program.joins_outputs = true;
+  try {
+    Launched server = start(program, ::getpid());
+    server_ = server.pid;
+    streams->add_output(std::move(server.errors), std::move(options.server->on_output));
+  } catch (const std::runtime_error& error) {
+    end_process(processes.front());
+    throw std::runtime_error(std::string("cannot start the server: ") + error.what());
+  }
+}
+
+Launched Machine::start(const LaunchOptions& options, pid_t parent) {
+  Launched child = launch(options);
   ids.add(child.pid);
-  processes.push_back({.pid = child.pid});
+  processes.push_back({.pid = child.pid, .parent = parent});
   threads.push_back({.tracee = Tracee(child.pid), .process = &processes.back()});
-  streams.emplace(std::move(child), std::move(options.on_stdout), std::move(options.on_stderr));
+  return child;
 }
 
 // Parents end first. If the caller adopts orphans, their children are then reaped here too.
 Machine::~Machine() {
   for (Process& process : processes) end_process(process);
   for (const pid_t zombie : zombies_) ::waitpid(zombie, nullptr, WNOHANG);
+  if (network() != nullptr) network()->settle();
+}
+
+bool Machine::is_on_disk(const std::string& path) const {
+  return host && is_below(path, namespaces ? host->mount_point : host->directory);
+}
+
+bool Machine::is_private(const std::string& path) const {
+  const auto contains_path = [&](const char* directory) { return is_below(path, directory); };
+  return is_on_disk(path) ||
+         (namespaces && std::ranges::any_of(host_private_directories, contains_path));
 }
 
 Next Machine::hold(Thread& thread, Wait wait, Deadline deadline, long timeout_result) const {
@@ -172,12 +222,16 @@ void Machine::end_process(Process& process) {
   }
   const int final_status = reap_thread(process.pid);
   ++changes;
-  if (process.parent == 0) {
-    if (!status) status = final_status;
-  } else if (const Process* parent = find_process(process.parent)) {
+  note_status(process, final_status);
+  if (const Process* parent = find_process(process.parent)) {
     zombies_.push_back(process.pid);
     note_signal(parent);
   }
+}
+
+void Machine::note_status(const Process& process, int wait_status) {
+  if (process.parent == 0 && !status) status = wait_status;
+  if (process.pid == server_ && !server_status) server_status = wait_status;
 }
 
 void Machine::sweep() {

@@ -17,7 +17,10 @@
 #include <vector>
 
 #include "bruit/platform/linux/sandbox/clock_pages.h"
+#include "bruit/platform/linux/sandbox/host/disk.h"
+#include "bruit/platform/linux/sandbox/host/namespaces.h"
 #include "bruit/platform/linux/sandbox/ids.h"
+#include "bruit/platform/linux/sandbox/network/network.h"
 #include "bruit/platform/linux/sandbox/streams.h"
 #include "bruit/platform/linux/sandbox/tracee.h"
 #include "bruit/platform/sandbox.h"
@@ -72,6 +75,11 @@ struct OpenFile {
   bool blocks_reads = false;
   bool blocks_writes = false;
   std::map<int, timeval> socket_options{};  // those that were needed so far
+  // These are known only on a host.
+  SocketId socket = 0;    // if it belongs to the virtual network
+  bool can_sync = false;  // It is a file or a directory.
+  ino_t disk_inode = 0;   // if it is a file on the host's disk
+  Word flags = 0;         // of such a file
 };
 
 struct Process {
@@ -118,6 +126,8 @@ struct Thread {
   bool has_futex_changed = false;
   bool may_have_signal = false;
   pid_t vfork_child = 0;
+  std::optional<Disk::Sync> sync{};  // that completes when its wait ends
+  bool was_preempted = false;        // before its current call
 
   // Set while it is about to make the same call again, which keeps its deadline.
   bool is_repeating = false;
@@ -147,6 +157,8 @@ struct Neighbourhood {
   std::set<std::string> listed_directories, written_directories;
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
+  std::optional<Network> network;
+  std::map<std::uint32_t, Disk> disks;  // by host
 };
 
 struct Machine {
@@ -168,14 +180,26 @@ struct Machine {
   void note_signal(const Process* target);
   Process* find_process(pid_t real_pid);
 
+  // Null if programs use the real network.
+  Network* network() const { return neighbourhood.network ? &*neighbourhood.network : nullptr; }
+  // Only a host has one.
+  Disk& disk() const { return neighbourhood.disks[host->index]; }
+  // Whether a path without links is in the host's directory, or in any that is only the host's.
+  bool is_on_disk(const std::string& path) const;
+  bool is_private(const std::string& path) const;
+
   // Adds the stopped child of a clone, fork or vfork, and returns its virtual id.
   pid_t adopt(pid_t tid, Process& parent);
   // Kills the process, unless it has ended by itself, and reaps its threads.
   void end_process(Process& process);
+  // Keeps the first wait status that is known of the first process, and of the server.
+  void note_status(const Process& process, int wait_status);
   // Forgets the threads and processes that have ended, which invalidates references to them.
   void sweep();
 
   Neighbourhood& neighbourhood;
+  const std::optional<Sandbox::Host> host;
+  std::optional<Namespaces> namespaces;
   ClockPages clock;
   std::mt19937_64 random;
   Ids ids;
@@ -184,6 +208,7 @@ struct Machine {
   std::optional<Streams> streams;
   std::vector<Incident> incidents;
   std::optional<int> status;  // of the first process
+  std::optional<int> server_status;
   // The caller's time. The program's clock is ahead of it by the cost of recent reads.
   Nanos now{};
   std::uint64_t changes = 0;          // events that may have made a descriptor ready
@@ -191,6 +216,9 @@ struct Machine {
   bool has_signal_driven_io = false;  // Any change may have caused SIGIO.
 
  private:
+  Launched start(const LaunchOptions& options, pid_t parent);
+
+  pid_t server_ = 0;  // its real id
   pid_t last_to_yield_ = 0;
   std::vector<pid_t> zombies_;  // ended processes that their parent may not have reaped
 };

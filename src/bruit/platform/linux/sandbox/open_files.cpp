@@ -36,6 +36,20 @@ FileKind kind_of_file(const Machine& machine, const std::string& path, const str
   return has_signals ? FileKind::signals : FileKind::events;
 }
 
+void add_host_properties(const Machine& machine, const Tracee& tracee, const std::string& number,
+                         const struct stat& status, OpenFile& file) {
+  if (S_ISSOCK(status.st_mode) && machine.network() != nullptr) {
+    file.socket = machine.network()->id_of(status.st_ino);
+  }
+  file.can_sync = S_ISREG(status.st_mode) || S_ISDIR(status.st_mode);
+  std::error_code ignored;
+  if (S_ISREG(status.st_mode) && machine.is_on_disk(std::filesystem::read_symlink(
+                                     tracee.proc_path("fd/" + number), ignored))) {
+    file.disk_inode = status.st_ino;
+    file.flags = tracee.proc_number("fdinfo/" + number, "flags:", 8);
+  }
+}
+
 }  // namespace
 
 OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
@@ -51,6 +65,7 @@ OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
     file.blocks_reads = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_WRONLY;
     file.blocks_writes = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_RDONLY;
   }
+  if (machine.host) add_host_properties(machine, thread.tracee, number, status, file);
   return known[descriptor] = file;
 }
 

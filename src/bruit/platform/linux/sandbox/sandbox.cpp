@@ -32,7 +32,7 @@ struct Tracer::State {
 struct Sandbox::State {
   State(Tracer::State& tracer, Options options)
       : machine(tracer.neighbourhood, std::move(options)), scheduler(machine, tracer.watchdog) {
-    sandbox::prepare_image(machine, machine.threads.front());
+    for (sandbox::Thread& thread : machine.threads) sandbox::prepare_image(machine, thread);
   }
 
   sandbox::Machine machine;
@@ -81,6 +81,15 @@ std::optional<std::string> sandbox_obstacle() {
   }
 }
 
+std::optional<std::string> namespace_obstacle() {
+  try {
+    const sandbox::Namespaces trial("/", "");
+    return std::nullopt;
+  } catch (const std::runtime_error& error) {
+    return error.what();
+  }
+}
+
 Tracer::Tracer(std::function<bool()> should_stop)
     : state_(std::make_unique<State>(std::move(should_stop))) {}
 
@@ -115,6 +124,27 @@ std::vector<std::string> Tracer::changed_inputs() const {
   return paths;
 }
 
+void Tracer::create_network(NetworkOptions options) {
+  state_->neighbourhood.network.emplace(std::move(options));
+}
+
+std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds now) {
+  auto& network = state_->neighbourhood.network;
+  return network ? network->advance(now) : std::vector<std::uint32_t>();
+}
+
+std::optional<std::chrono::nanoseconds> Tracer::next_packet() const {
+  const auto& network = state_->neighbourhood.network;
+  if (!network || network->next_event() == sandbox::never) return std::nullopt;
+  return network->next_event();
+}
+
+std::size_t Tracer::cut_power(std::uint32_t host) {
+  sandbox::Neighbourhood& shared = state_->neighbourhood;
+  if (shared.network) shared.network->set_power(host, false);
+  return shared.disks[host].cut_power();
+}
+
 Sandbox::Sandbox(Tracer& tracer, Options options)
     : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
 
@@ -127,7 +157,13 @@ void Sandbox::close_input() {
   state_->machine.note_input();
 }
 
-void Sandbox::run(Nanos now) { state_->scheduler.run(now); }
+void Sandbox::run(Nanos now) {
+  sandbox::Machine& machine = state_->machine;
+  sandbox::Network* const network = machine.network();
+  if (network != nullptr && network->take_change(machine.host->index)) machine.note_input();
+  state_->scheduler.run(now);
+  if (network != nullptr) network->settle();
+}
 
 std::optional<Sandbox::Nanos> Sandbox::next_timer() const {
   const Nanos time = state_->scheduler.next_timer();
@@ -139,7 +175,11 @@ void Sandbox::set_wall_offset(Nanos offset) {
   sandbox::shift_wall_deadlines(state_->machine, previous - offset);
 }
 
+void Sandbox::set_preemption(double probability) { state_->scheduler.set_preemption(probability); }
+
 std::optional<int> Sandbox::status() const { return state_->machine.status; }
+
+std::optional<int> Sandbox::server_status() const { return state_->machine.server_status; }
 
 bool Sandbox::has_closed_stdout() const { return state_->machine.streams->has_closed_stdout(); }
 

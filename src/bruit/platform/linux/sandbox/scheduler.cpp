@@ -121,10 +121,12 @@ void Scheduler::take_turn(Thread& thread) {
   thread.outside = nullptr;
   thread.retry_at = never;
   thread.may_have_signal = false;
+  if (thread.sync) machine_.disk().complete(*std::exchange(thread.sync, std::nullopt));
   const std::uint32_t calls = run_until_wait(thread);
   const bool is_in_vain = is_retry && thread.wait == previous && calls <= 1;
-  // An interrupted write may have made progress.
-  if (thread.process->is_redirected && (!is_in_vain || previous == Wait::blocked)) {
+  // An interrupted write may have made progress. On a host, the filter stops every write.
+  const bool writes_unseen = thread.process->is_redirected && !machine_.host;
+  if (writes_unseen && (!is_in_vain || previous == Wait::blocked)) {
     thread.seen_changes = ++machine_.changes;
   }
   if (is_in_vain) return;
@@ -147,6 +149,8 @@ std::uint32_t Scheduler::run_until_wait(Thread& thread) {
       next = on_interruption(thread, stop.kind);
     } else if (event_of(stop.status) != PTRACE_EVENT_SECCOMP) {
       next = on_event(thread, stop.status, signal);
+    } else if (should_preempt(thread)) {
+      next = preempt(thread);
     } else if (++calls <= calls_per_turn || thread.is_repeating) {
       next = handle_call(machine_, thread);
     } else {
@@ -156,6 +160,24 @@ std::uint32_t Scheduler::run_until_wait(Thread& thread) {
     }
   }
   return calls;
+}
+
+bool Scheduler::should_preempt(Thread& thread) {
+  constexpr std::uint64_t million = 1'000'000;
+  if (std::exchange(thread.was_preempted, false) || thread.is_repeating || preemption_ == 0) {
+    return false;
+  }
+  return static_cast<double>(machine_.random() % million) < preemption_ * million;
+}
+
+// Every order of magnitude of the delay is equally likely.
+Next Scheduler::preempt(Thread& thread) {
+  constexpr std::uint64_t doublings_max = 13;
+  const std::chrono::microseconds delay(1 << machine_.random() % (doublings_max + 1));
+  thread.was_preempted = true;
+  thread.tracee.enter_call();
+  thread.tracee.repeat();
+  return machine_.hold(thread, Wait::turn, {machine_.clock.after(delay)});
 }
 
 Next Scheduler::on_event(Thread& thread, int status, int& signal) {
@@ -213,9 +235,7 @@ Next Scheduler::on_exit(Thread& thread) {
       });
   if (thread.tracee.registers().orig_rax != SYS_exit || !has_siblings) {
     // If the last thread merely exits, SIGKILL would replace its status.
-    if (thread.process->parent == 0) {
-      machine_.status = static_cast<int>(thread.tracee.event_message());
-    }
+    machine_.note_status(*thread.process, static_cast<int>(thread.tracee.event_message()));
     machine_.end_process(*thread.process);
     return Next::wait;
   }

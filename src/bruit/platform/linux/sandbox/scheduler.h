@@ -16,6 +16,7 @@ class Scheduler {
   // See Sandbox::run() and Sandbox::next_timer().
   void run(Nanos now);
   Nanos next_timer() const;
+  void set_preemption(double probability) { preemption_ = probability; }
 
  private:
   // Gives a turn to each thread that can run, and returns whether there was one.
@@ -24,6 +25,8 @@ class Scheduler {
   void take_turn(Thread& thread);
   // Returns how many intercepted calls the thread made before it waited.
   std::uint32_t run_until_wait(Thread& thread);
+  bool should_preempt(Thread& thread);
+  Next preempt(Thread& thread);
   Next on_event(Thread& thread, int status, int& signal);
   Next on_interruption(Thread& thread, Stop::Kind kind);
   Next on_exit(Thread& thread);
@@ -31,6 +34,7 @@ class Scheduler {
 
   Machine& machine_;
   Watchdog& watchdog_;
+  double preemption_ = 0;
   // The real time that the program has used beyond its allowance. It bounds the duration of a test.
   Nanos debt_{};
   std::uint32_t blind_interruptions_ = 0;  // of turns in which no clock was read

@@ -31,6 +31,11 @@ Streams::Streams(Launched pipes, Receiver on_stdout, Receiver on_stderr)
   ::fstat(pipes_.input.get(), &input_file_);
 }
 
+void Streams::add_output(Descriptor pipe, Receiver receiver) {
+  added_output_ = std::move(pipe);
+  on_added_output_ = std::move(receiver);
+}
+
 void Streams::queue_input(std::string_view bytes) {
   if (pipes_.input.is_open()) queued_.append(bytes);
 }
@@ -68,8 +73,9 @@ bool Streams::is_input(const struct stat& file) const {
 std::size_t Streams::unread_input() const { return queued_.size() - fed_ + bytes_in_pipe(); }
 
 std::size_t Streams::drain() {
+  const std::size_t added = drain_pipe(added_output_, on_added_output_);
   const std::size_t errors = drain_pipe(pipes_.errors, on_stderr_);
-  return errors + drain_pipe(pipes_.output, on_stdout_);
+  return added + errors + drain_pipe(pipes_.output, on_stdout_);
 }
 
 }  // namespace bruit::platform::sandbox

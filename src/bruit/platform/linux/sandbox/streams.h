@@ -17,6 +17,8 @@ class Streams {
   using Receiver = std::function<void(std::string_view)>;
 
   Streams(Launched pipes, Receiver on_stdout, Receiver on_stderr);
+  // The pipe of a second program, which drain() empties too.
+  void add_output(Descriptor pipe, Receiver receiver);
 
   void queue_input(std::string_view bytes);
   // Moves queued input into the pipe, and returns whether any fitted.
@@ -28,7 +30,7 @@ class Streams {
   std::size_t unread_input() const;
   bool has_closed_stdin() const { return has_closed_stdin_; }
 
-  // Passes the contents of both output pipes to the receivers, and returns their size.
+  // Passes the contents of all output pipes to the receivers, and returns their size.
   std::size_t drain();
   bool has_closed_stdout() const { return !pipes_.output.is_open(); }
 
@@ -38,6 +40,8 @@ class Streams {
   Launched pipes_;
   Receiver on_stdout_;
   Receiver on_stderr_;
+  Descriptor added_output_;
+  Receiver on_added_output_;
   struct stat input_file_ {};
   std::string queued_;
   std::size_t fed_ = 0;  // the bytes of `queued_` that were written

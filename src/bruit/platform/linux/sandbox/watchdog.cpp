@@ -144,8 +144,7 @@ Stop Watchdog::await_stop(Machine& machine, Thread& thread) {
   stop.status = status.value_or(0);
   if (!status || !WIFSTOPPED(*status)) {
     stop.kind = Stop::Kind::ended;
-    if (status && tid == thread.process->pid && thread.process->parent == 0)
-      machine.status = status;
+    if (status && tid == thread.process->pid) machine.note_status(*thread.process, *status);
   } else if (event_of(*status) != PTRACE_EVENT_STOP) {
     stop.kind = Stop::Kind::event;  // it stopped by itself first
   }

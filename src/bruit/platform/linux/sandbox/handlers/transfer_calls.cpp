@@ -7,90 +7,14 @@
 #include <sys/uio.h>
 
 #include <algorithm>
-#include <climits>
 
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
 #include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {
 namespace {
-
-// An iovec, and a msghdr, with addresses of the program.
-struct Buffer {
-  Word address = 0;
-  Word size = 0;
-};
-struct MessageHeader {
-  Word name = 0;
-  socklen_t name_size = 0;
-  Word buffers = 0;
-  Word buffer_count = 0;
-  Word control = 0;
-  Word control_size = 0;
-  int flags = 0;
-};
-static_assert(sizeof(Buffer) == sizeof(iovec) && sizeof(MessageHeader) == sizeof(msghdr));
-
-// The arguments of any call that reads or writes.
-struct Transfer {
-  Buffer single{};        // the data, if the call has one buffer
-  Word buffers = 0;       // otherwise the address of its iovecs
-  Word buffer_count = 0;  // and their number
-  int flags_index = 0;    // of the argument with MSG_* flags, or 0
-  int flags = 0;
-  bool never_waits = false;  // A call with an offset fails on everything that could wait.
-};
-
-Transfer transfer_of(const Tracee& tracee) {
-  constexpr int does_not_wait = 8;  // RWF_NOWAIT
-  const auto with_flags = [&](Transfer transfer, int index) {
-    transfer.flags_index = index;
-    transfer.flags = tracee.int_arg(index);
-    transfer.never_waits = (transfer.flags & (MSG_DONTWAIT | MSG_ERRQUEUE | MSG_OOB)) != 0;
-    return transfer;
-  };
-  Transfer single{.single = {tracee.arg(1), tracee.arg(2)}};
-  Transfer several{.buffers = tracee.arg(1), .buffer_count = tracee.arg(2)};
-  switch (tracee.number()) {
-    case SYS_read:
-    case SYS_write:
-    case SYS_pread64:
-      single.never_waits = tracee.number() == SYS_pread64 || single.single.size == 0;
-      return single;
-    case SYS_recvfrom:
-    case SYS_sendto:
-      return with_flags(single, 3);
-    case SYS_recvmsg:
-    case SYS_sendmsg: {
-      const auto header = tracee.get<MessageHeader>(tracee.arg(1));
-      return with_flags({.buffers = header.buffers, .buffer_count = header.buffer_count}, 2);
-    }
-    case SYS_preadv2:
-    case SYS_pwritev2:
-      several.never_waits = tracee.arg(3) != ~Word{0} || (tracee.int_arg(5) & does_not_wait) != 0;
-      return several;
-    default:
-      several.never_waits = tracee.number() == SYS_preadv;
-      return several;
-  }
-}
-
-// The buffers that are not empty, without their first `skipped` bytes.
-std::vector<Buffer> buffers_of(const Tracee& tracee, const Transfer& transfer, Word skipped = 0) {
-  std::vector<Buffer> buffers{transfer.single};
-  if (transfer.buffers != 0) {
-    buffers.resize(std::min<Word>(transfer.buffer_count, IOV_MAX));
-    tracee.read(transfer.buffers, buffers.data(), buffers.size() * sizeof(Buffer));
-  }
-  for (Buffer& buffer : buffers) {
-    const Word part = std::min(skipped, buffer.size);
-    buffer = {buffer.address + part, buffer.size - part};
-    skipped -= part;
-  }
-  std::erase_if(buffers, [](const Buffer& buffer) { return buffer.size == 0; });
-  return buffers;
-}
 
 Next return_random_bytes(Machine& machine, Thread& thread, const std::vector<Buffer>& buffers) {
   constexpr Word size_max = (1 << 25) - 1;  // as in the kernel's getrandom()
@@ -112,15 +36,7 @@ std::optional<Nanos> timeout_of(Machine& machine, Thread& thread, FileKind kind,
   if (kind != FileKind::socket) return never;
   const std::optional<timeval> value = socket_option(machine, thread, name);
   if (!value) return std::nullopt;
-  const Nanos time = to_nanos({value->tv_sec, value->tv_usec}, std::chrono::microseconds(1));
-  return time == Nanos::zero() ? never : time;
-}
-
-Next await_transfer(Machine& machine, Thread& thread, Nanos timeout,
-                    const char* outside = nullptr) {
-  const Nanos end = std::min(thread.deadline.time, machine.clock.after(timeout));
-  return await_change(machine, thread, {end}, thread.transferred > 0 ? thread.transferred : -EAGAIN,
-                      outside);
+  return socket_timeout(*value);
 }
 
 // Continues a call that blocks until all its bytes are transferred, after a step with `result`.
@@ -155,18 +71,12 @@ long step_on_socket(Machine& machine, Thread& thread, const Transfer& transfer, 
 Next write_to_pipe(Machine& machine, Thread& thread, const Transfer& transfer) {
   constexpr Word step_max = 64 * 1024;
   const Tracee& tracee = thread.tracee;
-  std::string bytes;
-  for (const Buffer& buffer : buffers_of(tracee, transfer, thread.transferred)) {
-    const std::size_t start = bytes.size();
-    bytes.resize(start + std::min(buffer.size, step_max - start));
-    if (!tracee.read(buffer.address, bytes.data() + start, bytes.size() - start)) {
-      return after_step(machine, thread, transfer, -EFAULT, never);
-    }
-  }
+  const auto bytes = gather(tracee, buffers_of(tracee, transfer, thread.transferred), step_max);
+  if (!bytes) return after_step(machine, thread, transfer, -EFAULT, never);
   const std::string path = tracee.proc_path("fd/" + std::to_string(tracee.int_arg(0)));
   const Descriptor pipe(::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
   if (!pipe.is_open() && thread.transferred == 0) return report(machine, thread, "a foreign pipe");
-  const long written = ::write(pipe.get(), bytes.data(), bytes.size());
+  const long written = ::write(pipe.get(), bytes->data(), bytes->size());
   const long result = written < 0 ? -errno : written;
   if (result == -EPIPE) ::syscall(SYS_tgkill, thread.process->pid, tracee.tid(), SIGPIPE);
   return after_step(machine, thread, transfer, result, never);

@@ -1,0 +1,129 @@
+// System calls by which a host of the virtual network would see or reach the real machine.
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/transfer.h"
+#include "bruit/platform/linux/sandbox/host/system_files.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+std::optional<Next> on_uname(Machine& machine, Thread& thread) {
+  utsname names{};
+  ::uname(&names);
+  std::ranges::fill(names.nodename, '\0');
+  machine.network()->names()[machine.host->index].copy(names.nodename, sizeof names.nodename - 1);
+  return finish(thread,
+                thread.tracee.write(thread.tracee.arg(0), &names, sizeof names) ? 0 : -EFAULT);
+}
+
+// Servers size their stores by the free space, so every file system has the same.
+std::optional<Next> on_file_system_status(Machine&, Thread& thread) {
+  constexpr fsblkcnt_t count = 1 << 24;
+  Tracee& tracee = thread.tracee;
+  const long result = tracee.substitute(tracee.call());
+  if (result == 0) {
+    auto system = tracee.get<struct statfs>(tracee.arg(1));
+    system.f_blocks = system.f_bfree = system.f_bavail = system.f_files = system.f_ffree = count;
+    tracee.put(tracee.arg(1), system);
+  }
+  return finish(thread, result);
+}
+
+// The program gets a file in memory, which the tracer fills. The path is argument `Index`.
+template <int Index>
+std::optional<Next> on_open_system_file(Machine& machine, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const int flags = tracee.int_arg(Index + 1);
+  if ((flags & O_ACCMODE) != O_RDONLY) return std::nullopt;
+  const auto contents = system_file(machine, thread, tracee.read_path(tracee.arg(Index)));
+  if (!contents) return std::nullopt;
+  const long descriptor = tracee.substitute(
+      SYS_memfd_create, {lend(machine, thread, '\0'), (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0});
+  if (descriptor >= 0) {
+    std::ofstream(tracee.proc_path("fd/" + std::to_string(descriptor))) << *contents;
+  }
+  return finish(thread, descriptor);
+}
+
+// The path without links, as the program sees it. Its last component need not exist.
+std::string resolve_path(const Tracee& tracee, const std::filesystem::path& path) {
+  constexpr std::string_view own = "/proc/self/";
+  const std::filesystem::path start =
+      path.string().starts_with(own)
+          ? tracee.proc_path(path.string().substr(own.size()))
+          : tracee.proc_path(path.is_absolute() ? "root" : "cwd/") + path.string();
+  const auto resolve = [](const std::filesystem::path& each) {
+    const Descriptor file(::open(each.c_str(), O_PATH | O_CLOEXEC));
+    std::error_code ignored;
+    return std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file.get()), ignored);
+  };
+  const std::filesystem::path whole = resolve(start);
+  if (!whole.empty()) return whole;
+  const std::filesystem::path parent = resolve(start.parent_path());
+  return parent.empty() ? path.lexically_normal() : parent / path.filename();
+}
+
+// Other tests and the real machine share all Unix sockets but those in the host's own directories.
+std::optional<Next> confine_address(Machine& machine, Thread& thread, Buffer name) {
+  sockaddr_un address{};
+  const Word size = std::min<Word>(static_cast<socklen_t>(name.size), sizeof address);
+  if (name.address == 0 || !thread.tracee.read(name.address, &address, size)) return std::nullopt;
+  if (address.sun_family != AF_UNIX) return std::nullopt;
+  const std::string path(address.sun_path, ::strnlen(address.sun_path, sizeof address.sun_path));
+  if (!path.empty() && machine.is_private(resolve_path(thread.tracee, path))) return std::nullopt;
+  // The C library tries a socket of nscd whenever it looks up a name.
+  if (path.ends_with("/nscd/socket")) return finish(thread, -ENOENT);
+  // Clients of systemd's journal bind to an empty name at their start, and do without it.
+  if (size > offsetof(sockaddr_un, sun_path) + 1) {
+    const std::string what = path.empty() ? "an abstract Unix socket" : "the Unix socket " + path;
+    machine.note(Incident::Kind::remark,
+                 "could not use " + what + ", which is outside the node's directories");
+  }
+  return finish(thread, -EACCES);
+}
+
+// The address and its size are the arguments `Index` and `Index + 1`.
+template <int Index>
+std::optional<Next> on_unix_address(Machine& machine, Thread& thread) {
+  return confine_address(machine, thread, {thread.tracee.arg(Index), thread.tracee.arg(Index + 1)});
+}
+
+std::optional<Next> on_unix_message(Machine& machine, Thread& thread) {
+  const auto header = thread.tracee.get<MessageHeader>(thread.tracee.arg(1));
+  return confine_address(machine, thread, {header.name, header.name_size});
+}
+
+std::optional<Next> on_shared_memory(Machine& machine, Thread&) {
+  return machine.namespaces ? std::optional(Next::run) : std::nullopt;
+}
+
+}  // namespace
+
+std::vector<HostRule> isolation_rules() {
+  return {{SYS_uname, on_uname},
+          {SYS_statfs, on_file_system_status},
+          {SYS_fstatfs, on_file_system_status},
+          {SYS_open, on_open_system_file<0>},
+          {SYS_openat, on_open_system_file<1>},
+          {SYS_bind, on_unix_address<1>},
+          {SYS_connect, on_unix_address<1>},
+          {SYS_sendto, on_unix_address<4>},
+          {SYS_sendmsg, on_unix_message},
+          {SYS_sendmmsg, on_unix_message},
+          {SYS_shmget, on_shared_memory},
+          {SYS_shmat, on_shared_memory},
+          {SYS_shmctl, on_shared_memory},
+          {SYS_shmdt, on_shared_memory}};
+}
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,35 @@
+// Namespaces: a host's own view of the file system, and its own System V objects.
+//
+// The directories of host_private_directories are empty, and vanish with the host's last process.
+// The host's directory is mounted below one of them, at a path that is the same in every run.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "bruit/platform/descriptor.h"
+
+namespace bruit::platform::sandbox {
+
+class Namespaces {
+ public:
+  // Where programs find the clock's pages. From a user namespace they cannot open the tracer's
+  // descriptors.
+  static constexpr const char* clock_path = "/run/bruit-clock";
+  static constexpr const char* temporary_directory = "/run/tmp";
+
+  // `mount_point` is directly below host_mount_directory; if it is empty, nothing is mounted.
+  // Throws std::runtime_error if the system refuses.
+  Namespaces(const std::string& directory, const std::string& mount_point);
+
+  // Moves the calling process into them. Safe between fork() and exec().
+  bool enter() const;
+  // The empty file at `clock_path`. At most once.
+  Descriptor take_clock_file() { return std::move(clock_file_); }
+
+ private:
+  std::vector<Descriptor> namespaces_;  // in the order in which they must be entered
+  Descriptor clock_file_;
+};
+
+}  // namespace bruit::platform::sandbox

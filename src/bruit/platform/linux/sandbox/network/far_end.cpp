@@ -1,0 +1,75 @@
+#include "bruit/platform/linux/sandbox/network/far_end.h"
+
+#include <sys/epoll.h>
+
+#include <array>
+#include <utility>
+
+#include "bruit/platform/linux/sandbox/throw_error.h"
+
+namespace bruit::platform::sandbox {
+
+std::size_t FarEnd::write(std::string_view bytes) const {
+  const ssize_t sent = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  if (sent >= 0) return static_cast<std::size_t>(sent);
+  return errno == EPIPE ? bytes.size() : 0;
+}
+
+bool FarEnd::signal() const { return ::send(socket_.get(), "", 1, MSG_NOSIGNAL) == 1; }
+
+void FarEnd::end_input() const { ::shutdown(socket_.get(), SHUT_WR); }
+
+void FarEnd::hang_up() {
+  unplug();
+  ::shutdown(socket_.get(), SHUT_RDWR);
+  socket_.close();
+}
+
+void FarEnd::unplug() {
+  if (!std::exchange(is_plugged_, false)) return;
+  std::array<char, 4096> junk;
+  while (::recv(socket_.get(), junk.data(), junk.size(), 0) > 0) {
+  }
+}
+
+// Without a path, bind() chooses an unused abstract name, which leaves no file behind.
+Door::Door()
+    : listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)),
+      poller_(::epoll_create1(EPOLL_CLOEXEC)) {
+  name_.address.sun_family = AF_UNIX;
+  auto* const address = reinterpret_cast<sockaddr*>(&name_.address);
+  if (!poller_.is_open() || ::bind(listener_.get(), address, sizeof(sa_family_t)) != 0 ||
+      ::getsockname(listener_.get(), address, &name_.size) != 0 ||
+      ::listen(listener_.get(), SOMAXCONN) != 0) {
+    throw_error("cannot create the virtual network");
+  }
+}
+
+FarEnd Door::admit(pid_t process, SocketId id) const {
+  Descriptor socket;
+  for (ucred peer{}; peer.pid != process;) {
+    socket = Descriptor(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+    if (!socket.is_open()) throw_error("opened a socket that the virtual network cannot connect");
+    socklen_t size = sizeof peer;
+    ::getsockopt(socket.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size);
+  }
+  // epoll always reports hang-ups and errors.
+  epoll_event event{.events = EPOLLONESHOT, .data = {.u64 = id}};
+  ::epoll_ctl(poller_.get(), EPOLL_CTL_ADD, socket.get(), &event);
+  return FarEnd(std::move(socket));
+}
+
+std::map<SocketId, bool> Door::take_closed() const {
+  constexpr int batch = 64;
+  std::map<SocketId, bool> closed;
+  std::array<epoll_event, batch> events;
+  for (int count = batch; count == batch;) {
+    count = ::epoll_wait(poller_.get(), events.data(), batch, 0);
+    for (int index = 0; index < count; ++index) {
+      closed[SocketId{events[index].data.u64}] = (events[index].events & EPOLLERR) != 0;
+    }
+  }
+  return closed;
+}
+
+}  // namespace bruit::platform::sandbox

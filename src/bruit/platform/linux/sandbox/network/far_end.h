@@ -1,0 +1,70 @@
+// A program's IP socket is really a connected Unix socket, and the tracer holds its far end. The
+// kernel therefore does the buffering, polling and copying of descriptors.
+#pragma once
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+#include "bruit/platform/descriptor.h"
+
+namespace bruit::platform::sandbox {
+
+using SocketId = std::uint64_t;
+
+class FarEnd {
+ public:
+  FarEnd() = default;
+  explicit FarEnd(Descriptor socket) : socket_(std::move(socket)) {}
+
+  bool is_open() const { return socket_.is_open(); }
+  // Returns how many bytes fitted. A program that has shut down reading takes all of them.
+  std::size_t write(std::string_view bytes) const;
+  // Adds one byte, which stands for a datagram or a connection that the tracer keeps. Returns false
+  // if the buffer is full.
+  bool signal() const;
+  // The program reads the end of the file after the bytes so far.
+  void end_input() const;
+  // The same, and the program's polls report a hang-up. Closes this end.
+  void hang_up();
+
+  // The tracer copies what a program sends, so the other direction is unused. A socket is made
+  // unwritable by filling that direction with junk, the plug.
+  bool is_plugged() const { return is_plugged_; }
+  void note_plug() { is_plugged_ = true; }
+  void unplug();
+
+ private:
+  Descriptor socket_;
+  bool is_plugged_ = false;
+};
+
+// The listener to which the programs' sockets are connected. It also watches their far ends.
+class Door {
+ public:
+  struct Name {
+    sockaddr_un address{};
+    socklen_t size = sizeof address;
+  };
+
+  // Throws std::runtime_error, as does admit().
+  Door();
+
+  const Name& name() const { return name_; }
+  // Accepts the connection that the process has just made.
+  FarEnd admit(pid_t process, SocketId id) const;
+  // The sockets whose last descriptor was closed since the previous call, and whether they had
+  // unread bytes.
+  std::map<SocketId, bool> take_closed() const;
+
+ private:
+  Descriptor listener_;
+  Descriptor poller_;
+  Name name_;
+};
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,117 @@
+// Network: TCP and UDP over IPv4 between the sandboxes of one test. Times are the caller's, not
+// those of a host's clock. Functions that return an int return 0 or a negative error.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bruit/platform/linux/sandbox/network/socket.h"
+
+namespace bruit::platform::sandbox {
+
+inline constexpr std::uint32_t loopback_ip = 0x7f00'0001;
+
+class Network {
+ public:
+  explicit Network(NetworkOptions options);
+
+  const std::vector<std::string>& names() const { return options_.names; }
+  const Door& door() const { return door_; }
+
+  Socket& create(std::uint32_t host, Protocol protocol);
+  // The process has connected the Unix socket with this inode to the door.
+  void attach(Socket& socket, pid_t process, ino_t inode);
+  Socket* find(SocketId id);
+  // 0 if the inode is not that of a virtual socket.
+  SocketId id_of(ino_t inode) const;
+
+  int bind(Socket& socket, SocketAddress address);
+  int connect(Socket& socket, SocketAddress remote);
+  // The program's calls fail from now on, the first one with `error`.
+  void fail(Socket& socket, int error);
+
+  // TCP (tcp.cpp).
+  int listen(Socket& socket, std::size_t backlog);
+  void send(Socket& socket, WirePacket::Kind kind, std::string bytes = {});
+  // Call this after a change of the socket's options.
+  void set_timer(Socket& socket);
+
+  // UDP (udp.cpp).
+  int send_datagram(Socket& socket, SocketAddress to, std::string bytes);
+  // Drops the datagram if the socket's buffer is full.
+  void enqueue(Socket& socket, Datagram datagram);
+
+  // Delivers what is due, and returns the hosts on which a socket has changed.
+  std::vector<std::uint32_t> advance(Nanos now);
+  Nanos next_event() const;
+  // Whether a socket of the host has changed since the previous call.
+  bool take_change(std::uint32_t host) { return std::exchange(hosts_[host].has_changed, false); }
+  // Notices closed sockets and free buffers. Call it after a program has run or ended.
+  void settle();
+  // A host without power loses its sockets without telling their peers, and receives nothing.
+  void set_power(std::uint32_t host, bool is_on);
+
+ private:
+  using Port = std::pair<Protocol, std::uint16_t>;
+  struct Host {
+    bool is_on = true;
+    bool has_changed = false;
+    std::uint32_t ports_chosen = 0;
+    std::multimap<Port, SocketId> bound;
+  };
+  struct Flight {
+    WirePacket packet;  // without its bytes
+    std::string bytes;
+  };
+
+  // The host that `from` reaches at this address.
+  std::optional<std::uint32_t> route(std::uint32_t from, std::uint32_t ip) const;
+  // Completes the addresses of a socket that sends to `to`, without changing its own ip.
+  int prepare_route(Socket& socket, SocketAddress& source, SocketAddress& to);
+  std::vector<Socket*> bound_at(std::uint32_t host, Protocol protocol, SocketAddress address);
+  bool is_taken(const Socket& socket, SocketAddress address);
+  void unbind(const Socket& socket);
+  Nanos arrival(std::uint32_t from, std::uint32_t to, std::size_t size) const;
+  Passage passage(std::uint32_t from, std::uint32_t to) const;
+  void touch(const Socket& socket);
+  void erase(Socket& socket);
+
+  void on_timer(Socket& socket);
+  Passage round_trip(const Socket& sender) const;
+  void pump(Socket& sender);
+  void retransmit(Socket& sender);
+  void probe(Socket& socket);
+  void report(const Socket& sender, const Segment& segment, bool is_lost) const;
+  Socket* receiver_of(const Socket& sender);
+  void arrive(Socket& sender, Segment segment);
+  void arrive_connect(Socket& sender);
+  void refuse(const Socket& sender);
+  void flush(Socket& socket);
+  void close_connection(Socket& socket, bool has_unread);
+  void reset_unaccepted(Socket& listener);
+
+  void arrive(Flight flight);
+  void deliver(const Flight& flight);
+
+  NetworkOptions options_;
+  Door door_;
+  std::vector<Host> hosts_;
+  std::map<SocketId, Socket> sockets_;
+  std::map<ino_t, SocketId> by_inode_;
+  std::set<SocketId> backed_up_;  // Their inbox is not empty.
+  std::set<std::pair<Nanos, SocketId>> timers_;
+  std::multimap<Nanos, Flight> flights_;  // of datagrams
+  std::set<std::uint32_t> touched_;
+  SocketId next_id_ = 1;
+  Nanos now_{};
+};
+
+// A packet on a stalled link is tried again at this interval.
+inline constexpr Nanos stall_retry_interval = std::chrono::milliseconds(10);
+
+}  // namespace bruit::platform::sandbox

@@ -1,0 +1,94 @@
+// Socket: the state of one socket of the virtual network.
+#pragma once
+
+#include <sys/types.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstring>
+#include <deque>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "bruit/platform/linux/sandbox/clock_pages.h"
+#include "bruit/platform/linux/sandbox/network/far_end.h"
+#include "bruit/platform/virtual_network.h"
+
+namespace bruit::platform::sandbox {
+
+enum class Protocol : std::uint8_t { tcp, udp, netlink };
+
+// Linux's defaults of TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_KEEPCNT.
+inline constexpr int keepalive_idle_seconds = 7200;
+inline constexpr int keepalive_interval_seconds = 75;
+inline constexpr int keepalive_probes = 9;
+
+struct Segment {
+  WirePacket::Kind kind{};
+  std::string bytes{};
+  Nanos due{};  // when it arrives, or is tried again
+};
+
+struct Datagram {
+  SocketAddress source{};
+  std::string bytes{};
+  bool is_refusal = false;  // It only makes the socket readable, to report Socket::error.
+};
+
+// One end of a TCP connection.
+struct Connection {
+  // The bytes that may be sent before the receiver's kernel has taken them.
+  static constexpr std::size_t window = 1 << 20;
+
+  SocketId peer = 0;
+  std::deque<Segment> outbox{};    // in flight, in order
+  std::size_t unacknowledged = 0;  // the bytes in `outbox` and in the peer's `inbox`
+  std::string inbox{};             // received bytes that did not fit into the kernel's buffer
+  bool has_sent_fin = false;
+  bool has_received_fin = false;
+  bool is_reported = false;  // connect() has returned success
+  Nanos backoff{};           // before the next retransmission
+  Nanos stuck_for{};         // since the first loss of the oldest segment
+  Nanos last_heard{};
+  int lost_probes = 0;
+  Nanos timer = never;  // its entry in Network::timers_
+
+  bool is_full() const { return unacknowledged >= window; }
+};
+
+struct Socket {
+  enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
+
+  // An option as the program has set it.
+  template <typename Value>
+  Value option(int level, int name, Value otherwise = {}) const {
+    const auto found = options.find({level, name});
+    if (found == options.end()) return otherwise;
+    Value value{};
+    std::memcpy(&value, found->second.data(), std::min(sizeof value, found->second.size()));
+    return value;
+  }
+
+  SocketId id = 0;
+  std::uint32_t host = 0;
+  Protocol protocol = Protocol::tcp;
+  State state = State::fresh;
+  bool is_closed = false;  // by the program; the socket lingers until its outbox is empty
+  int error = 0;           // that the next call reports
+  SocketAddress local{};
+  SocketAddress remote{};
+  std::map<std::pair<int, int>, std::string> options{};  // by level and name
+
+  // Both are unset until the program has accepted the connection.
+  FarEnd far{};
+  ino_t inode = 0;
+
+  Connection connection{};
+  // The far end has signalled once for each element of these two.
+  std::deque<SocketId> unaccepted{};
+  std::deque<Datagram> datagrams{};
+  std::size_t backlog = 0;
+};
+
+}  // namespace bruit::platform::sandbox

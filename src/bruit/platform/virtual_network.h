@@ -1,0 +1,67 @@
+// What the virtual IPv4 network between sandboxes (sandbox.h) asks of its caller, and tells it.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bruit::platform {
+
+// In host byte order.
+struct SocketAddress {
+  std::uint32_t ip = 0;
+  std::uint16_t port = 0;
+  friend auto operator<=>(const SocketAddress&, const SocketAddress&) = default;
+};
+
+inline constexpr std::uint32_t hosts_per_subnet = 250;
+inline constexpr std::uint32_t host_count_max = 256 * hosts_per_subnet;
+
+// Host 0 is 127.1.0.1. A program that runs outside a sandbox by mistake thus stays on its machine.
+constexpr std::uint32_t ip_of_host(std::uint32_t host) {
+  return 0x7f01'0001 + (host / hosts_per_subnet << 8) + host % hosts_per_subnet;
+}
+
+inline std::string ip_text(std::uint32_t ip) {
+  std::string text = std::to_string(ip >> 24);
+  for (const int shift : {16, 8, 0}) text += '.' + std::to_string(ip >> shift & 0xff);
+  return text;
+}
+
+struct WirePacket {
+  enum class Kind : std::uint8_t {
+    connect,  // TCP's SYN
+    accept,   // SYN and ACK
+    data,
+    close,  // FIN
+    reset,
+    datagram,
+    refusal,  // ICMP's reply to a datagram for a closed port
+  };
+  Kind kind{};
+  std::uint32_t from = 0;  // hosts
+  std::uint32_t to = 0;
+  SocketAddress source{};
+  SocketAddress destination{};
+  std::string_view bytes{};
+  bool is_lost = false;  // TCP retransmits it later.
+};
+
+// What a link does to the packet that is about to arrive. TCP hides duplicates.
+enum class Passage : std::uint8_t { delivered, duplicated, lost, stalled };
+
+// The first two functions are asked only about packets between different hosts.
+struct NetworkOptions {
+  std::vector<std::string> names;  // of the hosts; at most host_count_max
+  // How long a packet with so many bytes takes that is sent now.
+  std::function<std::chrono::nanoseconds(std::uint32_t from, std::uint32_t to, std::size_t)> delay;
+  std::function<Passage(std::uint32_t from, std::uint32_t to)> passage;
+  // Sees each packet when it arrives or is lost.
+  std::function<void(const WirePacket&)> on_packet;
+};
+
+}  // namespace bruit::platform
