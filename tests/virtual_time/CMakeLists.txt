@@ -4,7 +4,7 @@ if(NOT BRUIT_VIRTUAL_TIME_PYTHON)
   return()
 endif()
 add_executable(raft ../wrong_nodes/raft.cpp)
-foreach(suite languages limits faults hunt raft skipped_work stale_cause diagnosis)
+foreach(suite languages limits faults hunt raft skipped_work stale_cause diagnosis sockets)
   add_test(NAME virtual_time.${suite} COMMAND "${BRUIT_VIRTUAL_TIME_PYTHON}" -m unittest -v ${suite}_test
            WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
   set_tests_properties(virtual_time.${suite} PROPERTIES LABELS slow TIMEOUT 900 PROCESSORS 2 COST 20

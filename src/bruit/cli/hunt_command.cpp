@@ -22,6 +22,7 @@
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
@@ -71,10 +72,12 @@ constexpr std::size_t story_lines = 60;
 constexpr std::chrono::seconds extra_time(60);
 
 // Most programs keep nothing on a disk, and would fail by any kill. Many may trust their clocks.
-std::vector<std::string> usual_kinds() {
+// A server does keep its state, so it gets power cuts.
+std::vector<std::string> usual_kinds(bool has_server) {
   std::vector<std::string> names;
   for (const HuntFault fault : workbench::all_hunt_faults) {
     if (fault == HuntFault::kill || is_clock_fault(fault)) continue;
+    if (needs_virtual_time(fault) && !has_server) continue;
     names.emplace_back(workbench::to_string(fault));
   }
   return names;
@@ -97,7 +100,8 @@ std::vector<HuntFault> parse_kinds(const std::vector<std::string>& words) {
       throw CLI::ValidationError(
           "--kinds",
           fmt::format("{} is not a valid fault; expected loss, duplicate, hold, cut, pause, "
-                      "kill, slow, reorder, clock-offset, drift, clock-step, clock or none",
+                      "kill, slow, reorder, clock-offset, drift, clock-step, clock, power-cut, "
+                      "preempt or none",
                       kind));
     }
   }
@@ -149,7 +153,8 @@ struct HuntCommand {
   std::vector<std::string> arguments;
   std::chrono::nanoseconds time = std::chrono::seconds(60);
   unsigned jobs = jobs_a_core * std::max(1U, std::thread::hardware_concurrency());
-  std::vector<std::string> kinds = usual_kinds();
+  std::vector<std::string> kinds;
+  SocketFlags sockets;
   std::uint32_t nodes_most = 3;
   std::optional<std::uint32_t> exact_nodes;
   std::optional<std::uint64_t> seed;
@@ -208,14 +213,18 @@ struct HuntCommand {
 
   // Uses virtual time if it can, and returns the obstacle if it cannot.
   std::optional<std::string> choose_time(workbench::HuntPlan& plan) const {
-    const bool has_clock_faults = std::ranges::any_of(plan.faults, workbench::is_clock_fault);
+    const auto needy = std::ranges::find_if(plan.faults, workbench::needs_virtual_time);
+    if (hunts_strategy()) sockets.expect_none();
     if (hunts_strategy() || app->count("--real-time") > 0 || skip_waiting) {
-      if (!has_clock_faults) return std::nullopt;
-      throw CLI::ValidationError("--kinds",
-                                 "faults of clocks need a program in virtual time. Use --bin, "
-                                 "without --real-time or --skip-waiting");
+      if (needy == plan.faults.end()) return std::nullopt;
+      throw CLI::ValidationError(
+          "--kinds",
+          fmt::format("{} need a program in virtual time. Use --bin, without "
+                      "--real-time or --skip-waiting",
+                      is_clock_fault(*needy) ? "faults of clocks" : "power-cut and preempt"));
     }
-    if (has_clock_faults) require_virtual_time("--kinds");
+    if (const auto flag = sockets.flag_given()) require_virtual_time(*flag);
+    if (needy != plan.faults.end()) require_virtual_time("--kinds");
     if (needs_virtual_time) require_virtual_time("--virtual-time");
     std::optional<std::string> obstacle = platform::sandbox_obstacle();
     plan.virtual_time = !obstacle;
@@ -249,6 +258,8 @@ struct HuntCommand {
     }
     strategy.expect_none();
     const workbench::Program checked(program, arguments);
+    const bool cuts_power = std::ranges::count(plan.faults, HuntFault::power_cut) > 0;
+    if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
     return std::make_unique<workbench::ProcessJobs>(
         workbench::ProcessJobOptions{.bruit = platform::executable_path(),
                                      .flags = common_flags(plan),
@@ -256,7 +267,8 @@ struct HuntCommand {
                                      .arguments = checked.arguments(),
                                      .folder = folder,
                                      .width = jobs,
-                                     .skips_waiting = !real_time});
+                                     .skips_waiting = !real_time,
+                                     .has_sockets = plan.sockets});
   }
 
   workbench::HuntPlan make_plan() const {
@@ -267,19 +279,21 @@ struct HuntCommand {
                              .seed = seed ? *seed : std::random_device{}() % 1'000'000};
     if (!challenge.empty()) {
       plan = workbench::plan_for_challenge(challenge, plan.seed);
+      plan.sockets = sockets.has_sockets();
       if (app->count("--workload") == 0 || workload == to_string(plan.workload)) return plan;
       throw CLI::ValidationError("--workload",
                                  fmt::format("challenge {} uses {}, not {}; omit -w", challenge,
                                              to_string(plan.workload), workload));
     }
-    plan.faults = parse_kinds(kinds);
+    plan.faults = parse_kinds(kinds.empty() ? usual_kinds(sockets.has_server()) : kinds);
+    plan.sockets = sockets.has_sockets();
     if (app->count("--node-count") > 0) plan.long_test_nodes_max = nodes_most;
     plan.has_fixed_node_count = exact_nodes.has_value();
     return plan;
   }
 
   std::vector<std::string> common_flags(const workbench::HuntPlan& plan) const {
-    std::vector<std::string> flags;
+    std::vector<std::string> flags = sockets.words();
     if (plan.challenge && has_transactions(plan.workload)) {
       flags.insert(flags.end(), {"--consistency-models", plan.challenge->consistency_models});
     }
@@ -340,7 +354,7 @@ struct HuntCommand {
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
     say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
            find.outcome.why);
-    const std::string loss = plan.workload == workbench::Workload::broadcast
+    const std::string loss = plan.workload == workbench::Workload::broadcast && !plan.sockets
                                  ? workbench::report::loss_in_words(record)
                                  : "";
     say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
@@ -361,9 +375,10 @@ struct HuntCommand {
     say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
            describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
            describe_repeatability(find), shell_line(words));
-    if (find.test.time_scale) {
+    if (find.test.time_scale || plan.sockets) {
+      const auto time_scale = find.test.time_scale.value_or(workbench::Duration::zero());
       say_to(out, "Outline of one failing run:\n\n{}\n",
-             workbench::report::outline_of(record, *find.test.time_scale, story_lines));
+             workbench::report::outline_of(record, time_scale, story_lines));
     } else {
       say_to(out, "Messages of one failing run:\n\n{}\n",
              workbench::report::story_of(record, story_lines));
@@ -443,7 +458,8 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->add_option("--kinds", state->kinds,
                    "Inject these faults, separated by commas: loss, duplicate, hold, cut, pause, "
                    "kill, slow, reorder, clock-offset, drift, clock-step, clock (the last three), "
-                   "or none. Default: all except kill and the faults of clocks")
+                   "power-cut, preempt, or none. Default: the first eight except kill, and with "
+                   "--server also power-cut and preempt")
       ->delimiter(',')
       ->type_name("KINDS");
   command
@@ -481,6 +497,7 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->add_flag("--virtual-time", state->needs_virtual_time,
                  "Insist on virtual time, which is the default")
       ->excludes("--real-time", "--skip-waiting");
+  state->sockets.add_to(*command, {"--real-time", "--skip-waiting"});
   command->add_flag("--keep-going", state->keep_going,
                     "Search for the whole time, then shrink the smallest failing test");
   command->add_option("--json", state->json_file, "Write the result as JSON (- for stdout)")

@@ -19,6 +19,7 @@
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
@@ -52,6 +53,7 @@ struct TestCommand {
   const CLI::App* app = nullptr;
   TestFlags flags;
   FaultFlags faults;
+  SocketFlags sockets;
   std::string program;
   std::vector<std::string> arguments;
   std::string store = "store";
@@ -67,9 +69,12 @@ struct TestCommand {
     workbench::TestOptions test = flags.options();
     if (!program.empty()) {
       strategy.expect_none();
+      sockets.apply_to(test);
       faults.apply_to(test, FaultFlags::Nodes::programs);
+      check_faults_of_servers(test);
       return {.test = std::move(test), .strategy = {}};
     }
+    sockets.expect_none();
     if (!arguments.empty()) {
       throw CLI::ValidationError("--bin", missing_bin(arguments.front()));
     }
@@ -115,6 +120,9 @@ struct TestCommand {
 
   workbench::TestRun run_program(const workbench::TestOptions& test) const {
     const workbench::Program checked(program, arguments);
+    const bool cuts_power =
+        test.scenario != nullptr ? has_power_cut(*test.scenario) : test.nemesis_power_cut;
+    if (cuts_power && !test.sockets && !checked.wants_folder()) note_missing_directory();
     say("seed {}\n", test.seed);
     ProgressLine progress("test");
     return workbench::run_test(
@@ -140,7 +148,7 @@ struct TestCommand {
     workbench::SimulationOptions chosen = options();
     const workbench::TestOptions& test = chosen.test;
     look_for_idle_flags(test);
-    if (test.virtual_time) require_virtual_time("--virtual-time");
+    if (test.virtual_time) require_virtual_time(sockets.flag_given().value_or("--virtual-time"));
     note_large_store(test);
     std::vector<JunitCase> cases;
     workbench::Edn results;  // of the last one
@@ -192,6 +200,7 @@ void add_test_command(CLI::App& app, int& exit_code) {
           "Test this program, which speaks Maelstrom's protocol. Nodes run in /tmp, so pass them "
           "absolute paths. Without this flag, a built-in strategy is tested in virtual time")
       ->type_name("PROGRAM");
+  state->sockets.add_to(*command, {"--skip-waiting"});
   state->strategy.add_to(*command->add_option_group("Without --bin"));
   add_store_option(*command, state->store);
   command->add_flag("-v,--verbose", state->verbose,

@@ -119,6 +119,9 @@ void read_faults(Reader& reader, TestOptions& test) {
           "\"schedule\": disk and wipe faults are not supported, because these nodes have no "
           "disks");
     }
+    if (needs_sandbox(scenario)) {
+      throw LiveRequestError("\"schedule\": power-cut and preempt need a program. Use bruit test");
+    }
     if (needs_open_cluster(scenario)) {
       throw LiveRequestError(
           "\"schedule\": the members of the live page are fixed. Use bruit sim for join, leave, "

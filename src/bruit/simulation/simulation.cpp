@@ -242,7 +242,7 @@ Explored Simulation::hunt(const Hunt& hunt) const {
   for (const HuntFault fault : workbench::all_hunt_faults) {
     // The checker of echo takes no answer for a wrong one.
     const bool silences = fault == HuntFault::freeze || fault == HuntFault::kill;
-    if (is_clock_fault(fault) || (silences && workload == Workload::echo)) continue;
+    if (needs_virtual_time(fault) || (silences && workload == Workload::echo)) continue;
     if (fault == HuntFault::kill ? hunt.kill : hunt.faults) plan.faults.push_back(fault);
   }
   // Runs repeat themselves and cost no time, so nothing is tried twice, and no clock decides.

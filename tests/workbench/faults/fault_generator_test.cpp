@@ -42,6 +42,22 @@ std::vector<TimedFault> only(const Scenario& scenario) {
   return result;
 }
 
+TEST(FaultGenerator, PowerCutsReplaceAllKillsOrSomeOfThem) {
+  const auto kinds_of_crashes = [](bool kills, bool cuts_power) {
+    TestOptions options = usual();
+    options.nemesis_kill = kills;
+    options.nemesis_power_cut = cuts_power;
+    std::set<bool> kinds;
+    for (const TimedFault& timed : only<Kill>(generate_faults(options))) {
+      kinds.insert(is_power_cut(timed.fault));
+    }
+    return kinds;
+  };
+  EXPECT_EQ(kinds_of_crashes(true, false), std::set{false});
+  EXPECT_EQ(kinds_of_crashes(false, true), std::set{true});
+  EXPECT_EQ(kinds_of_crashes(true, true), (std::set{false, true}));
+}
+
 TEST(FaultGenerator, DrawsNothingUnlessAsked) {
   EXPECT_TRUE(generate_faults(usual()).faults.empty());
   EXPECT_FALSE(generate_faults(chaos()).operations.has_value());

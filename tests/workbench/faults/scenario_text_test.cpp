@@ -54,6 +54,17 @@ TEST_F(ScenarioText, AnOperationForANodeNeedsVersion4) {
   EXPECT_THAT(error_of_line("1s client n9 read"), HasSubstr("below 5, or a node"));
 }
 
+TEST_F(ScenarioText, PowerCutsAndPreemptionNeedVersion4) {
+  for (const Fault& fault :
+       {Fault(Kill{.node = 2, .cuts_power = true}), Fault(SetPreemption{0.05})}) {
+    const Scenario scenario{.faults = {{seconds(1), fault}}, .operations = {}};
+    EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 4\n"));
+    EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
+  }
+  EXPECT_THAT(error_of_line("1s power-cut"), HasSubstr("power-cut NODE"));
+  EXPECT_THAT(error_of_line("1s preempt 2"), HasSubstr("not a probability"));
+}
+
 TEST_F(ScenarioText, EveryFaultSurvivesBeingWrittenAndReadAgain) {
   const Links one{{0}, {1}, false};
   const Links many{{1, 3}, {0, 2, 4}, true};

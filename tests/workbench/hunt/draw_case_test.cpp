@@ -139,6 +139,27 @@ TEST(DrawCase, AsksANodeThatIsBackAfterAKill) {
   }
 }
 
+TEST(DrawCase, CutsPowerAndPreemptsOnlyInVirtualTime) {
+  HuntPlan plan = every_fault(Workload::g_set);
+  plan.virtual_time = true;
+  std::set<HuntTime> times;
+  for (std::uint64_t number = 0; number < 1000; ++number) {
+    const HuntCase test = draw_case(plan, number);
+    if (needs_sandbox(test.scenario)) times.insert(test.time);
+  }
+  EXPECT_THAT(times, testing::ElementsAre(HuntTime::virtual_time));
+}
+
+TEST(DrawCase, NamesNoSingleMessageOfSockets) {
+  HuntPlan plan = every_fault(Workload::g_set);
+  plan.virtual_time = plan.sockets = true;
+  for (std::uint64_t number = 0; number < 500; ++number) {
+    const HuntCase test = draw_case(plan, number);
+    for (const TimedFault& timed : test.scenario.faults)
+      EXPECT_EQ(message_of(timed.fault), nullptr);
+  }
+}
+
 TEST(DrawCase, HasClientsMeetAtFewKeys) {
   std::set<std::uint32_t> keys;
   for (std::uint64_t number = 0; number < 50; ++number) {

@@ -290,7 +290,7 @@ TEST(Hunt, MovesAFailureWithRealThreadsToVirtualTimeIfItOccursThereToo) {
 
 TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
   HuntPlan without_clocks = virtual_plan();
-  std::erase_if(without_clocks.faults, is_clock_fault);
+  std::erase_if(without_clocks.faults, needs_virtual_time);
   const std::uint64_t seed = draw_case(without_clocks, 0).seed;
   InstantJobs jobs([&](const HuntCase& test) {
     if (test.time == HuntTime::virtual_time) return Kind::undecided;
@@ -305,9 +305,22 @@ TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
   EXPECT_EQ(result.progress.why_real_time, "node n0 spins");
 }
 
+TEST(Hunt, WithSocketsNoTestRunsInRealTime) {
+  HuntPlan with_sockets = virtual_plan();
+  with_sockets.faults = {HuntFault::cut};
+  with_sockets.sockets = true;
+  InstantJobs jobs([](const HuntCase& test) {
+    EXPECT_EQ(test.time, HuntTime::virtual_time);
+    return Kind::undecided;
+  });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.why_real_time = "n0 spins"; };
+  EXPECT_TRUE(hunt(with_sockets, until(jobs, 100), jobs).is_inconclusive());
+  EXPECT_GT(jobs.started, 2 * real_threads_every);
+}
+
 HuntResult hunt_a_spinning_node(std::uint64_t runs, bool falls_silent) {
   HuntPlan without_clocks = virtual_plan();
-  std::erase_if(without_clocks.faults, is_clock_fault);
+  std::erase_if(without_clocks.faults, needs_virtual_time);
   InstantJobs jobs([](const HuntCase& test) {
     return test.time == HuntTime::virtual_time ? Kind::undecided : Kind::passed;
   });

@@ -132,6 +132,18 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   }
 }
 
+// Power cuts and preemption imply virtual time.
+void choose_sandbox(workbench::TestOptions& options, FaultFlags::Nodes nodes) {
+  const bool is_scheduled = options.scenario != nullptr && needs_sandbox(*options.scenario);
+  if (!is_scheduled && !options.nemesis_power_cut && !options.nemesis_preempt) return;
+  if (nodes != FaultFlags::Nodes::programs || options.skip_waiting) {
+    throw CLI::ValidationError(is_scheduled ? "--schedule" : "--nemesis",
+                               "power-cut and preempt need a program in virtual time. Use bruit "
+                               "test with --bin, and without --skip-waiting");
+  }
+  options.virtual_time = true;
+}
+
 // Steps of the wall clock need an open cluster of strategies, but not of programs.
 bool needs_members(workbench::FaultOptions faults, const workbench::Scenario& scenario) {
   faults.clock_step = faults.clock_offset = false;
@@ -276,6 +288,8 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
     }
     if (fault == "partition") {
       options.partition = true;
+    } else if (fault == "power-cut" || fault == "preempt") {
+      (fault == "preempt" ? options.nemesis_preempt : options.nemesis_power_cut) = true;
     } else if (fault != "chaos" && fault != "all" && fault != "none") {
       parse_fault(fault, options.faults);
     }
@@ -295,6 +309,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   if (!latency_matrix_.empty()) read_latency_matrix(options);
   if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
+  choose_sandbox(options, nodes);
   check_nodes(options, nodes);
   if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
     options.faults.disk = false;

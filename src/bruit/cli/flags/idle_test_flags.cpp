@@ -14,9 +14,9 @@ using workbench::Workload;
 
 // How far apart they are is what --nemesis-interval says.
 bool has_faults_in_turn(const TestOptions& test) {
-  return test.partition || test.nemesis_kill || test.nemesis_pause || test.faults.one_way ||
-         test.faults.pause || test.faults.kill || test.faults.latency_jump || test.faults.disk ||
-         test.faults.slow_link || test.faults.needs_open_cluster();
+  return test.partition || test.nemesis_kill || test.nemesis_pause || test.nemesis_power_cut ||
+         test.faults.one_way || test.faults.pause || test.faults.kill || test.faults.latency_jump ||
+         test.faults.disk || test.faults.slow_link || test.faults.needs_open_cluster();
 }
 
 // Empty if the flag makes a difference.

@@ -229,11 +229,10 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
   app.add_option("--latency-dist", latency_distribution_, "Sample latencies from this distribution")
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}))
       ->default_str("constant");
-  app.add_option(
-         "--nemesis", nemesis_,
-         "Inject these faults, separated by commas. A killed node restarts without its state")
+  app.add_option("--nemesis", nemesis_,
+                 "Inject these faults. A killed node restarts without its state")
       ->delimiter(',')
-      ->check(CLI::IsMember({"none", "partition", "kill", "pause"}))
+      ->check(CLI::IsMember({"none", "partition", "kill", "pause", "power-cut", "preempt"}))
       ->transform(nemesis_name, "")
       ->default_str("none");
   app.add_option("--nemesis-shape", nemesis_shape_,
@@ -373,6 +372,8 @@ workbench::TestOptions TestFlags::options(workbench::TestOptions options) const 
     options.partition = asked("partition");
     options.nemesis_kill = asked("kill");
     options.nemesis_pause = asked("pause");
+    options.nemesis_power_cut = asked("power-cut");
+    options.nemesis_preempt = asked("preempt");
   }
   if (!nemesis_shape_.empty()) {
     options.partition_shape = workbench::parse_partition_shape(nemesis_shape_);

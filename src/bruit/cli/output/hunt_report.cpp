@@ -47,7 +47,7 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
     fates.push_back(fate);
     header.push_back(shown_name(to_string(fate)));
   }
-  if (fates.empty()) return {};
+  if (fates.empty() || plan.sockets) return {};
   if (progress.fates.empty()) {
     return "The nodes sent no messages to each other or to a service, so no message was affected "
            "by a fault.\n";
@@ -149,6 +149,7 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
   std::string text =
       fmt::format("The failure {} {}.\n", is_given || !is_minimal ? "occurs with" : "needs",
                   enumerate_all(all, "and"));
+  if (test.has_sockets) return text;
   if (!beyond_maelstrom.empty()) {
     text += fmt::format("Maelstrom cannot produce {}.\n", enumerate_all(beyond_maelstrom, "or"));
   }
@@ -207,7 +208,7 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
     if (count > 0) text += fmt::format(", {} with {}", count, shown_name(to_string(fault)));
   }
-  text += ".\n" + describe_time(progress);
+  text += ".\n" + (plan.sockets ? "" : describe_time(progress));
   if (progress.time_scale) {
     text += fmt::format("The cluster's time scale is {}; {} long, in multiples of it.\n",
                         core::format_duration(progress.time_scale->unit),
@@ -234,7 +235,8 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  if (!plan.challenge && !may_be_drawn(plan, to_string(HuntFault::kill))) {
+  if (!plan.challenge && !plan.sockets && !may_be_drawn(plan, to_string(HuntFault::kill)) &&
+      !may_be_drawn(plan, to_string(HuntFault::power_cut))) {
     text +=
         "No node was killed. If the program stores its state, test that with --kinds kill. An "
         "argument {node} gives each node a directory for it.\n";

@@ -32,8 +32,15 @@ std::string summary(const workbench::TestRun& run) {
                                  count_at(run.results, "stats", "ok-count"),
                                  count_at(run.results, "stats", "fail-count"),
                                  count_at(run.results, "stats", "info-count")));
-  line("messages/op, between nodes", with_limit(headline.server_messages_per_operation, {}));
-  line("messages/op, all", with_limit(headline.all_messages_per_operation, {}));
+  if (run.results.at("sockets") != nullptr) {
+    line("sockets", fmt::format("{} connections, {} packets, {} bytes",
+                                count_at(run.results, "sockets", "connections"),
+                                count_at(run.results, "sockets", "packets"),
+                                count_at(run.results, "sockets", "bytes")));
+  } else {
+    line("messages/op, between nodes", with_limit(headline.server_messages_per_operation, {}));
+    line("messages/op, all", with_limit(headline.all_messages_per_operation, {}));
+  }
   if (run.results.at("workload", "stable-count") == nullptr) return text;
   line("stable latency, median", with_limit(headline.median_stable_latency, {}));
   line("stable latency, maximum", with_limit(headline.worst_stable_latency, {}));

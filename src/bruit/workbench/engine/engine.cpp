@@ -125,6 +125,7 @@ void Engine::dispatch(const Event& event, Time now) {
       tick(event.subject, now);
       break;
     case EventKind::restart_timeout:
+      if (faults_.is_faulty()) start_up_.excuse_servers(now);
       start_up_.on_restart_timeout(event.subject, static_cast<std::uint32_t>(event.token), now);
       break;
     case EventKind::request_timeout:
@@ -177,7 +178,7 @@ void Engine::tick(std::uint32_t node, Time now) {
 
 void Engine::ask_every_node(StartUp::Stage stage, Time now) {
   start_up_.ask_every_node(stage, now);
-  queue_.push(now + StartUp::timeout(stage), EventKind::phase, 0,
+  queue_.push(now + start_up_.timeout(stage), EventKind::phase, 0,
               static_cast<std::uint64_t>(phase_));
 }
 
@@ -240,6 +241,7 @@ void Engine::enter(Phase phase, Time now) {
                   static_cast<std::uint64_t>(Phase::quiet));
       break;
     case Phase::final_reads:
+      final_reads_from_ = history_.ops.size();
       clients_.start_final_reads(now);
       advance(now);
       break;
@@ -397,6 +399,10 @@ bool Engine::are_linked(std::uint32_t node, std::uint32_t peer) const {
   return !cuts.contains(node, peer) && !cuts.contains(peer, node);
 }
 
+Duration Engine::draw_latency(std::uint32_t from, std::uint32_t to, Time now) {
+  return network_.latency_of(Endpoint::node(from), Endpoint::node(to), now);
+}
+
 void Engine::left_behind(std::optional<std::uint32_t> node, std::string_view what) {
   if (log_ != nullptr) log_->on_left_behind(node, what);
 }
@@ -415,6 +421,7 @@ void Engine::kill(const Kill& fault, Time now) {
   network_.set_down(fault.node, true);
   start_up_.forget(fault.node);
   host_->kill(fault.node, fault.unsynced_kept, now);
+  if (fault.cuts_power) host_->cut_power(fault.node, now);
 }
 
 void Engine::change_membership(const Fault& fault, Time now) {
@@ -474,6 +481,10 @@ void Engine::apply_to_node(const Fault& fault, Time now) {
 }
 
 void Engine::on_fault(const Fault& fault, Time now) {
+  if (const auto* preemption = std::get_if<SetPreemption>(&fault)) {
+    host_->set_preemption(preemption->probability);
+  }
+  start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_fault(fault, now);
 }
 
@@ -482,6 +493,8 @@ void Engine::on_stall_over(const StallLinks& stall, Time now) {
 }
 
 void Engine::on_faults_over(Time now) {
+  host_->set_preemption(0);
+  start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_faults_over(now);
 }
 

@@ -110,6 +110,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   Time now() const { return now_; }
   // Time zero of the history: when the load began.
   Time started_at() const { return clients_.started_at(); }
+  // The position in the history from which the operations are final reads, once these have begun.
+  std::optional<std::size_t> final_reads_from() const { return final_reads_from_; }
   // The faults, as generated or given.
   const Scenario& scenario() const { return nemesis_.scenario(); }
   Progress progress(Time now) const;
@@ -132,6 +134,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void durable(std::uint32_t node, std::string_view text, Time since, Time now) override;
   void on_member(std::uint32_t node, const MemberEvent& event, Time now) override;
   bool are_linked(std::uint32_t node, std::uint32_t peer) const override;
+  const Conditions* link_conditions() const override { return &faults_.conditions(); }
+  Duration draw_latency(std::uint32_t from, std::uint32_t to, Time now) override;
   std::uint64_t next_packet_id() const override { return network_.next_id(); }
   ElementId element_of(std::string_view text) override { return history_.elements.intern(text); }
   std::string_view text_of(ElementId element) const override;
@@ -182,6 +186,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   };
   std::vector<Ticks> ticks_;  // by node
   std::optional<EarlyEnd> early_end_;
+  std::optional<std::size_t> final_reads_from_;
   struct Extension {
     Duration max{};
     std::function<bool()> has_converged{};

@@ -149,8 +149,8 @@ void StartUp::ask_again(std::uint32_t node, Time now) {
 }
 
 void StartUp::await_restart(std::uint32_t client, std::uint32_t node, Time now) {
-  restarting_[client] = {.node = node, .until = now + init_timeout};
-  queue_.push(now + init_timeout, EventKind::restart_timeout, node, client);
+  restarting_[client] = {.node = node, .until = now + timeout(Stage::init)};
+  queue_.push(now + timeout(Stage::init), EventKind::restart_timeout, node, client);
 }
 
 void StartUp::forget(std::uint32_t node) {
@@ -166,6 +166,13 @@ void StartUp::on_pause(std::uint32_t node) {
 void StartUp::on_resume(std::uint32_t node, Time now) {
   for (const auto& [client, waiting] : restarting_) {
     if (waiting.node == node) await_restart(client, node, now);
+  }
+}
+
+void StartUp::excuse_servers(Time now) {
+  if (options_.server.empty()) return;
+  for (const auto& [client, waiting] : restarting_) {
+    if (waiting.until != Time::max()) await_restart(client, waiting.node, now);
   }
 }
 
@@ -204,7 +211,7 @@ void StartUp::on_restart_timeout(std::uint32_t node, std::uint32_t client, Time 
   const auto waiting = restarting_.find(client);
   if (waiting == restarting_.end() || now < waiting->second.until) return;
   context_.fail(fmt::format("node {} did not reply to `init` within {} s after its restart{}",
-                            options_.nodes[node], whole_seconds(init_timeout),
+                            options_.nodes[node], whole_seconds(timeout(Stage::init)),
                             host_->last_words(node)));
 }
 

@@ -26,8 +26,9 @@ class StartUp {
   using Stage = Cluster::StartUp::Request;
 
   // How long nodes have for an answer, as with Maelstrom: the topology is a request like any other.
-  static constexpr Duration timeout(Stage stage) {
-    return stage == Stage::init ? init_timeout : client_timeout;
+  Duration timeout(Stage stage) const {
+    if (stage != Stage::init) return client_timeout;
+    return options_.server.empty() ? init_timeout : server_init_timeout;
   }
 
   // All of them outlive it; `log` may be null.
@@ -51,6 +52,8 @@ class StartUp {
   // While it is frozen it cannot answer: it has all its time when it thaws.
   void on_pause(std::uint32_t node);
   void on_resume(std::uint32_t node, Time now);
+  // A server may need its peers to become ready, so it gets all its time again after any fault.
+  void excuse_servers(Time now);
   // Whether `client` is one of those that talk to nodes which restart. Then this was for it.
   bool takes(const Packet& packet, Time now);
   void on_restart_timeout(std::uint32_t node, std::uint32_t client, Time now);

@@ -66,7 +66,8 @@ class Generator {
     }
     stalls();
     if (options_.partition) partitions();
-    if (options_.nemesis_kill || options_.nemesis_pause) kills_and_pauses();
+    if (options_.nemesis_preempt) add({}, SetPreemption{usual_preemption});
+    if (crashes_nodes() || options_.nemesis_pause) kills_and_pauses();
     if (faults.one_way && count_ > 1) one_way();
     if (faults.latency_jump) latency_jumps();
     if (faults.pause) {
@@ -130,6 +131,12 @@ class Generator {
     return nodes;
   }
 
+  bool crashes_nodes() const { return options_.nemesis_kill || options_.nemesis_power_cut; }
+
+  bool draw_power_cut(Random& random) const {
+    return options_.nemesis_power_cut && (!options_.nemesis_kill || random.chance(0.5));
+  }
+
   void kills_and_pauses() {
     Random random(options_.seed, process_stream);
     std::vector<std::uint32_t> dead;
@@ -137,10 +144,13 @@ class Generator {
     bool kill_next = true;
     bool pause_next = true;
     for (Duration at{}; at < options_.time_limit; at += draw(random, 2)) {
-      const bool both = options_.nemesis_kill && options_.nemesis_pause;
-      if (both ? random.chance(0.5) : options_.nemesis_kill) {
+      const bool both = crashes_nodes() && options_.nemesis_pause;
+      if (both ? random.chance(0.5) : crashes_nodes()) {
         if (kill_next) dead = draw_nodes(random);
-        for (const auto node : dead) add(at, kill_next ? Fault(Kill{node}) : Fault(Restart{node}));
+        const bool cuts_power = kill_next && draw_power_cut(random);
+        for (const auto node : dead) {
+          add(at, kill_next ? Fault(Kill{node, 0, cuts_power}) : Fault(Restart{node}));
+        }
         kill_next = !kill_next;
       } else {
         if (pause_next) frozen = draw_nodes(random);

@@ -6,7 +6,8 @@
 // (nemesis/combined.clj, which Maelstrom has but does not offer): operations follow each other in
 // the same way; each is drawn from the kinds that are asked for; a kill (or pause) strikes a random
 // set of nodes (one, any number, less than a third, less than half, more than half, or all), and
-// the next one of that kind restarts (or resumes) all of them. The others are ours:
+// the next one of that kind restarts (or resumes) all of them. --nemesis power-cut replaces the
+// kills, or half of them, and --nemesis preempt lasts as long as the load. The others are ours:
 //
 //   one-way       a link, or all that one node sends, or all that it hears, is cut
 //   pause, kill   a node is frozen, or dead and then restarted
@@ -58,6 +59,8 @@ inline constexpr SetReordering slow_host{1, std::chrono::milliseconds(5),
 // What `--faults loss` and `duplicate` mean without a probability.
 inline constexpr double usual_loss = 0.05;
 inline constexpr double usual_duplication = 0.02;
+// What `--nemesis preempt` means.
+inline constexpr double usual_preemption = 0.05;
 // What `stall` and `stall-node` mean without a duration.
 inline constexpr Duration usual_stall = std::chrono::seconds(1);
 // Every fault of a fixed list of members; partitions are asked for beside it.

@@ -82,6 +82,7 @@ bool FaultState::apply(const Fault& fault, Time now) {
       [](const MoveNode&) {},
       [&](const SetLinkRate& rate) { conditions_.set_rate(rate); },
       [](const StepClock&) {},
+      [&](const SetPreemption& preemption) { preemption_ = preemption.probability; },
       [&](const Suspend& suspend) {
         happens = !nodes_[suspend.node].dead && !std::exchange(nodes_[suspend.node].frozen, true);
       },
@@ -134,6 +135,7 @@ void FaultState::end_all() {
   conditions_ = Conditions(static_cast<std::uint32_t>(nodes_.size()), usual_latency_);
   partition_.reset();
   held_.clear();
+  preemption_ = 0;
   for (Node& node : nodes_) {
     node = {.wiped = node.wiped, .leaving = node.leaving, .join_waits = node.join_waits};
   }
@@ -165,6 +167,9 @@ bool FaultState::is_in_force(const Fault& fault) const {
             },
             [&](const HoldMessage& hold) {
               return std::find(held_.begin(), held_.end(), hold.message) != held_.end();
+            },
+            [&](const SetPreemption& preemption) {
+              return preemption.probability > 0 && preemption.probability == preemption_;
             },
             [&](const Kill& kill) { return nodes_[kill.node].dead; },
             [&](const Pause& pause) { return nodes_[pause.node].frozen; },
@@ -200,7 +205,7 @@ bool FaultState::is_faulty() const {
   return is_broken() || conditions_.cuts.any() || conditions_.latency != usual_latency_ ||
          !conditions_.link_latencies.empty() || conditions_.loss > 0 ||
          conditions_.duplication > 0 || conditions_.reordering.probability > 0 || !held_.empty() ||
-         !conditions_.link_rates.empty() ||
+         !conditions_.link_rates.empty() || preemption_ > 0 ||
          std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
            return node.clock_rate != 0 || !node.disk.is_usual();
          });

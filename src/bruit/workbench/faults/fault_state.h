@@ -70,6 +70,7 @@ class FaultState {
   std::vector<Node> nodes_;
   std::optional<PartitionShape> partition_;
   std::vector<NthMessage> held_;
+  double preemption_ = 0;
 };
 
 }  // namespace bruit::workbench

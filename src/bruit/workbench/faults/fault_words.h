@@ -14,15 +14,17 @@ namespace bruit::workbench {
 // word is returned trimmed and in lower case.
 inline std::string standard_fault_word(std::string_view word) {
   using Synonym = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Synonym, 9> synonyms{{{"lose", "loss"},
-                                             {"double", "duplicate"},
-                                             {"freeze", "pause"},
-                                             {"thaw", "resume"},
-                                             {"order", "reorder"},
-                                             {"mend", "heal"},
-                                             {"slow", "slow-host"},
-                                             {"one-way", "oneway"},
-                                             {"crash", "kill"}}};
+  constexpr std::array<Synonym, 11> synonyms{{{"lose", "loss"},
+                                              {"double", "duplicate"},
+                                              {"freeze", "pause"},
+                                              {"thaw", "resume"},
+                                              {"order", "reorder"},
+                                              {"mend", "heal"},
+                                              {"slow", "slow-host"},
+                                              {"one-way", "oneway"},
+                                              {"powercut", "power-cut"},
+                                              {"preemption", "preempt"},
+                                              {"crash", "kill"}}};
   std::string lower = ascii_lower(trim(word));
   for (const auto& [synonym, standard] : synonyms) {
     if (lower == synonym) return std::string(standard);

@@ -85,6 +85,19 @@ bool is_open_cluster(const TestOptions& options) {
                                      : options.faults.needs_open_cluster();
 }
 
+bool is_power_cut(const Fault& fault) {
+  const auto* const kill = std::get_if<Kill>(&fault);
+  return kill != nullptr && kill->cuts_power;
+}
+
+bool has_power_cut(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, is_power_cut, &TimedFault::fault);
+}
+
+bool needs_sandbox(const Scenario& scenario) {
+  return has_power_cut(scenario) || has_fault<SetPreemption>(scenario);
+}
+
 const NthMessage* message_of(const Fault& fault) {
   return std::visit(
       [](const auto& each) -> const NthMessage* {

@@ -63,6 +63,8 @@ struct Kill {
   std::uint32_t node = 0;
   // So many entries that its journal was writing, the first ones, are on the disk all the same.
   std::uint32_t unsynced_kept = 0;
+  // A program also loses its unsynced writes, and its connections end without a packet.
+  bool cuts_power = false;
   friend bool operator==(const Kill&, const Kill&) = default;
 };
 // It begins anew, in another incarnation, with its journal or with nothing. Nothing happens if it
@@ -87,6 +89,12 @@ struct SetClockRate {
   std::uint32_t node = 0;
   std::int64_t parts_per_million = 0;
   friend bool operator==(const SetClockRate&, const SetClockRate&) = default;
+};
+
+// Each thread of a program in virtual time is delayed before a system call with this probability.
+struct SetPreemption {
+  double probability = 0;
+  friend bool operator==(const SetPreemption&, const SetPreemption&) = default;
 };
 
 // The disk of its journal, if it has one, is as `state` says from now on.
@@ -187,7 +195,7 @@ using Fault =
                  SetDuplication, SetReordering, Kill, Restart, Pause, Resume, SetClockRate, SetDisk,
                  WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage,
                  Join, Leave, Left, RemoveMember, MoveNode, SetLinkRate, StepClock, Suspend,
-                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk>;
+                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk, SetPreemption>;
 
 struct TimedFault {
   Duration at{};
@@ -220,6 +228,11 @@ bool needs_open_cluster(const Fault& fault);
 bool needs_open_cluster(const Scenario& scenario);
 // Whether the members of the test come and go, instead of being a fixed list.
 bool is_open_cluster(const TestOptions& options);
+
+bool is_power_cut(const Fault& fault);
+bool has_power_cut(const Scenario& scenario);
+// Whether it has a power cut or preemption, which only programs in virtual time can have.
+bool needs_sandbox(const Scenario& scenario);
 
 // The message that the fault is about, if it is about a single one; else null. Points into `fault`.
 const NthMessage* message_of(const Fault& fault);

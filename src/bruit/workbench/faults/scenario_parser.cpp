@@ -208,7 +208,7 @@ class ScenarioParser {
         "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
         "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
         "lose, double, hold, release, join, leave, remove, move, slow-link, suspend, snapshot, "
-        "restore, revert, clone or client",
+        "restore, revert, clone, power-cut, preempt or client",
         what));
   }
 
@@ -277,6 +277,13 @@ class ScenarioParser {
     if (what == "suspend") return Suspend{only_node()};
     if (what == "snapshot") return TakeSnapshot{only_node()};
     if (what == "restore") return RestoreBackup{only_node()};
+    if (standard_fault_word(what) == "power-cut") {
+      return Kill{.node = only_node(), .cuts_power = true};
+    }
+    if (standard_fault_word(what) == "preempt") {
+      expect(words.size() == 1, "preempt PROBABILITY");
+      return SetPreemption{probability(words[0])};
+    }
     if (what == "revert") return RevertMemory{only_node()};
     if (what != "clone") return std::nullopt;
     expect(words.size() == 3 && words[1] == "to", "clone NODE to NODE");

@@ -56,10 +56,14 @@ class Printer {
     return fmt::format("reorder {} by {}", reordering.probability, by);
   }
   std::string operator()(const Kill& kill) const {
+    if (kill.cuts_power) return "power-cut " + names_[kill.node];
     const std::string text = "kill " + names_[kill.node];
     if (kill.unsynced_kept == 0) return text;
     if (kill.unsynced_kept == Kill::all) return text + " keeping all";
     return fmt::format("{} keeping {}", text, kill.unsynced_kept);
+  }
+  std::string operator()(const SetPreemption& preemption) const {
+    return fmt::format("preempt {}", preemption.probability);
   }
   std::string operator()(const SetDisk& disk) const {
     const std::string text = "disk " + names_[disk.node];
@@ -139,6 +143,7 @@ class Printer {
 
 // The oldest version of the format that can express the scenario.
 std::string_view header_of(const Scenario& scenario) {
+  if (needs_sandbox(scenario)) return scenario_header_4;
   if (scenario.operations &&
       std::ranges::any_of(*scenario.operations, &TimedOperation::is_for_node)) {
     return scenario_header_4;

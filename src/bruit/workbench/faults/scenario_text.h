@@ -41,6 +41,8 @@
 //     21s     revert n1
 //     22s     restore n1
 //     23s     clone n1 to n2
+//     24s     power-cut n2             # version 4 adds these two; until `restart n2`
+//     24s     preempt 0.02
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     2s      client n1 read           # version 4: any client of n1 that is idle
@@ -68,7 +70,7 @@ inline constexpr std::string_view scenario_header = "scenario 1";
 inline constexpr std::string_view scenario_header_2 = "scenario 2";
 // For scenarios with a slow link, or with a fault of a member's machine.
 inline constexpr std::string_view scenario_header_3 = "scenario 3";
-// For scenarios with an operation that is addressed to a node.
+// For scenarios with an operation that is addressed to a node, a power cut or preemption.
 inline constexpr std::string_view scenario_header_4 = "scenario 4";
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;

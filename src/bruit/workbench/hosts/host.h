@@ -16,6 +16,7 @@
 #include "bruit/workbench/basics/disk_state.h"
 #include "bruit/workbench/basics/prefetch.h"
 #include "bruit/workbench/history/member_event.h"
+#include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/lapse.h"
 #include "bruit/workbench/network/packet.h"
 
@@ -44,6 +45,9 @@ class HostContext {
   virtual void on_member(std::uint32_t /*node*/, const MemberEvent&, Time /*now*/) {}
   // Whether no partition and no cut separates the two nodes, in either direction.
   virtual bool are_linked(std::uint32_t /*node*/, std::uint32_t /*peer*/) const { return true; }
+  // These two serve the sockets of programs: what the links do now, and a sample of their latency.
+  virtual const Conditions* link_conditions() const { return nullptr; }
+  virtual Duration draw_latency(std::uint32_t /*from*/, std::uint32_t /*to*/, Time) { return {}; }
   // The id that the next packet gets. Ids ascend.
   virtual std::uint64_t next_packet_id() const { return 0; }
   // The number of the value with this text.
@@ -78,6 +82,10 @@ class Host {
   // std::logic_error.
   // `unsynced_kept`: so many entries that its journal was writing are on the disk all the same.
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
+  // Follows the kill() of a power cut.
+  virtual void cut_power(std::uint32_t /*node*/, Time /*now*/) {}
+  // Nothing happens where nodes have no threads.
+  virtual void set_preemption(double /*probability*/) {}
   // Whether a node that restarts must be sent `init` again, and hears nothing else until it has
   // answered.
   virtual bool restarts_need_init() const { return false; }

@@ -47,7 +47,11 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
             [&](const SetDuplication&) { return beyond("duplicated messages"); },
             [&](const StallLinks&) { return beyond("messages held back between groups of nodes"); },
             [&](const Pause&) { return beyond("a paused node"); },
-            [&](const Kill&) { return beyond("a node that crashes and restarts"); },
+            [&](const Kill& kill) {
+              return beyond(kill.cuts_power ? "a power cut" : "a node that crashes and restarts");
+            },
+            [&](const SetPreemption&) { return beyond("threads that are preempted"); },
+            [&](const SetLoss&) { return beyond("lost packets"); },
             [&](const SetClockRate&) { return beyond("a clock that drifts"); },
             [&](const StepClock&) { return beyond("a wall clock that is wrong or jumps"); },
             [&](const SetLatency&) { return beyond("one link that is slower than the others"); },

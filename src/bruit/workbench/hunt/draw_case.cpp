@@ -57,6 +57,7 @@ class Drawing {
     test_.workload = plan_.workload;
     test_.seed = random_.below(1'000'000);
     test_.time = choose_time();
+    test_.has_sockets = plan_.sockets;
     if (is_long()) return draw_long_case(plan_, number_);
     if (plan_.time_scale && plan_.time_scale->needs_warm_up()) {
       test_.warm_up = 2 * plan_.time_scale->unit;
@@ -87,7 +88,7 @@ class Drawing {
 
   HuntTime choose_time() const {
     if (!plan_.virtual_time) return HuntTime::usual;
-    const bool is_real = number_ % real_threads_every == real_threads_every - 1;
+    const bool is_real = !plan_.sockets && number_ % real_threads_every == real_threads_every - 1;
     return is_real ? HuntTime::real_threads : HuntTime::virtual_time;
   }
 
@@ -144,16 +145,27 @@ class Drawing {
 
   void add_fault() {
     const HuntFault kind = pick(std::span<const HuntFault>(plan_.faults));
+    if (needs_virtual_time(kind) && test_.time != HuntTime::virtual_time) return;
     if (is_clock_fault(kind)) return disturb_clock(kind);
+    if (kind == HuntFault::preempt) return add({}, SetPreemption{pick({0.01, 0.05, 0.2})});
     if (kind == HuntFault::freeze) return freeze();
-    if (kind == HuntFault::kill) return kill();
+    if (kind == HuntFault::kill || kind == HuntFault::power_cut) return kill(kind);
     if (kind == HuntFault::slow) return add({}, slow_host);
     const bool has_links = test_.nodes > 1;
     if (kind == HuntFault::order && (!has_links || random_.chance(0.5))) return overtake();
     if (!has_links) return;  // which the others need
     if (kind == HuntFault::cut) return plan_.challenge ? partition() : cut();
     if (kind == HuntFault::order) return slow_link();
-    befall_message(kind);
+    plan_.sockets ? befall_packets(kind) : befall_message(kind);
+  }
+
+  void befall_packets(HuntFault kind) {
+    if (kind == HuntFault::loss) return add({}, SetLoss{pick({0.02, 0.1})});
+    if (kind == HuntFault::doubled) return add({}, SetDuplication{pick({0.1, 0.5})});
+    const std::uint32_t source = draw_node();
+    const Links link{.sources = {source}, .destinations = {another_than(source)}};
+    const auto length = pick<Duration>({milliseconds(300), milliseconds(1200), seconds(3)});
+    add(draw_time(), StallLinks{link, length});
   }
 
   std::uint32_t another_than(std::uint32_t node) {
@@ -210,7 +222,6 @@ class Drawing {
 
   // A step back repeats times that the node has seen, which breaks more than a step forward.
   void disturb_clock(HuntFault kind) {
-    if (test_.time != HuntTime::virtual_time) return;
     const std::uint32_t node = draw_node();
     const int sign = pick<int>({-1, -1, 1});
     if (kind == HuntFault::drift) {
@@ -239,8 +250,8 @@ class Drawing {
     add(at + pick<Duration>({milliseconds(300), milliseconds(1200), seconds(2)}), Resume{node});
   }
 
-  // One, or two at once.
-  void kill() {
+  // One, or two at once. A power cut often strikes all nodes, so that no copy in memory survives.
+  void kill(HuntFault kind) {
     test_.rate = std::min(test_.rate, load_with_kill.rate);
     test_.time_limit = std::max(test_.time_limit, load_with_kill.time);
     test_.clients = clients_with_kill * test_.nodes;
@@ -249,7 +260,12 @@ class Drawing {
     const std::uint32_t first = draw_node();
     std::vector<std::uint32_t> nodes{first};
     if (test_.nodes > 1 && random_.chance(0.25)) nodes.push_back((first + 1) % test_.nodes);
-    for (const std::uint32_t node : nodes) add(at, Kill{node});
+    const bool cuts_power = kind == HuntFault::power_cut;
+    if (cuts_power && random_.chance(0.5)) {
+      nodes.resize(test_.nodes);
+      std::iota(nodes.begin(), nodes.end(), 0U);
+    }
+    for (const std::uint32_t node : nodes) add(at, Kill{node, 0, cuts_power});
     for (const std::uint32_t node : nodes) add(at + away, Restart{node});
   }
 
@@ -260,8 +276,8 @@ class Drawing {
 };
 
 constexpr std::array<std::string_view, all_hunt_faults.size()> hunt_fault_names{
-    "loss", "double", "hold",         "cut",   "freeze",    "kill",
-    "slow", "order",  "clock-offset", "drift", "clock-step"};
+    "loss",  "double",       "hold",  "cut",        "freeze",    "kill",   "slow",
+    "order", "clock-offset", "drift", "clock-step", "power-cut", "preempt"};
 
 }  // namespace
 

@@ -32,22 +32,28 @@ enum class HuntFault : std::uint8_t {
   order,
   clock_offset,
   drift,
-  clock_step
+  clock_step,
+  power_cut,
+  preempt
 };
 
 inline constexpr std::array all_hunt_faults{
-    HuntFault::loss,         HuntFault::doubled, HuntFault::hold,      HuntFault::cut,
-    HuntFault::freeze,       HuntFault::kill,    HuntFault::slow,      HuntFault::order,
-    HuntFault::clock_offset, HuntFault::drift,   HuntFault::clock_step};
+    HuntFault::loss,         HuntFault::doubled, HuntFault::hold,       HuntFault::cut,
+    HuntFault::freeze,       HuntFault::kill,    HuntFault::slow,       HuntFault::order,
+    HuntFault::clock_offset, HuntFault::drift,   HuntFault::clock_step, HuntFault::power_cut,
+    HuntFault::preempt};
 
 // These need programs in virtual time.
-constexpr bool is_clock_fault(HuntFault fault) { return fault >= HuntFault::clock_offset; }
+constexpr bool needs_virtual_time(HuntFault fault) { return fault >= HuntFault::clock_offset; }
+constexpr bool is_clock_fault(HuntFault fault) {
+  return needs_virtual_time(fault) && fault <= HuntFault::clock_step;
+}
 
 // In virtual time, one test in so many runs with real threads instead.
 inline constexpr std::uint64_t real_threads_every = 25;
 
 // "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order", "clock-offset", "drift",
-// "clock-step".
+// "clock-step", "power-cut", "preempt".
 std::string_view to_string(HuntFault fault);
 // Also accepts the synonyms of fault_words.h, and "partition" for "cut".
 std::optional<HuntFault> parse_hunt_fault(std::string_view name);
@@ -81,6 +87,9 @@ struct HuntPlan {
   // Once this is known, some tests in virtual time are long ones (draw_long_case.h).
   std::optional<TimeScale> time_scale{};
   std::uint32_t long_test_nodes_max = 5;
+  // The nodes talk through sockets. All tests run in virtual time, and faults befall all packets of
+  // a link instead of single messages.
+  bool sockets = false;
 };
 
 // Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The

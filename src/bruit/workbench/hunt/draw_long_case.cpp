@@ -16,6 +16,8 @@ namespace bruit::workbench {
 namespace {
 
 constexpr int phase_count = 16;
+// A second of a real server costs far more CPU time than one of a node.
+constexpr int socket_phase_count = 6;
 // In units of the time scale. A client that gives up early learns nothing of a late reply.
 constexpr int client_patience = 6;
 // A phase has at most three operations per node and lasts at least one unit, so a client is free.
@@ -23,6 +25,7 @@ constexpr std::uint32_t listed_clients_per_node = 24;
 // Every client makes final reads, so a generated load has fewer.
 constexpr std::uint32_t drawn_clients_per_node = 4;
 constexpr double message_fault_share = 0.2;
+constexpr double long_preemption = 0.02;
 constexpr std::int64_t restart_slots = 16;  // of a phase
 // Below this time scale a node would be killed again before it has started.
 constexpr Duration scale_for_restart_series = std::chrono::milliseconds(500);
@@ -37,7 +40,7 @@ class LongDrawing {
     choose_faults();
     const std::uint32_t per_node = pick({1U, 3U, 3U});
     const std::int32_t keys = pick({2, 8, 8});
-    for (int phase = 0; phase < phase_count; ++phase) {
+    for (int phase = 0; phase < (plan_.sockets ? socket_phase_count : phase_count); ++phase) {
       const Duration length = units(1 + 2 * random_.unit());
       std::vector<std::uint32_t> order(test_.nodes);
       std::iota(order.begin(), order.end(), 0U);
@@ -75,6 +78,7 @@ class LongDrawing {
     test_.workload = plan_.workload;
     test_.seed = random_.below(1'000'000);
     test_.time = HuntTime::virtual_time;
+    test_.has_sockets = plan_.sockets;
     test_.time_scale = unit_;
     test_.warm_up = units(1.5);
     test_.request_timeout = std::max(client_timeout, client_patience * unit_);
@@ -90,7 +94,10 @@ class LongDrawing {
                   : !allows(HuntFault::cut) ? 1
                                             : pick({0.0, 0.5, 1.0, 1.0});
     has_bridges_ = random_.chance(0.25) && test_.nodes >= 3;
-    kills_ = allows(HuntFault::kill) && (random_.chance(1.0 / 3) || !can_separate());
+    kills_ = (allows(HuntFault::kill) || allows(HuntFault::power_cut)) &&
+             (random_.chance(1.0 / 3) || !can_separate());
+    cuts_power_ = allows(HuntFault::power_cut) && (!allows(HuntFault::kill) || random_.chance(0.5));
+    if (allows(HuntFault::preempt) && random_.chance(0.5)) add({}, SetPreemption{long_preemption});
     if (allows(HuntFault::doubled) && random_.chance(0.5)) {
       add({}, SetDuplication{message_fault_share});
     }
@@ -119,7 +126,7 @@ class LongDrawing {
   }
 
   void restart(std::uint32_t node, Duration at) {
-    add(at, Kill{node});
+    add(at, Kill{node, 0, cuts_power_});
     add(at + std::chrono::milliseconds(1), Restart{node});
   }
 
@@ -182,6 +189,7 @@ class LongDrawing {
   double hold_share_ = 0;
   bool has_bridges_ = false;
   bool kills_ = false;
+  bool cuts_power_ = false;  // in each kill
 };
 
 }  // namespace

@@ -53,6 +53,9 @@ std::optional<HuntFault> kind_of(const TimedFault& timed) {
   if (std::holds_alternative<CutLinks>(fault)) return HuntFault::cut;
   if (std::holds_alternative<StartPartition>(fault)) return HuntFault::cut;
   if (std::holds_alternative<Pause>(fault)) return HuntFault::freeze;
+  if (std::holds_alternative<SetLoss>(fault)) return HuntFault::loss;
+  if (std::holds_alternative<SetPreemption>(fault)) return HuntFault::preempt;
+  if (is_power_cut(fault)) return HuntFault::power_cut;
   if (std::holds_alternative<Kill>(fault)) return HuntFault::kill;
   if (const auto* late = std::get_if<SetReordering>(&fault)) {
     return late->probability < 1 ? HuntFault::order : HuntFault::slow;
@@ -199,11 +202,11 @@ class Hunt {
     }
   };
 
-  // Faults of clocks cannot be injected in real time.
+  // Some faults cannot be injected in real time, and sockets would be real there.
   bool leaves_virtual_time(const TestOutcome& outcome) const {
-    return plan_.virtual_time && !outcome.why_real_time.empty() &&
+    return plan_.virtual_time && !plan_.sockets && !outcome.why_real_time.empty() &&
            outcome.kind != TestOutcome::Kind::failed &&
-           std::none_of(plan_.faults.begin(), plan_.faults.end(), is_clock_fault);
+           std::none_of(plan_.faults.begin(), plan_.faults.end(), needs_virtual_time);
   }
 
   // The time that virtual time has wasted does not count against the search.

@@ -68,7 +68,8 @@ std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }
 
 Duration full_recovery(const HuntCase& test) {
   const bool is_long = test.time_limit > quiet_period && has_final_reads(test.workload);
-  return is_long ? 2 * test.time_limit : quiet_period;
+  const Duration least = test.has_sockets ? 3 * quiet_period : quiet_period;
+  return is_long ? std::max(least, 2 * test.time_limit) : least;
 }
 
 TestOptions options_of(const HuntCase& test) {

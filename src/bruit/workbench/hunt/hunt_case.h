@@ -41,6 +41,7 @@ struct HuntCase {
   // that is held back does not block the others.
   std::optional<Duration> time_scale{};
   bool is_probe = false;  // Only TestOutcome::first_success matters.
+  bool has_sockets = false;  // TestJobs adds the flag.
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }
@@ -68,7 +69,7 @@ std::size_t weight_of(const HuntCase& test);
 
 // The recovery time after which a node that still lacks a value is wrong, and not merely slow. It
 // is Maelstrom's, except after a long outage, from which an exponential backoff needs as long
-// again.
+// again. Servers get more, because they detect failures by timeouts of many seconds.
 Duration full_recovery(const HuntCase& test);
 
 TestOptions options_of(const HuntCase& test);

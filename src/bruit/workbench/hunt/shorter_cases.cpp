@@ -31,6 +31,7 @@ void erase_faults(HuntCase& test, const Predicate& goes) {
 
 bool is_setting(const Fault& fault) {
   return std::holds_alternative<SetDuplication>(fault) ||
+         std::holds_alternative<SetPreemption>(fault) ||
          std::holds_alternative<SetReordering>(fault);
 }
 

@@ -53,7 +53,8 @@ HuntCase probe_of(const HuntPlan& plan, std::optional<std::uint32_t> isolated) {
       .recovery = {},
       .seed = plan.seed,
       .time = HuntTime::virtual_time,
-      .is_probe = true};
+      .is_probe = true,
+      .has_sockets = plan.sockets};
   test.clients = probe_clients_per_node * test.nodes;
   if (!isolated) return test;
   Links links{.sources = {*isolated}, .destinations = {}, .both_ways = true};

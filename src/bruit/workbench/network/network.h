@@ -90,6 +90,9 @@ class Network {
 
   void set_down(std::uint32_t node, bool down) { down_[node] = down; }
 
+  // Draws the latency of a packet that is sent now.
+  Duration latency_of(Endpoint from, Endpoint to, Time now);
+
   // The id that the next packet gets.
   std::uint64_t next_id() const { return next_id_; }
 
@@ -149,7 +152,6 @@ class Network {
 
   Duration draw_latency(const LatencyModel& model);
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(down_.size()); }
-  Duration latency_of(Endpoint from, Endpoint to, Time now);
   bool in_one_region(std::uint32_t a, std::uint32_t b) const;
   void enqueue(Packet&& packet, Time now);
   void enqueue(Slot slot, Time now);

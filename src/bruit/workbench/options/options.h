@@ -134,6 +134,8 @@ struct LatencyReplay;
 inline constexpr Duration init_timeout = std::chrono::seconds(10);
 inline constexpr Duration client_timeout = std::chrono::seconds(5);
 inline constexpr Duration quiet_period = std::chrono::seconds(10);
+// An adapter may answer `init` only once its server is ready.
+inline constexpr Duration server_init_timeout = std::chrono::seconds(60);
 
 struct TestOptions {
   Workload workload = Workload::broadcast;
@@ -203,6 +205,15 @@ struct TestOptions {
   Duration warm_up{};
   // How long a client waits for a reply, if not as long as in Maelstrom.
   std::optional<Duration> request_timeout{};
+  // The next five need `virtual_time`.
+  bool nemesis_power_cut = false;  // --nemesis power-cut
+  bool nemesis_preempt = false;    // --nemesis preempt
+  // The test runs twice, and its verdict is unknown if the runs differ.
+  bool check_repeat = false;
+  // Programs have a virtual IPv4 network instead of the real one (platform/virtual_network.h).
+  bool sockets = false;
+  // A shell command that runs beside each node; empty if there is none. It needs `sockets`.
+  std::string server{};
 };
 
 std::string_view to_string(Workload workload);

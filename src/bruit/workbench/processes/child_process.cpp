@@ -214,12 +214,12 @@ void allow_files_for_nodes(std::size_t count) {
   ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-ChildProcess::ChildProcess(const Program& program) {
+ChildProcess::ChildProcess(const Program& program, const std::string& directory) {
   is_run_by_sh_ = start_program(
-      program, [this](std::vector<std::string> words) { return start(std::move(words)); });
+      program, [&](std::vector<std::string> words) { return start(std::move(words), directory); });
 }
 
-int ChildProcess::start(std::vector<std::string> words) {
+int ChildProcess::start(std::vector<std::string> words, const std::string& directory) {
   Pipe in;
   Pipe out;
   Pipe err;
@@ -232,7 +232,7 @@ int ChildProcess::start(std::vector<std::string> words) {
   pid_ = ::fork();
   if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start a node");
   if (pid_ == 0) {
-    become(arguments.front(), arguments.data(), node_directory, self, in.read_end(),
+    become(arguments.front(), arguments.data(), directory.c_str(), self, in.read_end(),
            out.write_end(), err.write_end(), failure.write_end());
   }
   ::setpgid(pid_, pid_);  // here too, so that kill() cannot come too early

@@ -55,9 +55,9 @@ void allow_files_for_nodes(std::size_t count);
 
 class ChildProcess {
  public:
-  // Starts the program in the system's folder for temporary files, as Maelstrom does, with the
+  // Starts the program by default in the folder for temporary files, as Maelstrom does, with the
   // environment of this process. Throws std::system_error.
-  explicit ChildProcess(const Program& program);
+  explicit ChildProcess(const Program& program, const std::string& directory = node_directory);
   ChildProcess(ChildProcess&& other) noexcept;
   ChildProcess& operator=(ChildProcess&&) = delete;
   ~ChildProcess();  // kills and waits
@@ -90,7 +90,7 @@ class ChildProcess {
 
  private:
   // 0, or the errno of execv.
-  int start(std::vector<std::string> words);
+  int start(std::vector<std::string> words, const std::string& directory);
 
   pid_t pid_ = -1;
   bool is_run_by_sh_ = false;

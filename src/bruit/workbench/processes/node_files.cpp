@@ -15,11 +15,19 @@ NodeFiles::NodeFiles(Program program, const TestOptions& options,
       node_folders_(std::filesystem::absolute(log_folder).parent_path() / "node-folders") {}
 
 Program NodeFiles::prepare(std::uint32_t node) {
+  if (program_.wants_folder()) make_folder(node);
+  return prepare(node, node_folders_ / options_.nodes[node]);
+}
+
+Program NodeFiles::prepare(std::uint32_t node, const std::string& path) {
   logs_.try_emplace(node, log_folder_ / (options_.nodes[node] + ".log"));
-  if (!program_.wants_folder()) return program_;
+  return program_.with_folder(path);
+}
+
+std::string NodeFiles::make_folder(std::uint32_t node) const {
   const std::filesystem::path folder = node_folders_ / options_.nodes[node];
   std::filesystem::create_directories(folder);
-  return program_.with_folder(folder.string());
+  return std::filesystem::canonical(folder);
 }
 
 void NodeFiles::log(std::uint32_t node, std::string_view line) {

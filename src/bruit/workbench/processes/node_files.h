@@ -22,6 +22,11 @@ class NodeFiles {
   // Creates the node's files unless they exist, and returns the program that it runs. Throws
   // std::system_error.
   Program prepare(std::uint32_t node);
+  // The same for a node that sees its directory at `path`, which make_folder() has created.
+  Program prepare(std::uint32_t node, const std::string& path);
+  // Creates the node's directory unless it exists, and returns its canonical path.
+  std::string make_folder(std::uint32_t node) const;
+  const Program& program() const { return program_; }
   // Also prints the line if the options ask for that.
   void log(std::uint32_t node, std::string_view line);
   void remove_folder(std::uint32_t node) const;

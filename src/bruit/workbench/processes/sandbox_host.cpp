@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bruit/platform/processes.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/processes/node_diagnosis.h"
 #include "bruit/workbench/processes/process_reports.h"
 
@@ -58,7 +59,13 @@ SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
     nodes_.push_back({.random = Random(options.seed, first_sandbox_stream + index),
                       .clock = NodeClock(uptime),
                       .wall_offset = wall_time - uptime + random_duration(random, wall_skew_max)});
+    if (options.server.empty()) continue;
+    nodes_.back().server_log =
+        std::make_unique<ServerLog>(log_folder, options.nodes[index], options.log_stderr);
   }
+  if (!options.sockets) return;
+  sockets_.emplace(program, options, log_folder.parent_path(), context, now_);
+  tracer_.create_network(sockets_->network_options());
 }
 
 void SandboxHost::offset_clock(std::uint32_t index, Duration by) {
@@ -68,17 +75,35 @@ void SandboxHost::offset_clock(std::uint32_t index, Duration by) {
 }
 
 void SandboxHost::start() {
-  allow_files_for_nodes(nodes_.size());
+  constexpr std::size_t socket_factor = 200;  // The tracer holds a descriptor for each socket.
+  allow_files_for_nodes(nodes_.size() * (sockets_ ? socket_factor : 1));
   for (std::uint32_t index = 0; index < nodes_.size() && !callbacks_.should_stop(); ++index) {
     launch(index);
   }
 }
 
+Program SandboxHost::prepare(std::uint32_t index, platform::Sandbox::Options& sandbox) {
+  if (!sockets_) {
+    if (has_disks_) {
+      const bool has_folder = files_.program().wants_folder();
+      sandbox.host = {.index = index, .directory = has_folder ? files_.make_folder(index) : ""};
+    }
+    return files_.prepare(index);
+  }
+  sockets_->place(index, files_.make_folder(index), sandbox);
+  if (ServerLog* const log = nodes_[index].server_log.get()) {
+    sandbox.server = {.command = {"/bin/sh", "-c", options_.server},
+                      .directory = std::filesystem::current_path(),
+                      .on_output = [log](std::string_view bytes) { log->write(bytes); }};
+  }
+  return files_.prepare(index, sandbox.directory);
+}
+
 // The node first runs when its `init` has arrived.
 void SandboxHost::launch(std::uint32_t index) {
   Node& node = nodes_[index];
-  const Program program = files_.prepare(index);
   platform::Sandbox::Options sandbox;
+  const Program program = prepare(index, sandbox);
   sandbox.seed = node.random.below(std::numeric_limits<std::uint64_t>::max());
   sandbox.now = node.clock.shown(now_).time_since_epoch();
   sandbox.wall_offset = node.wall_offset;
@@ -89,6 +114,7 @@ void SandboxHost::launch(std::uint32_t index) {
           .on_endless_line =
               [this](std::string_view line) { note_failure(endless_line_text(line)); },
           .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); }});
+  node.process->sandbox().set_preemption(preemption_);
   lines_.on_launch(index);
   node.is_paused = false;
   node.has_input = false;
@@ -110,8 +136,23 @@ void SandboxHost::deliver(std::uint32_t index, Packet&& packet, Time now) {
   schedule(index);
 }
 
+// Any node's tick serves the network.
+void SandboxHost::advance_network() {
+  if (!sockets_) return;
+  for (const std::uint32_t index : tracer_.advance_network(now_.time_since_epoch())) {
+    nodes_[index].has_input = true;
+    schedule(index);
+  }
+  if (network_tick_ <= now_) network_tick_ = Time::max();
+  const auto due = tracer_.next_packet();
+  if (!due || Time(*due) >= network_tick_) return;
+  network_tick_ = Time(*due);
+  context_.request_tick(0, network_tick_);
+}
+
 void SandboxHost::tick(std::uint32_t index, Time now) {
   now_ = now;
+  advance_network();
   Node& node = nodes_[index];
   if (node.requested_tick > now) return;  // an earlier tick has replaced this one
   node.requested_tick = Time::max();
@@ -149,6 +190,7 @@ void SandboxHost::run(std::uint32_t index) {
   } catch (const std::runtime_error& error) {
     obstacle = error.what();
   }
+  advance_network();
   collect_incidents(index);
   if (const auto status = process.sandbox().status()) {
     process.end_stdout_line();
@@ -163,13 +205,17 @@ void SandboxHost::run(std::uint32_t index) {
     lines_.on_idle(index);
   }
   const std::string& name = options_.nodes[index];
-  if (!failure_.empty()) {
+  if (const auto status = process.sandbox().server_status()) {
+    context_.fail(fmt::format(
+        "the server of {} {} during the test. A server must keep running in the foreground{}", name,
+        describe_end(*status), server_words(index)));
+  } else if (!failure_.empty()) {
     context_.fail(fmt::format("node {} {}{}", name, failure_, last_words(index)));
   } else if (!obstacle.empty()) {
-    callbacks_.give_up(fmt::format(
-        "node {} {}. Virtual time cannot run it. Check for an infinite loop, or test "
-        "in real time{}",
-        name, obstacle, lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
+    callbacks_.give_up(
+        fmt::format("node {} {}. Virtual time cannot run it. Check for an infinite loop{}{}", name,
+                    obstacle, sockets_ ? "" : ", or test in real time",
+                    lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
   }
 }
 
@@ -191,9 +237,28 @@ void SandboxHost::collect_incidents(std::uint32_t index) {
   }
 }
 
-void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time) {
-  nodes_[index].process->drain_stderr();
-  nodes_[index].process.reset();
+void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
+  now_ = now;
+  Node& node = nodes_[index];
+  advance_network();
+  node.process->drain_stderr();
+  node.process.reset();
+  if (node.server_log) node.server_log->note("the server was killed");
+  advance_network();
+}
+
+void SandboxHost::cut_power(std::uint32_t index, Time) {
+  const std::string what = "a power cut has undone " + count_of(tracer_.cut_power(index), "write");
+  if (sockets_) sockets_->traffic().on_power_cut(index, now_);
+  if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
+  files_.log(index, "[bruit: " + what + "]");
+}
+
+void SandboxHost::set_preemption(double probability) {
+  preemption_ = probability;
+  for (Node& node : nodes_) {
+    if (node.process) node.process->sandbox().set_preemption(probability);
+  }
 }
 
 void SandboxHost::restart(std::uint32_t index, Time now) {
@@ -236,18 +301,27 @@ void SandboxHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(in
 
 std::string SandboxHost::last_words(std::uint32_t index) const {
   const auto& process = nodes_[index].process;
-  return process ? lines_.describe_swap(index) + workbench::last_words(*process) : std::string();
+  if (!process) return {};
+  return lines_.describe_swap(index) + workbench::last_words(*process) + server_words(index);
+}
+
+std::string SandboxHost::server_words(std::uint32_t index) const {
+  const auto& log = nodes_[index].server_log;
+  return log ? log->last_words() : std::string();
 }
 
 std::string SandboxHost::explain_silence(std::uint32_t index) {
   SandboxedNode& process = *nodes_[index].process;
+  if (nodes_[index].server_log && process.unread_bytes() == 0 && process.begun_line().empty()) {
+    return "\n  it has read the request, so its server may never have answered";
+  }
   const std::string outside = process.sandbox().outside_wait();
   return outside.empty() ? workbench::explain_silence(process, lines_.reader())
                          : "\n  it is waiting for " + outside;
 }
 
 bool SandboxHost::waits_for_outside() const {
-  if (incidents_.empty()) return false;
+  if (incidents_.empty() || sockets_) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
     return node.process && !node.is_paused && !node.process->sandbox().outside_wait().empty();
   });
@@ -266,6 +340,7 @@ void SandboxHost::report_descendants() {
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     if (!nodes_[index].process) continue;
     nodes_[index].process->drain_stderr();
+    if (sockets_) continue;  // a server is meant to outlast the test
     for (const pid_t pid : nodes_[index].process->sandbox().descendants()) {
       const std::string command = platform::command_line_of(pid);
       if (!ends_with_its_node(command)) context_.left_behind(index, left_behind_text(pid, command));
@@ -278,8 +353,10 @@ void SandboxHost::report_silence(std::span<const std::uint64_t> unanswered) {
     const Node& node = nodes_[index];
     if (!node.process || node.is_paused || unanswered[index] == 0) continue;
     const std::string outside = node.process->sandbox().outside_wait();
-    const std::string why = outside.empty() ? explain_late_silence(*node.process, lines_.reader())
-                                            : "it is waiting for " + outside;
+    const std::string why = !outside.empty() ? "it is waiting for " + outside
+                            : node.server_log
+                                ? "its server may not have answered"
+                                : explain_late_silence(*node.process, lines_.reader());
     for (std::uint64_t count = 0; count < unanswered[index]; ++count) {
       context_.lapse(index, Lapse::silent, why, now_);
     }

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -20,6 +21,8 @@
 #include "bruit/workbench/processes/descendants.h"
 #include "bruit/workbench/processes/node_files.h"
 #include "bruit/workbench/processes/sandboxed_node.h"
+#include "bruit/workbench/processes/server_log.h"
+#include "bruit/workbench/processes/socket_hosts.h"
 
 namespace bruit::workbench {
 
@@ -44,12 +47,17 @@ class SandboxHost final : public Host {
   // Applies a step of the wall clock before the node starts. It replaces the node's next
   // step_clock().
   void offset_clock(std::uint32_t node, Duration by);
+  // Lets the nodes' directories lose unsynced writes, as they always can with sockets. Call it
+  // before start().
+  void allow_power_cuts() { has_disks_ = true; }
   // Loads all programs. Throws std::exception with a message for people.
   void start();
 
   void deliver(std::uint32_t node, Packet&& packet, Time now) override;
   void tick(std::uint32_t node, Time now) override;
   void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
+  void cut_power(std::uint32_t node, Time now) override;
+  void set_preemption(double probability) override;
   void restart(std::uint32_t node, Time now) override;
   void pause(std::uint32_t node, Time now) override;
   void resume(std::uint32_t node, Time now) override;
@@ -67,6 +75,10 @@ class SandboxHost final : public Host {
   std::vector<std::string> shared_files() const;
   // Of all incarnations, in the order in which they were seen.
   const std::vector<NodeIncident>& incidents() const { return incidents_; }
+  // Null without TestOptions::sockets.
+  const SocketHosts* sockets() const { return sockets_ ? &*sockets_ : nullptr; }
+  // The end of the log of the node's server, in the form of last_words().
+  std::string server_words(std::uint32_t node) const;
 
   // At the end of a test: reports the processes that nodes have left running.
   void report_descendants();
@@ -83,10 +95,15 @@ class SandboxHost final : public Host {
     bool is_paused = false;
     bool has_input = false;  // since it last ran
     Time busy_until{};
-    Time requested_tick = Time::max();  // the earliest one that is still to come
+    Time requested_tick = Time::max();        // the earliest one that is still to come
+    std::unique_ptr<ServerLog> server_log{};  // null without a server
   };
 
   void launch(std::uint32_t index);
+  // Creates the node's files, adds them to `sandbox`, and returns the node's program.
+  Program prepare(std::uint32_t index, platform::Sandbox::Options& sandbox);
+  // Delivers the packets that are due, and schedules what follows.
+  void advance_network();
   void run(std::uint32_t index);
   Time next_run(const Node& node) const;
   void schedule(std::uint32_t index);
@@ -101,11 +118,15 @@ class SandboxHost final : public Host {
   NodeFiles files_;
   Lines lines_;
   AdoptOrphans adopt_orphans_;
+  std::optional<SocketHosts> sockets_;
   platform::Tracer tracer_;
   std::vector<Node> nodes_;
   std::vector<NodeIncident> incidents_;
   std::string failure_;  // of the node that runs
   Time now_{};
+  Time network_tick_ = Time::max();  // the earliest one that is still to come
+  bool has_disks_ = false;
+  double preemption_ = 0;
 };
 
 }  // namespace bruit::workbench

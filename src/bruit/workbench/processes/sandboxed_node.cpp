@@ -10,7 +10,7 @@ namespace bruit::workbench {
 SandboxedNode::SandboxedNode(platform::Tracer& tracer, const Program& program,
                              platform::Sandbox::Options options, Receivers receivers)
     : NodeStreams(std::move(receivers)), now_(options.now) {
-  options.directory = node_directory;
+  if (options.directory.empty()) options.directory = node_directory;
   options.on_stderr = [this](std::string_view bytes) { take_stderr(bytes); };
   options.on_stdout = [this](std::string_view bytes) {
     if (!last_output_) return take_stdout(bytes);

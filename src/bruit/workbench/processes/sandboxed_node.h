@@ -13,7 +13,8 @@ namespace bruit::workbench {
 
 class SandboxedNode final : public NodeStreams {
  public:
-  // Takes the seed and the clocks from `options`. Throws as ChildProcess and Sandbox do.
+  // Takes all but the command and the streams from `options`. Throws as ChildProcess and Sandbox
+  // do.
   SandboxedNode(platform::Tracer& tracer, const Program& program,
                 platform::Sandbox::Options options, Receivers receivers);
 

@@ -43,12 +43,26 @@ std::string title_of(const RunRecord& record) {
 // The page's own scripts, in the order in which they need each other.
 std::string page_script() {
   std::string script;
-  for (const auto part :
-       {embedded::data_js, embedded::format_js, embedded::theme_js, embedded::spread_js,
-        embedded::summary_js, embedded::register_layout_js, embedded::register_drawing_js,
-        embedded::register_js, embedded::bank_js, embedded::cycle_js, embedded::why_js,
-        embedded::charts_js, embedded::axis_js, embedded::view_js, embedded::timeline_js,
-        embedded::operations_js, embedded::spacetime_js, embedded::journey_js, embedded::main_js}) {
+  for (const auto part : {embedded::data_js,
+                          embedded::format_js,
+                          embedded::theme_js,
+                          embedded::spread_js,
+                          embedded::summary_js,
+                          embedded::register_layout_js,
+                          embedded::register_drawing_js,
+                          embedded::register_js,
+                          embedded::bank_js,
+                          embedded::cycle_js,
+                          embedded::why_js,
+                          embedded::charts_js,
+                          embedded::axis_js,
+                          embedded::view_js,
+                          embedded::timeline_js,
+                          embedded::operations_js,
+                          embedded::spacetime_js,
+                          embedded::journey_js,
+                          embedded::sockets_js,
+                          embedded::main_js}) {
     script += part();
   }
   return script;

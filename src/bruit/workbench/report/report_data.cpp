@@ -14,6 +14,7 @@
 #include "bruit/workbench/report/diagnosis_data.h"
 #include "bruit/workbench/report/fault_bands.h"
 #include "bruit/workbench/report/json_object.h"
+#include "bruit/workbench/report/server_data.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -346,6 +347,7 @@ std::string report_data(const RunRecord& record, const Judgement& diagnosis) {
     write_messages(page, record);
     write_values(page, record, operation_of_position);
     write_notes(page, record);
+    write_server_data(page, record);
   }
   escape_for_script(out);
   return out;

@@ -96,6 +96,7 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
     words.insert(words.end(), more.begin(), more.end());
   }
   if (test.time != HuntTime::usual) std::erase(words, "--skip-waiting");
+  if (test.time != HuntTime::virtual_time) std::erase(words, "--check-repeat");
   if (test.has_schedule()) {
     words.insert(words.end(), {"--schedule", schedule.string()});
   }
@@ -119,7 +120,9 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
                                : test.request_timeout.value_or(client_timeout);
   std::vector<std::string> words = command(test, schedule);
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
-  running_.emplace(ticket, Job{ChildProcess(Program(options_.bruit, std::move(words))),
+  // The command of a server may have relative paths.
+  const std::string directory = options_.has_sockets ? "." : node_directory;
+  running_.emplace(ticket, Job{ChildProcess(Program(options_.bruit, std::move(words)), directory),
                                folder,
                                test,
                                JobPace::Clock::now(),
@@ -154,7 +157,7 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       std::string ignored;
       drain(job.process.standard_output(), ignored);
       drain(job.process.standard_error(), job.said);
-      if (!ended && is_slower_than_real_time(job)) {
+      if (!ended && !options_.has_sockets && is_slower_than_real_time(job)) {
         const std::string why = "the nodes are so busy that a test took longer than in real time";
         Done done{ticket, {.why = why, .folder = {}, .why_real_time = why}};
         end_job(ticket);

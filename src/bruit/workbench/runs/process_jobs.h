@@ -25,6 +25,7 @@ struct ProcessJobOptions {
   std::filesystem::path folder;        // absolute; each test gets a folder in it
   std::size_t width = 1;               // most at once; fewer on a machine that is busy
   bool skips_waiting = false;          // `flags` say so
+  bool has_sockets = false;            // likewise
 };
 
 class ProcessJobs final : public TestJobs {

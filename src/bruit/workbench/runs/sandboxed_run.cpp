@@ -30,6 +30,7 @@ class SandboxedRun {
   RunTiming run(const ConductLog& conduct) {
     timing_.launched = std::chrono::system_clock::now();
     offset_clocks();
+    if (has_power_cut(engine_.scenario())) host_.allow_power_cuts();
     host_.start();
     engine_.start(host_, Time{});
     while (!engine_.finished()) step();
@@ -38,6 +39,7 @@ class SandboxedRun {
     if (!engine_.early_end()) host_.report_silence(conduct.unanswered());
     if (timing_.first_operation) timing_.last_operation = std::chrono::system_clock::now();
     timing_.virtual_time = report();
+    if (const SocketHosts* sockets = host_.sockets()) sockets->traffic().save(engine_.started_at());
     return timing_;
   }
 
@@ -86,6 +88,16 @@ class SandboxedRun {
                              .shared_files = host_.shared_files()};
     if (!host_.has_fixed_addresses()) {
       result.obstacles.emplace_back("this system enforces address randomisation");
+    }
+    if (const SocketHosts* const sockets = host_.sockets()) {
+      result.traffic = sockets->traffic().totals();
+      if (const auto& why = sockets->why_paths_vary()) {
+        result.obstacles.push_back("the paths of the nodes' directories can change it, because " +
+                                   *why);
+      }
+      for (std::uint32_t node = 0; node < engine_.options().nodes.size(); ++node) {
+        result.server_words.push_back(host_.server_words(node));
+      }
     }
     result.add(host_.incidents(), engine_.options().nodes);
     if (engine_.early_end() && engine_.early_end()->kind != EarlyEnd::Kind::failure) {

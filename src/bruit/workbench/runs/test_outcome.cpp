@@ -308,9 +308,9 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
   const bool is_abandoned = results.at("needs-real-time?") != nullptr;
   const bool failed = !is_abandoned && (is_wrong || broke_off || breached || unavailable);
   const Edn* const valid = results.at("valid?");
-  const bool is_valid =
-      (valid != nullptr && *valid == Edn(true)) ||
-      (!failed && (only_lacks_luck(results) || only_lacks_successes(results, test)));
+  const bool is_valid = (valid != nullptr && *valid == Edn(true)) ||
+                        (!failed && results.at("doubts") == nullptr &&
+                         (only_lacks_luck(results) || only_lacks_successes(results, test)));
   TestOutcome outcome{.kind = is_valid ? TestOutcome::Kind::passed : TestOutcome::Kind::undecided,
                       .why = failed     ? reason_in(results, "the history is invalid")
                              : is_valid ? std::string()

@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "bruit/workbench/checkers/conduct_log.h"
-#include "bruit/workbench/invariants/invariants.h"
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/skipped_work.h"
@@ -20,10 +19,13 @@
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/history/store.h"
+#include "bruit/workbench/invariants/invariants.h"
 #include "bruit/workbench/processes/log_traceback.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/jepsen_log.h"
+#include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
+#include "bruit/workbench/runs/server_verdict.h"
 #include "bruit/workbench/simulation/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
@@ -106,6 +108,9 @@ class Conclusion {
         recording_(recording),
         programs_(programs) {}
 
+  // The test is not valid, whatever its history shows.
+  void doubt(std::string why) { doubts_.push_back(std::move(why)); }
+
   // Judges first and writes then, so that a full disk takes no verdict. If the trace has filled it,
   // that goes, and the results are kept.
   void draw(TestRun& run, EdnMap extra, const std::optional<Simulated>& simulated,
@@ -122,17 +127,25 @@ class Conclusion {
   }
 
  private:
-  void judge(TestRun& run, EdnMap extra, const std::optional<Simulated>& simulated) const {
+  void judge(TestRun& run, EdnMap extra, const std::optional<Simulated>& simulated) {
     const TestOptions& options = engine_.options();
     CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
                                             options.availability, options.consistency_models);
     if (simulated) find_dead(checked.workload.set_full, simulated->checker);
     std::vector<Finding> findings = findings_of(engine_, conduct_);
-    if (programs_ != nullptr && !run.early_end && checked.stats.validity() == Validity::valid &&
+    // These observers would miss what nodes tell each other through sockets.
+    const bool sees_all_messages = programs_ != nullptr && !options.sockets;
+    if (sees_all_messages && !run.early_end && checked.stats.validity() == Validity::valid &&
         checked.workload.validity == Validity::valid) {
       findings = programs_->skipped_work.added_to(findings, engine_, conduct_);
     }
     add_findings(extra, findings);
+    const ServerVerdict servers = judge_servers(engine_, run.timing.virtual_time);
+    if (servers.is_inconclusive) doubts_.push_back(servers.reason);
+    if (!doubts_.empty()) {
+      extra.set("doubts", Edn::map({{"valid?", Edn::keyword("unknown")},
+                                    {"why", EdnVector{{doubts_.begin(), doubts_.end()}}}}));
+    }
     const auto violations =
         simulated ? texts_of(simulated->invariants) : std::vector<std::string>();
     run.words = checked.workload.words;
@@ -147,6 +160,11 @@ class Conclusion {
                                                        .violations = violations,
                                                        .outages = conduct_.outages()});
     if (programs_ != nullptr) add_causes(run, checked);
+    std::ranges::copy(doubts_,
+                      std::back_inserter(run.early_end ? run.verdict.notes : run.verdict.reasons));
+    if (!servers.is_inconclusive && !servers.reason.empty()) {
+      run.verdict.notes.push_back(servers.reason);
+    }
     if (run.timing.virtual_time) {
       std::ranges::move(run.timing.virtual_time->notes(), std::back_inserter(run.verdict.notes));
     }
@@ -166,7 +184,8 @@ class Conclusion {
 
   void add_causes(TestRun& run, const CheckerResults& checked) const {
     const TestOptions& options = engine_.options();
-    std::vector<std::string> stale = stale_cause_of(engine_, checked, programs_->stale.replies());
+    std::vector<std::string> stale;
+    if (!options.sockets) stale = stale_cause_of(engine_, checked, programs_->stale.replies());
     if (run.early_end) {
       // The reason already quotes the node's log.
       if (stale.empty()) return;
@@ -237,6 +256,7 @@ class Conclusion {
   const Store& store_;
   const Recording& recording_;
   const ProgramObservers* programs_;  // null for strategies
+  std::vector<std::string> doubts_;
 };
 
 // {"gossip" {:sent 24 :cut 2}, ..}
@@ -283,15 +303,25 @@ TestRun run_test(const TestOptions& options, const Program& program,
   ProgramObservers observers(options, logs);
   TraceHash hash;
   if (options.virtual_time) logs.add(&hash);
+  std::optional<RepeatCheck> repeat;
+  if (options.check_repeat) logs.add(&repeat.emplace(options, store.folder()));
   TestRun run;
   const auto run_nodes = options.virtual_time ? run_sandboxes : run_processes;
   run.timing = run_nodes(engine, conduct, program, store.folder() / "node-logs", on_progress, stop);
+  Conclusion conclusion(engine, conduct, store, recording, &observers);
   EdnMap extra;
   extra.set("program", program.command());
+  if (!options.server.empty()) extra.set("server", options.server);
   extra.set("virtual-time?", options.virtual_time);
   if (run.timing.virtual_time) {
-    run.timing.virtual_time->trace_hash = hash.value();
-    run.timing.virtual_time->add_to(extra);
+    VirtualTimeReport& report = *run.timing.virtual_time;
+    report.set_trace_hash(hash.value());
+    if (repeat && (!engine.early_end() || engine.early_end()->kind == EarlyEnd::Kind::failure)) {
+      if (auto difference = repeat->run_again(program, report, on_progress, stop)) {
+        conclusion.doubt(*std::move(difference));
+      }
+    }
+    report.add_to(extra);
   } else {
     extra.set("repeatable?", false);
   }
@@ -300,8 +330,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   }
   if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
   if (run.timing.skipping) run.timing.skipping->add_to(extra);
-  Conclusion(engine, conduct, store, recording, &observers)
-      .draw(run, std::move(extra), std::nullopt, trace);
+  conclusion.draw(run, std::move(extra), std::nullopt, trace);
   return run;
 }
 

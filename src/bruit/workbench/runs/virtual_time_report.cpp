@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 
 #include "bruit/workbench/basics/excerpt.h"
@@ -24,9 +25,15 @@ void VirtualTimeReport::add(std::span<const SandboxHost::NodeIncident> incidents
     for (const auto& each : incidents) {
       if (each.incident == first.incident) names.push_back(node_names[each.node]);
     }
-    const bool is_harmless = first.incident.kind == platform::Incident::Kind::polls;
-    (is_harmless ? remarks : obstacles).push_back(enumerate(names) + " " + first.incident.what);
+    using Kind = platform::Incident::Kind;
+    const Kind kind = first.incident.kind;
+    auto& list = kind == Kind::polls ? remarks : kind == Kind::remark ? departures : obstacles;
+    list.push_back(enumerate(names) + " " + first.incident.what);
   }
+}
+
+void VirtualTimeReport::set_trace_hash(std::uint64_t of_messages) {
+  trace_hash = traffic ? joint_hash(std::array{of_messages, traffic->hash}) : of_messages;
 }
 
 std::string VirtualTimeReport::describe() const {
@@ -34,10 +41,14 @@ std::string VirtualTimeReport::describe() const {
       waited >= std::chrono::milliseconds(100)
           ? fmt::format(", {:.1f} s of it in real time", seconds_of(waited))
           : "";
+  // A server has many more ways to observe the real machine than a node has.
+  const char* const promise = !obstacles.empty() ? "not repeatable"
+                              : was_repeated     ? "repeatable, and a second run was the same"
+                              : traffic
+                                  ? "repeatable as far as bruit knows (--check-repeat verifies it)"
+                                  : "repeatable";
   return fmt::format("virtual time: {:.1f} s{}; {}; trace hash {:016x}, environment {:016x}",
-                     seconds_of(simulated), in_real_time,
-                     obstacles.empty() ? "repeatable" : "not repeatable", trace_hash,
-                     environment_hash);
+                     seconds_of(simulated), in_real_time, promise, trace_hash, environment_hash);
 }
 
 std::vector<std::string> VirtualTimeReport::notes() const {
@@ -49,6 +60,7 @@ std::vector<std::string> VirtualTimeReport::notes() const {
   for (const std::string& remark : remarks) {
     all.push_back(fmt::format("Virtual time was slow: {}.", remark));
   }
+  for (const std::string& departure : departures) all.push_back(fit_to_show(departure) + ".");
   if (!shared_files.empty()) all.push_back(describe_shared_files(shared_files));
   return all;
 }
@@ -60,6 +72,10 @@ void VirtualTimeReport::add_to(EdnMap& results) const {
   results.set("environment-hash", fmt::format("{:016x}", environment_hash));
   results.set("waited-in-real-time", seconds_of(waited));
   results.set("shared-files", EdnVector{{shared_files.begin(), shared_files.end()}});
+  if (!traffic) return;
+  results.set("sockets", Edn::map({{"connections", traffic->connections},
+                                   {"packets", traffic->packets},
+                                   {"bytes", traffic->bytes}}));
 }
 
 std::string describe_shared_files(const std::vector<std::string>& paths) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,10 +22,17 @@ struct VirtualTimeReport {
   std::vector<std::string> obstacles{};
   std::vector<std::string> remarks{};       // on incidents that leave it repeatable
   std::vector<std::string> shared_files{};  // see SandboxHost::shared_files()
+  std::vector<std::string> departures{};    // from Linux's behaviour, which are repeatable
+  std::optional<TrafficTotals> traffic{};   // with sockets
+  std::vector<std::string> server_words{};  // by node, as SandboxHost::server_words()
+  bool was_repeated = false;                // A second run was the same.
 
   // Adds one sentence for each kind of incident, which names the nodes.
   void add(std::span<const SandboxHost::NodeIncident> incidents,
            std::span<const std::string> node_names);
+
+  // Joins the hash of the messages with that of the traffic.
+  void set_trace_hash(std::uint64_t of_messages);
 
   // One line, without a line break.
   std::string describe() const;

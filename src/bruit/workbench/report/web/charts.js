@@ -229,7 +229,7 @@ bruit.charts = (() => {
     const lines = limit === undefined ? [] : [{ axis: 'y', value: limit, label: `limit ${limit}` }];
     const most = points.reduce((value, point) => Math.max(value, point.y || 0), 0);
     const y = axis('messages/operation', limit !== undefined && limit < 4 * most ? { suggestedMax: limit * 1.1 } : {});
-    chart('cost-chart', 'line', data.message_count === 0 ? [] : [{ label: 'messages sent / operations invoked, per second', tone: 2, pointRadius: 2, borderWidth: 1.75, pointStyle: 'circle', data: points }], { x: timeAxis(), y }, { lines, about: 'Messages between nodes per operation over time' });
+    chart('cost-chart', 'line', data.message_count === 0 || data.connections ? [] : [{ label: 'messages sent / operations invoked, per second', tone: 2, pointRadius: 2, borderWidth: 1.75, pointStyle: 'circle', data: points }], { x: timeAxis(), y }, { lines, about: 'Messages between nodes per operation over time' });
   };
 
   const spreadChart = () => {

@@ -108,6 +108,7 @@
   bruit.banks();
   bruit.why();
   bruit.charts();
+  bruit.sockets();
   if (data.messages.count > 0) {
     typeChips();
     valueChooser();

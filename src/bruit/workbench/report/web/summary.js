@@ -103,7 +103,8 @@ bruit.summary = (() => {
       ['Stable latency, median', stable['0.5'], given.median_stable_ms, 'ms'],
       ['Stable latency, maximum', stable['1'], given.worst_stable_ms, 'ms'],
     ];
-    return list.map(([label, value, limit, unit]) => ({
+    // Messages do not count what goes through sockets.
+    return list.slice(results.sockets ? 2 : 0).map(([label, value, limit, unit]) => ({
       label, value, limit, unit,
       missed: limit !== undefined && !(value < limit),
     }));

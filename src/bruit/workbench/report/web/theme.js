@@ -34,7 +34,7 @@ bruit.theme = (() => {
 // What kinds of faults are called, and how they are shaded.
 bruit.faultGroup = (kind) => {
   if (kind === 'partition' || kind === 'start-partition' || kind === 'cut' || kind === 'stall') return 'partition';
-  if (['kill', 'pause', 'clock', 'disk', 'wipe'].includes(kind)) return 'node';
+  if (['kill', 'power-cut', 'pause', 'preempt', 'clock', 'disk', 'wipe'].includes(kind)) return 'node';
   if (['suspend', 'snapshot', 'restore', 'revert', 'clone'].includes(kind)) return 'node';
   return 'network';
 };

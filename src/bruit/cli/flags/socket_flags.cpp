@@ -1,0 +1,83 @@
+#include "bruit/cli/flags/socket_flags.h"
+
+#include <fmt/format.h>
+
+#include <CLI/Error.hpp>
+
+#include "bruit/platform/virtual_network.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/faults/has_fault.h"
+
+namespace bruit::cli {
+
+void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags) {
+  const auto check_command = [](const std::string& command) -> std::string {
+    return workbench::trim(command).empty() ? "is empty; expected a shell command" : "";
+  };
+  for (CLI::Option* const option :
+       {app.add_flag("--sockets", sockets_,
+                     "Give the nodes a virtual TCP and UDP network instead of the real one. "
+                     "Implies --virtual-time"),
+        app.add_option("--server", server_,
+                       "Run this shell command beside each node, as the server that --bin talks "
+                       "to. Implies --sockets; see docs/servers.md")
+            ->type_name("COMMAND")
+            ->check(check_command, ""),
+        app.add_flag("--check-repeat", check_repeat_,
+                     "Run each test twice, and show the first packet, message or log line that "
+                     "differs. Implies --virtual-time")}) {
+    for (const char* const flag : real_time_flags) option->excludes(flag);
+  }
+}
+
+std::optional<std::string> SocketFlags::flag_given() const {
+  const std::vector<std::string> given = words();
+  return given.empty() ? std::nullopt : std::optional(given.front());
+}
+
+std::vector<std::string> SocketFlags::words() const {
+  std::vector<std::string> given;
+  if (has_server()) given = {"--server", server_};
+  if (sockets_) given.emplace_back("--sockets");
+  if (check_repeat_) given.emplace_back("--check-repeat");
+  return given;
+}
+
+void SocketFlags::apply_to(workbench::TestOptions& options) const {
+  if (has_sockets() && options.nodes.size() > platform::host_count_max) {
+    throw CLI::ValidationError(
+        *flag_given(),
+        fmt::format("the virtual network has only {} addresses", platform::host_count_max));
+  }
+  options.sockets = has_sockets();
+  options.server = server_;
+  options.check_repeat = check_repeat_;
+  options.virtual_time = options.virtual_time || flag_given().has_value();
+}
+
+void SocketFlags::expect_none() const {
+  if (const auto flag = flag_given()) {
+    throw CLI::ValidationError(
+        *flag, has_server() ? "a server needs an adapter. Add --bin PROGRAM; see docs/servers.md"
+                            : "it applies only to programs. Add --bin, or remove the flag");
+  }
+}
+
+void check_faults_of_servers(const workbench::TestOptions& options) {
+  using workbench::DoubleMessage, workbench::HoldMessage, workbench::LoseMessage;
+  if (options.server.empty() || options.scenario == nullptr) return;
+  if (workbench::has_fault<LoseMessage, DoubleMessage, HoldMessage>(*options.scenario)) {
+    throw CLI::ValidationError("--schedule",
+                               "faults of single messages do not apply to the sockets of a server. "
+                               "Use loss, duplicate, stall or cut");
+  }
+}
+
+void note_missing_directory() {
+  workbench::say(
+      "note: a power cut undoes only writes to the node's own directory. To give it one, pass it "
+      "an argument that contains {{node}}\n");
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,43 @@
+// --sockets, --server and --check-repeat, which `bruit test` and `bruit hunt` share.
+#pragma once
+
+#include <CLI/App.hpp>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::cli {
+
+class SocketFlags {
+ public:
+  // `real_time_flags` are flags of `app` that exclude these. This object outlives the parse.
+  void add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags);
+
+  bool has_server() const { return !server_.empty(); }
+  bool has_sockets() const { return sockets_ || has_server(); }
+  // One of those that were given. Each implies virtual time.
+  std::optional<std::string> flag_given() const;
+  // What was given, for `bruit test`.
+  std::vector<std::string> words() const;
+
+  // Both throw CLI::ValidationError.
+  void apply_to(workbench::TestOptions& options) const;
+  // For a command without --bin.
+  void expect_none() const;
+
+ private:
+  bool sockets_ = false;
+  std::string server_;
+  bool check_repeat_ = false;
+};
+
+// Throws CLI::ValidationError if a schedule has faults that a server would not notice.
+void check_faults_of_servers(const workbench::TestOptions& options);
+
+// For a test with power cuts: prints that the program has no directory that could lose writes.
+void note_missing_directory();
+
+}  // namespace bruit::cli

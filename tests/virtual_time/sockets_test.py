@@ -1,0 +1,224 @@
+"""The virtual network, servers, power cuts and preemption."""
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from harness import BRUIT, Case, NODES, printed_command, python, refusing
+
+PYTHON = f"{shlex.quote(sys.executable)} -S"
+PROBES, SET_SERVER = NODES / "probes.py", NODES / "set_server.py"
+SYS_UNSHARE = 272
+
+
+def command(script, *arguments):
+    return f"{PYTHON} {shlex.join(map(str, [script, *arguments]))}"
+
+
+class ServerCase(Case):
+    def probe(self, server, *faults, nodes=2, **options):
+        return self.bruit("test", "-w", "echo", "--node-count", nodes, "--time-limit", 15, "--seed", 1, "--no-report",
+                          *self.schedule(*faults, "0s client 0 echo 1", "14s client 0 echo 2"),
+                          "--server", server, *python("-S", PROBES, "echo"), **options)
+
+    def server_log(self, node="n0"):
+        return [line for line in self.log(f"{node}.server") if not line.startswith("[bruit")]
+
+    def set_arguments(self, *flaws):
+        return ["-w", "g-set", "--server", command(SET_SERVER, "server", *flaws), *python("-S", SET_SERVER, "adapter")]
+
+    def run_set(self, *flags, flaws=(), nodes=2, seed=1, **options):
+        return self.bruit("test", "--node-count", nodes, "--time-limit", 6, "--seed", seed, *flags,
+                          *self.set_arguments(*flaws), **options)
+
+    def skip_unless_repeatable(self, results):
+        if any("namespaces" in reason for reason in results["not-repeatable-because"]):
+            self.skipTest("this system refuses namespaces")
+        super().skip_unless_repeatable(results)
+
+
+class Sockets(ServerCase):
+    def test_sockets_behave_as_on_linux(self):
+        cases = command(NODES / "socket_cases.py")
+        on_linux = subprocess.run(cases, shell=True, capture_output=True, text=True, check=True,
+                                  timeout=60).stdout.splitlines()
+        run = self.probe(f"{cases} && exec sleep 1000", nodes=1)
+        self.maxDiff = None
+        self.assertEqual(self.server_log(), on_linux)
+        self.assertEqual([reason for reason in run.obstacles if "namespaces" not in reason], [])
+
+    def test_each_host_has_a_name_an_address_and_its_own_loopback(self):
+        self.probe(command(PROBES, "identity"))
+        self.assertEqual(self.server_log("n1"), ["n1|127.1.0.2|n0 n1|127.1.0.1 127.1.0.2",
+                                                 "n1 127.1.0.1 n1 gaierror ['lo', 'eth0']",
+                                                 "None ECONNREFUSED ENETUNREACH EAFNOSUPPORT"])
+
+    def test_a_static_go_program_resolves_names_and_lists_interfaces(self):
+        if not shutil.which("go"):
+            self.skipTest("go is not installed")
+        (self.directory / "main.go").write_text('''package main
+import ("fmt"; "net"; "time")
+func main() {
+    known, _ := net.LookupHost("n1")
+    _, unknown := net.LookupHost("unknown.invalid")
+    own, _ := net.InterfaceAddrs()
+    fmt.Println(known, unknown != nil, own)
+    time.Sleep(time.Hour)
+}''')
+        subprocess.run(["go", "build", "-o", "lookup", "main.go"], cwd=self.directory, check=True,
+                       env={**os.environ, "CGO_ENABLED": "0"})
+        self.probe("./lookup")
+        self.assertEqual(self.server_log(), ["[127.1.0.2] true [127.0.0.1/16 127.1.0.1/16]"])
+
+    def test_an_unknown_option_is_reported(self):
+        run = self.probe(f"{PYTHON} -c 'import socket; socket.socket().getsockopt(6, 11)'; sleep 1000", nodes=1)
+        self.assertIn("n0 used getsockopt() with option 11 of level 6, which virtual time does not emulate",
+                      run.obstacles)
+
+    def test_nothing_reaches_a_listener_outside(self):
+        if subprocess.run(["unshare", "-rn", "true"], capture_output=True).returncode != 0:
+            self.skipTest("this system refuses network namespaces")
+
+        def listeners_reached(name, *words):
+            (self.directory / name).mkdir()
+            ended = subprocess.run(["unshare", "-rn", sys.executable, NODES.parent / "listen_outside.py",
+                                    self.directory / name, *map(str, words)],
+                                   cwd=self.directory, capture_output=True, text=True)
+            self.assertEqual(ended.returncode, 0, ended.stderr)
+            return int(ended.stdout), ended.stderr
+        self.assertEqual(listeners_reached("native", sys.executable, PROBES, "reach", "PORT", "PATH")[0], 4)
+        reached, said = listeners_reached(
+            "virtual", BRUIT, "test", "-w", "echo", "--node-count", 2, "--time-limit", 3, "--seed", 1,
+            "--server", command(PROBES, "reach", "PORT", "PATH"), *python(PROBES, "echo"))
+        self.assertEqual(reached, 0)
+        self.assertEqual(self.server_log(), 3 * ["ECONNREFUSED 1"] + ["EACCES EACCES EACCES 1"])
+        self.assertIn("virtual/outside, which is outside the node's directories", said)
+
+
+class Faults(ServerCase):
+    def test_faults_of_links_delay_tcp_and_drop_udp(self):
+        cut = ("1s cut n1 -> n0", "3s mend n1 -> n0")
+        for protocol, faults, arrivals in (
+                ("tcp", cut, "0@0 1@4 2@4 3@4 4@4 5@5"),  # The fourth retransmission follows after 3 s.
+                ("udp", cut, "0@0 3@3 4@4 5@5"),
+                ("udp", ["1s loss 1", "3s loss 0", "5s duplicate 1"], "0@0 3@3 4@4 5@5 5@5"),
+                ("tcp", ["0s duplicate 1", "1s stall 2.2s"], "0@0 1@3 2@3 3@3 4@4 5@5"),
+                ("udp", ["2s latency constant 2s", "3s latency constant 0s"], "0@0 1@1 3@3 4@4 2@4 5@5"),
+                ("tcp", ["4s slow-link n1 -> n0 20B/s"], "0@0 1@1 2@2 3@3 4@6 5@8"),
+                ("tcp", ["1s pause n0", "4.2s resume n0"], "0@0 1@4 2@4 3@4 4@4 5@5")):
+            with self.subTest(protocol=protocol, faults=faults):
+                self.probe(command(PROBES, "ticks", protocol), *faults)
+                self.assertEqual(sorted(self.server_log()), sorted(arrivals.split()))
+
+    def test_a_kill_closes_connections_and_a_power_cut_does_not(self):
+        for option, faults, ending in (("", ["2s kill n0", "3s restart n0"], ["b'' 2"]),
+                                       ("", ["2s power-cut n0", "3s restart n0"], []),
+                                       ("keepalive", ["2s power-cut n0", "3s restart n0"], ["ECONNRESET 4"]),
+                                       ("keepalive", ["2s power-cut n0", "9s restart n0"], ["ETIMEDOUT 6"])):
+            with self.subTest(option=option, faults=faults):
+                self.probe(command(PROBES, "watch", option), *faults)
+                self.assertEqual(self.server_log("n1"), ending)
+
+    def test_a_power_cut_undoes_what_was_not_synced_even_before_a_kill(self):
+        self.probe(command(PROBES, "files"), "1s kill n0", "2s restart n0", "3s power-cut n0", "4s restart n0", nodes=1)
+        durable = {"all-synced": "oldnew", "dsync": "old"}
+        self.assertEqual([json.loads(line) for line in self.server_log()], [
+            {**durable, "unsynced": "old", "appended": "oldnew", "overwritten": "xnewer", "truncated": "ne",
+             "moved": "oldnew"},
+            {**durable, "unsynced": "", "appended": "old", "overwritten": "old", "truncated": "ol", "moved": "old"}])
+
+    def count(self, flaw, *flags, **options):
+        return self.bruit("test", "-w", "unique-ids", "--node-count", 1, "--seed", 1, "--no-report",
+                          *flags, *python("-S", PROBES, "counter", "{node}", flaw), **options)
+
+    def test_an_ordinary_node_loses_unsynced_writes_at_a_power_cut(self):
+        flags = ("--time-limit", 5, "--client-timeout", 0.2, "--nemesis-interval", 1, "--rate", 20, "--nemesis")
+        self.count("no-sync", *flags, "kill", "--virtual-time")
+        self.count("no-sync", *flags, "power-cut", status=1)
+        self.count("none", *flags, "power-cut")
+
+    def test_preemption_exposes_a_race_around_a_system_call(self):
+        flags = ("--time-limit", 1, "--rate", 400, "--concurrency", 8)
+        self.count("no-lock", *flags, "--virtual-time")
+        self.count("no-lock", *flags, "--nemesis", "preempt", status=1)
+        self.count("none", *flags, "--nemesis", "preempt")
+
+
+class Verdicts(ServerCase):
+    def test_a_run_with_all_faults_repeats_and_its_hash_covers_the_wire(self):
+        flags = ("--nemesis", "partition,kill,pause,power-cut,preempt", "--faults", "loss,clock",
+                 "--nemesis-interval", 2)
+        first = self.run_set(*flags, nodes=3).results
+        self.skip_unless_repeatable(first)
+        again = self.run_set(*flags, "--check-repeat", "--store", "elsewhere", nodes=3)
+        self.assertEqual(again.results["trace-hash"], first["trace-hash"])
+        self.assertIn("a second run was the same", again.said)
+        hashes = {self.probe(command(PROBES, "ticks", each)).results["trace-hash"] for each in ("tcp", "udp")}
+        self.assertEqual(len(hashes), 2)
+
+    def test_the_report_has_the_connections_and_the_logs(self):
+        run = self.run_set()
+        self.assertNotIn("warnings", run.results)
+        routes = json.loads((self.directory / "store/latest/connections.json").read_text())["routes"]
+        self.assertEqual([(each["from"], each["to"], each["port"]) for each in routes],
+                         [(source, target, 7000) for source in ("n0", "n1") for target in ("n0", "n1")])
+        self.assertEqual(sum(each["sent"] + each["received"] for each in routes), run.results["sockets"]["bytes"])
+        page = (self.directory / "store/latest/report.html").read_text()
+        self.assertIn("n1 listens in", page)
+        self.assertIn(r'\"routes\"', page)
+
+    def test_check_repeat_shows_the_first_difference(self):
+        self.skip_unless_repeatable(self.run_set().results)
+        run = self.run_set("--check-repeat", flaws=["leak"], status=2)
+        self.assertRegex(run.said, r"line 2 of node-logs/n0.server.log:\s+first run:  inode \d+\s+second run: inode")
+        self.assertFalse(run.results["repeatable"])
+
+    def test_without_namespaces_the_run_says_that_its_paths_vary(self):
+        run = self.run_set(preexec_fn=refusing(SYS_UNSHARE))
+        self.assertRegex(run.obstacles[0], "the paths of the nodes' directories can change it")
+        self.assertEqual(Path(self.server_log()[0].split(" in ")[1]),
+                         (self.directory / "store/latest/node-folders/n0").resolve())
+
+    def test_a_server_that_exits_or_never_answers_is_named_with_its_log(self):
+        run = self.probe("echo no such flag >&2; exit 3", nodes=1, status=255)
+        self.assertRegex(run.said, r"the server of n0 exited with status 3.*\n.*ends with:\n +no such flag")
+        run = self.bruit("test", "-w", "g-set", "--node-count", 1, "--server", "echo loading; sleep 1000",
+                         *python(SET_SERVER, "adapter"), status=255)
+        self.assertRegex(run.said, r"(?s)n0 did not reply to `init` within 60 s.*server of n0 ends with:\n +loading")
+
+    def test_a_test_whose_final_reads_all_fail_is_inconclusive(self):
+        run = self.run_set(*self.schedule("5s kill n0", "5s kill n1"), flaws=["forgetful"], status=2)
+        self.assertIn("Every final read failed", run.said)
+        run = self.run_set(*self.schedule("5s kill n1"), flaws=["forgetful"])
+        self.assertIn("No final read succeeded on n1", run.said)
+
+    def test_flags_that_cannot_apply_are_refused(self):
+        node = python(PROBES, "echo")
+        for name, *arguments, why in (
+                ("test", "--server", "true", "needs an adapter"),
+                ("test", "--server", " ", *node, "expected a shell command"),
+                ("test", "--sockets", "--skip-waiting", *node, "excludes"),
+                ("test", "--nemesis", "power-cut", "need a program in virtual time"),
+                ("test", "--server", "true", *self.schedule("0s lose n1 -> n2 message 1"), *node, "single messages"),
+                ("hunt", "--sockets", "--real-time", *node, "excludes"),
+                ("hunt", "--kinds", "preempt", "--real-time", *node, "need a program in virtual time")):
+            with self.subTest(arguments):
+                self.assertIn(why, self.bruit(name, *arguments, status=254).said)
+
+
+class Hunts(ServerCase):
+    def test_a_hunt_finds_a_missing_sync_with_a_relative_command(self):
+        (self.directory / "start").write_text(f"exec {command(SET_SERVER, 'server', 'no-sync')}")
+        run = self.bruit("hunt", "-w", "g-set", "--seed", 1, "--node-count", 1, "--kinds", "power-cut",
+                         "--server", "sh ./start", *python("-S", SET_SERVER, "adapter"), status=1)
+        self.assertEqual([need["what"] for need in run.results["needs"]][-1], "a power cut")
+        self.assertEqual((run.results["failed_again"], run.results["with_real_threads"]), (10, 0))
+        self.bruit(*printed_command(run), status=1)
+
+    def test_a_hunt_of_a_correct_server_finds_nothing(self):
+        run = self.bruit("hunt", "--seed", 1, "--for", "8s", *self.set_arguments())
+        self.assertEqual(run.results["in_virtual_time"], run.results["runs"])
+        self.assertNotIn("message", run.said)
