@@ -155,6 +155,7 @@ add_subdirectory(released)
 add_subdirectory(virtual_time)
 if(TARGET bruit-agent)
   add_subdirectory(agent)
+  add_subdirectory(servers)
 endif()
 
 # Which room may use which, and how full one may be.

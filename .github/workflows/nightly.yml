@@ -61,3 +61,34 @@ jobs:
         with:
           name: simulate ${{ matrix.cluster }}
           path: failures
+
+  # The shipped agent, with its real sockets and journal, in virtual time. See docs/servers.md.
+  agent:
+    name: hunt the agent's ${{ matrix.feature }}
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      # Docker's default profile enforces address randomisation, with which a finding may not repeat.
+      options: --security-opt seccomp=unconfined
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { feature: topics, workload: broadcast }
+          - { feature: keys, workload: g-set }
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build servers'
+      - run: cmake --preset release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+      - run: cmake --build build/release --target bruit bruit-agent
+      - run: |
+          export PATH="$PWD/build/release/bin:$PATH"
+          bruit hunt -w ${{ matrix.workload }} --kinds cut,kill,power-cut,clock,preempt --for 20min --shrink-for 5min \
+            --server examples/servers/start-agent.sh --bin examples/servers/agent_${{ matrix.feature }}.py
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: hunt the agent's ${{ matrix.feature }}
+          path: store/hunt
