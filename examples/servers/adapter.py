@@ -57,7 +57,6 @@ def connect(host: str, port: int) -> socket.socket:
 
 def run(client_class: type[Client]) -> None:
     """Serves the requests on stdin. Each client of the workload has a thread and a session of its own."""
-    threading.excepthook = _crash
     inboxes: dict[str, queue.SimpleQueue[dict]] = {}
     for line in sys.stdin:
         request = json.loads(line)
@@ -97,6 +96,7 @@ def _serve(client_class: type[Client], inbox: queue.SimpleQueue[dict]) -> None:
     while True:
         request = inbox.get()
         kind = request["body"]["type"]
+        reply: dict[str, object]
         try:
             client = client or client_class()
             reply = {"type": f"{kind}_ok", **(getattr(client, kind)(request["body"]) or {})}
@@ -106,6 +106,9 @@ def _serve(client_class: type[Client], inbox: queue.SimpleQueue[dict]) -> None:
             # Without a session, the request was never sent.
             reply = {"type": "error", "code": OUTCOME_UNKNOWN if client else UNAVAILABLE, "text": str(error)}
             client = None
+        except Exception:
+            sys.excepthook(*sys.exc_info())
+            os._exit(1)  # sys.exit() would end only this thread.
         _reply(request, reply)
 
 
@@ -113,8 +116,3 @@ def _reply(request: dict, body: dict) -> None:
     message = {"src": NODE, "dest": request["src"], "body": {**body, "in_reply_to": request["body"]["msg_id"]}}
     with _stdout_lock:
         print(json.dumps(message), flush=True)
-
-
-def _crash(failure: threading.ExceptHookArgs) -> None:
-    threading.__excepthook__(failure)
-    os._exit(1)
