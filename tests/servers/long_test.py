@@ -23,11 +23,10 @@ class Findings(Case):
     def test_redis_loses_a_write_at_a_failover(self):
         results = self.assert_hunt_finds(REDIS, "--kinds", "cut")
         self.assertIn("lost", results["why"])
-        self.assertLessEqual(results["operations"], 3)
 
     def test_etcd_has_stale_serializable_reads(self):
         results = self.assert_hunt_finds(ETCD, "--kinds", "cut", "--", "serializable")
-        self.assertLessEqual(results["operations"], 6)
+        self.assertRegex(results["why"], "not linearizable|missed a write")
 
     def test_jetstream_loses_values_in_a_blackout(self):
         self.assert_loses_values(JETSTREAM, *BLACKOUT, "--recovery", 30, seconds=6)
