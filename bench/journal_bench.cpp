@@ -4,7 +4,7 @@
 //
 // FOLDER, by default the current one, is where the journals are while this runs: the disk that is
 // measured. Its own time for a sync is printed beside the rest. The limits are those that the
-// project promises; the exit code is 1 if one is missed. See docs/journal.md.
+// project promises; the exit code is 1 if one is missed. See docs/library/journal.md.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/vfs.h>

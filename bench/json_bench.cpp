@@ -1,6 +1,6 @@
 // JSON parsers side by side: Boost's own way from text to value, and the project's one door
 // (maelstrom/json.h), which is Boost's parser with a handler that keeps numbers exact. See
-// docs/decisions/0011-exact-numbers-in-json.md.
+// docs/internals/decisions/0011-exact-numbers-in-json.md.
 #include <benchmark/benchmark.h>
 
 #include <boost/json/parse.hpp>

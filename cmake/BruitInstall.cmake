@@ -1,5 +1,5 @@
-# cmake --install: the libraries with their CMake package and pkg-config files. See docs/embedding.md and
-# docs/node-library.md.
+# cmake --install: the libraries with their CMake package and pkg-config files. See docs/library/embedding.md and
+# docs/workbench/cpp/node-library.md.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 

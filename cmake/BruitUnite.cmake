@@ -1,4 +1,4 @@
-# How sources are given to the compiler, so that a first build is quick. See docs/decisions/0018-few-large-units.md.
+# How sources are given to the compiler, so that a first build is quick. See docs/internals/decisions/0018-few-large-units.md.
 
 # bruit_unite(TARGET [UNIT FOLDER...]): with CMAKE_UNITY_BUILD, the sources of a target are compiled as one unit. With
 # UNIT, those below these folders are a unit of their own.

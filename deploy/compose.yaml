@@ -1,4 +1,4 @@
-# Three agents with volumes. docs/deployment.md shows how to build the image and create the two secret files.
+# Three agents with volumes. docs/agent/deployment.md shows how to build the image and create the two secret files.
 name: bruit
 
 x-agent: &agent

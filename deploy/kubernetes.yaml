@@ -1,4 +1,4 @@
-# Three agents with volumes. docs/deployment.md shows how to build the image and create the secret bruit-agent.
+# Three agents with volumes. docs/agent/deployment.md shows how to build the image and create the secret bruit-agent.
 # bench/agent_rollouts.py reads the flags, the mount paths and the grace period from this file.
 apiVersion: v1
 kind: Service

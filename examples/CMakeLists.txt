@@ -22,7 +22,7 @@ foreach(challenge 6a 6c)
   bruit_example(txn-${challenge} txn_${challenge}.cpp)
 endforeach()
 
-# The core in a shell of its own: docs/embedding.md.
+# The core in a shell of its own: docs/library/embedding.md.
 add_executable(udp-broadcast embedding/udp_broadcast.cpp)
 target_link_libraries(udp-broadcast PRIVATE bruit_core bruit_journal)
 add_dependencies(examples udp-broadcast)

@@ -89,7 +89,7 @@ add_executable(wrong-node wrong_nodes/wrong_node.cpp)
 target_link_libraries(wrong-node PRIVATE bruit_maelstrom)
 target_include_directories(wrong-node PRIVATE "${PROJECT_SOURCE_DIR}")
 
-# The tests that docs/testing-nodes.md goes through: it shows what they print.
+# The tests that docs/workbench/cpp/testing-nodes.md goes through: it shows what they print.
 add_executable(notes_test "${PROJECT_SOURCE_DIR}/examples/tested_node/notes_test.cpp")
 target_link_libraries(notes_test PRIVATE bruit_simulation GTest::gtest_main)
 
@@ -255,7 +255,7 @@ if(BRUIT_BROWSER_PYTHON AND BRUIT_CHROMIUM AND BRUIT_CHROMEDRIVER)
                          ENVIRONMENT "${browser_environment}")
   endif()
 
-  # cmake --build build/release --target screenshots takes the pictures of docs/results.md and docs/serve.md again.
+  # cmake --build build/release --target screenshots takes the pictures of docs/workbench/results.md and docs/workbench/serve.md again.
   add_custom_target(screenshots
     COMMAND "${CMAKE_COMMAND}" -E env ${browser_environment} "${BRUIT_BROWSER_PYTHON}"
             "${CMAKE_CURRENT_SOURCE_DIR}/browser/report_screenshots.py" $<TARGET_FILE:bruit> "${PROJECT_SOURCE_DIR}/docs"

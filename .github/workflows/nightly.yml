@@ -1,4 +1,4 @@
-# Looks for what a night can find and a push has no time for: other cases each time. See docs/building.md.
+# Looks for what a night can find and a push has no time for: other cases each time. See docs/internals/building.md.
 name: nightly
 on:
   schedule:
@@ -62,7 +62,7 @@ jobs:
           name: simulate ${{ matrix.cluster }}
           path: failures
 
-  # The shipped agent, with its real sockets and journal, in virtual time. See docs/servers.md.
+  # The shipped agent, with its real sockets and journal, in virtual time. See docs/workbench/servers.md.
   agent:
     name: hunt the agent's ${{ matrix.feature }}
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-# Publishes the static archives, the Debian packages and their checksums for a tag vX.Y.Z. See docs/building.md.
+# Publishes the static archives, the Debian packages and their checksums for a tag vX.Y.Z. See docs/internals/building.md.
 name: release
 on:
   push:

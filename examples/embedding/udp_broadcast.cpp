@@ -1,4 +1,4 @@
-// `rounds` among processes over UDP. docs/embedding.md explains it.
+// `rounds` among processes over UDP. docs/library/embedding.md explains it.
 //
 // Each line of stdin is a value for all members, and values are printed as they are delivered. The
 // program ends with stdin. It exits with status 0 only if another member has confirmed every line.

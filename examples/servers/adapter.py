@@ -1,6 +1,6 @@
 """The library of the adapters: a Maelstrom node that hands each request to a client of the server on its host.
 
-An adapter derives a class from `Client`, and calls `run()` with it. See docs/servers.md.
+An adapter derives a class from `Client`, and calls `run()` with it. See docs/workbench/servers.md.
 """
 import json
 import os

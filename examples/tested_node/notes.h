@@ -1,5 +1,5 @@
 // Notes: a node for Maelstrom's broadcast workload, with a mistake that only a restart shows. The
-// example of docs/testing-nodes.md.
+// example of docs/workbench/cpp/testing-nodes.md.
 //
 // Who learns of a note tells every other node, again and again until it answers. So neither lost
 // messages nor partitions do harm. But a node that was killed begins with nothing, and nobody tells

@@ -1,4 +1,4 @@
-// Tests of the node in virtual time. docs/testing-nodes.md goes through them.
+// Tests of the node in virtual time. docs/workbench/cpp/testing-nodes.md goes through them.
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// All that an embedded node needs: the strategies, their options, and the wire. docs/embedding.md
-// is the guide.
+// All that an embedded node needs: the strategies, their options, and the wire.
+// docs/library/embedding.md is the guide.
 #pragma once
 
 #include "bruit/core/feed/feed.h"          // IWYU pragma: export

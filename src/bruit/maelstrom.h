@@ -1,4 +1,4 @@
-// All that a node for Maelstrom needs. docs/node-library.md is the guide.
+// All that a node for Maelstrom needs. docs/workbench/cpp/node-library.md is the guide.
 #pragma once
 
 #include "bruit/maelstrom/fields.h"  // IWYU pragma: export

@@ -1,4 +1,4 @@
-// bruit::mesh: the broadcast between machines. See docs/mesh.md.
+// bruit::mesh: the broadcast between machines. See docs/library/mesh.md.
 #pragma once
 
 #include "bruit/mesh/mesh.h"  // IWYU pragma: export

@@ -1,4 +1,4 @@
-"""Takes the pictures of docs/results.md: report_screenshots.py BRUIT FOLDER."""
+"""Takes the pictures of docs/workbench/results.md: report_screenshots.py BRUIT FOLDER."""
 import os
 import shutil
 import subprocess

@@ -1,4 +1,4 @@
-"""Takes the pictures of docs/serve.md: serve_screenshots.py BRUIT FOLDER."""
+"""Takes the pictures of docs/workbench/serve.md: serve_screenshots.py BRUIT FOLDER."""
 import os
 import shutil
 import subprocess

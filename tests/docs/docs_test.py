@@ -1,6 +1,6 @@
 """Runs the commands that the README and the pages of docs/ show, and compares what they print. Follows their links too,
 looks for the functions that they name behind a link to a source, [clients.cpp](...) `Clients::start()`, and at their tables.
-docs/faults.md must have every fault that the program knows, and docs/protocol.md every rule of `rounds`.
+docs/workbench/faults.md must have every fault that the program knows, and docs/internals/protocol.md every rule of `rounds`.
 
     docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE...]
 
@@ -220,7 +220,7 @@ class Tester:
             self.fail(page, line, f"prints something else: {command}\n{difference}")
         return None
 
-    def faults(self, page="docs/faults.md"):
+    def faults(self, page="docs/workbench/faults.md"):
         """The program lists its faults when it is asked for one that does not exist."""
         said = subprocess.run(["bruit", "sim", "--faults", "?"], env=self.environment, capture_output=True, text=True, check=False).stderr
         names = re.findall(r"[a-z-]+(?==|,| or|$)", said.partition("expected ")[2].splitlines()[0])
@@ -229,7 +229,7 @@ class Tester:
             if not re.search(rf"^\| `--faults {name}[=`]", text, re.MULTILINE):
                 self.fail(page, 1, f"the table of faults lacks {name}")
 
-    def rules(self, page="docs/protocol.md", code=("anti_entropy", "strategies/rounds")):
+    def rules(self, page="docs/internals/protocol.md", code=("anti_entropy", "strategies/rounds")):
         """The page's table indexes the rules that the headers number, and each coverage mark names such a rule."""
         core = self.source / "src/bruit/core"
         sources = "\n".join(path.read_text() for folder in code for path in sorted((core / folder).glob("*.*")))
@@ -248,7 +248,7 @@ def main():
     arguments = [argument for argument in sys.argv[1:] if not argument.startswith("--")]
     source, binaries = (Path(argument).resolve() for argument in arguments[:2])
     slow = "only" if "--slow" in sys.argv else "all" if "--all" in sys.argv else "no"
-    pages = arguments[2:] or ["README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").glob("*.md"))]
+    pages = arguments[2:] or ["README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
     tester = Tester(source, binaries, slow)
 
     def run(name):
@@ -260,7 +260,7 @@ def main():
                 tester.run(block, Path(folder))
 
     if slow != "only":
-        for name in [*pages, *(str(page.relative_to(source)) for page in (source / "docs/decisions").glob("*.md"))]:
+        for name in pages:
             tester.links(name)
         tester.faults()
         tester.rules()

@@ -1,6 +1,6 @@
 // The unit tests of Maelstrom's Go library (demo/go: node_test.go, kv_test.go, rpc_error_test.go),
 // each under its name: the same lines in, and what this library does with them. Where it means to
-// do something else, the comment says why. docs/from-go.md lists the differences.
+// do something else, the comment says why. docs/workbench/cpp/from-go.md lists the differences.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 # Installs the libraries, and builds projects outside the tree against them: with CMake's package, with
 # pkg-config if that is there, and from source. The echo answers two lines, and passes `bruit test -w echo`. The
-# example of docs/embedding.md is built without a package but bruit's own. That of docs/testing-nodes.md passes its
+# example of docs/library/embedding.md is built without a package but bruit's own. That of docs/workbench/cpp/testing-nodes.md passes its
 # tests in virtual time.
 #
 #     cmake -DBUILD=... -DSOURCE=... -DWORK=... -DCXX=... -DGENERATOR=... -P test.cmake

@@ -1,5 +1,5 @@
-// The example of docs/embedding.md: five processes over UDP on loopback. Two are stopped for ten
-// seconds, the root is killed and comes back without its memory, one with its journal.
+// The example of docs/library/embedding.md: five processes over UDP on loopback. Two are stopped
+// for ten seconds, the root is killed and comes back without its memory, one with its journal.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>

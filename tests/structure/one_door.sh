@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # One door: nothing below SOURCE_FOLDER parses JSON but maelstrom/json.cpp, since Boost's own way from text
-# to value changes numbers (docs/decisions/0011-exact-numbers-in-json.md).
+# to value changes numbers (docs/internals/decisions/0011-exact-numbers-in-json.md).
 #
 #   one_door.sh SOURCE_FOLDER
 set -euo pipefail

@@ -35,7 +35,7 @@ class Languages(Case):
         self.check_language("Perl")
 
     def test_elixir_passes(self):
-        """Erlang's start does not always repeat (docs/virtual-time.md)."""
+        """Erlang's start does not always repeat (docs/workbench/virtual-time.md)."""
         self.challenge(languages.build("Elixir", self.directory) or self.skipTest("Elixir is not installed"), 1)
         self.assertNotIn("erl_child_setup", (self.directory / "store/latest/results.edn").read_text())
 

@@ -111,10 +111,10 @@ struct ExploreCommand {
                         "or end of another fault");
     add_remove_after_to(app, remove_after);
     add_expectations_to(app, expectations);
-    app.add_option(
-           "--expect-messages", messages_most,
-           "Fail if the nodes exchange more than N messages in one run. Default: 40 per "
-           "link and direction, more with faults, and no limit for rounds; see docs/explorer.md")
+    app.add_option("--expect-messages", messages_most,
+                   "Fail if the nodes exchange more than N messages in one run. Default: 40 per "
+                   "link and direction, more with faults, and no limit for rounds; see "
+                   "docs/internals/explorer.md")
         ->check(whole_number());
     app.add_option("--jobs", jobs, "Use N threads")
         ->check(whole_number(1, 4096))
@@ -424,7 +424,7 @@ void add_explore_command(CLI::App& app, int& exit_code) {
       "Check a built-in strategy against every schedule of up to k faults in a small cluster");
   const auto state = std::make_shared<ExploreCommand>(*command);
   command->footer(
-      "docs/explorer.md defines the faults and the checks.\n"
+      "docs/internals/explorer.md defines the faults and the checks.\n"
       "Ctrl-C stops the search and reports the results so far.\n"
       "Exit status: 0 no schedule failed, 1 a schedule failed, 2 interrupted, 254 invalid "
       "arguments, 255 crash.");

@@ -512,7 +512,7 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
                       "Pass these arguments to the node program. {node} becomes a new directory "
                       "for each node and test");
   command->footer(
-      "A failing test is kept in store/hunt/<time>/. See docs/hunt.md.\n"
+      "A failing test is kept in store/hunt/<time>/. See docs/workbench/hunt.md.\n"
       "Exit status: 0 nothing found, 1 failure found, 2 inconclusive or interrupted, 254 invalid "
       "arguments, 255 the tests could not be run.");
   command->callback([state, &exit_code] { exit_code = state->run(); });

@@ -291,7 +291,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->type_name("DIR");
   command->footer(
       "The same options, seed and version give the same run and trace hash on every machine. See "
-      "docs/simulator.md.\n"
+      "docs/workbench/simulator.md.\n"
       "Ctrl-C finishes and reports the runs in progress. A single run stops immediately.\n"
       "Exit status: 0 all runs passed, 1 a run failed, 2 a run was inconclusive or interrupted, "
       "254 invalid arguments, 255 a run could not be completed.");

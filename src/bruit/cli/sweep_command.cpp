@@ -281,7 +281,8 @@ void add_sweep_command(CLI::App& app, int& exit_code) {
   const auto state = std::make_shared<SweepCommand>(*command);
   command->footer(
       "A LIST has commas between its values: 100ms,200ms,500ms, or 50ms,100ms,...,1s for equal "
-      "steps. A flag is not varied for a strategy that does not use it. See docs/simulator.md.\n"
+      "steps. A flag is not varied for a strategy that does not use it. See "
+      "docs/workbench/simulator.md.\n"
       "Ctrl-C finishes the runs in progress and reports the complete grid points.\n"
       "Exit status: 0 all runs passed, 1 a run failed, 2 a run was inconclusive or interrupted, "
       "254 invalid arguments or mismatched parts, 255 a run could not be completed.");

@@ -220,7 +220,8 @@ void add_test_command(CLI::App& app, int& exit_code) {
       ->type_name("FILE");
   command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
   command->footer(
-      "Results are written to store/<workload>/<time>/. See docs/results.md, and docs/faults.md "
+      "Results are written to store/<workload>/<time>/. See docs/workbench/results.md, and "
+      "docs/workbench/faults.md "
       "for faults.\n"
       "Exit status: 0 valid, 1 invalid, 2 inconclusive or interrupted, 254 invalid arguments, 255 "
       "the test could not be completed.");

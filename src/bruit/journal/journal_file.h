@@ -6,7 +6,7 @@
 //   * read() detects changed, missing and foreign content.
 //   * Opening refuses a journal whose write-ahead log has gone missing after a kill. If that log is
 //     damaged, the journal opens without its latest transactions, and Stored::warnings says so.
-//     docs/journal.md describes the damage that cannot be detected.
+//     docs/library/journal.md describes the damage that cannot be detected.
 //
 // The first write to a journal of an older format migrates it to format 4, atomically. Reading
 // changes nothing.

@@ -106,7 +106,7 @@ class Cluster {
   void kill(const std::string& node);
   // A new process of the same name, initialised anew.
   void restart(const std::string& node);
-  // Any other, as a line of a schedule without its time (docs/faults.md): "pause n1",
+  // Any other, as a line of a schedule without its time (docs/workbench/faults.md): "pause n1",
   // "clock n2 -200ppm", "stall n0 <-> n1 300ms". Not one of a single message.
   void fault(std::string_view line);
 

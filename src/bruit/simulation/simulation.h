@@ -15,8 +15,9 @@
 // what happened. hunt() looks for a small test that fails, and explore() searches small clusters
 // exhaustively.
 //
-// Load, faults and checkers are those of `bruit test` and `bruit sim`; docs/testing-nodes.md shows
-// all of it on an example. What a test does by hand is in cluster.h.
+// Load, faults and checkers are those of `bruit test` and `bruit sim`;
+// docs/workbench/cpp/testing-nodes.md shows all of it on an example. What a test does by hand is in
+// cluster.h.
 #pragma once
 
 #include <chrono>
@@ -90,7 +91,7 @@ struct Recorded {
   std::string explanation;
 };
 
-// What the explorer may do to a run (docs/explorer.md).
+// What the explorer may do to a run (docs/internals/explorer.md).
 struct Deviations {
   unsigned most = 1;  // in one run
   bool loss = true;
@@ -103,7 +104,7 @@ struct Deviations {
 };
 
 // What hunt() tries: small tests of at most Simulation::nodes nodes, with faults that have broken
-// nodes before (docs/hunt.md).
+// nodes before (docs/workbench/hunt.md).
 struct Hunt {
   std::uint64_t runs_most = 1000;  // until one fails; making it small takes some hundred more
   std::uint64_t seed = 0;          // another one, other tests
@@ -134,7 +135,7 @@ struct Simulation {
   FaultOptions faults{};
   Duration fault_interval = std::chrono::seconds(10);  // between faults of a kind, on average
   // If set, exactly this happens instead, and if it lists operations there is no random load:
-  // "0s kill n1", a line each (docs/faults.md).
+  // "0s kill n1", a line each (docs/workbench/faults.md).
   std::string schedule{};
   // Of the operations that the seed draws only these, if there are any, counted from 1. Ascending.
   std::vector<std::uint32_t> only_operations{};

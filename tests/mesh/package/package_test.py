@@ -1,4 +1,4 @@
-"""Builds the program of docs/mesh.md outside the checkout, against the installed package, and runs three members.
+"""Builds the program of docs/library/mesh.md against the installed package, and runs three members.
 
     package_test.py SOURCE BUILD CMAKE CXX
 """
@@ -23,7 +23,7 @@ def free_addresses(count):
 
 
 def build(work, source, tree, cmake, compiler):
-    page = (pathlib.Path(source) / "docs/mesh.md").read_text()
+    page = (pathlib.Path(source) / "docs/library/mesh.md").read_text()
     for language, name in (("cpp", "chat.cpp"), ("cmake", "CMakeLists.txt")):
         (work / name).write_text(re.search(f"```{language}\n(.*?)```", page, re.S)[1])
     prefix = work / "prefix"

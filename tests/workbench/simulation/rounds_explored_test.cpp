@@ -1,5 +1,5 @@
-// `rounds` searched exhaustively, as far as a minute goes. docs/explorer.md says how to search the
-// rest.
+// `rounds` searched exhaustively, as far as a minute goes. docs/internals/explorer.md says how to
+// search the rest.
 #include <gtest/gtest.h>
 
 #include <optional>

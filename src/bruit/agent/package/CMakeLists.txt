@@ -2,7 +2,7 @@
 set(documents "${CMAKE_INSTALL_DATADIR}/doc/bruit-agent")
 install(FILES bruit-agent.service DESTINATION lib/systemd/system COMPONENT agent)
 install(FILES agent.toml DESTINATION "${CMAKE_INSTALL_DATADIR}/bruit-agent" COMPONENT agent)
-install(FILES "${PROJECT_SOURCE_DIR}/docs/agent.md" "${PROJECT_SOURCE_DIR}/docs/keys.md"
+install(FILES "${PROJECT_SOURCE_DIR}/docs/agent/README.md" "${PROJECT_SOURCE_DIR}/docs/agent/keys.md"
   DESTINATION "${documents}" COMPONENT agent)
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright DESTINATION "${documents}" COMPONENT agent)
 

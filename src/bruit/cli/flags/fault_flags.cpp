@@ -184,7 +184,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
       ->delimiter(',');
   app.add_option("--schedule", schedule_,
                  "Inject the faults and operations of this schedule instead of random ones (- for "
-                 "stdin); see docs/faults.md")
+                 "stdin); see docs/workbench/faults.md")
       ->type_name("FILE");
   add_remove_after_to(app, remove_after_);
   app.add_option("--regions", regions_, "Divide the nodes into N regions of equal size")
@@ -197,7 +197,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
       ->capture_default_str();
   app.add_option("--latency-matrix", latency_matrix_,
                  "Read the latencies within and between regions from this table or CSV file, "
-                 "instead of --latency; see docs/faults.md")
+                 "instead of --latency; see docs/workbench/faults.md")
       ->type_name("FILE");
 }
 
@@ -247,7 +247,7 @@ void FaultFlags::add_to(CLI::App& app) {
   add_network_to(app);
   app.add_option("--latency-replay", latency_replay_,
                  "Replay the message delays in this CSV file by send time, on the ideal network; "
-                 "see docs/faults.md")
+                 "see docs/workbench/faults.md")
       ->type_name("FILE");
   add_duration_option(app, "--start-spread", start_spread_,
                       "Start the nodes at random times within this interval",

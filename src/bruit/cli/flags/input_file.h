@@ -7,7 +7,7 @@
 
 namespace bruit::cli {
 
-// The largest file of one kind that is read. docs/faults.md lists these limits.
+// The largest file of one kind that is read. docs/workbench/faults.md lists these limits.
 struct InputLimit {
   std::string_view kind;
   std::size_t mebibytes = 0;

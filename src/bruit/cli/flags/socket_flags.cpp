@@ -21,7 +21,7 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
                      "Implies --virtual-time"),
         app.add_option("--server", server_,
                        "Run this shell command beside each node, as the server that --bin talks "
-                       "to. Implies --sockets; see docs/servers.md")
+                       "to. Implies --sockets; see docs/workbench/servers.md")
             ->type_name("COMMAND")
             ->check(check_command, ""),
         app.add_flag("--check-repeat", check_repeat_,
@@ -59,8 +59,9 @@ void SocketFlags::apply_to(workbench::TestOptions& options) const {
 void SocketFlags::expect_none() const {
   if (const auto flag = flag_given()) {
     throw CLI::ValidationError(
-        *flag, has_server() ? "a server needs an adapter. Add --bin PROGRAM; see docs/servers.md"
-                            : "it applies only to programs. Add --bin, or remove the flag");
+        *flag, has_server()
+                   ? "a server needs an adapter. Add --bin PROGRAM; see docs/workbench/servers.md"
+                   : "it applies only to programs. Add --bin, or remove the flag");
   }
 }
 

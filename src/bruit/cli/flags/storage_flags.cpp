@@ -67,7 +67,7 @@ maelstrom::LogLimit parse_log_limit(std::string_view text) {
 void add_storage_flags(CLI::App& app, StorageFlags& flags) {
   app.add_option("--journal", flags.journal_folder,
                  "Store accepted values in this directory, one file per node, so that they survive "
-                 "a crash; see docs/journal.md")
+                 "a crash; see docs/library/journal.md")
       ->type_name("DIR");
   app.add_option_function<std::string>(
          "--log-limit",

@@ -12,7 +12,7 @@ namespace bruit::cli {
 inline void require_virtual_time(const std::string& flag) {
   if (const auto obstacle = platform::sandbox_obstacle()) {
     throw CLI::ValidationError(flag, "virtual time is unavailable here (" + *obstacle +
-                                         "). Remove the flag; see docs/virtual-time.md");
+                                         "). Remove the flag; see docs/workbench/virtual-time.md");
   }
 }
 

@@ -1,7 +1,7 @@
 // The binary form of what `rounds` nodes say to each other, from the descriptions in described.h.
 //
-// For shells that own their wire, such as datagrams between processes: docs/embedding.md. A message
-// that is not for this node is refused with the reason, and never misread:
+// For shells that own their wire, such as datagrams between processes: docs/library/embedding.md. A
+// message that is not for this node is refused with the reason, and never misread:
 //
 //     magic              1 byte: 0xb7
 //     protocol version   1 byte

@@ -10,7 +10,8 @@
 
 namespace bruit::workbench {
 
-// Limits on stored files, in bytes after decompression. docs/histories.md lists them for users.
+// Limits on stored files, in bytes after decompression. docs/workbench/histories.md lists them for
+// users.
 
 // A history or a trace.
 inline constexpr std::uint64_t input_size_max = std::uint64_t{4} << 30U;

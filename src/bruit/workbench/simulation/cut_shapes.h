@@ -1,4 +1,5 @@
-// CutShape: what can be cut off in a small cluster, and how it heals. docs/explorer.md lists them.
+// CutShape: what can be cut off in a small cluster, and how it heals. docs/internals/explorer.md
+// lists them.
 #pragma once
 
 #include <cstdint>

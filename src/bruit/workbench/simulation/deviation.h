@@ -1,5 +1,5 @@
 // Deviation: one change to a run, and how a run with several of them is written as a scenario.
-// docs/explorer.md defines them; the numbers are here.
+// docs/internals/explorer.md defines them; the numbers are here.
 //
 // A deviation hangs on an event of the run before it: on a message that arrives, or on a moment at
 // which something happens at a node. "Just before" and "just after" are one nanosecond.

@@ -18,8 +18,8 @@
 // `at` is in milliseconds since the run began, exact to the nanosecond. Histories and schedules
 // count from `load`, which simulated nodes reach at once. Of real processes neither `visible` nor a
 // trace hash is known. A message that is lost or received has the id with which it was sent. Values
-// are JSON; what a read returned is a list of them. docs/results.md says more; trace_reader.h
-// reads it back.
+// are JSON; what a read returned is a list of them. docs/workbench/results.md says more;
+// trace_reader.h reads it back.
 #pragma once
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 // A value waits at most one period T for the round that takes it, and then travels up and down a
 // tree of depth d: T + 2 d L at worst and T/2 + 2 d L in the middle. So with a worst-case budget D
 // and a median budget M the longest period that keeps both is T = min(D - 2 d L, 2 (M - 2 d L)),
-// and the longest period is the cheapest. See docs/protocol.md, "Arithmetic".
+// and the longest period is the cheapest. See docs/internals/protocol.md, "Arithmetic".
 //
 // The median is an average over many values, so its share of the period is only right on average;
 // who plans round after round corrects it by what came out (median.h).

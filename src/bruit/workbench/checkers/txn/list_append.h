@@ -7,8 +7,9 @@
 //
 // Source of the rules: Elle 0.2.2, elle/list_append.clj and elle/txn.clj ("Elle: Inferring
 // Isolation Anomalies from Experimental Observations", Kingsbury and Alvaro, 2020).
-// docs/transactions.md says what is found, what not, and which quirks are followed. The algorithms
-// are our own: everything that concerns one key is done in one pass over the operations on it.
+// docs/workbench/transactions.md says what is found, what not, and which quirks are followed. The
+// algorithms are our own: everything that concerns one key is done in one pass over the operations
+// on it.
 #pragma once
 
 #include <cstdint>

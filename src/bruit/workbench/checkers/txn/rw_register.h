@@ -6,8 +6,8 @@
 // anomalies therefore leave no cycle behind, as in the original.
 //
 // Source of the rules: Elle 0.2.2, elle/rw_register.clj and elle/txn.clj, with the option wfr-keys
-// that Maelstrom gives it. docs/transactions.md says what is found, what not, and which quirks are
-// followed.
+// that Maelstrom gives it. docs/workbench/transactions.md says what is found, what not, and which
+// quirks are followed.
 #pragma once
 
 #include "bruit/workbench/checkers/txn/consistency_model.h"

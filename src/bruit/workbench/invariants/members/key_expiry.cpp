@@ -9,9 +9,10 @@
 namespace bruit::workbench {
 namespace {
 
-// docs/keys.md: a member waits for the touches that are acknowledged this long after its deadline.
+// docs/agent/keys.md: a member waits for the touches that are acknowledged this long after its
+// deadline.
 constexpr core::Duration touch_patience = std::chrono::seconds(5);
-// docs/keys.md: a member follows its wall clock to within this much.
+// docs/agent/keys.md: a member follows its wall clock to within this much.
 constexpr core::Duration wall_precision = std::chrono::milliseconds(10);
 // A write with a shorter time to live expires before the run ends.
 constexpr core::Duration short_ttl_max = std::chrono::minutes(1);

@@ -8,7 +8,7 @@
 namespace bruit::workbench {
 namespace {
 
-// docs/keys.md: a member gives up on those that are silent for this long.
+// docs/agent/keys.md: a member gives up on those that are silent for this long.
 constexpr core::Duration patience_at_start = std::chrono::seconds(15);
 
 }  // namespace
@@ -42,7 +42,7 @@ void KeyChecker::check_readiness(std::uint32_t node) {
   const auto is_lacking = [&](Number number) {
     return !counts(machine.held.copy, operations_[number]);
   };
-  // docs/keys.md: copies of a data directory are one member until they have met.
+  // docs/agent/keys.md: copies of a data directory are one member until they have met.
   const auto has_clone = [&](std::uint32_t witness) {
     return std::ranges::count_if(machines_, [&](const Machine& other) {
              return other.is_running && other.member == machines_[witness].member;
