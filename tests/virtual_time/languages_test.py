@@ -34,9 +34,8 @@ class Languages(Case):
     def test_perl(self):
         self.check_language("Perl")
 
-    def test_elixir_passes(self):
-        """Erlang's start does not always repeat (docs/workbench/virtual-time.md)."""
-        self.challenge(languages.build("Elixir", self.directory) or self.skipTest("Elixir is not installed"), 1)
+    def test_elixir(self):
+        self.check_language("Elixir")
         self.assertNotIn("erl_child_setup", (self.directory / "store/latest/results.edn").read_text())
 
     def test_python_threads(self):

@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 import subprocess
+import tempfile
 import threading
 import time
 from pathlib import Path
@@ -47,6 +48,15 @@ class Emulation(Case):
         first, again, other = self.logs_of_seeds("race", (1, 1, 2))
         self.assertEqual(first, again)
         self.assertNotEqual(first, other)
+
+    def test_the_files_of_other_programs_in_the_working_directory_are_hidden_or_reported(self):
+        with tempfile.NamedTemporaryFile(dir="/tmp", prefix="bruit-") as file:
+            run = self.awkward("list_working_directory")
+            self.assertEqual((run.obstacles, "".join(self.log())), ([], ""))
+            self.assertIn("n0 listed /tmp, and saw none", run.said)
+            run = self.awkward("list_working_directory", file.name)
+            self.assertEqual(run.obstacles, ["n0 used and listed /tmp, which other programs change"])
+            self.assertIn(Path(file.name).name, self.log()[0].split())
 
     def test_exec_in_a_process_with_threads(self):
         self.assertEqual(self.awkward("exec_in_a_thread").obstacles, [])

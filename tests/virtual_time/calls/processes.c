@@ -253,6 +253,14 @@ USE(proc_knows_the_own_id) {
   SHOW(SYS(chdir, directory));
 }
 
+USE(a_directory_lists_what_was_created) {
+  char entries[1024];
+  SHOW(SYS(mkdir, "outer", 0700) + SYS(mkdirat, AT_FDCWD, "outer/inner", 0700));
+  CHECK(SYS(creat, "outer/file", 0600) > 0);
+  SHOW(SYS(getdents, open("outer", O_RDONLY | O_DIRECTORY), entries, sizeof entries));
+  SHOW(SYS(getdents64, open("outer", O_RDONLY | O_DIRECTORY), entries, sizeof entries));
+}
+
 USE(another_thread_can_be_named) {
   char name[16] = "";
   const pthread_t other = start(sleep_forever, 0);

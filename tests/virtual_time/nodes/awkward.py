@@ -181,6 +181,12 @@ def show_environment(variable):
     log(os.environ[variable])
 
 
+def list_working_directory(own_file=None):
+    if own_file:
+        open(own_file).close()
+    log(*os.listdir())
+
+
 def show_clocks():
     """Both clocks now and after each of the next seconds, and the wall clock at the start."""
     def repeat():

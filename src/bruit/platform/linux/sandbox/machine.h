@@ -155,6 +155,7 @@ struct Neighbourhood {
   std::set<std::string> input_files;  // the paths that were opened for reading
   // The directories that were opened, and those in which a file may have been created.
   std::set<std::string> listed_directories, written_directories;
+  bool uses_tmp = false;  // A program has read a file directly in /tmp, or created anything there.
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
   std::optional<Network> network;

@@ -1,4 +1,5 @@
-// System calls that look up a path. /proc knows only real ids, so virtual ones are translated.
+// System calls that look up a path or list a directory. /proc knows only real ids, so virtual ones
+// are translated.
 #include <fcntl.h>
 #include <sys/syscall.h>
 
@@ -16,6 +17,7 @@ namespace bruit::platform::sandbox {
 namespace {
 
 constexpr std::string_view proc_prefix = "/proc/";
+constexpr std::string_view tmp_directory = "/tmp";
 
 void translate_id_at(const Ids& ids, std::string& path, std::size_t start) {
   pid_t id = 0;
@@ -78,12 +80,49 @@ std::string absolute_path(const Tracee& tracee, int directory, const std::string
          path;
 }
 
+std::filesystem::path without_last_slash(const std::filesystem::path& path) {
+  return (path / "").lexically_normal().parent_path();
+}
+
 void note_directory(Neighbourhood& neighbourhood, const std::filesystem::path& path, int flags) {
-  if ((flags & O_CREAT) != 0) {
-    neighbourhood.written_directories.insert(path.lexically_normal().parent_path());
-  } else if ((flags & (O_TMPFILE | O_PATH)) == O_DIRECTORY) {
-    neighbourhood.listed_directories.insert((path / "").lexically_normal().parent_path());
+  const std::filesystem::path parent = path.lexically_normal().parent_path();
+  const bool creates = (flags & O_CREAT) != 0;
+  std::error_code ignored;
+  if (parent == tmp_directory && (creates || std::filesystem::is_regular_file(path, ignored))) {
+    neighbourhood.uses_tmp = true;
   }
+  if (creates) {
+    neighbourhood.written_directories.insert(parent);
+  } else if ((flags & (O_TMPFILE | O_PATH)) == O_DIRECTORY) {
+    neighbourhood.listed_directories.insert(without_last_slash(path));
+  }
+}
+
+template <int Index>
+Next on_create(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const std::string path = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0),
+                                         tracee.read_path(tracee.arg(Index)));
+  if (without_last_slash(path).parent_path() == tmp_directory) {
+    machine.neighbourhood.uses_tmp = true;
+  }
+  return Next::run;
+}
+
+// Nodes run in /tmp, whose entries other programs change all the time. Erlang's runtime lists its
+// working directory at its start, so those entries would change its memory, and then its timing.
+// They are hidden unless the test has files there itself.
+Next on_listing(Machine& machine, Thread& thread) {
+  std::error_code ignored;
+  const std::string directory =
+      thread.tracee.proc_path("fd/" + std::to_string(thread.tracee.int_arg(0)));
+  if (!std::filesystem::equivalent(directory, tmp_directory, ignored)) return Next::run;
+  if (machine.neighbourhood.uses_tmp) {
+    machine.note(Incident::Kind::outside, "used and listed /tmp, which other programs change");
+    return Next::run;
+  }
+  machine.note(Incident::Kind::remark, "listed /tmp, and saw none of the files of other programs");
+  return finish(thread, 0);
 }
 
 template <int Index>
@@ -128,12 +167,16 @@ void use_real_path(Machine& machine, const Thread& thread, int index) {
 }
 
 std::vector<CallRule> path_rules() {
-  return {
-      {SYS_open, on_open<0>},         {SYS_openat, on_open<1>},        {openat2_number, on_open<1>},
-      {SYS_stat, on_path<0>},         {SYS_lstat, on_path<0>},         {SYS_newfstatat, on_path<1>},
-      {SYS_statx, on_path<1>},        {SYS_statfs, on_path<0>},        {SYS_access, on_path<0>},
-      {SYS_faccessat, on_path<1>},    {faccessat2_number, on_path<1>}, {SYS_chdir, on_path<0>},
-      {SYS_readlink, on_readlink<0>}, {SYS_readlinkat, on_readlink<1>}};
+  return {{SYS_open, on_open<0>},          {SYS_openat, on_open<1>},
+          {openat2_number, on_open<1>},    {SYS_stat, on_path<0>},
+          {SYS_lstat, on_path<0>},         {SYS_newfstatat, on_path<1>},
+          {SYS_statx, on_path<1>},         {SYS_statfs, on_path<0>},
+          {SYS_access, on_path<0>},        {SYS_faccessat, on_path<1>},
+          {faccessat2_number, on_path<1>}, {SYS_chdir, on_path<0>},
+          {SYS_readlink, on_readlink<0>},  {SYS_readlinkat, on_readlink<1>},
+          {SYS_creat, on_create<0>},       {SYS_mkdir, on_create<0>},
+          {SYS_mkdirat, on_create<1>},     {SYS_getdents, on_listing},
+          {SYS_getdents64, on_listing}};
 }
 
 }  // namespace bruit::platform::sandbox
