@@ -5,15 +5,25 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <span>
 #include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/report/failure_times.h"
 
 namespace bruit::workbench::report {
 namespace {
+
+constexpr std::size_t named_times_max = 3;
+
+struct Event {
+  Duration at{};
+  std::string text;
+  bool is_named = false;  // by the verdict
+};
 
 auto whole_milliseconds(Duration time) {
   return std::chrono::floor<std::chrono::milliseconds>(time).count();
@@ -37,7 +47,7 @@ std::vector<Message> heartbeats_of(const RunRecord& record) {
   return most;
 }
 
-void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Note>& lines) {
+void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Event>& lines) {
   struct Term {
     Message first;
     Duration end;
@@ -66,7 +76,14 @@ void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Note>
   }
 }
 
-void add_operations(const RunRecord& record, std::vector<Note>& lines) {
+void add_operations(const RunRecord& record, std::span<const Duration> named_times,
+                    std::vector<Event>& lines) {
+  // A verdict rounds its times to milliseconds.
+  const auto is_named = [&](Duration time) {
+    return std::ranges::any_of(named_times, [&](Duration named) {
+      return time <= named && named - time <= std::chrono::milliseconds(1);
+    });
+  };
   std::map<std::int64_t, Duration> invoked;  // by process
   for (const Op& op : record.history.ops) {
     const std::optional<std::uint32_t> node =
@@ -84,25 +101,49 @@ void add_operations(const RunRecord& record, std::vector<Note>& lines) {
                      fmt::format("{}: {} {} -> {}{} at {} ms", record.nodes[*node], op.f,
                                  excerpt(to_string(value_edn(op, record.history.elements))), result,
                                  error.is_nil() ? "" : " " + excerpt(to_string(error)),
-                                 whole_milliseconds(op.time))});
+                                 whole_milliseconds(op.time)),
+                     is_named(op.time) || is_named(invoked[op.process.id])});
   }
+}
+
+// The end of the `count` events that lead up to the failure, or else of the last ones.
+std::size_t end_of_window(const std::vector<Event>& events, std::span<const Duration> named_times,
+                          std::size_t count) {
+  if (named_times.empty()) return events.size();
+  const auto after =
+      std::ranges::upper_bound(events, std::ranges::max(named_times), {}, &Event::at);
+  return std::min(events.size(), std::max(static_cast<std::size_t>(after - events.begin()), count));
 }
 
 }  // namespace
 
 std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t lines_max) {
-  std::vector<Note> lines = record.faults;
-  add_leaders(record, time_scale, lines);
-  add_operations(record, lines);
-  sort_by(lines, &Note::at);
-  const std::size_t left_out = lines.size() - std::min(lines.size(), lines_max);
-  std::string outline = left_out == 0 ? "" : fmt::format("{:>15}... {} more ...\n", "", left_out);
-  for (std::size_t i = left_out; i < lines.size(); ++i) {
-    const Duration at = lines[i].at;
+  const std::vector<Duration> named_times = failure_times(record, named_times_max);
+  std::vector<Event> events;
+  events.reserve(record.faults.size());
+  for (const Note& fault : record.faults) events.push_back({fault.at, fault.text});
+  add_leaders(record, time_scale, events);
+  add_operations(record, named_times, events);
+  sort_by(events, &Event::at);
+  const std::size_t end = end_of_window(events, named_times, lines_max);
+  std::string outline;
+  std::size_t left_out = 0;
+  const auto end_gap = [&] {
+    if (left_out > 0) outline += fmt::format("{:>15}... {} more ...\n", "", left_out);
+    left_out = 0;
+  };
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const Event& event = events[i];
+    if (!event.is_named && (i >= end || i + lines_max < end)) {
+      ++left_out;
+      continue;
+    }
+    end_gap();
     const std::string time =
-        at < Duration::zero() ? "start" : fmt::format("{} ms", whole_milliseconds(at));
-    outline += fmt::format("{:>10}  {}\n", time, lines[i].text);
+        event.at < Duration::zero() ? "start" : fmt::format("{} ms", whole_milliseconds(event.at));
+    outline += fmt::format("{:>10}  {}\n", time, event.text);
   }
+  end_gap();
   return outline;
 }
 

@@ -1,0 +1,57 @@
+#include "bruit/workbench/report/outline.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/history/edn.h"
+
+namespace bruit::workbench::report::outline_test {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+// Process 0 adds 0 from the start until 50 ms. Process 1 adds N at N ms, for N from 1 to 100.
+RunRecord hundred_additions(std::string_view reason) {
+  std::string trace =
+      R"({"at":0,"event":"start","workload":"g-counter","nodes":["n0","n1"],"options":{"concurrency":2}})"
+      "\n";
+  const auto add = [&](int milliseconds, std::string_view type, int process, int value) {
+    trace += fmt::format(
+        R"({{"at":{},"event":"operation","type":"{}","process":{},"f":"add","value":{}}})"
+        "\n",
+        milliseconds, type, process, value);
+  };
+  add(0, "invoke", 0, 0);
+  for (int number = 1; number <= 100; ++number) {
+    add(number, "invoke", 1, number);
+    add(number, "ok", 1, number);
+    if (number == 50) add(number, "ok", 0, 0);
+  }
+  std::istringstream in(trace);
+  RunRecord record;
+  read_trace(in, "trace", {}, record);
+  record.results = Edn::map({{"workload", Edn::map({{"valid?", false}})}});
+  record.why = reason;
+  return record;
+}
+
+TEST(Outline, EndsAtTheFailureAndShowsTheOperationThatTheVerdictNames) {
+  const std::string outline = outline_of(hundred_additions("It ended at 0.050 s."), {}, 10);
+  EXPECT_THAT(outline, HasSubstr("n0: add 0 -> ok at 50 ms\n               ... 40 more ...\n"));
+  EXPECT_THAT(outline, HasSubstr("n1: add 50 -> ok at 50 ms\n               ... 50 more ...\n"));
+}
+
+TEST(Outline, ShowsTheLastEventsIfTheVerdictNamesNone) {
+  const std::string outline = outline_of(hundred_additions(""), {}, 10);
+  EXPECT_THAT(outline, HasSubstr("... 91 more ...\n     91 ms  n1: add 91"));
+  EXPECT_THAT(outline, Not(HasSubstr("n0: ")));
+}
+
+}  // namespace
+}  // namespace bruit::workbench::report::outline_test
