@@ -188,7 +188,7 @@ struct TestCommand {
 
 void add_test_command(CLI::App& app, int& exit_code) {
   auto* command =
-      app.add_subcommand("test", "Test a node program in real time, as `maelstrom test` does");
+      app.add_subcommand("test", "Test a node program in real or virtual time, like Maelstrom");
   const auto state = std::make_shared<TestCommand>();
   state->app = command;
   state->flags.add_to(*command);
@@ -221,8 +221,7 @@ void add_test_command(CLI::App& app, int& exit_code) {
   command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
   command->footer(
       "Results are written to store/<workload>/<time>/. See docs/workbench/results.md, and "
-      "docs/workbench/faults.md "
-      "for faults.\n"
+      "docs/workbench/faults.md for faults.\n"
       "Exit status: 0 valid, 1 invalid, 2 inconclusive or interrupted, 254 invalid arguments, 255 "
       "the test could not be completed.");
   command->callback([state, &exit_code] { exit_code = state->run(); });

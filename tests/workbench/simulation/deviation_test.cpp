@@ -89,14 +89,6 @@ TEST(Deviation, IsOverWithItsLastFault) {
             seconds(12));
 }
 
-TEST(Deviation, KindsHaveNames) {
-  for (const DeviationKind kind : fault_kinds) {
-    EXPECT_EQ(parse_deviation_kind(to_string(kind)), kind);
-  }
-  EXPECT_EQ(parse_deviation_kind("value"), std::nullopt);
-  EXPECT_EQ(parse_deviation_kind("Loss"), std::nullopt);
-}
-
 TEST(Deviation, IsTold) {
   const Deviations deviations(3);
   const auto told = [&](const Deviation& deviation) {

@@ -30,7 +30,6 @@ class Statement {
   void bind(int parameter, std::int64_t number);
   // `bytes` stay valid until the next run.
   void bind(int parameter, std::string_view bytes);
-  void bind_null(int parameter);
   // True if there is a row.
   bool step();
   // To the end, and ready to be run again.

@@ -53,13 +53,6 @@ std::string_view to_string(DeviationKind kind) {
   return deviation_names[static_cast<std::size_t>(kind)];
 }
 
-std::optional<DeviationKind> parse_deviation_kind(std::string_view name) {
-  for (const DeviationKind kind : selectable_kinds()) {
-    if (to_string(kind) == name) return kind;
-  }
-  return std::nullopt;
-}
-
 DeviationKind Deviation::kind() const {
   return std::visit(Match{[](const MessageLost&) { return DeviationKind::loss; },
                           [](const MessageDoubled&) { return DeviationKind::duplication; },

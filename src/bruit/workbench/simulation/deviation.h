@@ -50,7 +50,6 @@ inline constexpr std::array membership_kinds{DeviationKind::join, DeviationKind:
 std::vector<DeviationKind> selectable_kinds();
 // "loss", "double", "hold", "cut", "kill", "death", "freeze", "join", "leave", "remove", "move".
 std::string_view to_string(DeviationKind kind);
-std::optional<DeviationKind> parse_deviation_kind(std::string_view name);
 
 // All times are guesses that stand for "sooner than any timer", "some timers later" and "when all
 // timers have backed off as far as they do".

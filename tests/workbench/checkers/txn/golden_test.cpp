@@ -190,7 +190,10 @@ TEST_P(GoldenTxn, HasTheSameEntriesWhereTheyAreDetermined) {
   const Edn ours = to_edn(run.check(run.models()), run.history);
   for (const EdnEntry& entry : anomalies->get_if<EdnMap>()->entries) {
     const std::string name = entry.key.get_if<EdnKeyword>()->name;
-    const Anomaly kind = parse_anomaly(name).value();
+    std::size_t index = 0;
+    while (index < anomaly_count && to_string(static_cast<Anomaly>(index)) != name) ++index;
+    ASSERT_LT(index, anomaly_count) << name;
+    const auto kind = static_cast<Anomaly>(index);
     if (cycle_kinds().contains(kind) || is_cycle_existence(kind)) continue;
     const Edn* const found = ours.at("anomalies", name);
     ASSERT_NE(found, nullptr) << name;

@@ -151,12 +151,6 @@ const std::vector<Implication>& direct_implications() {
   return all;
 }
 
-std::optional<Anomaly> parse_anomaly(std::string_view name) {
-  const auto found = std::find(anomaly_names.begin(), anomaly_names.end(), name);
-  if (found == anomaly_names.end()) return std::nullopt;
-  return static_cast<Anomaly>(found - anomaly_names.begin());
-}
-
 AnomalySet implied_by(const AnomalySet& anomalies) { return closure(anomalies, true); }
 AnomalySet implying(const AnomalySet& anomalies) { return closure(anomalies, false); }
 

@@ -82,8 +82,6 @@ inline constexpr std::size_t anomaly_count =
 
 // "G-single-item-realtime", without a colon.
 std::string_view to_string(Anomaly anomaly);
-// The anomaly of that name.
-std::optional<Anomaly> parse_anomaly(std::string_view name);
 
 // A set of anomalies; iterates in the order of the enumeration.
 class AnomalySet {
