@@ -5,6 +5,8 @@
                                               busy cores, and three other seeds. Exits with 1 unless only the seed
                                               changes the trace hash
     bench/virtual_time.py BRUIT speed         the duration of challenge 3c in each language, in both kinds of time
+    bench/virtual_time.py BRUIT compare OTHER the same in virtual time, in turns with the bruit OTHER
+    bench/virtual_time.py BRUIT servers       the speed of three agents and of etcd, which must be on the PATH
     bench/virtual_time.py BRUIT messages      messages per operation of the reference nodes in 3d and 3e, likewise
     bench/virtual_time.py BRUIT hunt OTHER    tests per minute of `hunt` on the Go node, and those of the bruit OTHER
 """
@@ -84,6 +86,26 @@ def speed(bruit: str, nodes: Nodes) -> None:
         row(language, f"{slow:.1f} s", f"{fast:.2f} s", f"{slow / fast:.0f}")
 
 
+def compare(programs: list[str], nodes: Nodes) -> None:
+    header("node", *programs)
+    for language, node in nodes.items():
+        turns = [[challenge(bruit, "3c", seed, VIRTUAL, *node)[1] for bruit in programs] for seed in range(7)]
+        row(language, *(f"{statistics.median(times):.3f} s" for times in zip(*turns)))
+
+
+def servers(bruit: str) -> None:
+    examples = languages.EXAMPLES / "servers"
+    header("three servers", "operations per second", "load", "real time", "speed-up")
+    for workload, server, adapter, rate, seconds in (("broadcast", "agent", "agent_topics.py", 0.05, 120),
+                                                     ("broadcast", "agent", "agent_topics.py", 50, 30),
+                                                     ("g-set", "agent", "agent_keys.py", 50, 30),
+                                                     ("lin-kv", "etcd", "etcd_kv.py", 50, 30)):
+        flags = ["-w", workload, "--server", str(examples / f"start-{server}.sh"), "--bin", str(examples / adapter),
+                 *f"--node-count 3 --concurrency 2n --rate {rate} --time-limit {seconds} --seed 1".split()]
+        real = statistics.median(run(bruit, "test", *flags)[1] for _ in range(3))
+        row(f"`{adapter}`", rate, f"{seconds} s", f"{real:.1f} s", f"{seconds / real:.1f}")
+
+
 def messages(bruit: str) -> None:
     header("challenge", "messages per operation, real time", "virtual time")
     for name in ("3d", "3e"):
@@ -101,22 +123,26 @@ def hunt(programs: list[str], node: list[str]) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("bruit")
-    parser.add_argument("measure", choices=["repeat", "speed", "messages", "hunt"])
+    parser.add_argument("measure", choices=["repeat", "speed", "compare", "servers", "messages", "hunt"])
     parser.add_argument("other", nargs="*")
     parser.add_argument("--only", metavar="WORD", default="", help="the languages whose names contain WORD")
     options = parser.parse_args()
-    only = {"hunt": "Go", "messages": None}.get(options.measure, options.only)
+    only = {"hunt": "Go", "messages": None, "servers": None}.get(options.measure, options.only)
     with tempfile.TemporaryDirectory(prefix="bruit-nodes-") as directory:
         nodes = {language: node for language in languages.TOOLS
                  if only is not None and only in language and (node := languages.build(language, Path(directory)))}
         if options.measure == "messages":
             messages(options.bruit)
+        elif options.measure == "servers":
+            servers(options.bruit)
         elif not nodes:
             parser.error("no such language is installed")
         elif options.measure == "repeat":
             return 0 if repeat(options.bruit, nodes) else 1
         elif options.measure == "speed":
             speed(options.bruit, nodes)
+        elif options.measure == "compare":
+            compare([options.bruit, *options.other], nodes)
         else:
             hunt([options.bruit, *options.other], nodes["Go"])
     return 0
