@@ -48,7 +48,7 @@ class Touches(AgentTest):
 
     @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/connect-redis"), "./check installs it")
     def test_express_session_loses_no_logout(self):
-        (self.directory / "sessions.js").write_text(recipe("agent/keys.md", "sessions"))
+        (self.directory / "sessions.js").write_text(recipe("agent/recipes.md", "sessions"))
         sockets = [agent.socket for agent in self.cluster("ab")]
         script = Path(__file__).parent / "node/sessions.js"
         result = json.loads(subprocess.check_output(["node", script, self.directory / "sessions.js", *sockets],

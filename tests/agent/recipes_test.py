@@ -1,4 +1,4 @@
-"""The recipes of docs/agent/keys.md, and the README's example.
+"""The recipes of docs/agent/recipes.md, and the README's example.
 
 ./check unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names.
 """
@@ -72,7 +72,7 @@ class Fail2ban:
         self.environment = dict(test.shell_environment(agent),
                                 PYTHONPATH=str(UNPACKED / "fail2ban/usr/lib/python3/dist-packages"))
         (self.home / "action.d").mkdir(parents=True)
-        (self.home / "action.d/bruit.conf").write_text(recipe("agent/keys.md", "bruit.conf"))
+        (self.home / "action.d/bruit.conf").write_text(recipe("agent/recipes.md", "bruit.conf"))
         (self.home / "fail2ban.conf").write_text(FAIL2BAN_CONFIGURATION.format(home=self.home))
         (self.home / "jail.conf").write_text("".join(JAIL.format(home=self.home, name=name, settings=settings)
                                                      for name, settings in jails.items()))
@@ -114,7 +114,7 @@ class Bans(AgentTest):
         self.a, self.b = self.cluster("ab")
         self.port = self.reserve_port()
         (self.directory / "nginx.conf").write_text(NGINX_CONFIGURATION.format(port=self.port))
-        (self.directory / "render-bans.py").write_text(recipe("agent/keys.md", "render-bans.py"))
+        (self.directory / "render-bans.py").write_text(recipe("agent/recipes.md", "render-bans.py"))
         (self.directory / "bans.conf").write_text("deny 192.0.2.1;\n")
         self.nginx = self.directory / "bin/nginx"
         self.nginx.parent.mkdir()
@@ -125,7 +125,7 @@ class Bans(AgentTest):
         self.addCleanup(server.wait, PATIENCE)
         self.addCleanup(server.terminate)  # SIGKILL would leave its worker running.
         wait_for(lambda: self.lines("nginx.pid"), "nginx")
-        self.run_recipe("agent/keys.md", "bans", self.b)
+        self.run_recipe("agent/recipes.md", "bans", self.b)
         self.assert_denies()
 
     def assert_denies(self, *networks):
@@ -237,7 +237,7 @@ class Others(AgentTest):
     @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_revoked_token_is_refused_everywhere_until_it_has_expired(self):
         code = {}
-        exec(recipe("agent/keys.md", "tokens"), code)
+        exec(recipe("agent/recipes.md", "tokens"), code)
         revoke, is_allowed = code["revoke"], code["is_allowed"]
         agents = [*self.cluster("ab"), self.agent("loading", "--join", f"127.0.0.1:{self.reserve_port()}")]
         a, b, loading = (redis.Redis(unix_socket_path=str(agent.socket)) for agent in agents)
@@ -262,7 +262,7 @@ class Others(AgentTest):
     @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_local_cache_follows_the_keys(self):
         code, cache = {}, {b"config:stale": b"0"}
-        exec(recipe("agent/keys.md", "cache"), code)
+        exec(recipe("agent/recipes.md", "cache"), code)
         a, b = self.cluster("ab")
         a.call("MSET", "config:a", 1, "config:b", 2, "other", 3)
 
@@ -281,7 +281,7 @@ class Others(AgentTest):
     @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_count_is_the_sum_of_one_key_per_host(self):
         code = {}
-        exec(recipe("agent/keys.md", "count"), code)
+        exec(recipe("agent/recipes.md", "count"), code)
         a, b = map(self.python_client, self.cluster("ab"))
         for agent, host, count in (a, "a", 1), (b, "b", 5), (a, "a", 2):
             code["share"](agent, "logins", 7, host, count)
@@ -291,7 +291,7 @@ class Others(AgentTest):
         a, b = self.cluster("ab")
         file = self.directory / "maintenance"
         file.touch()
-        self.run_recipe("agent/keys.md", "flag", b)
+        self.run_recipe("agent/recipes.md", "flag", b)
         wait_for(lambda: not file.exists(), "the removal of a stale file")
         for ending in ("set", "flag:maintenance", "off"), ("del", "flag:maintenance"):
             a.cli("set", "flag:maintenance", "on", "--ttl", "2h")

@@ -1,4 +1,4 @@
-"""`subscribe --exec`, the recipe of docs/agent/README.md, and crashes. BRUIT_CRASH_SECONDS prolongs the crash test."""
+"""`subscribe --exec`, the recipe of docs/agent/recipes.md, and crashes. BRUIT_CRASH_SECONDS prolongs the crash test."""
 import hashlib
 import os
 import random
@@ -86,7 +86,7 @@ class Subscribe(AgentTest):
         for file in files.values():
             file.touch()
         strict = b.subscribe("purges", "--cursor", "strict.cursor")
-        self.run_recipe("agent/README.md", "purges", b)
+        self.run_recipe("agent/recipes.md", "purges", b)
         wait_for(lambda: self.lines("purges.cursor") and self.lines("strict.cursor"))
         a.client().pipeline([("PUBLISH", "purges", key) for key in ["not cached", *odd]])
         wait_for(lambda: set(cache.iterdir()) == {files["two"], files["three"]}, "the purges")

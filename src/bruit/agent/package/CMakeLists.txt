@@ -2,8 +2,10 @@
 set(documents "${CMAKE_INSTALL_DATADIR}/doc/bruit-agent")
 install(FILES bruit-agent.service DESTINATION lib/systemd/system COMPONENT agent)
 install(FILES agent.toml DESTINATION "${CMAKE_INSTALL_DATADIR}/bruit-agent" COMPONENT agent)
-install(FILES "${PROJECT_SOURCE_DIR}/docs/agent/README.md" "${PROJECT_SOURCE_DIR}/docs/agent/keys.md"
-  DESTINATION "${documents}" COMPONENT agent)
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/docs/agent/" DESTINATION "${documents}" COMPONENT agent
+  FILES_MATCHING PATTERN "*.md")
+# The manual page refers to the first page by this name.
+install(FILES "${PROJECT_SOURCE_DIR}/docs/agent/README.md" RENAME agent.md DESTINATION "${documents}" COMPONENT agent)
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright DESTINATION "${documents}" COMPONENT agent)
 
 if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
