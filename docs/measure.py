@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Rerun measurements, and rewrite their sections of docs/benchmarks.md.
+"""Rerun measurements, and rewrite their sections of docs/benchmarks.md and bench/README.md.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
 has succeeded. The sections fidelity, hunt and speed need an idle machine, and example needs virtual time.
@@ -242,6 +242,7 @@ SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed,
 }
+EXPERIMENTS = {"delays", "batch-timeout"}  # these sections are in bench/README.md
 
 
 def split_page(page: str, name: str) -> tuple[str, str]:
@@ -277,8 +278,9 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bruit-measure-") as scratch:
         bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
         for name in SECTIONS if "all" in options.sections else options.sections:
+            page = DOCS.parent / "bench/README.md" if name in EXPERIMENTS else DOCS / "benchmarks.md"
             try:
-                update(DOCS / "benchmarks.md", name, bench)
+                update(page, name, bench)
             except (MeasurementError, OSError) as error:
                 print(f"section {name} was not updated: {error}", file=sys.stderr)
                 return 1
