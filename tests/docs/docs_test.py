@@ -26,7 +26,7 @@ A comment before a block says more, with commas between:
     <!-- test: needs program go -->    is not run where that program is missing
 
 The commands of a page run in a folder of its own, one after the other, with BIN in the PATH and as build/release/bin, and with
-examples/. Some pages run at once: most of what takes long is waiting.
+examples/ and tests/. Some pages run at once: most of what takes long is waiting.
 """
 import difflib
 import os
@@ -48,6 +48,7 @@ OURS = re.compile(r"^\s*(\$ )?(bruit [a-z]|\./run|\./check|build/\S+/bin/|cmake 
 FOR_SCRIPTS = re.compile(r"^\n\{:.*?\n\n(?:Everything looks good|Analysis invalid|Errors occurred)[^\n]*\n", re.MULTILINE | re.DOTALL)
 TIMEOUT = 600  # seconds, of one command
 PAGES_AT_ONCE = 4
+INVALID_ARGUMENTS = 254  # exit status
 
 
 class Block:
@@ -118,7 +119,9 @@ def bare(code):
 class Tester:
     def __init__(self, source, binaries, slow):
         self.source, self.slow = source, slow
-        self.environment = dict(os.environ, PATH=f"{binaries}:{os.environ['PATH']}", COLUMNS="120", TERM="dumb", SOURCE=str(source))
+        # A version manager's wrapper of python3 starts so slowly that `hunt` could stop shrinking early.
+        path = f"{binaries}:{Path(sys.executable).parent}:{os.environ['PATH']}"
+        self.environment = dict(os.environ, PATH=path, COLUMNS="120", TERM="dumb", SOURCE=str(source))
         with tempfile.TemporaryDirectory() as store:
             probe = subprocess.run([binaries / "bruit", "challenge", "1", "--virtual-time", "--store", store], capture_output=True, text=True, check=False)
         self.has_virtual_time = "virtual time is unavailable" not in probe.stderr
@@ -228,6 +231,27 @@ class Tester:
         for name in names:
             if not re.search(rf"^\| `--faults {name}[=`]", text, re.MULTILINE):
                 self.fail(page, 1, f"the table of faults lacks {name}")
+        self.fault_columns(page, text)
+
+    def fault_columns(self, page: str, text: str) -> None:
+        """The last three columns of the table of faults say for which nodes the program accepts each fault."""
+        program = ["--bin", str(shutil.which("false"))]  # It exits at once, with another status than a refusal.
+        for row in re.finditer(r"^\| `--faults (\S+)` \|.*\| (.+) \| (.+) \| (.+) \|$", text, re.MULTILINE):
+            fault, real, virtual, strategy = row.groups()
+            claims = [(program, real == "Yes"),
+                      (["--strategy", "tree"], strategy == "Any"),
+                      (["--strategy", "rounds"], strategy in ("Any", "`rounds`")),
+                      (["--strategy", "rounds", "--journal"], strategy != "No")]
+            if self.has_virtual_time:
+                claims.append(([*program, "--virtual-time"], virtual == "Yes"))
+            for nodes, is_accepted in claims:
+                with tempfile.TemporaryDirectory() as store:
+                    command = ["bruit", "test", "--faults", fault, *nodes, "--node-count", "3", "--time-limit", "1",
+                               "--no-report", "--store", store]
+                    status = subprocess.run(command, env=self.environment, capture_output=True, check=False).returncode
+                if (status != INVALID_ARGUMENTS) != is_accepted:
+                    line = text[:row.start()].count("\n") + 1
+                    self.fail(page, line, f"the row of {fault} is wrong for {' '.join(nodes)}: exit status {status}")
 
     def rules(self, page="docs/internals/protocol.md", code=("anti_entropy", "strategies/rounds")):
         """The page's table indexes the rules that the headers number, and each coverage mark names such a rule."""
@@ -255,7 +279,8 @@ def main():
         with tempfile.TemporaryDirectory(prefix="bruit-docs-") as folder:
             (Path(folder) / "build/release").mkdir(parents=True)
             (Path(folder) / "build/release/bin").symlink_to(binaries)
-            (Path(folder) / "examples").symlink_to(source / "examples")
+            for directory in "examples", "tests":
+                (Path(folder) / directory).symlink_to(source / directory)
             for block in blocks_of(source / name, name):
                 tester.run(block, Path(folder))
 
