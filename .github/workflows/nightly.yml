@@ -1,4 +1,4 @@
-# Looks for what a night can find and a push has no time for: other cases each time. See docs/internals/building.md.
+# Runs random searches that take too long for a push, with new seeds each night. See docs/internals/building.md.
 name: nightly
 on:
   schedule:
@@ -8,7 +8,7 @@ permissions:
   contents: read
 
 jobs:
-  # The smallest run in which `rounds` breaks a promise. The log has the seed, which fixes what is tried.
+  # Searches for a run in which `rounds` violates an invariant, and shrinks it. The log has the seed of the search.
   hunt:
     name: hunt ${{ matrix.nodes }}
     runs-on: ubuntu-latest
