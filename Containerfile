@@ -1,4 +1,4 @@
-# An image with the command and what it needs to run: podman build --tag bruit . (docs/internals/building.md)
+# An image with the command and what it needs to run: podman build --tag bruit . (docs/install.md)
 # An image with the agent: podman build --target agent --tag bruit-agent . (docs/agent/deployment.md)
 FROM debian:12 AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends git

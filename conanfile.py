@@ -1,4 +1,4 @@
-"""conan create . --build=missing: the libraries as a package (docs/internals/building.md)."""
+"""conan create . --build=missing: the libraries as a package (docs/install.md)."""
 from conan import ConanFile
 from conan.tools.build import check_min_cppstd
 from conan.tools.cmake import CMake, CMakeDeps, CMakeToolchain, cmake_layout

@@ -1,4 +1,4 @@
-# The tools and libraries of bruit from conda-forge, for macOS and for any Linux. See docs/internals/building.md.
+# The tools and libraries of bruit from conda-forge, for macOS and for any Linux. See docs/install.md.
 # scripts/packages lists the same for Debian and Ubuntu. Chart.js comes from npm.
 name: bruit
 channels:

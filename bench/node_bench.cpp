@@ -4,7 +4,7 @@
 //     node_bench [REQUESTS]
 //
 // The limits are those that the project promises; the exit code is 1 if one is missed. See
-// docs/benchmarks.md.
+// bench/README.md.
 #include <fmt/format.h>
 #include <sched.h>
 

@@ -5,7 +5,7 @@
 // First the runs of which the project promises how long they take; then the cost of a message in
 // clusters of 100 nodes and ten times as many, up to LARGEST (100,000). A missed promise is exit
 // code
-// 1. docs/benchmarks.md lists the limits.
+// 1. bench/README.md lists the limits.
 //
 // Times are of the processor, not of the wall, so that other work on the machine counts little;
 // of several runs the fastest is told, since only disturbance makes a run slower.

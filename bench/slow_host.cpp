@@ -3,7 +3,7 @@
 //
 //     slow_host [SEEDS]
 //
-// Prints the mean over SEEDS (20) runs. See docs/benchmarks.md.
+// Prints the mean over SEEDS (20) runs. See bench/README.md.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 # cpack in the build folder makes bruit_*.deb (the command) and libbruit-dev_*.deb (the node library), and an
-# archive of both for other systems. docs/internals/building.md says what is where.
+# archive of both for other systems. docs/install.md says what is where.
 include(GNUInstallDirs)
 
 # Written by the command itself after each link (src/bruit/cli/CMakeLists.txt).

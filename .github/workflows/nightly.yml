@@ -18,7 +18,7 @@ jobs:
       matrix:
         include:
           - { nodes: as they are, arguments: "" }
-          - { nodes: with journals and kills, arguments: "--journal --kinds loss,double,hold,cut,freeze,kill,slow,order" }
+          - { nodes: with journals and kills, arguments: "--journal --kinds loss,duplicate,hold,cut,pause,kill,slow,reorder" }
           - { nodes: as they are shipped, arguments: --through-codec }
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates

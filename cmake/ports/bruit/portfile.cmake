@@ -1,4 +1,4 @@
-# vcpkg install bruit --overlay-ports=cmake/ports      in a clone of bruit: builds what is in it (docs/internals/building.md)
+# vcpkg install bruit --overlay-ports=cmake/ports      in a clone of bruit: builds what is in it (docs/install.md)
 cmake_path(SET SOURCE_PATH NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../../..")
 
 vcpkg_check_features(OUT_FEATURE_OPTIONS features FEATURES

@@ -1,4 +1,4 @@
-// How the latency of batched-tree grows with its interval: what docs/benchmarks.md says of the
+// How the latency of batched-tree grows with its interval: what bench/README.md says of the
 // line in github.com/deamondev/gossip-glomers-tutorial, with fewer seeds.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// The fixed limits of the client protocol. docs/agent/README.md lists them for users.
+// The fixed limits of the client protocol. docs/agent/redis.md lists them for users.
 #pragma once
 
 #include <cstddef>
