@@ -19,6 +19,10 @@ class Agent(Case):
             with self.subTest(example.adapter):
                 self.assert_loses_values(example, *schedule, "--recovery", 30, seconds=3, rate=20)
 
+    def test_a_jump_of_the_clock_does_not_end_the_retention(self):
+        schedule = self.schedule("1s clock n0 step +48h", "2s power-cut n0", "2.5s restart n0")
+        self.run_test(TOPICS, *schedule, nodes=1, seconds=3)
+
     def test_agent_passes_a_brief_hunt(self):
         for example in TOPICS, KEYS:
             with self.subTest(example.adapter):

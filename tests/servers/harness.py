@@ -83,12 +83,12 @@ class Case(unittest.TestCase):
         results = self.run_test(example, *flags, status=1, **options)
         self.assertGreater(results["workload"]["lost-count"], 0, self.output)
 
-    def assert_repeats(self, example, runs, **options):
+    def assert_repeats(self, example, runs, interval=2, **options):
         """One seed has one hash of all bytes and times under partitions and kills, and another seed has another."""
         hashes = []
         for seed in [1] * runs + [2]:
-            results = self.run_test(example, "--nemesis", "partition,kill", "--nemesis-interval", 2, "--recovery", 30,
-                                    seed=seed, **options)
+            results = self.run_test(example, "--nemesis", "partition,kill", "--nemesis-interval", interval,
+                                    "--recovery", 30, seed=seed, **options)
             if ASLR in results["not-repeatable-because"]:
                 self.skipTest(ASLR)
             self.assertEqual(results["not-repeatable-because"], [])

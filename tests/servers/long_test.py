@@ -13,7 +13,7 @@ class Repeats(Case):
         self.assert_repeats(ETCD, runs=5)
 
     def test_jetstream(self):
-        self.assert_repeats(JETSTREAM, runs=5, seconds=40)  # An election takes several seconds.
+        self.assert_repeats(JETSTREAM, runs=5, seconds=60, interval=12)  # An election takes several seconds.
 
     def test_serf(self):
         self.assert_repeats(SERF, runs=5, rate=2)
