@@ -176,6 +176,11 @@ class Verdicts(ServerCase):
         self.assertRegex(run.said, r"line 2 of node-logs/n0.server.log:\s+first run:  inode \d+\s+second run: inode")
         self.assertFalse(run.results["repeatable"])
 
+    def test_the_mounts_and_statistics_of_the_real_machine_are_hidden(self):
+        files = "self/mountinfo mounts self/cgroup vmstat net/dev self/net/unix"
+        self.probe(f"for file in {files}; do cat /proc/$file; done; sleep 1000", nodes=1)
+        self.assertEqual(self.server_log(), ["1 1 8:1 / / rw - ext4 /dev/root rw", "/dev/root / ext4 rw 0 0", "0::/"])
+
     def test_without_namespaces_the_run_says_that_its_paths_vary(self):
         run = self.run_set(preexec_fn=refusing(SYS_UNSHARE))
         self.assertRegex(run.obstacles[0], "the paths of the nodes' directories can change it")

@@ -2,6 +2,8 @@
 
 #include <sys/sysinfo.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <string_view>
 
@@ -36,11 +38,29 @@ std::string random_uuid(Machine& machine) {
   return text;
 }
 
+// The real lists of mounts have the path of the run, and ids that depend on the tests beside it.
+// Go's and Java's runtimes read them to find their control group, and take none for no limit.
+std::optional<std::string> mount_file(std::string_view name) {
+  if (name == "mountinfo") return "1 1 8:1 / / rw - ext4 /dev/root rw\n";
+  if (name == "mounts") return "/dev/root / ext4 rw 0 0\n";
+  if (name == "cgroup") return "0::/\n";
+  return std::nullopt;
+}
+
+// Whether the file counts the real machine's activity, or lists its sockets.
+bool is_statistic(const std::filesystem::path& path) {
+  constexpr std::array names{"diskstats", "interrupts", "softirqs",     "vmstat",    "io",
+                             "schedstat", "smaps",      "smaps_rollup", "mountstats"};
+  const std::filesystem::path directory = path.parent_path().filename();
+  return !path.string().starts_with("/proc/sys/") &&
+         (directory == "net" || directory == "pressure" ||
+          std::ranges::find(names, path.filename()) != names.end());
+}
+
 // Every process has used no CPU time, and has 16 MiB in memory (proc(5)).
 std::optional<std::string> process_file(const Machine& machine, const Process& process,
                                         std::string_view name) {
   if (name == "statm") return "4096 4096 0 0 0 0 0\n";
-  if (name == "smaps" || name == "smaps_rollup" || name == "io" || name == "schedstat") return "";
   if (name != "stat" && name != "status") return std::nullopt;
   std::string command = read_proc_file(proc_directory(process.pid) + "/comm");
   if (!command.empty()) command.pop_back();
@@ -84,7 +104,10 @@ std::optional<std::string> system_file(Machine& machine, const Thread& thread,
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") {
     return network.names()[machine.host->index] + "\n";
   }
+  if (path == "/etc/mtab") return mount_file("mounts");
   if (!path.starts_with("/proc/") || path.ends_with('/')) return std::nullopt;
+  if (auto mounts = mount_file(path.substr(path.rfind('/') + 1))) return mounts;
+  if (is_statistic(path)) return "";
   if (path == "/proc/meminfo") return memory_file();
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/sys/kernel/random/uuid") return random_uuid(machine);
