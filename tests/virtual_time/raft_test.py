@@ -12,7 +12,9 @@ class Hunts(Case):
         run = self.bruit("hunt", "--for", "5min", "--shrink-for", "10s", "--seed", 1, *flags, *RAFT,
                          "--", "--data", "{node}", "--bug", bug, status=1)
         self.assertEqual((run.results["failed_again"], run.results["repeated"]), (10, 10))
-        self.bruit(*printed_command(run), status=1)
+        command = printed_command(run)
+        self.bruit(*command, status=1)
+        self.bruit(*command[:command.index("--bug")])  # The command can confirm a fix.
         return run
 
     def test_a_stale_read_of_a_deposed_leader_is_told_with_the_leaders_and_the_cut(self):
@@ -45,6 +47,14 @@ class Flags(Case):
     def test_the_load_begins_after_the_warm_up(self):
         self.assertEqual(self.operations([], "0s client n1 write 0 1"), [(1, "fail", 0)])
         self.assertEqual(self.operations(["--warm-up", "20"], "0s client n1 write 0 1"), [(1, "ok", 0)])
+
+    def test_a_kind_of_operation_may_always_fail_if_failures_are_allowed(self):
+        flags = [*RAFT, "--node-count", 3, "--concurrency", "2n", "--time-limit", 3, "--seed", 1, "--warm-up", 20]
+        failing_cas = "1s client n1 cas 0 2 3"
+        self.virtual(*flags, *self.schedule(failing_cas), "--allow-failures", status=1)
+        flags += self.schedule("0s client n1 write 0 1", failing_cas)
+        self.virtual(*flags, status=1)
+        self.assertIn("note: No `cas` succeeded.", self.virtual(*flags, "--allow-failures").said)
 
     def test_each_operation_of_a_node_gets_an_idle_client_that_waits_for_its_timeout(self):
         lines = ["0s cut n2 <-> n0,n1", *["0s client n2 write 0 1"] * 3]

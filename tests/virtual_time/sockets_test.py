@@ -200,6 +200,28 @@ class Verdicts(ServerCase):
         run = self.run_set(*self.schedule("5s kill n1"), flaws=["forgetful"])
         self.assertIn("No final read succeeded on n1", run.said)
 
+    def run_register(self, flaw, *lines, **options):
+        schedule = self.schedule("0s client 0 write 0 1", "0.1s client 0 cas 0 1 2", "0.2s client 0 read 0",
+                                 "1s kill n0", "2s restart n0", *lines)
+        return self.bruit("test", "-w", "lin-kv", "--node-count", 1, "--concurrency", 2, "--time-limit", 9, *schedule,
+                          "--server", "sleep 1000", *python("-S", PROBES, "register", flaw), **options).said
+
+    def test_a_key_that_has_lost_its_writes_is_invalid(self):
+        for operation in ("read 0", "cas 0 2 3"):
+            with self.subTest(operation):
+                said = self.run_register("none", f"3s client 0 {operation}", status=1)
+                self.assertIn("A key had no value after a write to it was acknowledged: n0 returned error 20", said)
+
+    def test_a_crash_after_which_nothing_succeeds_is_inconclusive_unless_another_was_checked(self):
+        said = self.run_register("stays-down", "3s client 0 read 0", status=2)
+        self.assertIn("No operation succeeded after the crash at 1.000 s", said)
+        said = self.run_register("none", "3s client 0 write 1 1", "4s kill n0", "5s client 0 read 1")
+        self.assertIn("note: No operation succeeded after the crash at 4.000 s", said)
+
+    def test_the_cause_of_a_panic_is_quoted_before_the_end_of_the_log(self):
+        said = self.probe("echo panic: index; seq 30; exit 2", nodes=1, status=255).said
+        self.assertRegex(said, r"status 2 during the test\n.*ends with:\n +panic: index\n +\.\.\.\n +19\n")
+
     def test_flags_that_cannot_apply_are_refused(self):
         node = python(PROBES, "echo")
         for name, *arguments, why in (

@@ -349,6 +349,10 @@ struct HuntCommand {
     workbench::write_whole_file(schedule, workbench::schedule_of(find.test));
     std::vector<std::string> words = running.command(find.test, schedule);
     if (find.outcome.needs_strict) words.insert(words.begin() + 1, "--strict");
+    // Otherwise the command could still fail for want of a success after the bug is fixed.
+    if (!hunts_strategy() && (!find.test.scenario.faults.empty() || has_keys(plan.workload))) {
+      words.insert(std::ranges::find(words, "--bin"), "--allow-failures");
+    }
     words.insert(words.begin(), "bruit");
     const fs::path report = workbench::report::write_report(find.outcome.folder);
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);

@@ -54,6 +54,7 @@ struct TestCommand {
   TestFlags flags;
   FaultFlags faults;
   SocketFlags sockets;
+  bool allows_failures = false;
   std::string program;
   std::vector<std::string> arguments;
   std::string store = "store";
@@ -67,6 +68,7 @@ struct TestCommand {
   // Of a program only the test counts.
   workbench::SimulationOptions options() const {
     workbench::TestOptions test = flags.options();
+    test.allows_failures = allows_failures;
     if (!program.empty()) {
       strategy.expect_none();
       sockets.apply_to(test);
@@ -200,6 +202,9 @@ void add_test_command(CLI::App& app, int& exit_code) {
           "Test this program, which speaks Maelstrom's protocol. Nodes run in /tmp, so pass them "
           "absolute paths. Without this flag, a built-in strategy is tested in virtual time")
       ->type_name("PROGRAM");
+  command->add_flag("--allow-failures", state->allows_failures,
+                    "Require only one operation to succeed, instead of one of each kind. Under "
+                    "faults, a correct node may fail every cas or read of a short test");
   state->sockets.add_to(*command, {"--skip-waiting"});
   state->strategy.add_to(*command->add_option_group("Without --bin"));
   add_store_option(*command, state->store);

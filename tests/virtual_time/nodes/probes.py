@@ -52,6 +52,23 @@ def counter(directory, flaw):
         threading.Thread(target=reply if request["body"]["type"] == "init" else generate, args=[request]).start()
 
 
+def register(flaw):
+    """A node of lin-kv that keeps its keys in memory. With the flaw `stays-down`, it refuses all after a restart."""
+    values, is_down = {}, flaw == "stays-down" and os.path.exists("started")
+    os.makedirs("started", exist_ok=True)
+    for request in map(json.loads, sys.stdin):
+        body = request["body"]
+        if body["type"] == "init":
+            reply(request)
+        elif is_down or (body["type"] != "write" and body["key"] not in values):
+            reply(request, type="error", code=11 if is_down else 20)
+        elif body["type"] == "read":
+            reply(request, value=values[body["key"]])
+        else:
+            values[body["key"]] = body.get("value", body.get("to"))
+            reply(request)
+
+
 def identity():
     say("|".join(os.environ[f"BRUIT_{name}"] for name in ("NODE", "ADDRESS", "NODES", "ADDRESSES")))
     say(socket.gethostname(), socket.gethostbyname("n0"), socket.gethostbyaddr("127.1.0.2")[0],
@@ -137,5 +154,5 @@ def files():
 
 
 globals()[sys.argv[1]](*sys.argv[2:])
-if sys.argv[1] not in ("echo", "counter") and NODE:
+if sys.argv[1] not in ("echo", "counter", "register") and NODE:
     time.sleep(1000)

@@ -218,6 +218,7 @@ bool may_be_chance(std::string_view sentence) { return sentence.ends_with(chance
 
 Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers) {
   Sentences sentences;
+  if (result.validity() == Validity::valid) return sentences;
   for (const auto& [f, counts] : result.by_f) {
     if (counts.ok > 0 || StatsResult::may_always_fail(f)) continue;
     const auto is_try = [&](const Op& op) {

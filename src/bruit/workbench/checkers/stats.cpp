@@ -38,6 +38,7 @@ bool StatsResult::may_always_fail(std::string_view f) {
 }
 
 Validity StatsResult::validity() const {
+  if (allows_failures && all.ok > 0) return Validity::valid;
   Validity validity = Validity::valid;
   for (const auto& [f, counts] : by_f) {
     if (!may_always_fail(f)) validity = merge(validity, validity_of(counts));

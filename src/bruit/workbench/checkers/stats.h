@@ -26,6 +26,7 @@ struct OutcomeCounts {
 struct StatsResult {
   OutcomeCounts all;
   std::map<std::string, OutcomeCounts> by_f;
+  bool allows_failures = false;  // as in TestOptions
 
   // Invalid if an :f has no ok operation at all.
   Validity validity() const;

@@ -214,6 +214,8 @@ struct TestOptions {
   bool sockets = false;
   // A shell command that runs beside each node; empty if there is none. It needs `sockets`.
   std::string server{};
+  // One successful operation is enough for Maelstrom's :stats, instead of one of each kind.
+  bool allows_failures = false;
 };
 
 std::string_view to_string(Workload workload);

@@ -206,9 +206,10 @@ void SandboxHost::run(std::uint32_t index) {
   }
   const std::string& name = options_.nodes[index];
   if (const auto status = process.sandbox().server_status()) {
-    context_.fail(fmt::format(
-        "the server of {} {} during the test. A server must keep running in the foreground{}", name,
-        describe_end(*status), server_words(index)));
+    // A program that turns itself into a daemon exits with status 0.
+    const char* const hint = *status == 0 ? ". A server must keep running in the foreground" : "";
+    context_.fail(fmt::format("the server of {} {} during the test{}{}", name,
+                              describe_end(*status), hint, server_words(index)));
   } else if (!failure_.empty()) {
     context_.fail(fmt::format("node {} {}{}", name, failure_, last_words(index)));
   } else if (!obstacle.empty()) {

@@ -25,6 +25,7 @@ void ServerLog::write(std::string_view bytes) {
 
 void ServerLog::note(std::string_view what) {
   end_line();
+  cause_.clear();
   write(fmt::format("[bruit: {}]\n", what));
 }
 
@@ -33,7 +34,12 @@ void ServerLog::end_line() {
   if (begun_line_.empty()) return;
   file_.write_line(begun_line_);
   if (is_printed_) say("{} server: {}\n", node_, begun_line_);
-  if (last_lines_.size() == lines_kept) last_lines_.pop_front();
+  if (last_lines_.size() == lines_kept) {
+    // Go prints the cause of a crash before the stacks of its threads.
+    const std::string& oldest = last_lines_.front();
+    if (oldest.starts_with("panic: ") || oldest.starts_with("fatal error: ")) cause_ = oldest;
+    last_lines_.pop_front();
+  }
   last_lines_.push_back(std::exchange(begun_line_, {}));
 }
 
@@ -42,6 +48,7 @@ std::string ServerLog::last_words() const {
     return fmt::format("\n  (the server of {} wrote nothing)", node_);
   }
   std::string text = fmt::format("\n  the log of the server of {} ends with:", node_);
+  if (!cause_.empty()) text += "\n    " + excerpt(cause_) + "\n    ...";
   for (const std::string& line : last_lines_) text += "\n    " + excerpt(line);
   return begun_line_.empty() ? text : text + "\n    " + excerpt(begun_line_);
 }

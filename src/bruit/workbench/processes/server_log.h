@@ -33,6 +33,7 @@ class ServerLog {
   NodeLog file_;
   std::string begun_line_;
   std::deque<std::string> last_lines_;
+  std::string cause_;  // an earlier line that names the cause of a crash
 };
 
 }  // namespace bruit::workbench

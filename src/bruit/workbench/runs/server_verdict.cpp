@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <span>
+#include <variant>
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
@@ -24,12 +25,50 @@ std::map<std::uint32_t, bool> successes_by_node(std::span<const Op> ops, const C
   return successes;
 }
 
+// The first crash after the last successful operation began, unless no operation followed it.
+// `is_first` tells that no earlier crash has shown what the servers keep.
+struct UncheckedCrash {
+  Duration at{};
+  bool is_first = false;
+};
+
+std::optional<UncheckedCrash> find_unchecked_crash(const Engine& engine) {
+  std::map<std::int64_t, Duration> invoked;  // by process
+  Duration last_invocation = Duration::min();
+  Duration last_success = Duration::min();
+  for (const Op& op : engine.history().ops) {
+    if (op.process.is_nemesis()) continue;
+    if (op.type == OpType::invoke) invoked[op.process.id] = last_invocation = op.time;
+    if (op.type == OpType::ok) last_success = std::max(last_success, invoked[op.process.id]);
+  }
+  bool is_first = true;
+  for (const auto& [at, fault] : engine.scenario().faults) {
+    if (!std::holds_alternative<Kill>(fault) || at > last_invocation) continue;
+    if (at > last_success) return UncheckedCrash{at, is_first};
+    is_first = false;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
-ServerVerdict judge_servers(const Engine& engine, const std::optional<VirtualTimeReport>& report) {
+ServerVerdict judge_servers(const Engine& engine, std::span<const Finding> findings,
+                            const std::optional<VirtualTimeReport>& report) {
   const TestOptions& options = engine.options();
   if (options.server.empty() || engine.early_end() || !report) return {};
+  const auto empty_read = std::ranges::find(findings, Conduct::empty_read, &Finding::conduct);
+  if (empty_read != findings.end()) {
+    return {Validity::invalid,
+            fmt::format("A key had no value after a write to it was acknowledged: {} returned {}.",
+                        options.nodes[empty_read->node], empty_read->example)};
+  }
   const std::optional<std::size_t> from = engine.final_reads_from();
+  if (const auto crash = from ? std::nullopt : find_unchecked_crash(engine)) {
+    return {crash->is_first ? Validity::unknown : Validity::valid,
+            fmt::format("No operation succeeded after the crash {}, so nothing shows that the "
+                        "servers have kept their data. If they need more time, raise --time-limit.",
+                        at_time(crash->at))};
+  }
   const auto successes = successes_by_node(
       std::span(engine.history().ops).subspan(from.value_or(0)), cluster_of(options));
   std::vector<std::string> silent;
@@ -41,13 +80,14 @@ ServerVerdict judge_servers(const Engine& engine, const std::optional<VirtualTim
   }
   if (silent.empty()) return {};
   if (from && silent.size() == successes.size()) {
-    return {true,
+    return {Validity::unknown,
             "Every final read failed, so nothing shows that the servers have kept their data. If "
             "they need more time, raise --recovery." +
                 last_words};
   }
-  return {false, fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
-                             enumerate(silent), last_words)};
+  return {Validity::valid,
+          fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
+                      enumerate(silent), last_words)};
 }
 
 }  // namespace bruit::workbench

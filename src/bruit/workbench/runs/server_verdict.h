@@ -1,23 +1,26 @@
-// Whether the servers of a test answered. Maelstrom's checkers accept a history in which every
-// final read has failed, which would hide a server that has lost all its data.
+// The rules that a test with servers adds to Maelstrom's. Its checkers ignore failed operations,
+// which would hide a server that has lost its data or that never recovers.
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 
+#include "bruit/workbench/checkers/conduct.h"
+#include "bruit/workbench/checkers/validity.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 
 namespace bruit::workbench {
 
 struct ServerVerdict {
-  bool is_inconclusive = false;
-  // Names the nodes without a successful operation or final read, and quotes the log of one of
-  // their servers. Empty if there is none.
+  Validity validity = Validity::valid;
+  // Why it is not valid, or else a note on servers that did not answer. It may be empty.
   std::string reason{};
 };
 
 // Finds nothing in a test without servers, or in one that ended early.
-ServerVerdict judge_servers(const Engine& engine, const std::optional<VirtualTimeReport>& report);
+ServerVerdict judge_servers(const Engine& engine, std::span<const Finding> findings,
+                            const std::optional<VirtualTimeReport>& report);
 
 }  // namespace bruit::workbench

@@ -282,8 +282,8 @@ void fail_if_key_is_lost(const fs::path& run, const HuntCase& test, TestOutcome&
   if (warning == outcome.warnings.end()) return;
   outcome.kind = TestOutcome::Kind::failed;
   const History history = history_in(run);
-  outcome.why =
-      "a key lost its acknowledged writes: " + warning->second + describe_empty_read(history);
+  outcome.why = "a key lost its acknowledged writes, or a read was stale: " + warning->second +
+                describe_empty_read(history);
   outcome.mistakes = {"wrong history"};
   outcome.folder = run;
   outcome.needs_strict = outcome.rules_out_slowness = true;

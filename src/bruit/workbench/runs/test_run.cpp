@@ -131,6 +131,7 @@ class Conclusion {
     const TestOptions& options = engine_.options();
     CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
                                             options.availability, options.consistency_models);
+    checked.stats.allows_failures = options.allows_failures;
     if (simulated) find_dead(checked.workload.set_full, simulated->checker);
     std::vector<Finding> findings = findings_of(engine_, conduct_);
     // These observers would miss what nodes tell each other through sockets.
@@ -140,8 +141,11 @@ class Conclusion {
       findings = programs_->skipped_work.added_to(findings, engine_, conduct_);
     }
     add_findings(extra, findings);
-    const ServerVerdict servers = judge_servers(engine_, run.timing.virtual_time);
-    if (servers.is_inconclusive) doubts_.push_back(servers.reason);
+    const ServerVerdict servers = judge_servers(engine_, findings, run.timing.virtual_time);
+    if (servers.validity == Validity::unknown) doubts_.push_back(servers.reason);
+    if (servers.validity == Validity::invalid) {
+      extra.set("servers", Edn::map({{"valid?", false}, {"why", servers.reason}}));
+    }
     if (!doubts_.empty()) {
       extra.set("doubts", Edn::map({{"valid?", Edn::keyword("unknown")},
                                     {"why", EdnVector{{doubts_.begin(), doubts_.end()}}}}));
@@ -162,7 +166,9 @@ class Conclusion {
     if (programs_ != nullptr) add_causes(run, checked);
     std::ranges::copy(doubts_,
                       std::back_inserter(run.early_end ? run.verdict.notes : run.verdict.reasons));
-    if (!servers.is_inconclusive && !servers.reason.empty()) {
+    if (servers.validity == Validity::invalid) {
+      run.verdict.reasons.insert(run.verdict.reasons.begin(), servers.reason);
+    } else if (servers.validity == Validity::valid && !servers.reason.empty()) {
       run.verdict.notes.push_back(servers.reason);
     }
     if (run.timing.virtual_time) {

@@ -46,7 +46,7 @@ std::vector<std::string> reasons_of_all(const Evidence& evidence) {
   std::vector<std::string> reasons;
   append(reasons, reasons_of(checked.stats, evidence.history, speakers));
   for (const auto& [f, counts] : checked.stats.by_f) {
-    if (counts.ok > 0 ||
+    if (counts.ok > 0 || checked.stats.validity() == Validity::valid ||
         !explain_failures(evidence.outages, f, evidence.history, cluster_of(evidence.options))) {
       continue;
     }
@@ -110,6 +110,10 @@ Verdict make_verdict(Validity validity, const Evidence& evidence) {
   if (validity != Validity::valid) verdict.reasons = reasons_of_all(evidence);
   if (!evidence.early_end && was_nothing_compared(evidence.options.workload, evidence.history)) {
     verdict.notes.emplace_back("No final read succeeded, so no sum was compared.");
+  }
+  for (const auto& [f, counts] : evidence.checked.stats.by_f) {
+    if (counts.ok > 0 || !evidence.options.allows_failures) continue;
+    verdict.notes.push_back(fmt::format("No `{}` succeeded.", f));
   }
   for (const KindOfFinding& merged : merge_nodes(evidence.findings)) {
     auto& list = is_breach(merged.conduct) ? verdict.warnings : verdict.notes;

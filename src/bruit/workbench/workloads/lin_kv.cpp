@@ -25,6 +25,7 @@ std::int64_t key_of(const Operation& operation) {
 // finds a key. Here such a key may see as many again.
 LinKvRules::LinKvRules(const TestOptions& options)
     : timeout_(std::max(10 * options.latency, least_timeout)),
+      trusts_errors_of_cas_(!options.server.empty()),
       half_(static_cast<std::uint32_t>(options.nodes.size())),
       process_limit_(std::max(usual_process_limit, 4 * half_)),
       groups_(options.concurrency / group_size(options)),
@@ -106,10 +107,11 @@ bool LinKvRules::go_on(std::uint32_t worker, Operation& operation, OpValue& valu
 
 void LinKvRules::on_error(std::uint32_t worker, const Operation& operation,
                           maelstrom::ErrorCode code) {
-  if (code != maelstrom::ErrorCode::key_does_not_exist || !is_read(operation)) return;
-  if (!key_is_written_[worker]) return;
+  if (code != maelstrom::ErrorCode::key_does_not_exist || !key_is_written_[worker]) return;
+  if (!is_read(operation) && !trusts_errors_of_cas_) return;
   findings_.add(Conduct::empty_read, worker % half_, [&] {
-    return fmt::format("error 20 (key-does-not-exist) for key {}", key_of(operation));
+    return fmt::format("error 20 (key-does-not-exist) for key {}{}", key_of(operation),
+                       is_read(operation) ? "" : ", in a cas");
   });
 }
 

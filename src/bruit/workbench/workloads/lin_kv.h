@@ -55,6 +55,8 @@ class LinKvRules final : public WorkloadRules {
   std::size_t draw_worker(Random& random, std::span<const std::uint32_t> free_workers) const;
 
   Duration timeout_;
+  // Maelstrom accepts nodes that refuse any cas with error 20. An adapter means what it says.
+  bool trusts_errors_of_cas_;
   std::uint32_t half_;  // workers in half a group
   std::uint32_t process_limit_;
   std::vector<Group> groups_;
