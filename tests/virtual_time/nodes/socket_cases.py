@@ -234,7 +234,8 @@ def broken_pipe():
 
 @case
 def timeouts():
-    (a, _b), listener, receiver = pair(), socket.create_server(ANY_PORT), udp()
+    ends, listener, receiver = pair(), socket.create_server(ANY_PORT), udp()
+    a = ends[0]  # The other end must stay open.
     for each in (a, listener, receiver):
         set_timeout(each, socket.SO_RCVTIMEO)
     set_timeout(a, socket.SO_SNDTIMEO)
