@@ -5,18 +5,21 @@
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
 #include <algorithm>
+#include <atomic>
 #include <memory>
 #include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/faults/has_fault.h"
@@ -132,6 +135,19 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   }
 }
 
+// A sweep applies its flags to each of its points, so the note is printed only once.
+void note_replaced_delay(const workbench::FaultOptions& faults) {
+  std::vector<std::string_view> names;
+  if (faults.reorder) names.emplace_back("reorder");
+  if (faults.jitter && !faults.start_noise) names.emplace_back("jitter");
+  if (faults.slow_host) names.emplace_back("slow-host");
+  if (faults.start_noise) names.emplace_back("start-noise");
+  static std::atomic_flag is_noted;
+  if (names.size() < 2 || is_noted.test_and_set()) return;
+  workbench::say("note: {} replaces {}, because both set the extra delay of messages\n",
+                 names.back(), names.front());
+}
+
 // Power cuts and preemption imply virtual time.
 void choose_sandbox(workbench::TestOptions& options, FaultFlags::Nodes nodes) {
   const bool is_scheduled = options.scenario != nullptr && needs_sandbox(*options.scenario);
@@ -163,7 +179,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "loss=P, duplicate=P: lose or duplicate each message with probability P (0.05, 0.02)\n"
          "reorder: delay one message in ten\n"
          "oneway: cut links in one direction\n"
-         "latency-jump: raise the latency tenfold at times\n"
+         "latency-jump: raise the latency tenfold, to at least 200 ms, at times\n"
          "pause, kill: pause nodes, or restart them without their state\n"
          "drift: skew clock rates by up to 1 %\n"
          "disk: fill or slow a disk (with --journal)\n"
@@ -294,6 +310,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
       parse_fault(fault, options.faults);
     }
   }
+  note_replaced_delay(options.faults);
   if (regions_ > options.nodes.size()) {
     throw CLI::ValidationError(
         "--regions",
