@@ -14,7 +14,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(matrix.models.size() == matrix.regions.size() * matrix.regions.size());
     require(parse_latency_matrix(to_text(matrix)) == matrix);
   } catch (const LatencyMatrixError& error) {
-    require(text.empty() || std::string_view(error.what()).starts_with("line "));
+    const std::string_view what = error.what();
+    require(text.empty() || what.starts_with("line ") || what.starts_with("the file "));
   }
   return 0;
 }

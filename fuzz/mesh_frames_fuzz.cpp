@@ -32,7 +32,10 @@ void take_frame(std::string_view frame, core::roster::Node& node) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (const auto records = detail::decode_roster(bytes, {}); records && !bytes.empty()) {
-    require(detail::encode_roster(*records).substr(1) == bytes.substr(1));  // but for the format
+    // An older format gains fields when it is written again.
+    const std::string stored = detail::encode_roster(*records);
+    const auto again = detail::decode_roster(stored, {});
+    require(again && again->size() == records->size() && detail::encode_roster(*again) == stored);
   }
   core::roster::Node node({.self = core::NodeId{1}}, {.incarnation = 1}, {});
   detail::FrameReader reader;

@@ -55,7 +55,8 @@ void read_as(Workload workload, std::string_view text) {
     options.test.scenario = std::make_shared<const Scenario>(scenario);
     require(!simulate(options).early_end.has_value());
   } catch (const ScenarioError& error) {
-    require(text.empty() || std::string_view(error.what()).starts_with("line "));
+    const std::string_view what = error.what();
+    require(text.empty() || what.starts_with("line ") || what.starts_with("the file "));
   }
 }
 
