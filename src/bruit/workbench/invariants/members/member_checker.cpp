@@ -199,9 +199,8 @@ void MemberChecker::on(std::uint32_t node, const member_event::Delivered& event)
   Machine& machine = machines_[node];
   const auto known = ledger_.find(event.origin, event.sequence, event.value);
   const PublicationId id = known ? *known : publish(node, event);
-  using Source = member_event::Delivered::Source;
-  const bool is_own = !known || event.source != Source::unknown;
-  const bool is_recovered = event.source == Source::journal;
+  const bool is_own = !known || event.source != member_event::Delivered::Source::unknown;
+  const bool is_recovered = event.source == member_event::Delivered::Source::journal;
   if (machine.memory.account_of(id, ledger_[id]) == Account::delivered) {
     // An earlier run may have recovered it too, and crashed before its first write.
     if (!is_recovered) violated(Invariant::no_duplication, node, "delivered a value twice");
