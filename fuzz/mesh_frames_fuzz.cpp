@@ -32,8 +32,9 @@ void take_frame(std::string_view frame, core::roster::Node& node) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (const auto records = detail::decode_roster(bytes, {}); records && !bytes.empty()) {
-    // An older format gains fields when it is written again.
+    // The first byte is the format. Only an older one gains fields when it is written again.
     const std::string stored = detail::encode_roster(*records);
+    require(stored.front() != bytes.front() || stored == bytes);
     const auto again = detail::decode_roster(stored, {});
     require(again && again->size() == records->size() && detail::encode_roster(*again) == stored);
   }

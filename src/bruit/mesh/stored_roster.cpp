@@ -49,8 +49,9 @@ std::optional<std::vector<core::roster::Record>> decode_roster(std::string_view 
                                 .name = std::string(reader.text()),
                                 .address = std::string(reader.text()),
                                 .age = core::Duration(static_cast<std::int64_t>(reader.number(8)))};
-    record.is_in_memory = format >= 3 && reader.number(1) != 0;
-    if (reader.is_cut_short() || validate(record)) return std::nullopt;
+    const std::uint64_t in_memory = format >= 3 ? reader.number(1) : 0;
+    record.is_in_memory = in_memory == 1;
+    if (reader.is_cut_short() || in_memory > 1 || validate(record)) return std::nullopt;
     record.age = std::min(record.age + std::clamp(age, core::Duration::zero(), longest), longest);
     records.push_back(std::move(record));
   }
