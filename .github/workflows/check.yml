@@ -1,4 +1,4 @@
-# The same commands as everybody's, on the forge's machines. See docs/internals/building.md.
+# Runs the project's own checks in continuous integration. See docs/internals/building.md.
 name: check
 on:
   push:

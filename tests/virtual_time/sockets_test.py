@@ -100,7 +100,7 @@ func main() {
 
 class Faults(ServerCase):
     def test_faults_of_links_delay_tcp_and_drop_udp(self):
-        cut = ("1s cut n1 -> n0", "3s mend n1 -> n0")
+        cut = ("1s cut n1 -> n0", "3s heal n1 -> n0")
         for protocol, faults, arrivals in (
                 ("tcp", cut, "0@0 1@4 2@4 3@4 4@4 5@5"),  # The fourth retransmission follows after 3 s.
                 ("udp", cut, "0@0 3@3 4@4 5@5"),
