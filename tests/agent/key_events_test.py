@@ -28,6 +28,24 @@ class KeyspaceEvents(AgentTest):
         self.assertEqual(everything.read(), ["pmessage", "*", "t", "value"])
         self.assertEqual(routes.call("PING"), "+PONG")
 
+    def test_a_key_that_expires_as_its_change_arrives_has_one_expiry_and_no_delete(self):
+        a, b = self.cluster("ab")
+        keys = numbered("k", 3000)
+        writer = a.client()
+        writer.pipeline([("SET", key, 1) for key in keys])
+        b.wait_for_status(keys=len(keys))
+        subscribers = [agent.client() for agent in (a, b)]
+        for subscriber in subscribers:
+            subscriber.pipeline([("SUBSCRIBE", f"__keyevent@0__:{event}") for event in ("del", "expired")])
+        writer.pipeline([("PEXPIRE", key, 1 + index % 50) if index % 2 else ("SET", key, 2, "PX", 1 + index % 50)
+                         for index, key in enumerate(keys)])
+        for agent, subscriber in zip((a, b), subscribers):
+            events = [subscriber.read()[1:] for _ in keys]
+            self.assertEqual({channel for channel, _ in events}, {"__keyevent@0__:expired"})
+            self.assertCountEqual([key for _, key in events], keys)
+            agent.wait_for_status(keys=0)
+            self.assertEqual(subscriber.call("PING"), ["pong", ""])
+
     def test_a_subscriber_that_reads_late_still_hears_of_every_key(self):
         agent = self.agent(durable=False)
         subscriber = agent.client()

@@ -275,6 +275,17 @@ TEST_F(KeyExpiry, AClockThatJumpsForwardHidesKeysOnlyThereAndOnlyUntilItIsCorrec
   EXPECT_EQ(keys(c), 1U);
 }
 
+TEST_F(KeyExpiry, AKeyThatIsHiddenAndShownAgainBetweenTwoTicksHasChanged) {
+  a.write("k", "1", 10s);
+  a.wall += 5s;
+  EXPECT_EQ(take_changes(a), "w");
+  a.now += 6s;
+  EXPECT_EQ(a.get("k"), "-");
+  a.wall -= 5s;
+  EXPECT_EQ(take_changes(a), "ee");
+  EXPECT_EQ(a.get("k"), "1");
+}
+
 TEST_F(KeyExpiry, ClocksThatAreWrongAllAlongHideNothingEarly) {
   for (const Duration error : {Duration(-24h), Duration(24h), -a.wall - 2h, wall_max}) {
     Site wrong(4), right(5);

@@ -123,6 +123,9 @@ bool Lives::set_wall(Duration wall, Time now, const FindRows& find_rows,
                      const OnChange& on_change) {
   const Duration offset = offset_of(wall, now);
   if (std::chrono::abs(offset - wall_offset_) < timing::wall_tolerance) return false;
+  // A read may have found a key hidden since the last advance(). If the step shows it again, both
+  // changes must be reported, or a watch would take the key for absent.
+  advance(now, find_rows, on_change);
   recount(Time::max(), time_, offset, find_rows, on_change);
   return true;
 }

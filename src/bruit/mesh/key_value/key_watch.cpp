@@ -92,11 +92,19 @@ void KeyWatch::refresh_next(const OnKeyEvent& on_event) {
 }
 
 void KeyWatch::follow_next(const OnKeyEvent& on_event) {
-  const bool has_expired = known_.extract(changed_.front()).mapped();
+  const bool was_expiry = known_.extract(changed_.front()).mapped();
   const std::string key = std::move(changed_.front());
   changed_.pop_front();
   bytes_ -= key.size() + name_overhead;
-  if (!pass_value(key, on_event)) on_event({KeyEvent::Kind::erase, {key}, has_expired});
+  if (pass_value(key, on_event)) return;
+  const core::keys::Table& table = member_.keys().state().table();
+  const core::keys::KeyRows rows = table.rows_of(core::keys::Name::of(options_.space, key));
+  // The deadline has passed since the member's last tick. The next tick reports that as a change,
+  // so an event now would come twice.
+  if (table.lives().counts(rows)) return;
+  // A delete leaves no row. Rows that remain are hidden by their deadline, also if the latest
+  // change was a write or a touch that arrived after that deadline.
+  on_event({KeyEvent::Kind::erase, {key}, was_expiry || !rows.empty()});
 }
 
 // Returns false, and passes nothing, if the key is absent.
