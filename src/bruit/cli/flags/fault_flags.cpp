@@ -194,7 +194,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "clock-offset: start with wrong wall clocks\n"
          "clock: inject drift, clock-step and clock-offset\n"
          "jitter, slow-host: add 0-2 or 2-5 ms per message\n"
-         "start-noise: delay 2 % of messages by up to 300 ms for the first 2 s, then add jitter\n"
+         "start-noise: long delays at first, then jitter\n"
          "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
       ->transform(with_standard_fault_name)
       ->delimiter(',');
