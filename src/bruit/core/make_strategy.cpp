@@ -42,7 +42,7 @@ const Description& description_of(StrategyKind kind) {
 StrategyOptions with_incarnation(StrategyOptions options, Time start) {
   if (options.incarnation == unknown_incarnation && !options.journal) {
     const auto ticks = static_cast<std::uint64_t>(start.time_since_epoch().count());
-    options.incarnation = mix(~ticks) >> 11 | 1;
+    options.incarnation = mix_to_id(~ticks);
   }
   return options;
 }

@@ -11,4 +11,11 @@ constexpr std::uint64_t mix(std::uint64_t bits) {
   return bits ^ bits >> 31;
 }
 
+// Returns a number that is not zero, which stands for none, and is below 2^53, so that a JSON
+// parser that uses doubles reads it exactly.
+constexpr std::uint64_t mix_to_id(std::uint64_t bits) {
+  constexpr int exact_bits = 53;
+  return mix(bits) >> (64 - exact_bits) | 1;
+}
+
 }  // namespace bruit::core

@@ -5,6 +5,18 @@
 #include "bruit/core/coverage_mark.h"
 
 namespace bruit::core::anti_entropy {
+namespace {
+
+// Between half an interval and one and a half, so that members that start together do not all sweep
+// at the same moment. The number of choices is prime, so the delay says nothing about the peer that
+// the same rotation selects.
+Duration delay_of_first_sweep(Duration interval, std::uint64_t rotation) {
+  constexpr int slices = 1024;
+  constexpr std::uint64_t choices = 1021;
+  return interval / slices * (slices / 2 + static_cast<int>(rotation % choices));
+}
+
+}  // namespace
 
 Replica::Replica(const Options& options, const Ranking& members, Incarnation incarnation,
                  Time start, Effects& effects)
@@ -16,7 +28,7 @@ Replica::Replica(const Options& options, const Ranking& members, Incarnation inc
       catch_up_(store_, options.message_size_max),
       survey_(store_, members),
       rotation_(digest_term(publisher_.current(), 1) >> 8),
-      sweep_at_(start + options.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 1021)),
+      sweep_at_(start + delay_of_first_sweep(options.sweep_interval, rotation_)),
       bulk_gate_(mix(rotation_)) {}
 
 std::vector<Item> Replica::restore(std::span<const Entry> entries, const JournalState& state,

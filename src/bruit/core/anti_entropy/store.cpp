@@ -1,6 +1,7 @@
 #include "bruit/core/anti_entropy/store.h"
 
 #include "bruit/core/coverage_mark.h"
+#include "bruit/core/mix.h"
 
 namespace bruit::core::anti_entropy {
 
@@ -177,7 +178,7 @@ void Store::resolve_fork(Slot& slot, std::uint64_t theirs, Time now) {
 
 // All members that lose the same comparison create the same notice, so each reports it once.
 void Store::create_notice(NodeId node, std::uint64_t ours, std::uint64_t theirs, Time now) {
-  const Origin name{node, mix(mix(ours) + theirs) >> 11 | 1};  // exact as a JSON number
+  const Origin name{node, mix_to_id(mix(ours) + theirs)};
   if (rows_.contains(name)) return;
   Slot& slot = slot_for(name, {});
   advance(slot, 1, notice_checksum, now);

@@ -6,6 +6,7 @@
 
 #include "bruit/core/coverage_mark.h"
 #include "bruit/core/fnv.h"
+#include "bruit/core/mix.h"
 #include "bruit/core/roster/node.h"
 
 namespace bruit::core::roster {
@@ -60,7 +61,7 @@ bool Node::withstand_rival(const Record& seen, bool wins, bool is_direct, Time n
     const bool is_of_copy = seen.version > own_.version ||
                             (seen.version == own_.version && seen.address != own_.address);
     if (!is_of_copy) return true;
-    own_.run = mix(entropy(now)) >> 11 | 1;
+    own_.run = mix_to_id(entropy(now));
   }
   const bool names_this_run = seen.rival == own_.run && seen.state != State::left;
   const bool is_running = is_direct || names_this_run;
