@@ -255,6 +255,20 @@ TEST_F(JudgedText, SaysOfTransactionsAndLogsTooThatTooFewSucceeded) {
   EXPECT_THAT(words, HasSubstr("\n\n50 % of the operations succeeded"));
 }
 
+TEST_F(JudgedText, ANoteNamesTheFlagIfOnlyTheStatsFail) {
+  const auto names_flag = testing::Contains(HasSubstr("--workload-only"));
+  const std::string failed_cas =
+      "{:type :invoke, :process 0, :f :cas, :value [1 2]}\n"
+      "{:type :fail, :process 0, :f :cas, :value [1 2]}\n";
+  const std::string wrong_read =
+      "{:type :invoke, :process 0, :f :read, :value nil}\n"
+      "{:type :ok, :process 0, :f :read, :value 3}\n";
+  EXPECT_THAT(judge("lin-kv", failed_cas).notes, names_flag);
+  EXPECT_THAT(judge("lin-kv", failed_cas + wrong_read).notes, testing::Not(names_flag));
+  EXPECT_THAT(judge("lin-kv", failed_cas, {.workload = "", .workload_only = true}).notes,
+              testing::Not(names_flag));
+}
+
 TEST_F(JudgedText, OptionsThatDoNotFitAreErrors) {
   JudgeOptions models;
   models.models = "serializable";

@@ -102,6 +102,16 @@ std::vector<std::string> notes_on(const Coverage& coverage, const ReadSummary& s
   return notes;
 }
 
+// Otherwise the exit status reads as a violation of consistency.
+void note_failure_of_stats(const StatsResult& stats, const CheckResult& workload,
+                           const JudgeOptions& options, Sentences& notes) {
+  if (options.workload_only || stats.validity() != Validity::invalid) return;
+  if (workload.validity != Validity::valid) return;
+  notes.emplace_back(
+      "The workload's checker found no violation, but a kind of operation never succeeded "
+      "(:stats). With --workload-only, that does not affect the verdict.");
+}
+
 std::vector<std::string> ignored_fields(const ReadSummary& summary, Keying keying) {
   std::vector<std::string> names;
   for (const std::string& name : summary.extra_fields) {
@@ -169,6 +179,7 @@ Judgement judge_txn(const Checker& checker, txn::Values values, const std::strin
   const bool has_problems = !words.empty() || coverage.error_count > 0;
   Sentences notes = notes_on(coverage, summary, has_problems, true);
   notes.insert(notes.begin(), found.notes.begin(), found.notes.end());
+  note_failure_of_stats(stats, found, options, notes);
   return {.results = merged(stats, availability, found, coverage, options),
           .words = words + describe_problems(coverage),
           .notes = std::move(notes),
@@ -369,6 +380,7 @@ class ElementCheck {
     const bool has_problems = !words.empty() || coverage_.error_count > 0;
     for (std::string& note : notes_on(coverage_, summary_, has_problems, shows_times))
       notes.push_back(std::move(note));
+    note_failure_of_stats(stats, found, options_, notes);
     return {.results = merged(stats, availability, found, coverage_, options_),
             .words = words + describe_problems(coverage_),
             .notes = std::move(notes),
