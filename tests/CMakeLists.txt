@@ -3,7 +3,7 @@
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 42)
 
 # The optimiser takes much of the time of compiling a test, and few need it.
-add_compile_options($<$<OR:$<CONFIG:Release>,$<BOOL:${BRUIT_SANITIZE}>>:-Og>)
+add_compile_options($<$<CONFIG:Release>:-Og>)
 
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
