@@ -4,6 +4,9 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 42)
 
 # The optimiser takes much of the time of compiling a test, and few need it.
 add_compile_options($<$<CONFIG:Release>:-Og>)
+if(BRUIT_SANITIZE)
+  add_compile_options(-Og)
+endif()
 
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)

@@ -12,7 +12,8 @@ if(BRUIT_REDIS_CLI)
 else()
   message(STATUS "bruit-agent is not tested with Redis clients: that needs redis-tools and python3-redis")
 endif()
-set(environment "BRUIT_AGENT=$<TARGET_FILE:bruit-agent>" "BRUIT_SANITIZED=$<BOOL:${BRUIT_SANITIZE}>"
+string(COMPARE NOTEQUAL "${BRUIT_SANITIZE}" "" is_sanitized)
+set(environment "BRUIT_AGENT=$<TARGET_FILE:bruit-agent>" "BRUIT_SANITIZED=${is_sanitized}"
     PYTHONDONTWRITEBYTECODE=1 "NODE_PATH=${PROJECT_SOURCE_DIR}/build/node-redis/node_modules"
     "BRUIT_UNPACKED=${PROJECT_SOURCE_DIR}/build/unpacked")
 foreach(suite IN LISTS suites)
