@@ -116,6 +116,22 @@ TEST_F(MemberKeys, WritesAloneMakeTheTreeReplaceADeadHub) {
   EXPECT_EQ(get("bc", "k"), "22");
 }
 
+TEST_F(MemberKeys, WritesAloneReachAMemberWhoseLinkToTheHubIsBroken) {
+  cluster.options.roster.remove_after = cluster.options.roster.forget_after;
+  cluster.options.rounds.sweep_interval = 1h;
+  start_three(cluster);
+  set("a", "k", "1");
+  cluster.run(10s);
+  cluster.is_cut = [](auto& from, auto& to) { return from == "a" && to == "c"; };
+  set("a", "k", "2");
+  cluster.run(4s);
+  EXPECT_EQ(get("abc", "k"), "222");
+  cluster.run(1min);
+  set("a", "k", "3");
+  cluster.run(100ms);
+  EXPECT_EQ(get("abc", "k"), "333");
+}
+
 TEST_F(MemberKeys, AReconnectionRepairsANeighbourThatHasLostItsState) {
   cluster.options.roster.remove_after = cluster.options.roster.forget_after;
   start_three(cluster);

@@ -188,6 +188,15 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
   }
   if (receive_keys(from, message, now)) return;
   absorb(now, output);
+  // A member whose link to the hub is broken chooses another hub only when it has something to
+  // send. An indirect probe (P6) brings it values, and must bring it keys too, or those would wait
+  // for the sweep.
+  const auto* exchange = std::get_if<rounds::Exchange>(&message);
+  if (exchange != nullptr && exchange->body.reply_to &&
+      std::ranges::count(neighbours_, from) == 0 &&
+      std::ranges::count(node_.rounds().status(now).suspected, from) > 0) {
+    keys_.reconnected(from, running_clock(now));
+  }
 }
 
 void Member::reached(std::string_view address, NodeId peer, Incarnation run, Time now,
