@@ -94,6 +94,14 @@ class Leaving(AgentTest):
         self.assertEqual((leave.wait(PATIENCE), c.process.wait(PATIENCE)), (0, 0))
         self.assert_delivers(a, self.values)
 
+    def test_an_agent_exits_when_its_handover_succeeds_after_leave_has_timed_out(self):
+        a, b = self.cut_off("ab")
+        self.assertRegex(b.call("BRUIT", "LEAVE"), "^-ERR no staying member")
+        a.start()
+        self.assertEqual(b.process.wait(PATIENCE), 0)
+        self.assertEqual(b.log.read_text().count("left the cluster\n"), 1)
+        self.assert_delivers(a, self.values)
+
     def test_the_flag_force_leaves_without_a_handover(self):
         _, b = self.cut_off("ab")
         b.cli("leave", "--force")

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <boost/asio/post.hpp>
+
 #include <algorithm>
 #include <array>
 #include <set>
@@ -98,6 +100,19 @@ void end_leave(Server& server, Session& session, bool has_handed_over, Format fo
   server.context().stop();
 }
 
+// The member keeps trying after the command has failed. An agent that has left but keeps running
+// would serve keys that no longer change.
+void exit_after_late_handover(Server& server) {
+  server.mesh().async_leave(mesh::Duration::max(), [&server](bool has_left) {
+    if (!has_left) return;
+    // If another `leave` or a signal waits too, that stops the context before this runs.
+    boost::asio::post(server.context(), [&server] {
+      log_departure(server.mesh(), true);
+      server.context().stop();
+    });
+  });
+}
+
 void leave_cluster(Server& server, Session& session, Arguments rest) {
   const bool is_forced = !rest.empty() && is_word(rest[0], "force");
   const Format format = format_argument(rest.subspan(is_forced ? 1 : 0));
@@ -109,11 +124,11 @@ void leave_cluster(Server& server, Session& session, Arguments rest) {
     client->state().awaits_cluster = false;
     client->schedule_turn();
     if (has_left || is_forced) return end_leave(server, *client, has_left, format);
+    if (!server.context().stopped()) exit_after_late_handover(server);
     client->reply().error(
         "ERR no staying member has taken over this agent's values. An agent with a data directory "
-        "needs a member with one, if any has one. The agent refuses publishes and keeps trying. "
-        "Run `bruit-agent leave` again when such a member is reachable, or give the values up "
-        "with `bruit-agent leave --force`" +
+        "needs a member with one, if any has one. The agent refuses writes, keeps trying, and "
+        "exits when it succeeds. `bruit-agent leave --force` gives the values up" +
         mention_missing(server.mesh()));
   };
   server.mesh().async_leave(is_forced ? forced_leave_timeout : leave_timeout, reply);
