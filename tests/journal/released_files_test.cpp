@@ -178,6 +178,15 @@ TEST_F(ReleasedDirectory, KeepsItsContactsUntilTheFirstCheckpoint) {
   EXPECT_THAT(journal.take_stored().state.checkpoint.contacts, testing::IsEmpty());
 }
 
+TEST_F(ReleasedDirectory, ReportsItsMigrationOnce) {
+  install(clean_0_3);
+  const auto warnings = [&] {
+    return DataDirectory({.path = folder, .cluster = "bruit"}, {}).take_restored().warnings;
+  };
+  EXPECT_THAT(warnings(), testing::ElementsAre(testing::HasSubstr("from format 2 to format 4")));
+  EXPECT_THAT(warnings(), testing::IsEmpty());
+}
+
 TEST_F(ReleasedDirectory, HasAllKeysSoThatAnUpgradeWaitsForNoPeer) {
   install(clean_0_3);
   for (int start = 0; start < 2; ++start) {

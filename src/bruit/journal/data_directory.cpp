@@ -140,7 +140,13 @@ DataDirectory::DataDirectory(Options options, core::Time now)
   // them, or another crash would append them twice.
   durable_ = progress(feed);
   try {
+    const int old_format = file.format();
     file.commit({.feed = order_of(feed, feed.end(), now)});
+    if (file.format() != old_format) {
+      stored.warnings.push_back(
+          "The journal was migrated from format " + std::to_string(old_format) + " to format " +
+          std::to_string(file.format()) + ", which earlier releases cannot read.");
+    }
   } catch (const JournalError& error) {
     durable_.has_run = false;
     stored.warnings.push_back(

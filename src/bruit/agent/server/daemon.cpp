@@ -138,6 +138,7 @@ class Daemon {
   }
 
   void log_start() const {
+    log_event(LogLevel::info, "bruit-agent " BRUIT_VERSION);
     if (config_.mesh.data_dir.empty()) {
       log_event(LogLevel::info, "running in memory; --data-dir keeps values across restarts");
     }
