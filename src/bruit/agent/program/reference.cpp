@@ -14,10 +14,11 @@ namespace {
 
 std::string examples_of(const CLI::App& app) {
   const std::string run_a =
-      "run --name a --listen 127.0.0.1:7401 --key-file cluster.key --data-dir a --socket a.sock";
+      "run --name a --listen 127.0.0.1:7401 --secret-file cluster.key --data-dir a "
+      "--socket a.sock";
   const std::string run_b =
-      "run --name b --listen 127.0.0.1:7402 --key-file cluster.key --data-dir b --socket b.sock "
-      "--join 127.0.0.1:7401";
+      "run --name b --listen 127.0.0.1:7402 --secret-file cluster.key --data-dir b "
+      "--socket b.sock --join 127.0.0.1:7401";
   const std::string keygen = "keygen cluster.key";
   const std::map<std::string, std::vector<std::string>> examples{
       {"bruit-agent",
