@@ -131,6 +131,10 @@ TEST(Conduct, IsToldOnceForAllNodes) {
       describe(merge_nodes(silent).front(), names),
       "both nodes kept running, but left the last 3 requests without a reply; n0: it has closed "
       "its stdin");
+  const std::vector<Finding> down{{Conduct::no_answer_while_down, 0, 1, "each cost 5 s"},
+                                  {Conduct::no_answer_while_down, 1, 2, "each cost 5 s"}};
+  EXPECT_THAT(describe(merge_nodes(down).front(), names),
+              testing::EndsWith("3 requests waited: each cost 5 s"));
   const std::vector<Finding> lacking{{Conduct::last_read_lacks, 0, 4, "7"},
                                      {Conduct::last_read_lacks, 1, 5, "8"}};
   EXPECT_EQ(describe(merge_nodes(lacking).front(), names),

@@ -239,10 +239,10 @@ TEST_F(JudgedText, SaysOfTransactionsAndLogsTooThatTooFewSucceeded) {
   const std::string none =
       "{:type :invoke, :process 0, :value [[:w 1 1]]}\n"
       "{:type :info, :process 0, :value [[:w 1 1]], :error :net-timeout}\n";
-  EXPECT_THAT(judge("txn-rw-register", none).words,
-              StartsWith("No `txn` succeeded in 1 attempt. First example: process 0 (index 1) was "
-                         "sent the request, "
-                         "and the client received no reply.\n\nNo transaction depends on another"));
+  EXPECT_THAT(
+      judge("txn-rw-register", none).words,
+      StartsWith("No `txn` succeeded in 1 attempt. First example: process 0 (index 1) "
+                 "sent the request, and received no reply.\n\nNo transaction depends on another"));
 
   const std::string log =
       "{:index 0, :time 1, :type :invoke, :process 0, :f :send, :value [[:send \"1\" 5]]}\n"

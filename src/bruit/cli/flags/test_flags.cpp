@@ -230,7 +230,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}))
       ->default_str("constant");
   app.add_option("--nemesis", nemesis_,
-                 "Inject these faults. A killed node restarts without its state")
+                 "Inject these faults. A killed node restarts without its memory")
       ->delimiter(',')
       ->check(CLI::IsMember({"none", "partition", "kill", "pause", "power-cut", "preempt"}))
       ->transform(nemesis_name, "")

@@ -98,9 +98,10 @@ void add_check_flags(CLI::App& command, CheckFlags& flags) {
   command.add_flag_callback(
       "--pairs-are-values", [&flags] { flags.options.pairs = workbench::Pairs::are_values; },
       "Treat a value of two items as one value, and not as [key value]");
-  command.add_flag("--complete", flags.options.complete,
-                   "Also check what Maelstrom ignores, such as stale register reads and counter "
-                   "reads out of bounds. A check that compared nothing is then unknown");
+  command.add_flag(
+      "--complete", flags.options.complete,
+      "Also check what Maelstrom ignores, such as a register that reads nil after a write, and "
+      "counter reads out of bounds. A check that compared nothing is then unknown");
   command.add_flag("--workload-only", flags.options.workload_only,
                    "Let the workload's checker alone decide, as Knossos and Elle do: ignore :stats "
                    "and :availability");

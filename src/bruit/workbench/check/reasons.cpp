@@ -231,9 +231,11 @@ Sentences reasons_of(const StatsResult& result, const History& history, const Sp
     });
     const Op& shown = wrong == history.ops.end() ? *first : *wrong;
     sentences.push_back(fmt::format(
-        "No `{}` succeeded in {}. {}: {} was sent the request, and the client {}.", f,
-        count_of(counts.total(), "attempt"), &shown == &*first ? "First example" : "Example",
-        speakers.name(shown.process) + speakers.place(shown), outcome_of(shown)));
+        "No `{}` succeeded in {}. {}: {} {} {}.", f, count_of(counts.total(), "attempt"),
+        &shown == &*first ? "First example" : "Example",
+        speakers.name(shown.process) + speakers.place(shown),
+        speakers.are_nodes() ? "was sent the request, and the client" : "sent the request, and",
+        outcome_of(shown)));
     const auto tries = std::count_if(history.ops.begin(), history.ops.end(), is_try);
     const auto right = std::count_if(history.ops.begin(), history.ops.end(), [&](const Op& op) {
       return is_try(op) && may_be_right(op.error);

@@ -83,7 +83,8 @@ void doubt_valid_verdict(Judgement& judgement, const std::vector<std::string>& f
   results.set("valid?", unknown);
   judgement.words += fmt::format(
       "The verdict is unknown: the run has stored a failure in {}, which bruit could not "
-      "reproduce. Give the run's rules as flags, or check the history file alone.\n",
+      "reproduce. Give the run's rules as flags, such as --complete, or check the history file "
+      "alone.\n",
       enumerate(failures));
 }
 

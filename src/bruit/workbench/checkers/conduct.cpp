@@ -325,7 +325,8 @@ std::vector<KindOfFinding> merge_nodes(std::span<const Finding> findings) {
 std::string describe(const KindOfFinding& kind, std::span<const std::string> nodes) {
   const Wording& words = wording(kind.conduct);
   std::string counts = counted(kind.count, words.after);
-  if (kind.nodes.size() > 1) {
+  const bool has_example = kind.conduct != Conduct::no_answer_while_down;
+  if (kind.nodes.size() > 1 && has_example) {
     if (kind.conduct == Conduct::last_read_lacks) counts.insert(0, "up to ");
     // Whose example it is: "...; the first (n0): ", or "...; n0: ".
     counts.resize(counts.size() - 2);

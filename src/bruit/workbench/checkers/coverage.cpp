@@ -180,7 +180,8 @@ void add_ignored_register_results(const History& history, Pairs pairs, Coverage&
   } else {
     compared -= nil_reads.ok;
     coverage.add_unchecked("read",
-                           "a read of an empty register fits any state, unless --complete is given",
+                           "a read that finds no value fits any state, even after a write. Only "
+                           "--complete finds a key that has vanished",
                            Coverage::Doubt::never, nil_reads.ok + nil_reads.failed);
   }
   if (compared == 0) {

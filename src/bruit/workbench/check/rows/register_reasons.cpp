@@ -47,7 +47,7 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
   } else if (speakers.are_nodes() && before != source) {
     text += fmt::format(
         " The previous reply came from {}. Check that writes are replicated before they are "
-        "acknowledged.",
+        "acknowledged, and that no node answers a read from outdated state.",
         before);
   } else if (needs_advice) {
     text += " Check that each operation acts atomically on the latest value.";
