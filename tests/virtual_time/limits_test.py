@@ -173,14 +173,19 @@ class Limits(Case):
 
 
 class Availability(Case):
+    def without_ptrace(self, *arguments, status):
+        """LeakSanitizer needs ptrace too, and exits with status 1 without it."""
+        return self.bruit(*arguments, status=status, preexec_fn=refusing(SYS_PTRACE),
+                          env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"})
+
     def test_without_ptrace_the_flag_is_refused_with_the_cause(self):
         for command in (["test", "--bin", BRUIT], ["challenge", "1"]):
-            run = self.bruit(*command, "--virtual-time", status=254, preexec_fn=refusing(SYS_PTRACE))
+            run = self.without_ptrace(*command, "--virtual-time", status=254)
             self.assertIn("virtual time is unavailable here (the system refuses ptrace", run.said)
 
     def test_without_ptrace_hunt_falls_back_with_a_note(self):
-        run = self.bruit("hunt", "-w", "echo", "--shrink-for", "0s", "--seed", 1, *python(WRONG_NODES / "renamed-echo"),
-                         status=1, preexec_fn=refusing(SYS_PTRACE))
+        run = self.without_ptrace("hunt", "-w", "echo", "--shrink-for", "0s", "--seed", 1,
+                                  *python(WRONG_NODES / "renamed-echo"), status=1)
         self.assertIn("note: virtual time is unavailable here", run.said)
         self.assertIn("--skip-waiting", run.said)
 
