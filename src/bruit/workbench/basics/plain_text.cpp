@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/basics/utf16.h"
 #include "bruit/workbench/basics/utf8.h"
 
 namespace bruit::workbench {
@@ -61,17 +62,16 @@ std::string decode_wide_text(std::string_view bytes, WideEncoding encoding) {
     throw std::invalid_argument(fmt::format(
         "the file starts as UTF-{} but is damaged; save it as UTF-8", 8 * encoding.unit_size));
   };
-  if (bytes.size() % encoding.unit_size != 0) reject();
   std::string text;
+  if (encoding.unit_size == 2) {
+    Utf16Decoder decoder(encoding.big_endian);
+    if (!decoder.decode(bytes, text) || decoder.is_within_character()) reject();
+    return text;
+  }
+  if (bytes.size() % encoding.unit_size != 0) reject();
   for (std::size_t at = 0; at < bytes.size(); at += encoding.unit_size) {
-    std::uint32_t code = encoding.unit_at(bytes, at);
-    if (code >> 10U == 0xD800 >> 10U && encoding.unit_size == 2 && at + 2 < bytes.size()) {
-      at += 2;
-      const std::uint32_t low = encoding.unit_at(bytes, at);
-      if (low >> 10U != 0xDC00 >> 10U) reject();
-      code = 0x10000 + ((code & 0x3FFU) << 10U) + (low & 0x3FFU);
-    }
-    if (code > 0x10FFFF || code >> 11U == 0xD800 >> 11U) reject();
+    const std::uint32_t code = encoding.unit_at(bytes, at);
+    if (code > 0x10FFFF || is_high_surrogate(code) || is_low_surrogate(code)) reject();
     append_utf8(text, code);
   }
   return text;

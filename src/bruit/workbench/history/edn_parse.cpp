@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/workbench/basics/utf16.h"
 #include "bruit/workbench/basics/utf8.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/edn_number.h"
@@ -365,13 +366,13 @@ class EdnParser {
 
   void append_code_point(std::string& out, std::size_t backslash) {
     std::uint32_t code_point = take_utf16(backslash);
-    if (code_point >= 0xd800 && code_point <= 0xdbff) {
+    if (is_high_surrogate(code_point)) {
       if (!text_.substr(position_).starts_with("\\u")) fail_surrogate(backslash);
       ++position_;
       const std::uint32_t low = take_utf16(backslash);
-      if (low < 0xdc00 || low > 0xdfff) fail_surrogate(backslash);
-      code_point = 0x10000 + ((code_point - 0xd800) << 10U) + (low - 0xdc00);
-    } else if (code_point >= 0xdc00 && code_point <= 0xdfff) {
+      if (!is_low_surrogate(low)) fail_surrogate(backslash);
+      code_point = join_surrogates(code_point, low);
+    } else if (is_low_surrogate(code_point)) {
       fail_surrogate(backslash);
     }
     append_utf8(out, code_point);

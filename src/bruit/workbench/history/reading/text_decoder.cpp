@@ -3,7 +3,6 @@
 #include <array>
 #include <utility>
 
-#include "bruit/workbench/basics/utf8.h"
 #include "bruit/workbench/history/compressed_input.h"
 
 namespace bruit::workbench {
@@ -33,45 +32,19 @@ void TextDecoder::start(std::string_view head, std::string& out) {
   if (head.starts_with("\xef\xbb\xbf")) {
     head.remove_prefix(3);
   } else if (head.starts_with("\xff\xfe") || head.starts_with("\xfe\xff")) {
-    encoding_ = head[0] == '\xff' ? Encoding::utf16_little_endian : Encoding::utf16_big_endian;
+    utf16_.emplace(/*is_big_endian=*/head[0] == '\xfe');
     head.remove_prefix(2);
   } else if (head.size() >= 2 && (head[0] == '\0') != (head[1] == '\0')) {
-    encoding_ = head[1] == '\0' ? Encoding::utf16_little_endian : Encoding::utf16_big_endian;
+    utf16_.emplace(/*is_big_endian=*/head[0] == '\0');
   }
-  if (is_utf8()) {
-    out += head;
-  } else {
-    decode(head, out);
-  }
+  decode(head, out);
 }
 
 void TextDecoder::decode(std::string_view bytes, std::string& out) {
-  for (const char each : bytes) {
-    const std::uint32_t byte = static_cast<unsigned char>(each);
-    has_first_byte_ = !has_first_byte_;
-    if (has_first_byte_) {
-      first_byte_ = byte;
-    } else if (encoding_ == Encoding::utf16_big_endian) {
-      append_unit(first_byte_ << 8U | byte, out);
-    } else {
-      append_unit(byte << 8U | first_byte_, out);
-    }
-  }
-}
-
-void TextDecoder::append_unit(std::uint32_t unit, std::string& out) {
-  const bool is_high = unit >= 0xd800 && unit <= 0xdbff;
-  const bool is_low = unit >= 0xdc00 && unit <= 0xdfff;
-  if (is_low != (high_surrogate_ != 0)) {
+  if (!utf16_) {
+    out += bytes;
+  } else if (!utf16_->decode(bytes, out)) {
     throw InputError("the file is not valid UTF-16: it has an unpaired surrogate");
-  }
-  if (is_high) {
-    high_surrogate_ = unit;
-  } else if (is_low) {
-    const std::uint32_t high = std::exchange(high_surrogate_, 0);
-    append_utf8(out, 0x10000 + ((high - 0xd800) << 10U) + (unit - 0xdc00));
-  } else {
-    append_utf8(out, unit);
   }
 }
 

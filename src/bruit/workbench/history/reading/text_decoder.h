@@ -1,9 +1,11 @@
 // TextDecoder: converts a text file to UTF-8 without a byte order mark, piece by piece.
 #pragma once
 
-#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "bruit/workbench/basics/utf16.h"
 
 namespace bruit::workbench {
 
@@ -15,21 +17,14 @@ class TextDecoder {
   void start(std::string_view head, std::string& out);
 
   // If true, the rest of the file needs no conversion.
-  bool is_utf8() const { return encoding_ == Encoding::utf8; }
+  bool is_utf8() const { return !utf16_; }
 
-  // Appends the UTF-8 form of the next bytes of a UTF-16 file. A piece may end anywhere. Throws
-  // InputError for an unpaired surrogate.
+  // Appends the UTF-8 form of the next bytes. A piece may end anywhere. Throws InputError for an
+  // unpaired surrogate.
   void decode(std::string_view bytes, std::string& out);
 
  private:
-  enum class Encoding : std::uint8_t { utf8, utf16_little_endian, utf16_big_endian };
-
-  void append_unit(std::uint32_t unit, std::string& out);
-
-  Encoding encoding_ = Encoding::utf8;
-  bool has_first_byte_ = false;
-  std::uint32_t first_byte_ = 0;
-  std::uint32_t high_surrogate_ = 0;
+  std::optional<Utf16Decoder> utf16_;
 };
 
 }  // namespace bruit::workbench
