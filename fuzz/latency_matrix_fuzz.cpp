@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(parse_latency_matrix(to_text(matrix)) == matrix);
   } catch (const LatencyMatrixError& error) {
     const std::string_view what = error.what();
-    require(text.empty() || what.starts_with("line ") || what.starts_with("the file "));
+    require(what.starts_with("line ") || what.starts_with("the file "));
   }
   return 0;
 }

@@ -56,7 +56,7 @@ void read_as(Workload workload, std::string_view text) {
     require(!simulate(options).early_end.has_value());
   } catch (const ScenarioError& error) {
     const std::string_view what = error.what();
-    require(text.empty() || what.starts_with("line ") || what.starts_with("the file "));
+    require(what.starts_with("line ") || what.starts_with("the file "));
   }
 }
 

@@ -288,5 +288,18 @@ TEST_F(KeyLogTest, APowerCutWhileRoomIsMadeLosesNothing) {
   }
 }
 
+TEST_F(KeyLogTest, ARunningTimeOutOfRangeDoesNotOverflowATimeToLive) {
+  reopen();
+  const core::Duration ttl = std::chrono::hours(1);
+  core::keys::Record record{.id = {1, 1}, .key = "k", .value = "v", .stamp = 1};
+  record.ttl = ttl;
+  core::keys::Transaction keys{.added = {make_row(std::move(record), 1, {})},
+                               .counts = {{1, 1}},
+                               .running_time = core::Duration::min()};
+  journal->commit({.keys = &keys});
+  journal->read();
+  EXPECT_EQ(journal->take_stored().keys.rows.at(0).record.ttl, ttl);
+}
+
 }  // namespace
 }  // namespace bruit::journal::key_log_test

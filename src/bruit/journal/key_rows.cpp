@@ -24,6 +24,11 @@ void write_key(Encoder& out, const core::keys::Row& row, core::Time epoch) {
   if (row.wall_deadline != core::Duration::zero()) out.signed_number(row.wall_deadline.count());
 }
 
+// Outside this range, the difference between a deadline and the time could overflow.
+core::Duration read_clock(Decoder& in) {
+  return std::clamp(core::Duration(in.signed_number()), {}, core::keys::wall_max);
+}
+
 core::keys::Record read_key(std::string_view bytes, core::Duration running_time) {
   using core::keys::ttl_max;
   Decoder in(bytes);
@@ -79,9 +84,9 @@ core::keys::Stored load_keys(Rows& rows, KeyLog& log) {
   core::keys::Stored stored{.is_complete = true};
   if (const auto part = rows.find(Table::parts, part::keys)) {
     Decoder in(*part);
-    stored.running_time = core::Duration(in.signed_number());
+    stored.running_time = read_clock(in);
     stored.is_complete = in.number() != 0;
-    if (!in.at_end()) stored.synced_wall = core::Duration(in.signed_number());
+    if (!in.at_end()) stored.synced_wall = read_clock(in);
   }
   if (!rows.has_key_tables()) return stored;
   core::keys::CountMap counts;
