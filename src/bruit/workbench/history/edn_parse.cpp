@@ -121,22 +121,31 @@ class EdnParser {
     fail(at, fmt::format("nested deeper than the limit of {} levels", edn_depth_max));
   }
 
+  // Each level of nesting has a frame of this function. If its callees were inlined, their
+  // temporaries would be in every frame, and a text within the limit could overflow the stack.
   Edn parse_value(std::size_t depth) {
     if (depth > edn_depth_max) fail_too_deep(position_);
-    const char c = text_[position_];
-    switch (c) {
+    switch (text_[position_]) {
       case '(':
         return EdnList{parse_items(')', 1, depth)};
       case '[':
         return EdnVector{parse_items(']', 1, depth)};
       case '{':
         return parse_map(depth);
+      case '#':
+        return parse_dispatch(depth);
+      default:
+        return parse_scalar();
+    }
+  }
+
+  [[gnu::noinline]] Edn parse_scalar() {
+    const char c = text_[position_];
+    switch (c) {
       case '"':
         return parse_string();
       case ':':
         return parse_keyword();
-      case '#':
-        return parse_dispatch(depth);
       case '\\':
         return parse_character();
       case ')':
@@ -171,7 +180,7 @@ class EdnParser {
     return items;
   }
 
-  Edn parse_map(std::size_t depth) {
+  [[gnu::noinline]] Edn parse_map(std::size_t depth) {
     const std::size_t start = position_;
     std::vector<Edn> items = parse_items('}', 1, depth);
     if (items.size() % 2 != 0) fail(start, "expected a value for every key of the map");
@@ -184,7 +193,7 @@ class EdnParser {
     return map;
   }
 
-  Edn parse_set(std::size_t depth) {
+  [[gnu::noinline]] Edn parse_set(std::size_t depth) {
     const std::size_t start = position_;
     EdnSet set{parse_items('}', 2, depth)};
     refuse_equal(set.items, "set item", start, [](const Edn& item) { return &item; });
@@ -192,8 +201,8 @@ class EdnParser {
   }
 
   template <typename T, typename ToEdn>
-  void refuse_equal(const std::vector<T>& values, std::string_view what, std::size_t start,
-                    ToEdn to_edn) const {
+  [[gnu::noinline]] void refuse_equal(const std::vector<T>& values, std::string_view what,
+                                      std::size_t start, ToEdn to_edn) const {
     std::vector<const Edn*> sorted;
     sorted.reserve(values.size());
     for (const T& value : values) sorted.push_back(to_edn(value));
@@ -205,7 +214,7 @@ class EdnParser {
     fail(start, fmt::format("the {} {} is given twice", what, shown(std::string_view(text))));
   }
 
-  Edn parse_dispatch(std::size_t depth) {
+  [[gnu::noinline]] Edn parse_dispatch(std::size_t depth) {
     const std::size_t start = position_;
     if (start + 1 == text_.size()) fail(start, "expected '{', '_', '#' or a tag after '#'");
     const char next = text_[start + 1];
@@ -232,7 +241,7 @@ class EdnParser {
   }
 
   // Clojure prints {:sql/state 1} as #:sql{:state 1}.
-  Edn parse_namespaced_map(std::size_t depth) {
+  [[gnu::noinline]] Edn parse_namespaced_map(std::size_t depth) {
     const std::size_t start = position_++;
     const std::string prefix = parse_keyword().get_if<EdnKeyword>()->name + "/";
     Edn value = parse_required("a map after its namespace", start, depth);
