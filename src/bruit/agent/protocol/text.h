@@ -27,6 +27,12 @@ std::string_view trimmed(std::string_view text);
 
 std::string_view without_byte_order_mark(std::string_view text);
 
+// Returns as much of a client's word as an error repeats. The limit is that of Redis.
+constexpr std::string_view echoed(std::string_view word) {
+  constexpr std::size_t echoed_bytes_max = 128;
+  return word.substr(0, echoed_bytes_max);
+}
+
 // Replaces control characters by spaces, so that the text is one harmless line.
 std::string one_line(std::string_view text);
 

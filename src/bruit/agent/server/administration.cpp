@@ -116,7 +116,7 @@ void exit_after_late_handover(Server& server) {
 void leave_cluster(Server& server, Session& session, Arguments rest) {
   const bool is_forced = !rest.empty() && is_word(rest[0], "force");
   const Format format = format_argument(rest.subspan(is_forced ? 1 : 0));
-  log_event(mesh::LogLevel::info, "leaving; the agent refuses publishes and hands its values over" +
+  log_event(mesh::LogLevel::info, "leaving; the agent refuses writes and hands its values over" +
                                       mention_missing(server.mesh()));
   session.state().awaits_cluster = true;
   const auto reply = [&server, client = session.shared_from_this(), format,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -27,7 +28,7 @@ std::string arity_error(std::string_view command) {
 
 std::string unknown_subcommand_error(Arguments arguments) {
   return fmt::format("ERR unknown subcommand '{}': bruit-agent implements only part of '{}'",
-                     arguments[1].substr(0, 128), arguments[0]);
+                     echoed(arguments[1]), arguments[0]);
 }
 
 std::int64_t integer_argument(std::string_view text) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/command.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
@@ -57,7 +58,7 @@ void apply_hello_options(Server& server, Session& session, Arguments options) {
       options = options.subspan(2);
     } else {
       throw CommandError(
-          fmt::format("ERR Syntax error in HELLO option '{}'", options[0].substr(0, 128)));
+          fmt::format("ERR Syntax error in HELLO option '{}'", echoed(options[0])));
     }
   }
 }

@@ -120,7 +120,9 @@ void Listener::accept() {
     if (error == asio::error::operation_aborted) return;
     if (error) {
       log_client_event(fmt::format("cannot accept a client on {}: {}", name_, error.message()));
-      retry_.expires_after(std::chrono::milliseconds(250));
+      // Without a pause, a lack of descriptors would make this loop take a whole core.
+      constexpr std::chrono::milliseconds retry_delay(250);
+      retry_.expires_after(retry_delay);
       return retry_.async_wait([this](ErrorCode cancelled) {
         if (!cancelled) accept();
       });

@@ -52,7 +52,7 @@ bool is_expected_command(std::string_view name) {
 
 // Clients recognise "unknown command", and may fall back to other commands.
 std::string unknown_command_error(std::string_view name) {
-  return fmt::format("ERR unknown command '{}': {}", name.substr(0, 128), reason_for(name));
+  return fmt::format("ERR unknown command '{}': {}", echoed(name), reason_for(name));
 }
 
 }  // namespace bruit::agent

@@ -9,6 +9,7 @@
 #include <map>
 
 #include "bruit/core/anti_entropy/exchange.h"
+#include "bruit/core/mix.h"
 #include "bruit/core/ranking.h"
 #include "bruit/core/timing.h"
 
@@ -17,7 +18,7 @@ namespace bruit::core::anti_entropy {
 class BulkGate {
  public:
   // Serials start at a random number, so that an echo from before a restart opens nothing.
-  explicit BulkGate(std::uint64_t random) : serial_(random >> 40) {}
+  explicit BulkGate(std::uint64_t random) : serial_(top_bits(random, first_serial_bits)) {}
 
   // Whether the reply to this request may carry entries.
   bool admits(NodeId peer, const Exchange& request) {
@@ -49,6 +50,8 @@ class BulkGate {
   }
 
  private:
+  static constexpr int first_serial_bits = 24;  // few, because messages carry the serials
+
   std::uint64_t serial_;                       // the latest that was given out
   std::map<NodeId, std::uint64_t> in_flight_;  // the serial of the bulk reply to each peer
   std::map<NodeId, std::uint64_t> received_;   // the latest serial from each peer

@@ -6,8 +6,10 @@ namespace bruit::core::anti_entropy {
 
 // The first one and a million successors are exact as JSON numbers.
 Incarnation incarnation_after(Incarnation previous, std::uint64_t random) {
-  if (previous == unknown_incarnation) return mix(random) >> 12 | 1;
-  return std::max<Incarnation>(previous + 1 + (mix(random) >> 32), 1);
+  constexpr int first_bits = 52;
+  constexpr int step_bits = 32;
+  if (previous == unknown_incarnation) return top_bits(mix(random), first_bits) | 1;
+  return std::max<Incarnation>(previous + 1 + top_bits(mix(random), step_bits), 1);
 }
 
 Entry Publisher::prepare(Value value) {

@@ -78,9 +78,9 @@ bool Counts::advance(const WriteId& id) {
   return change(id.origin, [&](Steps& own) { return own.advance(id.number); });
 }
 
-// The first revision is not zero, and is so far below 2^64 that no later one wraps around.
+// The first revision is not zero.
 void Counts::restart_revisions(std::uint64_t random) {
-  first_revision_ = revision_ = recent_from_ = mix(random) >> 2 | 1;
+  first_revision_ = revision_ = recent_from_ = counter_start(mix(random)) | 1;
   recent_.clear();
 }
 

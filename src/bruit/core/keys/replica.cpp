@@ -9,6 +9,15 @@
 #include "bruit/core/keys/sync_source.h"
 
 namespace bruit::core::keys {
+namespace {
+
+// In the second half of the interval. Members that start together would otherwise sweep together.
+Duration delay_of_first_key_sweep(Duration interval, std::uint64_t random) {
+  constexpr int steps = 1024;
+  return interval / steps * static_cast<int>(steps / 2 + random % (steps / 2));
+}
+
+}  // namespace
 
 Replica::Replica(const Options& options, const Timing& timing, std::optional<Stored> stored,
                  std::uint64_t random, Time start, Duration wall, Effects& effects)
@@ -24,7 +33,7 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
       readiness_(stored && stored->is_complete, options.accepts_incomplete, start),
       run_(mix(random + 5)),
       rotation_(mix(random + 4) >> 1),
-      sweep_at_(start + timing.sweep_interval / 1024 * static_cast<int>(512 + rotation_ % 512)),
+      sweep_at_(start + delay_of_first_key_sweep(timing.sweep_interval, rotation_)),
       seek_at_(start),
       epoch_(start - (stored ? stored->running_time : Duration())),
       written_at_(start),

@@ -57,6 +57,9 @@ RowRef make_row(Record record, std::uint64_t serial, Time now);
 // A row whose deadline has passed gets the shortest time to live. `wall` is the wall clock.
 Record record_of(const Row& row, Time now, Duration wall = {});
 // About the size of the row's record in a message.
-inline std::size_t message_bytes(const Row& row) { return row.key.size() + row.value.size() + 32; }
+inline std::size_t message_bytes(const Row& row) {
+  constexpr std::size_t other_fields_bytes = 32;
+  return row.key.size() + row.value.size() + other_fields_bytes;
+}
 
 }  // namespace bruit::core::keys

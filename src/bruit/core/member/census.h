@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "bruit/core/mix.h"
 #include "bruit/core/strategy.h"
 
 namespace bruit::core {
@@ -25,7 +26,7 @@ class Census {
   };
 
   // `random` keeps the answers to an earlier run of this member from being counted.
-  explicit Census(std::uint64_t random) : last_number_(random >> 2) {}
+  explicit Census(std::uint64_t random) : last_number_(counter_start(random)) {}
 
   // A name that was never set has the count zero.
   void set_tally(std::string name, std::uint32_t count);

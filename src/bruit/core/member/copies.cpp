@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "bruit/core/mix.h"
+
 namespace bruit::core {
 namespace {
 
@@ -20,7 +22,7 @@ Copies::Copies(const roster::Node& node, const keys::Replica& keys, bool has_jou
     : node_(node),
       keys_(keys),
       has_journal_(has_journal),
-      first_number_(random >> 2),
+      first_number_(counter_start(random)),
       last_number_(first_number_) {
   question_.question = last_number_;
 }

@@ -6,7 +6,8 @@ namespace bruit::core::roster {
 
 std::optional<std::string> validate(const Record& record) {
   if (record.state > State::dismissed) return "a record has an unknown state";
-  if (record.version >> 62 != 0) return "the version of a record is too high";
+  constexpr int version_bits = 62;  // leaves room for increments
+  if (record.version >> version_bits != 0) return "the version of a record is too high";
   if (record.age < Duration::zero() || record.age > Retention::longest) {
     return "the age of a record is out of range";
   }

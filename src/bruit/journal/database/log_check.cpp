@@ -52,8 +52,11 @@ struct LogHeader {
   std::string_view salt() const { return bytes.substr(16, 8); }
   LogChecksum checksum() const { return LogChecksum::stored_at(bytes, 24); }
   bool is_valid() const {
-    return (magic() | 1) == 0x377f0683 && std::has_single_bit(page_size()) && page_size() >= 512 &&
-           page_size() <= 65'536 &&
+    constexpr std::uint32_t big_endian_magic = 0x377f0683;
+    constexpr std::uint32_t page_size_min = 512;
+    constexpr std::uint32_t page_size_max = 65'536;
+    return (magic() | 1) == big_endian_magic && std::has_single_bit(page_size()) &&
+           page_size() >= page_size_min && page_size() <= page_size_max &&
            LogChecksum{}.extended(bytes.substr(0, 24), order()) == checksum();
   }
 };

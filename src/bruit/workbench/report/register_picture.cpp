@@ -111,7 +111,8 @@ class RegisterPainter {
   bool add_order(std::uint32_t found) {
     const std::vector<RegisterOperation> operations =
         history_with_read(key_.operations, counterexample_.operation, found);
-    const auto positions = find_linearization(operations, {.comparisons = 200'000'000});
+    constexpr std::uint64_t comparisons_max = 200'000'000;
+    const auto positions = find_linearization(operations, {.comparisons = comparisons_max});
     if (!positions) return false;
     KeyResult::Order order{.found = found};
     std::uint32_t state = 0;

@@ -8,6 +8,7 @@
 #include <limits>
 #include <utility>
 
+#include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/refused_commands.h"
 
 namespace bruit::agent {
@@ -142,7 +143,7 @@ void key_expire(KeyAccess& keys, Arguments arguments, Writer& reply) {
   const Expiry& expiry = *find_expiry(arguments[0], &Expiry::expire_command);
   if (arguments.size() > 3) {
     refuse_conditions(expiry.expire_command, arguments[3], {"nx", "xx", "gt", "lt"});
-    throw CommandError(fmt::format("ERR Unsupported option {}", arguments[3].substr(0, 128)));
+    throw CommandError(fmt::format("ERR Unsupported option {}", echoed(arguments[3])));
   }
   const mesh::Duration ttl =
       ttl_of(expiry, strict_integer_argument(arguments[2]), expiry.expire_command);
