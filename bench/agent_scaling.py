@@ -3,6 +3,7 @@
 
 An operation is a PUBLISH that one client receives, followed by an XREAD of one entry, an XRANGE and an XLEN.
 """
+import argparse
 import os
 import resource
 import socket
@@ -46,6 +47,7 @@ def measure(path: str, pid: int, clients: int, topics: int, values: int) -> str:
 
 
 if __name__ == "__main__":
+    argparse.ArgumentParser(description=__doc__).parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     print("| clients | topics | values | CPU time per operation, µs | memory, MB |\n|---|---|---|---|---|")
     for sizes in [(300, 4000, 40_000), (3000, 4000, 40_000), (300, 40_000, 40_000), (300, 4000, 400_000)]:
