@@ -57,8 +57,7 @@ void apply_hello_options(Server& server, Session& session, Arguments options) {
       set_client_name(session, options[1]);
       options = options.subspan(2);
     } else {
-      throw CommandError(
-          fmt::format("ERR Syntax error in HELLO option '{}'", echoed(options[0])));
+      throw CommandError(fmt::format("ERR Syntax error in HELLO option '{}'", echoed(options[0])));
     }
   }
 }
