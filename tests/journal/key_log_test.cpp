@@ -294,7 +294,7 @@ TEST_F(KeyLogTest, ARunningTimeOutOfRangeDoesNotOverflowATimeToLive) {
   core::keys::Record record{.id = {1, 1}, .key = "k", .value = "v", .stamp = 1};
   record.ttl = ttl;
   core::keys::Transaction keys{.added = {make_row(std::move(record), 1, {})},
-                               .counts = {{1, 1}},
+                               .counts = {{1, 2}},
                                .running_time = core::Duration::min()};
   journal->commit({.keys = &keys});
   journal->read();
