@@ -105,13 +105,13 @@ class Watch(AgentTest):
         generator, client = random.Random(1), self.a.client()
         end = time.monotonic() + int(os.environ.get("BRUIT_CRASH_SECONDS", 4))
         values = itertools.count()
-        while time.monotonic() < end or len(self.lines("events")) <= 20:
-            self.assertLess(time.monotonic(), end + 120, "the watchers have applied too few events")
+        while time.monotonic() < end:
             watcher = self.watch("*", "--state", "state", "--exec", APPLY)
             for _ in range(generator.randrange(100)):
                 key = f"k{generator.randrange(12)}"
                 client.call(*generator.choice([("SET", key, next(values) % 2), ("DEL", key)]))
             watcher.kill()
+        self.assertGreater(len(self.lines("events")), 20)
         self.watch("*", "--state", "state", "--exec", APPLY)
         expected = {key: client.call("GET", key) for key in client.call("KEYS", "*")}
         wait_for(lambda: self.copy() == expected)

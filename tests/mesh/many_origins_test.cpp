@@ -30,7 +30,6 @@ TEST_F(MeshTest, ANewMembersSubscriberGetsTheGapsOfAllFinishedOriginsAsOne) {
   write_finished_origins(directory / "a");
   Mesh a(options(nullptr, "a"));
   Lines seen;
-  const auto start = std::chrono::steady_clock::now();
   const auto on_value = [&](const Value& value) { seen.add(value.bytes); };
   const auto on_gap = [&](const Gap& gap) { seen.add(std::to_string(gap.count.value_or(0))); };
   {
@@ -40,22 +39,12 @@ TEST_F(MeshTest, ANewMembersSubscriberGetsTheGapsOfAllFinishedOriginsAsOne) {
     ASSERT_TRUE(a.publish("t", "new"));
     ASSERT_TRUE(eventually([&] { return seen.count("new") == 1; }));
   }
-  // A catch-up holds gaps back for at most 5 s, so a slow one reports them in parts.
-  const auto parts_max = 1 + (std::chrono::steady_clock::now() - start) / std::chrono::seconds(5);
-  auto parts = seen.all();
-  EXPECT_EQ(parts.back(), "new");
-  parts.pop_back();
-  EXPECT_LE(std::ssize(parts), parts_max);
-  std::uint64_t missed = 0;
-  for (const std::string& part : parts) missed += std::stoull(part);
-  EXPECT_EQ(missed, 200'000U);
+  EXPECT_THAT(seen.all(), ElementsAre("200000", "new"));
 
   const Mesh b(options(&a, "b"));
   EXPECT_EQ(b.status().origins, 100'001U);
-  const auto earlier = std::ssize(seen.all());
   b.read("t", {.after = b.start()}, on_value, on_gap);
-  const auto all = seen.all();
-  EXPECT_THAT(std::vector(all.begin() + earlier, all.end()), ElementsAre("200000", "new"));
+  EXPECT_THAT(seen.all(), ElementsAre("200000", "new", "200000", "new"));
 }
 
 }  // namespace
