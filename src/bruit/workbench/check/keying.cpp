@@ -146,7 +146,8 @@ void KeyedHistory::for_each(const KeyVisitor& visit) const {
     return;
   }
   if (!parts_) parts_ = split();
-  for (const Part& part : *parts_) visit(part.key, part.history, part.positions);
+  for (const Part& part : *parts_)
+    visit(part.key, part_of(whole_, part.positions, keying_), part.positions);
 }
 
 std::vector<KeyedHistory::Part> KeyedHistory::split() const {
@@ -161,10 +162,7 @@ std::vector<KeyedHistory::Part> KeyedHistory::split() const {
     positions.push_back(call.invoked);
     if (call.completed) positions.push_back(*call.completed);
   }
-  for (Part& part : parts) {
-    std::ranges::sort(part.positions);
-    part.history = part_of(whole_, part.positions, keying_);
-  }
+  for (Part& part : parts) std::ranges::sort(part.positions);
   return parts;
 }
 

@@ -59,10 +59,10 @@ class KeyedHistory {
   void for_each(const KeyVisitor& visit) const;
 
  private:
+  // A part's history exists only during its visit. Together they would double the memory.
   struct Part {
     Edn key;
     std::vector<std::size_t> positions{};
-    History history{};
   };
   std::vector<Part> split() const;
 
