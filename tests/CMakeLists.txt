@@ -8,12 +8,6 @@ if(BRUIT_SANITIZE)
   add_compile_options(-Og)
 endif()
 
-# A TIMEOUT ends a test that hangs. Sanitized programs compute several times as long.
-set(long_timeout 600)
-if(BRUIT_SANITIZE)
-  set(long_timeout 2400)
-endif()
-
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(ZLIB REQUIRED)
@@ -76,7 +70,7 @@ endforeach()
 # real time mostly wait; what computes for long takes two. The longest have a COST, about their seconds: ctest
 # begins with them, so that some compute while others wait.
 gtest_discover_tests(workbench_test TEST_PREFIX "workbench." DISCOVERY_TIMEOUT 60
-                     TEST_FILTER "*Slow.*" PROPERTIES LABELS slow TIMEOUT ${long_timeout} PROCESSORS 2)
+                     TEST_FILTER "*Slow.*" PROPERTIES LABELS slow TIMEOUT 600 PROCESSORS 2)
 
 # A test for each transcript: linking again finds those that are new.
 file(GLOB transcripts CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/core/transcripts/*.txt")
@@ -281,8 +275,6 @@ if(BRUIT_BROWSER_PYTHON)
       "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
   add_test(NAME docs.commands COMMAND ${docs_test})
   add_test(NAME docs.commands-in-real-time COMMAND ${docs_test} --slow)
-  math(EXPR half "${long_timeout} / 2")
-  math(EXPR twice "${long_timeout} * 2")
-  set_tests_properties(docs.commands PROPERTIES TIMEOUT ${half})
-  set_tests_properties(docs.commands-in-real-time PROPERTIES LABELS slow TIMEOUT ${twice} PROCESSORS 2 COST 100)
+  set_tests_properties(docs.commands PROPERTIES TIMEOUT 300)
+  set_tests_properties(docs.commands-in-real-time PROPERTIES LABELS slow TIMEOUT 1200 PROCESSORS 2 COST 100)
 endif()

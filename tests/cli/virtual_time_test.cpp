@@ -150,9 +150,7 @@ TEST(VirtualChallenge, AllAreTakenAtOnceInBothNetworkModels) {
     BruitCommand challenge("challenge", {"all", "--sim", "--seed", "1", "--network", network});
     const Finished finished = challenge.finish();
     EXPECT_EQ(finished.code, 0) << finished.out << finished.err;
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // They take this long themselves.
     EXPECT_LT(finished.took, std::chrono::seconds(20));
-#endif
     EXPECT_THAT(finished.out, HasSubstr("3e"));
   }
 }

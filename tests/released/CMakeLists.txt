@@ -3,7 +3,7 @@ find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_test(NAME released.flags_routes_and_keys_remain
     COMMAND "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/surface.py" $<TARGET_FILE:bruit> --check)
-  set_tests_properties(released.flags_routes_and_keys_remain PROPERTIES LABELS slow TIMEOUT ${long_timeout} COST 20
+  set_tests_properties(released.flags_routes_and_keys_remain PROPERTIES LABELS slow TIMEOUT 600 COST 20
                        ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
   add_test(NAME released.old_names_have_the_right_values
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/values_test.py" $<TARGET_FILE:bruit>)
