@@ -7,11 +7,19 @@ namespace {
 
 using testing::ElementsAre;
 
-// 25 members have published two values in each of 4,000 runs, and all are dropped.
+// Gaps are merged only within 5 s, in which a sanitized member catches up with fewer origins.
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr std::uint32_t runs = 400;
+#else
+constexpr std::uint32_t runs = 4000;
+#endif
+constexpr std::uint32_t members = 25;
+
+// Each member has published two values in each of its runs, and all are dropped.
 void write_finished_origins(const std::filesystem::path& data_dir) {
   core::Checkpoint checkpoint;
-  for (std::uint32_t member = 1; member <= 25; ++member) {
-    for (core::Incarnation run = 1; run <= 4000; ++run) {
+  for (std::uint32_t member = 1; member <= members; ++member) {
+    for (core::Incarnation run = 1; run <= runs; ++run) {
       checkpoint.logs.push_back({.origin = {core::NodeId{member}, run},
                                  .first = 2,
                                  .count = 2,
@@ -39,12 +47,13 @@ TEST_F(MeshTest, ANewMembersSubscriberGetsTheGapsOfAllFinishedOriginsAsOne) {
     ASSERT_TRUE(a.publish("t", "new"));
     ASSERT_TRUE(eventually([&] { return seen.count("new") == 1; }));
   }
-  EXPECT_THAT(seen.all(), ElementsAre("200000", "new"));
+  const std::string missed = std::to_string(2 * members * runs);
+  EXPECT_THAT(seen.all(), ElementsAre(missed, "new"));
 
   const Mesh b(options(&a, "b"));
-  EXPECT_EQ(b.status().origins, 100'001U);
+  EXPECT_EQ(b.status().origins, members * runs + 1);
   b.read("t", {.after = b.start()}, on_value, on_gap);
-  EXPECT_THAT(seen.all(), ElementsAre("200000", "new", "200000", "new"));
+  EXPECT_THAT(seen.all(), ElementsAre(missed, "new", missed, "new"));
 }
 
 }  // namespace
