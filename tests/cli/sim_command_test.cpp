@@ -86,6 +86,15 @@ TEST(SimCommand, CountsTheExceptionsOfRunsWithRandomOptions) {
               testing::ContainsRegex("  bruit sim .*--faults all .*--random-options --seed 1 "));
 }
 
+TEST(SimCommand, ReplaysTheScheduleOfAllFaultsWithoutJournals) {
+  const std::string schedule = testing::TempDir() + "bruit-all-faults-without-journals.txt";
+  const Finished first = sim({"--seed", "1", "--faults", "all", "--write-schedule", schedule});
+  const Finished replay = sim({"--seed", "1", "--schedule", schedule});
+  std::filesystem::remove(schedule);
+  EXPECT_EQ(first.code, 0) << first.out << first.err;
+  EXPECT_EQ(replay.code, 0) << replay.out << replay.err;
+}
+
 TEST(SimCommand, RefusesFaultsOfMachinesWhereTheyCannotApply) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
       {{"sim", "--faults", "clone"}, "restore and clone need nodes with journals"},

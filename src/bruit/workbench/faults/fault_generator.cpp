@@ -80,7 +80,7 @@ class Generator {
     if (faults.slow_link && count_ > 1) slow_links();
     machine_faults();
     if (options_.random_options) lifetimes();
-    if (options_.journal_sync || options_.random_options) {
+    if (may_have_journals()) {
       if (faults.disk) disks();
       leave_unsynced();
     }
@@ -89,6 +89,8 @@ class Generator {
   }
 
  private:
+  bool may_have_journals() const { return options_.journal_sync || options_.random_options; }
+
   void add(Duration at, Fault fault) {
     if (at < options_.time_limit) scenario_.faults.push_back({at, std::move(fault)});
   }
@@ -284,7 +286,7 @@ class Generator {
       strike(suspend_stream,
              [](std::uint32_t node) { return std::pair(Suspend{node}, Resume{node}); });
     }
-    if (faults.restore) {
+    if (faults.restore && may_have_journals()) {
       strike(restore_stream,
              [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RestoreBackup{node}); });
     }
@@ -292,7 +294,7 @@ class Generator {
       strike(revert_stream,
              [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RevertMemory{node}); });
     }
-    if (faults.clone && count_ > 1) clones();
+    if (faults.clone && may_have_journals() && count_ > 1) clones();
   }
 
   void clock_offsets() {
