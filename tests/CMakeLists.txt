@@ -8,6 +8,10 @@ if(BRUIT_SANITIZE)
   add_compile_options(-Og)
 endif()
 
+# The options of the preset asan make a program about four times slower than the sanitizer's defaults do. Tests whose
+# programs must keep up with real time or with a browser use the defaults.
+set(default_sanitizer_options "ASAN_OPTIONS=")
+
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(ZLIB REQUIRED)
@@ -151,7 +155,7 @@ gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      PROPERTIES LABELS slow TIMEOUT 600 COST 10)
 gtest_discover_tests(realtime_test TEST_PREFIX "realtime." DISCOVERY_TIMEOUT 60
                      TEST_FILTER "LargeClusters.*"
-                     PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE)
+                     PROPERTIES LABELS slow TIMEOUT 120 RUN_SERIAL TRUE ENVIRONMENT "${default_sanitizer_options}")
 
 add_subdirectory(model)
 add_subdirectory(released)
@@ -246,6 +250,7 @@ if(BRUIT_BROWSER_PYTHON AND BRUIT_CHROMIUM AND BRUIT_CHROMEDRIVER)
     set_tests_properties(browser.${page} PROPERTIES LABELS "slow;browser" TIMEOUT 900 COST 9
                          ENVIRONMENT "${browser_environment}")
   endforeach()
+  set_property(TEST browser.serve APPEND PROPERTY ENVIRONMENT "${default_sanitizer_options}")
 
   # The playground, where the packages are that it is compiled with.
   if(EXISTS /usr/include/wasm32-wasi/c++/v1/string)
