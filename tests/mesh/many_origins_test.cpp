@@ -43,7 +43,7 @@ TEST_F(MeshTest, ANewMembersSubscriberGetsTheGapsOfAllFinishedOriginsAsOne) {
   {
     Mesh b(options(&a, "b"));
     const auto subscription = b.subscribe("t", Cursor::oldest(), on_value, on_gap);
-    ASSERT_TRUE(eventually([&] { return b.status().origins == 100'000; }));
+    ASSERT_TRUE(eventually([&] { return b.status().origins == members * runs; }));
     ASSERT_TRUE(a.publish("t", "new"));
     ASSERT_TRUE(eventually([&] { return seen.count("new") == 1; }));
   }
