@@ -215,7 +215,7 @@ class ValkeyAlways(Valkey):
 
 
 class Nats(System):
-    """Durable: JetStream, with a stream in files on three replicas, and an ordered consumer for each subscriber."""
+    """Durable: JetStream, with a stream in files on three replicas, and a push consumer for each subscriber."""
     program = "nats-server"
     barrier = b"PING\r\n"
     local = threading.local()  # Holds the reply subject of the thread's latest connection.
