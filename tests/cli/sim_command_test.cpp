@@ -87,10 +87,10 @@ TEST(SimCommand, CountsTheExceptionsOfRunsWithRandomOptions) {
 }
 
 TEST(SimCommand, ReplaysTheScheduleOfAllFaultsWithoutJournals) {
-  const std::string schedule = testing::TempDir() + "bruit-all-faults-without-journals.txt";
+  const TemporaryFolder folder;
+  const std::string schedule = (folder.path() / "schedule.txt").string();
   const Finished first = sim({"--seed", "1", "--faults", "all", "--write-schedule", schedule});
   const Finished replay = sim({"--seed", "1", "--schedule", schedule});
-  std::filesystem::remove(schedule);
   EXPECT_EQ(first.code, 0) << first.out << first.err;
   EXPECT_EQ(replay.code, 0) << replay.out << replay.err;
 }
