@@ -57,7 +57,7 @@ std::optional<Time> JournalQueue::next() const {
   if (writing_) return std::nullopt;
   const std::optional<Time> wanted = own_.empty() ? due_ : Time::min();
   if (!wanted) return std::nullopt;
-  return std::max(*wanted, retry_at_.value_or(Time::min()));
+  return std::max(*wanted, retry_at_);
 }
 
 bool JournalQueue::is_due(Time now) const {
@@ -103,7 +103,7 @@ const JournalQueue::Batch* JournalQueue::start_batch(Checkpoint checkpoint, Time
 
 std::size_t JournalQueue::written() {
   BRUIT_CHECK(writing_.has_value());
-  retry_at_.reset();
+  retry_at_ = refuses_until_ = Time::min();
   born_.erase(born_.begin(), born_.end() - std::ssize(learned_));
   return std::exchange(writing_, std::nullopt)->own;
 }
@@ -123,7 +123,7 @@ void JournalQueue::failed(Time now) {
   }
   if (!learned_.empty() || writing_->checkpoint) request_write(now);
   writing_.reset();
-  retry_at_ = now + retry_after;
+  retry_at_ = refuses_until_ = now + retry_after;
 }
 
 // Without this, a node whose disk is full would keep every entry that it receives.

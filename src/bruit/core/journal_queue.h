@@ -14,7 +14,7 @@
 //     missing cannot be numbered. What came from peers stays while the log retains it, and is
 //     tried again.
 // J4  After a failure clients are refused for a moment, so that a full disk is not asked again for
-//     each of them.
+//     each of them. A driver may exempt writes that free space, with retry_at_once().
 // J5  Gaps and a due checkpoint wait like learned entries. Learned entries are written at once when
 //     they exceed learned_bytes_max, so a catch-up does not pile up in memory.
 //
@@ -61,7 +61,9 @@ class JournalQueue {
   void request_write(Time due);
 
   // Whether a client's value can be taken; if not, the last write has just failed.
-  bool accepts(Time now) const { return !retry_at_ || *retry_at_ <= now; }
+  bool accepts(Time now) const { return refuses_until_ <= now; }
+  // Ends the pause after a failure for the next write, which frees space. accepts() is unchanged.
+  void retry_at_once() { retry_at_ = Time::min(); }
 
   // What is to be written now, as one transaction; null if there is nothing, or if it is not yet
   // time, or if the last one is still being written. Valid until written() or failed().
@@ -102,7 +104,9 @@ class JournalQueue {
   std::set<std::tuple<Origin, std::uint64_t, std::uint64_t>> taken_gaps_;  // finds repeats in it
   std::optional<Time> due_;  // set if anything but `own_` waits
   std::optional<Batch> writing_;
-  std::optional<Time> retry_at_;  // set from a failure to a success
+  // Both are set from a failure to a success.
+  Time retry_at_ = Time::min();
+  Time refuses_until_ = Time::min();
 };
 
 }  // namespace bruit::core

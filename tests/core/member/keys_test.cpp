@@ -190,6 +190,26 @@ TEST_F(MemberKeys, AFailedWriteTakesKeysAndValuesBackTogether) {
   }
 }
 
+TEST_F(MemberKeys, OnlyADeleteIsWrittenInThePauseAfterAFailedWrite) {
+  start_three(cluster);
+  set("a", "old", "1");
+  cluster.run(1s);
+  cluster["a"].disk_result = Member::WriteResult::failed;
+  set("a", "new", "1");
+  cluster.run(10ms);
+  cluster["a"].disk_result = Member::WriteResult::durable;
+  EXPECT_EQ(commit("a", {{0, "old"}, {0, "new", "1"}}), Outcome::broken_journal);
+  EXPECT_EQ(commit("a", {{0, "old"}}, {Value("v")}), Outcome::broken_journal);
+  EXPECT_EQ(commit("a", {{0, "old", {}, 1h, true}}), Outcome::broken_journal);
+  set("a", "old", {});
+  EXPECT_EQ(commit("a", {{0, "new", "1"}}), Outcome::broken_journal);
+  cluster.run(10ms);
+  EXPECT_THAT(cluster["a"].key_outcomes,
+              ElementsAre(Outcome::published, Outcome::broken_journal, Outcome::published));
+  cluster.run(1s);
+  EXPECT_EQ(get("abc", "old") + get("abc", "new"), "------");
+}
+
 TEST_F(MemberKeys, AHangingWriteCompletesAsUnknownAndMayStillArrive) {
   start_three(cluster);
   cluster["a"].disk_result.reset();

@@ -313,10 +313,13 @@ void Member::trim_feed(Time now) {
 
 // --- Publishing ---
 
-std::optional<Outcome> Member::reason_to_refuse(Time now) const {
+// Deletes are exempt from the pause after a failed write. Otherwise a writer that retries on a full
+// disk would renew the pause forever, and nobody could free space.
+std::optional<Outcome> Member::reason_to_refuse(Time now, bool only_deletes) const {
   if (is_stopping_) return Outcome::stopped;
   if (node_.is_leaving()) return Outcome::leaving;
-  if (health_ == JournalHealth::hanging || !queue_.accepts(now)) return Outcome::broken_journal;
+  if (health_ == JournalHealth::hanging) return Outcome::broken_journal;
+  if (!only_deletes && !queue_.accepts(now)) return Outcome::broken_journal;
   return std::nullopt;
 }
 

@@ -219,7 +219,7 @@ class Member {
   void absorb(Time now, Output& output);
   void note_returned_values(Output& output);
   void append_to_feed(Time now);
-  std::optional<Completion::Outcome> reason_to_refuse(Time now) const;
+  std::optional<Completion::Outcome> reason_to_refuse(Time now, bool only_deletes = false) const;
   std::optional<Completion::Outcome> try_to_submit(Time now);
   bool awaits_new_id() const { return is_durable_ && stored_.member != self(); }
   void submit_values(Time now, Output& output);

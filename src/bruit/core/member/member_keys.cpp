@@ -9,7 +9,9 @@ namespace bruit::core {
 std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> writes,
                                                   std::span<const Value> values, Duration wall,
                                                   Time now, Output& output) {
-  if (const auto reason = reason_to_refuse(now)) return reason;
+  const auto is_delete = [](const keys::Write& write) { return !write.value && !write.is_touch; };
+  const bool only_deletes = values.empty() && std::ranges::all_of(writes, is_delete);
+  if (const auto reason = reason_to_refuse(now, only_deletes)) return reason;
   if (keys_.writer().staged_bytes() >= pending_bytes_max_) return Completion::Outcome::slow_journal;
   if (!keys_.has_room(writes)) return Completion::Outcome::keys_full;
   if (!values.empty()) {
@@ -18,6 +20,7 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
     if (obstacle) return obstacle;
   }
   keys_.stage(std::move(writes), wall, running_clock(now));
+  if (only_deletes && keys_.writer().staged() > 0) queue_.retry_at_once();
   key_calls_.push_back(decided_keys_ + keys_.writer().staged());
   keys_at_ = now;
   return std::nullopt;
