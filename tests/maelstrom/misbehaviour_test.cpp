@@ -11,6 +11,7 @@
 
 #include "maelstrom/child.h"
 #include "places.h"
+#include "sanitized.h"
 
 namespace bruit::maelstrom::misbehaviour_test {
 namespace {
@@ -18,11 +19,7 @@ namespace {
 using testing::HasSubstr;
 
 // Sanitizers need memory of their own, so the limits mean nothing with them.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr bool memory_counts = false;
-#else
-constexpr bool memory_counts = true;
-#endif
+constexpr bool memory_counts = !is_sanitized;
 
 struct Misbehaviour : testing::Test {
   Child node{"misbehaving-node"};

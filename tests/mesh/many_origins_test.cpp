@@ -1,6 +1,7 @@
 // A member joins a cluster that has had very many runs.
 #include "bruit/journal/data_directory.h"
 #include "mesh/fixture.h"
+#include "sanitized.h"
 
 namespace bruit::mesh::many_origins_test {
 namespace {
@@ -8,11 +9,7 @@ namespace {
 using testing::ElementsAre;
 
 // Gaps are merged only within 5 s, in which a sanitized member catches up with fewer origins.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint32_t runs = 400;
-#else
-constexpr std::uint32_t runs = 4000;
-#endif
+constexpr std::uint32_t runs = is_sanitized ? 400 : 4000;
 constexpr std::uint32_t members = 25;
 
 // Each member has published two values in each of its runs, and all are dropped.
