@@ -130,6 +130,13 @@ class Faults(ServerCase):
              "moved": "oldnew"},
             {**durable, "unsynced": "", "appended": "old", "overwritten": "old", "truncated": "ol", "moved": "old"}])
 
+    def test_a_power_cut_reaches_a_node_that_is_already_down(self):
+        self.probe(command(PROBES, "files"), "1s power-cut n0", "2s restart n0", nodes=1)
+        after_a_power_cut = self.server_log()
+        self.probe(command(PROBES, "files"), "1s kill n0", "1.5s power-cut n0", "2s restart n0", nodes=1)
+        self.assertEqual(self.server_log(), after_a_power_cut)
+        self.assertEqual(json.loads(after_a_power_cut[0])["unsynced"], "")
+
     def count(self, flaw, *flags, **options):
         return self.bruit("test", "-w", "unique-ids", "--node-count", 1, "--seed", 1, "--no-report",
                           *flags, *python("-S", PROBES, "counter", "{node}", flaw), **options)

@@ -421,8 +421,10 @@ void Engine::kill(const Kill& fault, Time now) {
   network_.set_down(fault.node, true);
   start_up_.forget(fault.node);
   host_->kill(fault.node, fault.unsynced_kept, now);
-  if (fault.cuts_power) host_->cut_power(fault.node, now);
+  if (fault.cuts_power) cut_power(fault.node, now);
 }
+
+void Engine::cut_power(std::uint32_t node, Time now) { host_->cut_power(node, now); }
 
 void Engine::change_membership(const Fault& fault, Time now) {
   if (const auto* join = std::get_if<Join>(&fault)) {

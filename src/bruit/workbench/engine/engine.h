@@ -144,6 +144,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void fail(std::string reason) override;
   // NemesisTarget
   void apply_to_node(const Fault& fault, Time now) override;
+  void cut_power(std::uint32_t node, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
   void on_stall_over(const StallLinks& stall, Time now) override;
   void on_faults_over(Time now) override;

@@ -132,7 +132,11 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
   const bool happens = state_.apply(fault, now);
   if (concerns_node(fault)) {
     BRUIT_CHECK(target_ != nullptr);
-    if (happens) target_->apply_to_node(fault, now);
+    if (happens) {
+      target_->apply_to_node(fault, now);
+    } else if (is_power_cut(fault)) {
+      target_->cut_power(std::get<Kill>(fault).node, now);
+    }
   } else if (const auto* stall = std::get_if<StallLinks>(&fault)) {
     queue_.push(now + stall->duration, EventKind::nemesis);
   } else if (const auto* release = std::get_if<ReleaseMessage>(&fault)) {

@@ -26,6 +26,8 @@ class NemesisTarget {
   virtual ~NemesisTarget() = default;
   // One that concerns_node().
   virtual void apply_to_node(const Fault& fault, Time now) = 0;
+  // The node is down already, but its disk may have unsynced writes.
+  virtual void cut_power(std::uint32_t node, Time now) = 0;
   virtual void on_fault(const Fault& fault, Time now) = 0;
   virtual void on_stall_over(const StallLinks& stall, Time now) = 0;
   virtual void on_faults_over(Time now) = 0;

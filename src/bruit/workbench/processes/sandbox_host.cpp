@@ -248,7 +248,9 @@ void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
   advance_network();
 }
 
-void SandboxHost::cut_power(std::uint32_t index, Time) {
+void SandboxHost::cut_power(std::uint32_t index, Time now) {
+  now_ = now;
+  advance_network();
   const std::string what = "a power cut has undone " + count_of(tracer_.cut_power(index), "write");
   if (sockets_) sockets_->traffic().on_power_cut(index, now_);
   if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
