@@ -6,8 +6,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
+#include <memory>
 #include <set>
 #include <vector>
+
+#include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::workbench::fault_generator_test {
 namespace {
@@ -189,6 +193,42 @@ TEST(FaultGenerator, NemesisKillAloneNeverPauses) {
   options.nemesis_kill = true;
   EXPECT_TRUE((only<Pause, Resume>(generate_faults(options)).empty()));
   EXPECT_FALSE((only<Kill>(generate_faults(options)).empty()));
+}
+
+TEST(FaultGenerator, ALatencyJumpExceedsTheSlowestLinkAndFitsIntoASchedule) {
+  const auto jump = [](TestOptions options) {
+    options.faults.latency_jump = true;
+    return std::get<SetLatency>(generate_faults(options).faults.at(0).fault).model.mean;
+  };
+  TestOptions matrix = usual();
+  matrix.latency_matrix =
+      std::make_shared<LatencyMatrix>(parse_latency_matrix("regions a b\na 1ms 2s\nb 3s 1ms\n"));
+  EXPECT_EQ(jump(matrix), seconds(30));
+
+  TestOptions replay = usual();
+  replay.latency_replay = std::make_shared<LatencyReplay>(
+      parse_latency_replay("sent_ms,delay_ms\n0,4000\n1,5\n", replay.nodes));
+  EXPECT_EQ(jump(replay), seconds(40));
+
+  TestOptions slow = usual();
+  slow.latency = longest_latency / 2;
+  EXPECT_EQ(jump(slow), longest_latency);
+}
+
+TEST(FaultGenerator, AStallThatIsTooLongForAScheduleConsistsOfOverlappingOnes) {
+  TestOptions options = usual();
+  options.time_limit = std::chrono::hours(20);
+  options.faults.stall = std::chrono::minutes(200);
+  const Scenario scenario = generate_faults(options);
+  const Duration start = scenario.faults.at(0).at;
+  Duration end = start + milliseconds(1);
+  for (const auto& [at, fault] : scenario.faults) {
+    const Duration length = std::get<StallLinks>(fault).duration;
+    EXPECT_LE(length, longest_latency);
+    EXPECT_LT(at, end);
+    end = at + length;
+  }
+  EXPECT_EQ(end - start, options.faults.stall);
 }
 
 TEST(FaultGenerator, OneNodeHasNoLinksToCut) {

@@ -362,7 +362,7 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
                                "Add --virtual-time, or remove them");
   }
   const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
-  if (nodes == Nodes::programs || options.journal_sync || options.random_options) return;
+  if (nodes == Nodes::programs || options.may_have_journals()) return;
   if (needs_journal) {
     throw CLI::ValidationError(
         flag,

@@ -8,6 +8,8 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/network/latency_matrix.h"
+#include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::workbench {
 namespace {
@@ -80,7 +82,7 @@ class Generator {
     if (faults.slow_link && count_ > 1) slow_links();
     machine_faults();
     if (options_.random_options) lifetimes();
-    if (may_have_journals()) {
+    if (options_.may_have_journals()) {
       if (faults.disk) disks();
       leave_unsynced();
     }
@@ -89,8 +91,6 @@ class Generator {
   }
 
  private:
-  bool may_have_journals() const { return options_.journal_sync || options_.random_options; }
-
   void add(Duration at, Fault fault) {
     if (at < options_.time_limit) scenario_.faults.push_back({at, std::move(fault)});
   }
@@ -195,9 +195,20 @@ class Generator {
         [&](Duration at) { add(at, MendLinks{links}); });
   }
 
+  // A jump replaces the latency of every link, so it must exceed that of the slowest one.
+  Duration highest_latency() const {
+    Duration highest = options_.latency;
+    if (options_.latency_replay) highest = std::max(highest, options_.latency_replay->longest);
+    if (!options_.latency_matrix) return highest;
+    for (const LatencyModel& model : options_.latency_matrix->models) {
+      highest = std::max(highest, model.mean);
+    }
+    return highest;
+  }
+
   void latency_jumps() {
     Random random(options_.seed, jump_stream);
-    const Duration high = std::max(10 * options_.latency, least_jump);
+    const Duration high = std::clamp(10 * highest_latency(), least_jump, longest_latency);
     in_turn(
         random,
         [&](Duration at) {
@@ -286,7 +297,7 @@ class Generator {
       strike(suspend_stream,
              [](std::uint32_t node) { return std::pair(Suspend{node}, Resume{node}); });
     }
-    if (faults.restore && may_have_journals()) {
+    if (faults.restore && options_.may_have_journals()) {
       strike(restore_stream,
              [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RestoreBackup{node}); });
     }
@@ -294,7 +305,7 @@ class Generator {
       strike(revert_stream,
              [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RevertMemory{node}); });
     }
-    if (faults.clone && may_have_journals() && count_ > 1) clones();
+    if (faults.clone && options_.may_have_journals() && count_ > 1) clones();
   }
 
   void clock_offsets() {
@@ -369,11 +380,20 @@ class Generator {
     }
   }
 
+  // A schedule limits the length of a stall, so a longer one consists of several that overlap.
+  void stall_links(Duration at, Duration length) {
+    constexpr Duration step = longest_latency / 2;
+    for (; length > longest_latency && at < options_.time_limit; at += step, length -= step) {
+      add(at, StallLinks{{}, longest_latency});
+    }
+    add(at, StallLinks{{}, length});
+  }
+
   // After a third of the load, when rounds have long been at their full length.
   void stalls() {
     const FaultOptions& faults = options_.faults;
     const Duration at = options_.time_limit / 20 * 7;
-    if (faults.stall > Duration::zero()) add(at, StallLinks{{}, faults.stall});
+    if (faults.stall > Duration::zero()) stall_links(at, faults.stall);
     if (faults.stall_node == Duration::zero()) return;
     const auto node = static_cast<std::uint32_t>(Random(options_.seed, stall_stream).below(count_));
     add(at, Pause{node});

@@ -216,6 +216,8 @@ struct TestOptions {
   std::string server{};
   // One successful operation is enough for Maelstrom's :stats, instead of one of each kind.
   bool allows_failures = false;
+
+  bool may_have_journals() const { return journal_sync || random_options; }
 };
 
 std::string_view to_string(Workload workload);

@@ -111,7 +111,7 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
     result.why = fmt::format(
         "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
         impossible.front(),
-        test.journal_sync || test.random_options ? ", or could not write to their disks" : "");
+        test.may_have_journals() ? ", or could not write to their disks" : "");
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :
