@@ -103,7 +103,10 @@ const JournalQueue::Batch* JournalQueue::start_batch(Checkpoint checkpoint, Time
 
 std::size_t JournalQueue::written() {
   BRUIT_CHECK(writing_.has_value());
-  retry_at_ = refuses_until_ = Time::min();
+  // The pause outlasts an early retry. Otherwise writes and deletes could alternate at full speed,
+  // and each failed write would cost the keys a permanent origin.
+  if (retry_at_ == refuses_until_) refuses_until_ = Time::min();
+  retry_at_ = Time::min();
   born_.erase(born_.begin(), born_.end() - std::ssize(learned_));
   return std::exchange(writing_, std::nullopt)->own;
 }

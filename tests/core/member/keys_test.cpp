@@ -206,8 +206,11 @@ TEST_F(MemberKeys, OnlyADeleteIsWrittenInThePauseAfterAFailedWrite) {
   cluster.run(10ms);
   EXPECT_THAT(cluster["a"].key_outcomes,
               ElementsAre(Outcome::published, Outcome::broken_journal, Outcome::published));
+  EXPECT_EQ(commit("a", {{0, "new", "1"}}), Outcome::broken_journal);
   cluster.run(1s);
-  EXPECT_EQ(get("abc", "old") + get("abc", "new"), "------");
+  set("a", "new", "2");
+  cluster.run(1s);
+  EXPECT_EQ(get("abc", "old") + get("abc", "new"), "---222");
 }
 
 TEST_F(MemberKeys, AHangingWriteCompletesAsUnknownAndMayStillArrive) {

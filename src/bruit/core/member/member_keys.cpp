@@ -20,7 +20,7 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
     if (obstacle) return obstacle;
   }
   keys_.stage(std::move(writes), wall, running_clock(now));
-  if (only_deletes && keys_.writer().staged() > 0) queue_.retry_at_once();
+  if (!queue_.accepts(now) && keys_.writer().staged() > 0) queue_.retry_at_once();
   key_calls_.push_back(decided_keys_ + keys_.writer().staged());
   keys_at_ = now;
   return std::nullopt;
