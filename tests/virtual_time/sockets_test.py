@@ -101,6 +101,7 @@ func main() {
 class Faults(ServerCase):
     def test_faults_of_links_delay_tcp_and_drop_udp(self):
         cut = ("1s cut n1 -> n0", "3s heal n1 -> n0")
+        crawl = ["1s slow-link n1 -> n0 1B/s"]
         for protocol, faults, arrivals in (
                 ("tcp", cut, "0@0 1@4 2@4 3@4 4@4 5@5"),  # The fourth retransmission follows after 3 s.
                 ("udp", cut, "0@0 3@3 4@4 5@5"),
@@ -108,10 +109,19 @@ class Faults(ServerCase):
                 ("tcp", ["0s duplicate 1", "1s stall 2.2s"], "0@0 1@3 2@3 3@3 4@4 5@5"),
                 ("udp", ["2s latency constant 2s", "3s latency constant 0s"], "0@0 1@1 3@3 4@4 2@4 5@5"),
                 ("tcp", ["4s slow-link n1 -> n0 20B/s"], "0@0 1@1 2@2 3@3 4@6 5@8"),
+                ("tcp", [*crawl, "3.2s slow-link n1 -> n0 unlimited"], "0@0 1@3 2@3 3@3 4@4 5@5"),
+                ("udp", [*crawl, "3.2s slow-link n1 -> n0 unlimited"], "0@0 1@3 2@3 3@3 4@4 5@5"),
+                ("udp", [*crawl, "3.2s slow-link n0 -> n1 unlimited"], "0@0"),
                 ("tcp", ["1s pause n0", "4.2s resume n0"], "0@0 1@4 2@4 3@4 4@4 5@5")):
             with self.subTest(protocol=protocol, faults=faults):
                 self.probe(command(PROBES, "ticks", protocol), *faults)
                 self.assertEqual(sorted(self.server_log()), sorted(arrivals.split()))
+
+    def test_the_end_of_the_faults_drains_slow_links(self):
+        self.bruit("test", "-w", "broadcast", "--node-count", 2, "--time-limit", 4.2, "--seed", 1, "--no-report",
+                   *self.schedule("1s slow-link n1 -> n0 1B/s"), "--server", command(PROBES, "ticks", "tcp"),
+                   *python("-S", NODES.parents[2] / "examples/broadcast.py"))
+        self.assertEqual(self.server_log(), "0@0 1@4 2@4 3@4 4@4 5@5".split())
 
     def test_a_kill_closes_connections_and_a_power_cut_does_not(self):
         for option, faults, ending in (("", ["2s kill n0", "3s restart n0"], ["b'' 2"]),
@@ -152,6 +162,11 @@ class Faults(ServerCase):
         self.count("no-lock", *flags, "--virtual-time")
         self.count("no-lock", *flags, "--nemesis", "preempt", status=1)
         self.count("none", *flags, "--nemesis", "preempt")
+
+    def test_preemption_exposes_a_race_around_the_sending_of_a_message(self):
+        flags = ("--time-limit", 1, "--rate", 400, "--concurrency", 8)
+        self.count("replies-first", *flags, "--virtual-time")
+        self.count("replies-first", *flags, "--nemesis", "preempt", status=1)
 
 
 class Verdicts(ServerCase):

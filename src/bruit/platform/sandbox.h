@@ -69,6 +69,9 @@ class Tracer {
   // Delivers the packets that are due, and returns the hosts that should run. Call it with the
   // current time before and after a sandbox runs or is destroyed.
   std::vector<std::uint32_t> advance_network(std::chrono::nanoseconds now);
+  // The packets that await their transmission on this link leave now. Call advance_network()
+  // before and after it.
+  void drain_link(std::uint32_t from, std::uint32_t to);
   // When to call advance_network() next.
   std::optional<std::chrono::nanoseconds> next_packet() const;
   // Call this right after the host's sandbox was destroyed. Its peers are not told, and its

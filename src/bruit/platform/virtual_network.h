@@ -54,11 +54,16 @@ struct WirePacket {
 // What a link does to the packet that is about to arrive. TCP hides duplicates.
 enum class Passage : std::uint8_t { delivered, duplicated, lost, stalled };
 
+struct Transit {
+  std::chrono::nanoseconds transmission{};  // until the packet has left a slow link
+  std::chrono::nanoseconds latency{};       // from then to its arrival
+};
+
 // The first two functions are asked only about packets between different hosts.
 struct NetworkOptions {
   std::vector<std::string> names;  // of the hosts; at most host_count_max
   // How long a packet with so many bytes takes that is sent now.
-  std::function<std::chrono::nanoseconds(std::uint32_t from, std::uint32_t to, std::size_t)> delay;
+  std::function<Transit(std::uint32_t from, std::uint32_t to, std::size_t)> delay;
   std::function<Passage(std::uint32_t from, std::uint32_t to)> passage;
   // Sees each packet when it arrives or is lost.
   std::function<void(const WirePacket&)> on_packet;

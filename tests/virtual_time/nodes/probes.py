@@ -37,11 +37,15 @@ def echo():
 
 
 def counter(directory, flaw):
-    """Keeps its last id in a file. The flaws are `no-sync`, and `no-lock`, a race around a system call."""
+    """Keeps its last id in a file. The flaws are `no-sync`, and the races `no-lock` and `replies-first`."""
     file = os.open(os.path.join(directory, "last"), os.O_RDWR | os.O_CREAT)
     lock = threading.Lock()
+    sent = []
 
     def generate(request):
+        if flaw == "replies-first":
+            reply(request, id=f"{request['dest']}-{len(sent)}")
+            return sent.append(request)
         with threading.Lock() if flaw == "no-lock" else lock:
             number = int(os.pread(file, 20, 0) or 0) + 1
             os.pwrite(file, b"%d" % number, 0)

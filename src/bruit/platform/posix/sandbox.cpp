@@ -19,6 +19,7 @@ bool Tracer::has_fixed_addresses() const { return false; }
 std::vector<std::string> Tracer::changed_inputs() const { return {}; }
 void Tracer::create_network(NetworkOptions) {}
 std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { return {}; }
+void Tracer::drain_link(std::uint32_t, std::uint32_t) {}
 std::optional<std::chrono::nanoseconds> Tracer::next_packet() const { return std::nullopt; }
 std::size_t Tracer::cut_power(std::uint32_t) { return 0; }
 

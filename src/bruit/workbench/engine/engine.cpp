@@ -486,6 +486,7 @@ void Engine::on_fault(const Fault& fault, Time now) {
   if (const auto* preemption = std::get_if<SetPreemption>(&fault)) {
     host_->set_preemption(preemption->probability);
   }
+  if (std::holds_alternative<SetLinkRate>(fault)) host_->drain_unlimited_links(now);
   start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_fault(fault, now);
 }
@@ -496,6 +497,7 @@ void Engine::on_stall_over(const StallLinks& stall, Time now) {
 
 void Engine::on_faults_over(Time now) {
   host_->set_preemption(0);
+  host_->drain_unlimited_links(now);
   start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_faults_over(now);
 }

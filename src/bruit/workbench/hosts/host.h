@@ -84,6 +84,8 @@ class Host {
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
   // Follows the kill() of a power cut.
   virtual void cut_power(std::uint32_t /*node*/, Time /*now*/) {}
+  // The limit of some links may have been lifted. It concerns hosts that carry packets themselves.
+  virtual void drain_unlimited_links(Time /*now*/) {}
   // Nothing happens where nodes have no threads.
   virtual void set_preemption(double /*probability*/) {}
   // Whether a node that restarts must be sent `init` again, and hears nothing else until it has

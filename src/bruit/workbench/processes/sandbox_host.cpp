@@ -257,6 +257,14 @@ void SandboxHost::cut_power(std::uint32_t index, Time now) {
   files_.log(index, "[bruit: " + what + "]");
 }
 
+void SandboxHost::drain_unlimited_links(Time now) {
+  if (!sockets_) return;
+  now_ = now;
+  advance_network();
+  sockets_->drain_unlimited_links(tracer_);
+  advance_network();
+}
+
 void SandboxHost::set_preemption(double probability) {
   preemption_ = probability;
   for (Node& node : nodes_) {

@@ -47,9 +47,9 @@ class SandboxHost final : public Host {
   // Applies a step of the wall clock before the node starts. It replaces the node's next
   // step_clock().
   void offset_clock(std::uint32_t node, Duration by);
-  // Lets the nodes' directories lose unsynced writes, as they always can with sockets. Call it
-  // before start().
-  void allow_power_cuts() { has_disks_ = true; }
+  // Intercepts all writes, as is always done with sockets. Otherwise a power cut would undo none,
+  // and the sending of a message would not be preempted. Call it before start().
+  void intercept_writes() { has_disks_ = true; }
   // Loads all programs. Throws std::exception with a message for people.
   void start();
 
@@ -57,6 +57,7 @@ class SandboxHost final : public Host {
   void tick(std::uint32_t node, Time now) override;
   void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
   void cut_power(std::uint32_t node, Time now) override;
+  void drain_unlimited_links(Time now) override;
   void set_preemption(double probability) override;
   void restart(std::uint32_t node, Time now) override;
   void pause(std::uint32_t node, Time now) override;

@@ -68,19 +68,26 @@ void SocketHosts::place(std::uint32_t node, const std::string& directory,
 }
 
 // A slow link transmits one packet after the other, as it does with messages (network.h).
-Duration SocketHosts::delay(std::uint32_t from, std::uint32_t to, std::size_t size) {
+platform::Transit SocketHosts::delay(std::uint32_t from, std::uint32_t to, std::size_t size) {
   const Duration latency =
       context_.draw_latency(from, to, now_) + Duration(random_.below(socket_jitter.count()));
   const std::uint64_t rate = context_.link_conditions()->rate_of(from, to);
-  if (rate == 0) {
-    busy_until_.erase({from, to});
-    return latency;
-  }
+  if (rate == 0) return {.latency = latency};
   const Duration transmission =
       Duration(std::chrono::seconds(size + packet_header_size)) / static_cast<Duration::rep>(rate);
   Time& busy_until = busy_until_[{from, to}];
   busy_until = std::max(busy_until, now_) + transmission;
-  return busy_until - now_ + latency;
+  return {busy_until - now_, latency};
+}
+
+void SocketHosts::drain_unlimited_links(platform::Tracer& tracer) {
+  for (const auto& [link, until] : std::exchange(busy_until_, {})) {
+    if (context_.link_conditions()->rate_of(link.first, link.second) > 0) {
+      busy_until_.emplace(link, until);
+    } else {
+      tracer.drain_link(link.first, link.second);
+    }
+  }
 }
 
 platform::Passage SocketHosts::passage(std::uint32_t from, std::uint32_t to) {

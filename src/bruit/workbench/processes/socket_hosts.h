@@ -35,11 +35,14 @@ class SocketHosts {
   // Set if the nodes see the real paths of their directories, which differ from run to run.
   const std::optional<std::string>& why_paths_vary() const { return why_paths_vary_; }
 
+  // Sends off the packets that wait on links whose limit was lifted.
+  void drain_unlimited_links(platform::Tracer& tracer);
+
   TrafficLog& traffic() { return traffic_; }
   const TrafficLog& traffic() const { return traffic_; }
 
  private:
-  Duration delay(std::uint32_t from, std::uint32_t to, std::size_t size);
+  platform::Transit delay(std::uint32_t from, std::uint32_t to, std::size_t size);
   platform::Passage passage(std::uint32_t from, std::uint32_t to);
 
   const TestOptions& options_;

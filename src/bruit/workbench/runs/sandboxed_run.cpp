@@ -30,7 +30,7 @@ class SandboxedRun {
   RunTiming run(const ConductLog& conduct) {
     timing_.launched = std::chrono::system_clock::now();
     offset_clocks();
-    if (has_power_cut(engine_.scenario())) host_.allow_power_cuts();
+    if (needs_sandbox(engine_.scenario())) host_.intercept_writes();
     host_.start();
     engine_.start(host_, Time{});
     while (!engine_.finished()) step();

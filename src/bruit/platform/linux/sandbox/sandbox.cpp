@@ -133,6 +133,10 @@ std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds now)
   return network ? network->advance(now) : std::vector<std::uint32_t>();
 }
 
+void Tracer::drain_link(std::uint32_t from, std::uint32_t to) {
+  if (auto& network = state_->neighbourhood.network) network->drain_link(from, to);
+}
+
 std::optional<std::chrono::nanoseconds> Tracer::next_packet() const {
   const auto& network = state_->neighbourhood.network;
   if (!network || network->next_event() == sandbox::never) return std::nullopt;

@@ -134,8 +134,27 @@ void Network::fail(Socket& socket, int error) {
   touch(socket);
 }
 
-Nanos Network::arrival(std::uint32_t from, std::uint32_t to, std::size_t size) const {
-  return now_ + loopback_delay + (from == to ? Nanos::zero() : options_.delay(from, to, size));
+Network::Journey Network::journey(std::uint32_t from, std::uint32_t to, std::size_t size) const {
+  const Transit transit = from == to ? Transit{} : options_.delay(from, to, size);
+  const Nanos leaves = now_ + transit.transmission;
+  return {leaves, leaves + transit.latency + loopback_delay};
+}
+
+void Network::drain_link(std::uint32_t from, std::uint32_t to) {
+  const auto leave_now = [this](Nanos& leaves, Nanos& due) {
+    if (leaves > now_) due -= std::exchange(leaves, now_) - now_;
+  };
+  for (auto& [id, socket] : sockets_) {
+    auto& outbox = socket.connection.outbox;
+    if (outbox.empty() || socket.host != from || route(from, socket.remote.ip) != to) continue;
+    for (Segment& segment : outbox) leave_now(segment.leaves, segment.due);
+    set_timer(socket);
+  }
+  for (auto& [was_due, flight] : std::exchange(flights_, {})) {
+    Nanos due = was_due;
+    if (flight.packet.from == from && flight.packet.to == to) leave_now(flight.leaves, due);
+    flights_.emplace(due, std::move(flight));
+  }
 }
 
 Passage Network::passage(std::uint32_t from, std::uint32_t to) const {

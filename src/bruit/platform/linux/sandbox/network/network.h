@@ -53,6 +53,7 @@ class Network {
   bool take_change(std::uint32_t host) { return std::exchange(hosts_[host].has_changed, false); }
   // Notices closed sockets and free buffers. Call it after a program has run or ended.
   void settle();
+  void drain_link(std::uint32_t from, std::uint32_t to);
   // A host without power loses its sockets without telling their peers, and receives nothing.
   void set_power(std::uint32_t host, bool is_on);
 
@@ -67,6 +68,10 @@ class Network {
   struct Flight {
     WirePacket packet;  // without its bytes
     std::string bytes;
+    Nanos leaves{};  // as in a Segment
+  };
+  struct Journey {
+    Nanos leaves, arrives;
   };
 
   // The host that `from` reaches at this address.
@@ -76,7 +81,7 @@ class Network {
   std::vector<Socket*> bound_at(std::uint32_t host, Protocol protocol, SocketAddress address);
   bool is_taken(const Socket& socket, SocketAddress address);
   void unbind(const Socket& socket);
-  Nanos arrival(std::uint32_t from, std::uint32_t to, std::size_t size) const;
+  Journey journey(std::uint32_t from, std::uint32_t to, std::size_t size) const;
   Passage passage(std::uint32_t from, std::uint32_t to) const;
   void touch(const Socket& socket);
   void erase(Socket& socket);

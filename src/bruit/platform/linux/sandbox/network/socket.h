@@ -27,7 +27,8 @@ inline constexpr int keepalive_probes = 9;
 struct Segment {
   WirePacket::Kind kind{};
   std::string bytes{};
-  Nanos due{};  // when it arrives, or is tried again
+  Nanos due{};     // when it arrives, or is tried again
+  Nanos leaves{};  // when a slow link has transmitted it
 };
 
 struct Datagram {

@@ -54,10 +54,11 @@ int Network::listen(Socket& socket, std::size_t backlog) {
 
 void Network::send(Socket& socket, PacketKind kind, std::string bytes) {
   Connection& connection = socket.connection;
-  const Nanos due = arrival(socket.host, *route(socket.host, socket.remote.ip), bytes.size());
+  const auto [leaves, due] =
+      journey(socket.host, *route(socket.host, socket.remote.ip), bytes.size());
   connection.unacknowledged += bytes.size();
   connection.has_sent_fin = connection.has_sent_fin || kind == PacketKind::close;
-  connection.outbox.push_back({kind, std::move(bytes), due});
+  connection.outbox.push_back({kind, std::move(bytes), due, leaves});
   set_timer(socket);
 }
 

@@ -10,8 +10,8 @@ int Network::send_datagram(Socket& socket, SocketAddress to, std::string bytes) 
   WirePacket packet{.kind = WirePacket::Kind::datagram, .from = socket.host, .destination = to};
   if (const int error = prepare_route(socket, packet.source, packet.destination)) return error;
   packet.to = *route(socket.host, packet.destination.ip);
-  const Nanos due = arrival(packet.from, packet.to, bytes.size());
-  flights_.emplace(due, Flight{packet, std::move(bytes)});
+  const auto [leaves, due] = journey(packet.from, packet.to, bytes.size());
+  flights_.emplace(due, Flight{packet, std::move(bytes), leaves});
   return 0;
 }
 
@@ -52,7 +52,8 @@ void Network::deliver(const Flight& flight) {
                            .to = packet.from,
                            .source = packet.destination,
                            .destination = packet.source};
-  flights_.emplace(arrival(refusal.from, refusal.to, 0), Flight{refusal, {}});
+  const auto [leaves, due] = journey(refusal.from, refusal.to, 0);
+  flights_.emplace(due, Flight{refusal, {}, leaves});
 }
 
 }  // namespace bruit::platform::sandbox
