@@ -203,12 +203,12 @@ TEST(FaultGenerator, ALatencyJumpExceedsTheSlowestLinkAndFitsIntoASchedule) {
   TestOptions matrix = usual();
   matrix.latency_matrix =
       std::make_shared<LatencyMatrix>(parse_latency_matrix("regions a b\na 1ms 2s\nb 3s 1ms\n"));
-  EXPECT_EQ(jump(matrix), seconds(30));
+  EXPECT_EQ(jump(matrix), seconds(6));
 
   TestOptions replay = usual();
   replay.latency_replay = std::make_shared<LatencyReplay>(
       parse_latency_replay("sent_ms,delay_ms\n0,4000\n1,5\n", replay.nodes));
-  EXPECT_EQ(jump(replay), seconds(40));
+  EXPECT_EQ(jump(replay), seconds(8));
 
   TestOptions slow = usual();
   slow.latency = longest_latency / 2;

@@ -195,10 +195,9 @@ class Generator {
         [&](Duration at) { add(at, MendLinks{links}); });
   }
 
-  // A jump replaces the latency of every link, so it must exceed that of the slowest one.
-  Duration highest_latency() const {
-    Duration highest = options_.latency;
-    if (options_.latency_replay) highest = std::max(highest, options_.latency_replay->longest);
+  // A jump replaces the latencies of a matrix or a replay, so it must exceed the highest of them.
+  Duration highest_listed_latency() const {
+    Duration highest = options_.latency_replay ? options_.latency_replay->longest : Duration{};
     if (!options_.latency_matrix) return highest;
     for (const LatencyModel& model : options_.latency_matrix->models) {
       highest = std::max(highest, model.mean);
@@ -208,7 +207,8 @@ class Generator {
 
   void latency_jumps() {
     Random random(options_.seed, jump_stream);
-    const Duration high = std::clamp(10 * highest_latency(), least_jump, longest_latency);
+    const Duration wanted = std::max(10 * options_.latency, 2 * highest_listed_latency());
+    const Duration high = std::clamp(wanted, least_jump, longest_latency);
     in_turn(
         random,
         [&](Duration at) {

@@ -11,7 +11,8 @@
 //
 //   one-way       a link, or all that one node sends, or all that it hears, is cut
 //   pause, kill   a node is frozen, or dead and then restarted
-//   latency-jump  the mean latency is ten times that of the slowest link, from 200 ms to an hour
+//   latency-jump  the mean latency is ten times as high, from 200 ms to an hour, and at least
+//                 twice the highest of a matrix or a replay
 //                 these four come after U[0, 2 * interval) and last U[0, interval)
 //   reorder       one message in ten takes longer, by up to the mean latency and at least 10 ms
 //   drift         every clock runs fast or slow by up to 1 %
