@@ -122,6 +122,17 @@ class Keys(AgentTest):
         a.start()
         self.assertEqual(a.call("KEYS", "*"), ["j"])
 
+    def test_a_delete_passes_after_a_failed_write_and_a_refusal_keeps_its_cause(self):
+        host = Host(self)
+        client = self.agent("a", environment=host.environment).client()
+        self.assertEqual(client.call("SET", "old", "v"), "+OK")
+        host.set("disk_is_full")
+        refusal = "-ERR DISK .*the disk is full"
+        self.assertRegex(client.call("SET", "new", "v"), refusal)
+        host.set("disk_is_full", 0)
+        self.assertEqual(client.call("DEL", "old"), 1)
+        self.assertRegex(client.call("SET", "new", "v"), refusal + r"|^\+OK")  # The pause lasts for only a second.
+
     def test_keys_are_written_while_publishers_wait_for_a_dead_peer(self):
         a, b = self.cluster("ab", "--retain-bytes", "64KiB")
         b.kill()

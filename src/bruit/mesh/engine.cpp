@@ -227,7 +227,7 @@ void Engine::settle_member(Duration write_wait) {
     using Result = core::Member::WriteResult;
     const Result failure = written->is_there_perhaps ? Result::unknown : Result::failed;
     is_writing_ = false;
-    reporter_->note_write(written->error);
+    if (!written->error.empty()) reporter_->note_failed_write(written->error);
     member_->end_write(written->error.empty() ? Result::durable : failure, now, output_);
   }
   member_->settle(now, output_);

@@ -123,6 +123,12 @@ void Reporter::report_roster(core::Time now) {
 }
 
 std::string Reporter::journal_error() const {
+  const bool is_working = member_.journal_health() == core::Member::JournalHealth::working;
+  return is_working ? "" : latest_journal_error();
+}
+
+// A refusal still needs the cause when a delete has succeeded in the pause after a failure.
+std::string Reporter::latest_journal_error() const {
   if (member_.journal_health() != core::Member::JournalHealth::hanging) return write_error_;
   const auto limit = std::chrono::floor<std::chrono::seconds>(limits::write_timeout).count();
   return "a write to " + options_.data_dir.string() + " has not ended for more than " +
@@ -166,7 +172,8 @@ PublishResult Reporter::result_of(const core::Completion& completion) const {
       return refused(RefusalCause::back_pressure,
                      "The disk does not keep up with the values. Retry later.");
     case Outcome::broken_journal:
-      return refused(RefusalCause::journal, "The journal cannot be written: " + journal_error());
+      return refused(RefusalCause::journal,
+                     "The journal cannot be written: " + latest_journal_error());
     case Outcome::keys_full:
       return refused(RefusalCause::keys_full,
                      "The keys have " + std::to_string(member_.keys().writer().bytes()) +
@@ -180,7 +187,7 @@ PublishResult Reporter::result_of(const core::Completion& completion) const {
           {},
           "The write may or may not reach the members. " +
               (member_.has_left() ? "The member has left the cluster."
-                                  : "The journal cannot be written: " + journal_error())};
+                                  : "The journal cannot be written: " + latest_journal_error())};
 }
 
 std::vector<Member> Reporter::members(core::Time now) const {

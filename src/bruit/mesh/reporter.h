@@ -19,8 +19,7 @@ class Reporter {
   void report(const core::Member::Output& output, core::Time now);
   // Counts the latencies of values that one message of `from` has brought.
   void count_latencies(core::NodeId from, const std::vector<Duration>& ages, core::Time now);
-  // `error` is empty if the write has succeeded.
-  void note_write(std::string error) { write_error_ = std::move(error); }
+  void note_failed_write(std::string error) { write_error_ = std::move(error); }
   PublishResult result_of(const core::Completion& completion) const;
 
   // These leave out what only the transport knows.
@@ -29,6 +28,7 @@ class Reporter {
 
  private:
   std::string journal_error() const;
+  std::string latest_journal_error() const;
   std::string why_unconfirmed() const;
   void report_event(core::Member::Event event);
   void report_gaps(const std::vector<core::Gap>& gaps, core::Time now);
