@@ -115,7 +115,8 @@ Judgement judge_directory(const std::filesystem::path& directory, JudgeOptions& 
     options.availability = logged_availability(*settings.availability, directory);
   if (options.workload.empty() && settings.workload)
     options.workload = to_string(*settings.workload);
-  const Checker& checker = choose_checker(history->string(), options);
+  const std::string history_path = history->string();
+  const Checker& checker = choose_checker(history_path, options);
   if (checker.transactions) {
     options.workload = checker.name;
     notes.push_back(take_models(settings, options));
@@ -124,7 +125,7 @@ Judgement judge_directory(const std::filesystem::path& directory, JudgeOptions& 
     options.total_amount = settings.total_amount;
     notes.push_back(fmt::format("The expected total is {}, as in the run.", *options.total_amount));
   }
-  Judgement judgement = judge_history_file(history->string(), options, checker);
+  Judgement judgement = judge_history_file(history_path, options, checker);
   doubt_valid_verdict(judgement, failures);
   judgement.notes.insert(judgement.notes.begin(), notes.begin(), notes.end());
   judgement.stored_results = std::move(results);

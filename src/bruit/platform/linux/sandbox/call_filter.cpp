@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <linux/audit.h>
-#include <linux/fs.h>
 #include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <signal.h>
@@ -85,6 +84,8 @@ class FilterBuilder {
 void allow_harmless_arguments(FilterBuilder& filter) {
   constexpr std::uint32_t all_bits = ~std::uint32_t{0};
   constexpr std::uint32_t get_terminal_2 = 0x802c542a;  // TCGETS2, whose macro needs a kernel type
+  // FICLONE and FS_IOC_GETFLAGS, whose header conflicts with <sys/mount.h> in older C libraries.
+  constexpr std::uint32_t clone_file = _IOW(0x94, 9, int), get_file_flags = _IOR('f', 1, long);
   filter.on(SYS_futex, 1, static_cast<std::uint32_t>(FUTEX_CMD_MASK),
             {FUTEX_WAKE, FUTEX_WAKE_BITSET, FUTEX_WAKE_OP, FUTEX_REQUEUE, FUTEX_CMP_REQUEUE},
             SECCOMP_RET_ALLOW);
@@ -95,13 +96,12 @@ void allow_harmless_arguments(FilterBuilder& filter) {
             {F_GETFD, F_SETFD, F_GETFL, F_SETLK, F_OFD_SETLK, F_GETPIPE_SZ, F_GETSIG, F_SETSIG,
              F_ADD_SEALS, F_GET_SEALS},
             SECCOMP_RET_ALLOW);
-  filter.on(
-      SYS_ioctl, 1, all_bits,
-      {FIONREAD,       FIOCLEX,        FIONCLEX,    FIOASYNC,     FICLONE,     FS_IOC_GETFLAGS,
-       TCGETS,         get_terminal_2, TCSETS,      TCSETSW,      TCSETSF,     TIOCGWINSZ,
-       TIOCGPGRP,      TIOCOUTQ,       SIOCGIFCONF, SIOCGIFFLAGS, SIOCGIFADDR, SIOCGIFBRDADDR,
-       SIOCGIFNETMASK, SIOCGIFHWADDR,  SIOCGIFMTU,  SIOCGIFINDEX, SIOCGIFNAME},
-      SECCOMP_RET_ALLOW);
+  filter.on(SYS_ioctl, 1, all_bits,
+            {FIONREAD,       FIOCLEX,        FIONCLEX,    FIOASYNC,     clone_file,  get_file_flags,
+             TCGETS,         get_terminal_2, TCSETS,      TCSETSW,      TCSETSF,     TIOCGWINSZ,
+             TIOCGPGRP,      TIOCOUTQ,       SIOCGIFCONF, SIOCGIFFLAGS, SIOCGIFADDR, SIOCGIFBRDADDR,
+             SIOCGIFNETMASK, SIOCGIFHWADDR,  SIOCGIFMTU,  SIOCGIFINDEX, SIOCGIFNAME},
+            SECCOMP_RET_ALLOW);
   filter.on(SYS_mmap, 2, PROT_EXEC | PROT_WRITE, {PROT_EXEC}, SECCOMP_RET_TRACE);
   filter.on(SYS_rt_sigaction, 0, all_bits, {SIGSEGV}, SECCOMP_RET_TRACE);
   // With this flag, libraries pass a descriptor instead of a path.
