@@ -32,6 +32,18 @@ TEST(SimCommand, RefusesWorkloadsThatStrategiesDoNotAnswer) {
   }
 }
 
+TEST(SimCommand, ChecksALimitOnComponentProgressInALargeCluster) {
+  const TemporaryFolder folder;
+  const std::string schedule = (folder.path() / "schedule.txt").string();
+  std::ofstream(schedule) << "scenario 1\n0s pause n0\n0s client 1 broadcast\n";
+  const Finished finished =
+      sim({"--strategy", "tree", "--node-count", "2001", "--concurrency", "2", "--time-limit", "5",
+           "--latency", "100", "--seed", "1", "--schedule", schedule, "--expect-component-progress",
+           "1ms", "--failover-grace", "1ms"});
+  EXPECT_EQ(finished.code, 1);
+  EXPECT_THAT(finished.out + finished.err, HasSubstr("component"));
+}
+
 TEST(SimCommand, SaysThatAFileCannotBeWrittenBeforeItBegins) {
   for (const auto* flag : {"--csv", "--json", "--trace", "--shrink"}) {
     const Finished finished = sim({"--seed", "0", flag, "/no-such-folder/file"});

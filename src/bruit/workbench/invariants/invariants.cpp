@@ -48,9 +48,9 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
       deliveries_(options.nodes.size(), expectations.retention),
       nodes_(options.nodes.size()),
       live_(static_cast<std::uint32_t>(options.nodes.size())) {
-  if (!scenario.faults.empty() && options.nodes.size() <= component_nodes_max) {
-    faults_.emplace(options);
-  }
+  const bool tracks_components =
+      expectations.component_progress || options.nodes.size() <= component_nodes_max;
+  if (!scenario.faults.empty() && tracks_components) faults_.emplace(options);
   if (is_open_cluster(options)) members_.emplace(names_);
   if (options.keys) keys_.emplace(names_);
 }

@@ -105,8 +105,8 @@ struct InvariantReport {
 class Invariants final : public EventLog {
  public:
   // All are copied as far as needed. Component progress is looked at if `scenario` has faults and
-  // there are up to component_nodes_max nodes, since it takes time quadratic in their number at
-  // each fault.
+  // it has a limit or there are up to component_nodes_max nodes, since it takes time quadratic in
+  // their number at each fault.
   Invariants(const TestOptions& options, const Expectations& expectations,
              const Scenario& scenario);
   static constexpr std::size_t component_nodes_max = 2000;
