@@ -41,7 +41,7 @@ TEST(SimCommand, ChecksALimitOnComponentProgressInALargeCluster) {
            "--latency", "100", "--seed", "1", "--schedule", schedule, "--expect-component-progress",
            "1ms", "--failover-grace", "1ms"});
   EXPECT_EQ(finished.code, 1);
-  EXPECT_THAT(finished.out + finished.err, HasSubstr("component"));
+  EXPECT_THAT(finished.out + finished.err, HasSubstr("stalled component"));
 }
 
 TEST(SimCommand, SaysThatAFileCannotBeWrittenBeforeItBegins) {
