@@ -109,7 +109,7 @@ enum class PublishError {
   invalid_topic,  // empty, longer than topic_size_max, or in `all_spaces`
   too_large,      // above Options::value_size_max, key_size_max or batch_size_max
   refused,        // not published: back-pressure, a broken disk, or a member that is leaving
-  unknown,        // a write hangs or has failed midway, and the value may still be delivered
+  unknown,        // a write hangs, failed midway or was pending at a leave; it may be delivered
   invalid_key,    // the space of a key or its time to live is out of range
 };
 
