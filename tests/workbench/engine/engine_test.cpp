@@ -254,6 +254,24 @@ TEST(Restart, LeavesTheNodeTenSecondsInWhichItIsNotFrozen) {
   EXPECT_EQ(test.now, Time{} + seconds(24));
 }
 
+TEST(Restart, LetsOnlyInitReachTheNodeUntilItAnswersEvenAfterAPause) {
+  ScheduledEngineTest test({{seconds(1), Kill{1}},
+                            {seconds(2), Restart{1}},
+                            {seconds(3), Pause{1}},
+                            {seconds(4), Resume{1}}});
+  std::vector<Request::Kind> after_restart;
+  test.host.answer = [&](std::uint32_t node, const Packet& packet, const Request& request,
+                         Time time) {
+    if (node == 1 && time >= Time{} + seconds(2)) {
+      after_restart.push_back(request.kind);
+    } else {
+      test.host.reply_ok(node, packet, request, time);
+    }
+  };
+  test.run();
+  EXPECT_THAT(after_restart, testing::ElementsAre(Request::Kind::init));
+}
+
 TEST_F(EngineTest, GoesThroughItsPhases) {
   run();
   EXPECT_FALSE(engine.early_end());

@@ -469,7 +469,8 @@ void Engine::apply_to_node(const Fault& fault, Time now) {
     host_->pause(pause->node, now);
   }
   if (const auto* resume = std::get_if<Resume>(&fault)) {
-    network_.set_down(resume->node, false);  // it may have been suspended
+    // This ends a suspend. A restarted node stays down, or it gets requests while it initialises.
+    network_.set_down(resume->node, start_up_.awaits(resume->node));
     start_up_.on_resume(resume->node, now);
     host_->resume(resume->node, now);
   }

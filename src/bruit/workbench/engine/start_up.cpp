@@ -153,6 +153,11 @@ void StartUp::await_restart(std::uint32_t client, std::uint32_t node, Time now) 
   queue_.push(now + timeout(Stage::init), EventKind::restart_timeout, node, client);
 }
 
+bool StartUp::awaits(std::uint32_t node) const {
+  return std::ranges::any_of(restarting_,
+                             [&](const auto& waiting) { return waiting.second.node == node; });
+}
+
 void StartUp::forget(std::uint32_t node) {
   std::erase_if(restarting_, [&](const auto& waiting) { return waiting.second.node == node; });
 }

@@ -47,6 +47,8 @@ class StartUp {
 
   // After a restart: the node counts as dead until it has answered `init`.
   void ask_again(std::uint32_t node, Time now);
+  // Whether the node was asked again and has not answered yet.
+  bool awaits(std::uint32_t node) const;
   // It was killed before it answered.
   void forget(std::uint32_t node);
   // While it is frozen it cannot answer: it has all its time when it thaws.
