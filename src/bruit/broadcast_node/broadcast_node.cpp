@@ -122,7 +122,7 @@ std::optional<std::string> BroadcastNode::refusal() {
     if (!std::exchange(log_full_, true)) {
       node_.log(LogLevel::warning, reason +
                                        "; broadcasts are refused, and the stored values are kept. "
-                                       "Raise --log-limit, or set a retention");
+                                       "Raise --log-limit, or replace it with a retention");
     }
     return reason;
   }

@@ -246,7 +246,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->default_str("10");
   app.add_option(
          "--recovery", recovery_seconds_,
-         "Wait this long between the last fault and the final reads (a bare number is in "
+         "Wait this long between the heal and the final reads (a bare number is in "
          "seconds). Strategies with a large latency budget get more time, and rounds may wait "
          "for its sweep")
       ->transform(optional_unit(std::chrono::seconds(1)))
