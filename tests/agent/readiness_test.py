@@ -65,6 +65,16 @@ class Readiness(AgentTest):
             wait_for(lambda: supervisor.recv(1000) == b"READY=1")
         self.assertEqual(b.call("DBSIZE"), 3001)
 
+    def test_a_first_member_waits_for_a_missing_one_and_names_it(self):
+        a, b = self.cluster("ab", "--remove-after", "2s")
+        b.stop()
+        a.wait_for_status(missing_members=1)
+        a.stop()
+        a.start()
+        self.assertIn("the keys of b", status(a).get("problem", ""))
+        b.start()
+        self.assertEqual(when_ready(a)["missing_members"], 0)
+
     def test_a_cold_start_with_a_dead_seed_ends_for_later_members_too(self):
         a = self.agent("a", "--join", f"127.0.0.1:{self.reserve_port()}", "--map-accept-incomplete")
         a.call("SET", "flag", "on")

@@ -260,6 +260,10 @@ void Reporter::list_awaited(Status& status, core::Time now) const {
     status.awaited_members.push_back(record != nullptr ? record->name
                                                        : format_member_id(id.bits()));
   }
+  if (status.is_settled) return;
+  for (const Record& record : member_.node().records(now)) {
+    if (record.state == State::removed) status.awaited_members.push_back(record.name);
+  }
 }
 
 }  // namespace bruit::mesh::detail

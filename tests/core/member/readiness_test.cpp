@@ -159,6 +159,33 @@ TEST_F(MemberReadiness, AnIsolatedMemberComesUpAfter15SecondsAndKnowsItsLastSync
   EXPECT_EQ(cluster.member("b").keys_synced_at(), synced_at);
 }
 
+TEST_F(MemberReadiness, AMemberWithoutSeedsWaitsForThoseThatItsDowntimeMadeMissing) {
+  start_three(cluster);
+  Disk disk = cluster["a"].disk.value();
+  cluster.kill("a");
+  set("b", "k");
+  cluster.run(2min);
+  for (roster::Record& record : disk.roster) record.age += 2min;
+  cluster.start("a", {}, disk);
+  cluster.run(1ms);
+  EXPECT_EQ(cluster.member("a").node().roster().count_missing(), 2U);
+  EXPECT_LT(run_until_ready("a"), 3s);
+  EXPECT_TRUE(has("a", "k"));
+}
+
+TEST_F(MemberReadiness, AMissingMemberDelaysAColdStartUntilItIsRemoved) {
+  start_three(cluster);
+  const NodeId dead = cluster.member("c").self();
+  cluster.kill("c");
+  cluster.run(2min);
+  for (const char* address : {"a", "b"}) restart(address, {"a"});
+  EXPECT_EQ(run_until_ready("a"), 15s);
+  ASSERT_TRUE(cluster.remove("a", dead));
+  cluster.run(2s);
+  for (const char* address : {"a", "b"}) restart(address, {"a"});
+  EXPECT_LT(run_until_ready("a"), 3s);
+}
+
 TEST_F(MemberReadiness, AMemberThatAcceptsLessGivesItsSilentSeedsUpOnlyWhenItHasSettled) {
   cluster.options.keys.accepts_incomplete = true;
   cluster.start("b", {"dead"});

@@ -67,8 +67,10 @@ std::set<NodeId> Readiness::awaited(NodeId self, std::span<const NodeId> others)
 }
 
 // The members of a running cluster dial their seeds, so one whose seeds are itself waits for that.
+// A long downtime makes all peers missing, and they may be the only ones with the recent keys.
 Time Readiness::settles_at(std::span<const NodeId> others) const {
-  const bool waits = seeds_.has_silent || (seeds_.lead_only_to_self && others.empty());
+  const bool waits =
+      seeds_.has_silent || has_unlisted_ || (seeds_.lead_only_to_self && others.empty());
   Time at = waits ? start_ + timing::settle_silence : start_;
   for (const NodeId other : others) {
     if (covered_.contains(other)) continue;

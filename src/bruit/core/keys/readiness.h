@@ -29,6 +29,8 @@ class Readiness {
   void describe(Sender& self) const;
 
   void set_seeds(Seeds seeds) { seeds_ = std::move(seeds); }
+  // Whether members may exist that conclude() is not given, such as missing ones.
+  void set_has_unlisted(bool has_unlisted) { has_unlisted_ = has_unlisted; }
   // A member is silent only from the first probe on.
   void on_probed(NodeId peer, Time now);
   void on_heard(NodeId peer, Time now);
@@ -46,6 +48,7 @@ class Readiness {
 
   bool is_complete_, accepts_incomplete_;
   bool is_settled_ = false;
+  bool has_unlisted_ = false;
   Time start_;
   Seeds seeds_;
   std::map<NodeId, std::vector<NodeId>> seeds_of_;  // the incomplete members that it has covered

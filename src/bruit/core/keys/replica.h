@@ -39,9 +39,9 @@
 //              while any of its touches does. M3 waits until the named write is counted, and a
 //              touch goes when its value is gone. (writer.h)
 // M11 Settle   After each start, a member is *settled* when it has all that a ready member has, or
-//              when it has all of each member and seed that has not been silent for 15 s. Alone,
-//              and with itself as its seed, it waits that long to be dialled. It is *ready* when it
-//              is settled, and complete or told to accept less. (readiness.h)
+//              when it has all of each member and seed that has not been silent for 15 s. It waits
+//              that long if a member is missing, or if it is alone with itself as its seed. It is
+//              *ready* when it is settled, and complete or told to accept less. (readiness.h)
 //
 // All times here are on the *running clock*, which stands still while the host is suspended.
 //
@@ -111,7 +111,10 @@ class Replica {
   void set_members(NodeId self, std::vector<NodeId> others, std::vector<NodeId> heirs,
                    bool is_leaving, Time now);
   // Whether members may exist that set_members() does not list: missing ones, or those of a seed.
-  void set_has_unlisted(bool has_unlisted) { horizon_.set_has_unlisted(has_unlisted); }
+  void set_has_unlisted(bool has_unlisted) {
+    horizon_.set_has_unlisted(has_unlisted);
+    readiness_.set_has_unlisted(has_unlisted);
+  }
   void set_neighbours(std::span<const NodeId> neighbours) { links_.assign(neighbours); }
   void set_seeds(Readiness::Seeds seeds) { readiness_.set_seeds(std::move(seeds)); }
   // A part of a message of `peer` has arrived.
