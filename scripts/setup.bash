@@ -35,6 +35,14 @@ fail_arguments() {
   exit "$exit_bad_arguments"
 }
 
+# accept_only_help ARGUMENT...: for a script without arguments, which defines usage(). Returns only if there are none.
+accept_only_help() {
+  (($# > 0)) || return 0
+  [[ $1 == -h || $1 == --help ]] || fail_arguments "unknown argument \"$1\" (try $0 --help)"
+  usage
+  exit 0
+}
+
 # --- one step with its log --------------------------------------------------------------------------
 
 # logged_step DOING DONE LOG COMMAND...: runs COMMAND with its output in LOG, showing only how far it

@@ -167,6 +167,17 @@ class SetUpTest(unittest.TestCase):
         self.assertIn("scripts/linting/lint.py\n", self.run_bash("scripts/lint --list"))
         self.assertEqual(self.log("apt-get"), "")
 
+    def test_help_and_unknown_arguments_install_nothing(self):
+        scripts = [path.relative_to(self.root) for path in (self.root / "scripts").iterdir()
+                   if path.is_file() and 'source "$root/scripts/setup.bash"' in path.read_text()]
+        self.assertIn(Path("scripts/try-packages"), scripts)
+        for script in scripts:
+            with self.subTest(script):
+                self.system(installed=dict.fromkeys(current_packages()), offered=current_packages())
+                self.assertIn(f"Usage: {script}", self.run_bash(f"{script} --help"))
+                self.assertIn("--misspelt", self.run_bash(f"{script} --misspelt", status=254))
+                self.assertEqual(self.log("apt-get"), "")
+
 
 if __name__ == "__main__":
     unittest.main()
