@@ -35,11 +35,12 @@ struct Misbehaviour : testing::Test {
               more_members + "}}");
   }
   // The next answer to the client; calls and noise are passed over.
-  std::string answer() {
+  std::string answer() { return next_line_with("\"in_reply_to\":7"); }
+  std::string next_line_with(const std::string& text) {
     std::string line;
     do {
       line = node.line();
-    } while (!line.empty() && line.find("\"in_reply_to\":7") == std::string::npos);
+    } while (!line.empty() && line.find(text) == std::string::npos);
     return line;
   }
   void expect_alive() {
@@ -171,6 +172,14 @@ TEST_F(Misbehaviour, InsistingOnCallingADeadPeerAMillionTimesIsRefusedAllTheSame
 
 TEST_F(Misbehaviour, AMillionCallsToADeadPeerThatTimeOutLeaveNothingBehind) {
   ask("call_the_dead_in_waves");
+  const std::regex message_id(R"("msg_id":(\d+))");
+  for (int wave = 0; wave < 1'000; ++wave) {
+    const std::string line = next_line_with("wave_over");
+    std::smatch id;
+    ASSERT_TRUE(std::regex_search(line, id, message_id)) << "wave " << wave;
+    node.give(R"({"src":"c1","dest":"n1","body":{"type":"wave_over_ok","in_reply_to":)" +
+              id.str(1) + "}}");
+  }
   EXPECT_THAT(answer(), HasSubstr(R"("type":"called","timeouts":1000000)"));
   expect_resident_below(20'000);
   expect_alive();

@@ -82,6 +82,7 @@ int main() {
     // A million calls, a thousand at a time, until all have been given up.
     node.on("call_the_dead_in_waves", [&node](const Message& request) -> Task<> {
       const json::object body{{"type", "wake_up"}};
+      const json::object wave_over{{"type", "wave_over"}};
       int timeouts = 0;
       for (int wave = 0; wave < 1'000; ++wave) {
         std::vector<Call> calls;
@@ -90,6 +91,9 @@ int main() {
           const CallResult result = co_await std::move(call).result();
           if (!result && result.error().code() == ErrorCode::timeout) ++timeouts;
         }
+        // All calls together exceed the output limit. Without this wait for the reader, a slow
+        // reader would make the node refuse the last calls.
+        co_await node.call(request.src, wave_over, 1h);
       }
       const json::object reply{{"type", "called"}, {"timeouts", timeouts}};
       node.reply(request, reply);
