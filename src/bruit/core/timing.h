@@ -60,6 +60,10 @@ inline constexpr int period_shrink_max = 3;
 inline constexpr Duration period_direct = seconds(2);
 // A gather aims to arrive this long before the flush. It covers the accuracy of timers.
 inline constexpr Duration early_arrival = milliseconds(2);
+// With at least this many followers, a gather leaves at least this fraction of the RTT early. With
+// the delays of bench/delays, a smaller cluster would not save messages by that.
+inline constexpr std::uint32_t wide_margin_followers_min = 8;
+inline constexpr int wide_margins_per_round_trip = 6;
 // Until an RTT is confirmed, the root allows for this much jitter on each hop. Delays are worst
 // while processes start, so less makes the first values late; more adds rounds at the start.
 inline constexpr int assumed_jitter_percent = 30;

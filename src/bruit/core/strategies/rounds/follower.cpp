@@ -5,13 +5,26 @@
 #include "bruit/core/strategies/rounds/pace.h"
 
 namespace bruit::core::rounds {
+namespace {
+
+// A round gives one RTT sample, which is too few to reveal rare delays, and a gather that misses
+// its round can cost a scatter to all followers. With few followers that scatter is cheaper than
+// the second gathers within a wide margin. In a deeper tree, the margins of all levels would add
+// up to more than the plan leaves of the budget.
+Duration margin_min(const Layout& layout, const RoundTrip& trip) {
+  const bool pays = layout.depth() == 1 && layout.count() > timing::wide_margin_followers_min;
+  return pays ? trip.smoothed() / timing::wide_margins_per_round_trip : Duration();
+}
+
+}  // namespace
 
 std::optional<Follower::Departure> Follower::departure_after(Time time) const {
   const Schedule& schedule = state.schedule;
   if (schedule.period <= Duration::zero()) return std::nullopt;
   const RoundTrip& trip = peers_.at(peers_.hub()).round_trip;
   const Duration jitter = trip.confirmed() ? 4 * trip.spread() : trip.smoothed() / 64;
-  const Duration margin = std::min(jitter, schedule.period / 2);
+  const Duration margin =
+      std::min(std::max(jitter, margin_min(peers_.layout(), trip)), schedule.period / 2);
   const Time latest =
       state.scattered_at + schedule.collect_in - trip.smoothed() - timing::early_arrival;
   const Time last = margin > timing::margin_slight ? latest : latest - margin;

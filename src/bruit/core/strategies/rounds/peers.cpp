@@ -21,7 +21,13 @@ Peers::Peers(const RoundsOptions& options, const Ranking& members, std::uint64_t
   state_.search_turn = mix(seed) >> 8;
   state_.news_at = start;
   on_new_members();
-  if (!is_root()) expect_agreement(hub(), start);  // P3
+}
+
+// P3. A driver may create its nodes long before it runs them: Maelstrom initialises all nodes
+// first. The hub sends its first scatter only when it runs, so a wait that counted from the
+// construction would already be over, and every follower would send a request.
+void Peers::await_first_scatter(Time now) {
+  if (!std::exchange(has_run_, true) && !is_root()) expect_agreement(hub(), now);
 }
 
 void Peers::on_new_members() {
@@ -94,6 +100,7 @@ Header Peers::header_for(NodeId to, Time now) {
 }
 
 void Peers::on_message(NodeId from, const Header& header, Time now) {
+  await_first_scatter(now);
   Peer& peer = entry(from);
   if (header.echo && *header.echo >= start_ && *header.echo <= now) {
     peer.round_trip.add(*header.echo, now, header.echo_held);
@@ -157,6 +164,7 @@ void Peers::check(NodeId node, Time now) {
 }
 
 std::size_t Peers::settle(Time now) {
+  await_first_scatter(now);
   std::size_t retries = 0;
   for (auto& [node, peer] : state_.peers) {
     if (peer.reply_due <= now) {

@@ -128,6 +128,7 @@ class Peers {
   template <typename Visit>
   void for_each_candidate(Visit&& visit) const;
   Peer& entry(NodeId node);  // adds the peer if it is unknown
+  void await_first_scatter(Time now);
   bool is_suspected(NodeId node) const;
   void presume_followers(std::uint32_t first, std::uint32_t count);
   void suspect(NodeId node, Peer& peer);
@@ -141,6 +142,7 @@ class Peers {
   const RoundsOptions& options_;
   const Ranking& members_;
   Time start_;
+  bool has_run_ = false;  // whether the driver has delivered a message or a tick
   State state_;
   std::vector<NodeId> requests_;
 };
