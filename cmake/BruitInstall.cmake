@@ -8,6 +8,7 @@ set(package_folder "${CMAKE_INSTALL_LIBDIR}/cmake/bruit")
 # The target that ./run builds: everything that `cmake --install` installs.
 if(BRUIT_PROGRAMS)
   add_custom_target(programs)
+  add_custom_target(agent)  # ./run builds this first. It is empty if bruit-agent cannot be built.
 endif()
 
 # bruit_install_programs(TARGET...): installs the programs, and adds them to the target `programs`.

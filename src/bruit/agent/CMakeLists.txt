@@ -23,5 +23,6 @@ target_include_directories(bruit-agent SYSTEM PRIVATE "${BRUIT_TOML_INCLUDE_DIR}
 target_link_libraries(bruit-agent PRIVATE bruit_agent_client bruit_agent_server CLI11::CLI11)
 
 add_dependencies(programs bruit-agent)
+add_dependencies(agent bruit-agent)
 install(TARGETS bruit-agent RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT agent)
 add_subdirectory(package)
