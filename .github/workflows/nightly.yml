@@ -92,3 +92,20 @@ jobs:
         with:
           name: hunt the agent's ${{ matrix.feature }}
           path: store/hunt
+
+  # The field tier. scripts/check-portability runs in check.yml.
+  field:
+    name: ${{ matrix.script }}
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [check-servers, check-model]
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: scripts/${{ matrix.script }}

@@ -82,12 +82,12 @@ class Clients(AgentTest):
         wait_for(lambda: b.xlen("orders") == 2)
         self.assertEqual([fields for _, fields in b.xrange("orders")], [{b"n": b"1"}, {b"n": b"2"}])
 
-    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/redis"), "./check installs node-redis")
+    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/redis"), "./check --all installs node-redis")
     def test_node_redis(self):
         subprocess.run(["node", Path(__file__).parent / "node/client.js", self.a.socket, self.b.socket],
                        timeout=PATIENCE, check=True)
 
-    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/keyv"), "./check installs Keyv")
+    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/keyv"), "./check --all installs Keyv")
     def test_keyv_works_across_two_agents_as_with_one_redis_server(self):
         wait_for(lambda: self.b.status()["ready"])
         for sockets in [self.redis_server()] * 2, [self.a.socket, self.b.socket]:

@@ -46,7 +46,7 @@ class Touches(AgentTest):
             self.assertGreater(agent.call("TTL", "long"), 4000)
             agent.wait_for_status(keys=2, key_bytes=len("longlasting") + 2 * 201)
 
-    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/connect-redis"), "./check installs it")
+    @unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/connect-redis"), "./check --all installs it")
     def test_express_session_loses_no_logout(self):
         (self.directory / "sessions.js").write_text(recipe("agent/recipes.md", "sessions"))
         sockets = [agent.socket for agent in self.cluster("ab")]

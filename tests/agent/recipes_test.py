@@ -1,6 +1,6 @@
 """The recipes of docs/agent/recipes.md, and the README's example.
 
-./check unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names.
+./check --all unpacks fail2ban and nginx into the directory that BRUIT_UNPACKED names.
 """
 import contextlib
 import http.client
@@ -107,7 +107,7 @@ class Fail2ban:
         return (self.home / "log").read_text()
 
 
-@unittest.skipUnless(NGINX, "nginx is missing; ./check unpacks it on Debian")
+@unittest.skipUnless(NGINX, "nginx is missing; ./check --all unpacks it on Debian")
 class Bans(AgentTest):
     def setUp(self):
         super().setUp()
@@ -178,7 +178,7 @@ class Bans(AgentTest):
         (self.directory / "bans.conf").write_text(rendered)
         self.assert_nginx_accepts_the_file()
 
-    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check --all unpacks it on Debian")
     def test_an_address_is_denied_while_any_host_bans_it(self):
         first, second = Fail2ban(self, self.a, ssh="bantime = 1h"), Fail2ban(self, self.b, web="bantime = -1")
         self.assertEqual(self.http_status(), 200)
@@ -197,7 +197,7 @@ class Bans(AgentTest):
             self.assertEqual([server.log().count(text) for text in ("Ban 127", "Unban 127", "ERROR")], [1, 1, 0],
                              server.log())
 
-    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check --all unpacks it on Debian")
     def test_a_restart_of_fail2ban_neither_lifts_nor_renews_a_ban(self):
         server = Fail2ban(self, self.a, ssh="bantime = -1")
         server.client("set", "ssh", "banip", "203.0.113.1", "203.0.113.2", "203.0.113.3")
@@ -214,7 +214,7 @@ class Bans(AgentTest):
         self.assertEqual(self.a.call("KEYS", "*"), [self.key("203.0.113.3", "ssh")])
         self.assert_denies("203.0.113.3/32")
 
-    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check unpacks it on Debian")
+    @unittest.skipUnless(FAIL2BAN, "fail2ban is missing; ./check --all unpacks it on Debian")
     def test_a_ban_follows_an_increased_bantime_and_expires_without_its_host(self):
         server = Fail2ban(self, self.a, brief="bantime = 3",
                           ssh="bantime = 2\nbantime.increment = true\nbantime.multipliers = 1 1800")

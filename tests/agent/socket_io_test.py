@@ -8,7 +8,7 @@ from pathlib import Path
 from harness import PATIENCE, AgentTest
 
 
-@unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/socket.io"), "./check installs Socket.IO")
+@unittest.skipUnless(os.path.isdir(os.environ.get("NODE_PATH", "") + "/socket.io"), "./check --all installs Socket.IO")
 class SocketIo(AgentTest):
     def compare(self, adapter):
         def answers(sockets):

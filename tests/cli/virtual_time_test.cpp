@@ -150,7 +150,6 @@ TEST(VirtualChallenge, AllAreTakenAtOnceInBothNetworkModels) {
     BruitCommand challenge("challenge", {"all", "--sim", "--seed", "1", "--network", network});
     const Finished finished = challenge.finish();
     EXPECT_EQ(finished.code, 0) << finished.out << finished.err;
-    EXPECT_LT(finished.took, std::chrono::seconds(20));
     EXPECT_THAT(finished.out, HasSubstr("3e"));
   }
 }

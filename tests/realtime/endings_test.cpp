@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/platform/processes.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::endings_test {
@@ -138,6 +139,33 @@ TEST(Ending, ByACrashLeavesNoProcessEither) {
   run.command->signal(SIGABRT);
   EXPECT_EQ(run.command->finish().code, 256 + SIGABRT);
   EXPECT_TRUE(comes_true([&] { return run.all_have_ended(); }));
+}
+
+TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
+  const TemporaryFolder folder;
+  const auto path = folder.path() / "processes";
+  ::setenv("BRUIT_TEST_PROCESSES", path.c_str(), 1);
+  BruitCommand command("test", {"--bin", bad_node("leaves-processes"), "--node-count", "1",
+                                "--time-limit", "1", "--rate", "20"});
+  const Finished finished = command.finish();
+  EXPECT_THAT(finished.err, HasSubstr("note: n0 left 1 process behind; the "
+                                      "first: process "));
+  EXPECT_THAT(finished.err, HasSubstr(", `sleep 1000`; Maelstrom would not stop it"));
+  // The second process is a daemon, which only a platform that adopts orphans can find.
+  EXPECT_EQ(finished.err.find(", `sleep 2000`; Maelstrom would not stop it") != std::string::npos,
+            platform::can_adopt_orphans());
+  std::ifstream in(path);
+  pid_t process = 0;
+  int count = 0;
+  while (in >> process) {
+    ++count;
+    if (count == 2 && !platform::can_adopt_orphans()) {
+      ::kill(process, SIGKILL);
+    } else {
+      EXPECT_FALSE(runs(process)) << process;
+    }
+  }
+  EXPECT_EQ(count, 2);
 }
 
 struct SilentNode {

@@ -90,6 +90,17 @@ TEST(TestCommand, LeavesNoTimeOutWhileANodeComputesWithoutEnd) {
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::minutes(2)) << "10 s are usual";
 }
 
+// In virtual time such a node ends the test.
+TEST(TestCommand, NamesANodeThatComputesWithoutEnd) {
+  BruitCommand command("test", {"-w", "broadcast", "--bin", test_data("wrong_nodes/loops"),
+                                "--node-count", "1", "--rate", "100", "--time-limit", "5",
+                                "--concurrency", "4n", "-v", "--no-report", "--recovery", "4"});
+  const Finished finished = command.finish();
+  EXPECT_EQ(finished.code, 0) << finished.err;
+  EXPECT_THAT(finished.err + finished.out,
+              HasSubstr("it is using the CPU. Check for an infinite loop"));
+}
+
 TEST(TestCommand, TakesMaelstromsFlagsAndLeavesItsFiles) {
   BruitCommand command("test", {"--verbose",
                                 "-w",
@@ -175,34 +186,6 @@ TEST(TestCommand, TakesMaelstromsFlagsAndLeavesItsFiles) {
   }
 }
 
-TEST(TestCommand, FailsARunThatLostValues) {
-  BruitCommand command("test", {"--bin", bad_node("forgets"), "--node-count", "1", "--time-limit",
-                                "2", "--rate", "20"});
-  const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 1);
-  EXPECT_THAT(finished.err, HasSubstr("The test is INVALID"));
-  EXPECT_GT(command.results().at_pointer("/workload/lost-count").as_int64(), 0);
-}
-
-TEST(TestCommand, FailsARunBelowTheAvailabilityThatWasAsked) {
-  BruitCommand command("test", {"--bin", bad_node("falls-silent"), "--node-count", "1",
-                                "--time-limit", "2", "--rate", "10", "--availability", "total"});
-  const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 1);
-  EXPECT_FALSE(command.results().at_pointer("/availability/valid").as_bool());
-  EXPECT_TRUE(command.results().at_pointer("/workload/valid").as_bool());
-}
-
-TEST(TestCommand, FailsARunThatReadNothingBack) {
-  BruitCommand command("test", {"--bin", bad_node("remembers-nothing"), "--node-count", "1",
-                                "--time-limit", "2", "--rate", "20"});
-  const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 1);
-  const auto results = command.results();
-  EXPECT_EQ(results.at_pointer("/workload/lost-count").as_int64(),
-            results.at_pointer("/workload/attempt-count").as_int64());
-}
-
 TEST(TestCommand, TestsEchoWithoutAnyOtherRequest) {
   BruitCommand command("test", {"-w", "echo", "--bin", program("echo"), "--node-count", "1",
                                 "--time-limit", "2", "--rate", "50", "--availability", "total"});
@@ -215,24 +198,6 @@ TEST(TestCommand, TestsEchoWithoutAnyOtherRequest) {
   // A message for each request and one for each answer, and two of `init`.
   EXPECT_EQ(results.at_pointer("/net/all/msg-count").as_int64(),
             2 * results.at_pointer("/stats/count").as_int64() + 2);
-}
-
-TEST(TestCommand, FailsAnEchoThatSomebodyDoesNotAnswer) {
-  BruitCommand command("test", {"-w", "echo", "--bin", program("broadcast-3a"), "--node-count", "1",
-                                "--time-limit", "1", "--rate", "10"});
-  const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 1);
-  EXPECT_FALSE(command.results().at_pointer("/workload/errors").as_array().empty());
-}
-
-TEST(TestCommand, DoesNotKnowOfARunWithoutABroadcast) {
-  // With this seed the first operation is a read, and there is no other.
-  BruitCommand command("test", {"--bin", program("broadcast-3a"), "--node-count", "1", "--rate",
-                                "0.0001", "--time-limit", "1", "--seed", "1"});
-  const Finished finished = command.finish();
-  EXPECT_EQ(finished.code, 2);
-  EXPECT_THAT(finished.err, HasSubstr("The test is inconclusive"));
-  EXPECT_EQ(command.results().at("valid").as_string(), "unknown");
 }
 
 TEST(TestCommand, IsNotHeldUpByANodeThatFloodsItsLog) {

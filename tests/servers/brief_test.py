@@ -1,4 +1,4 @@
-"""The tests of ./check, which need only the agent and Redis."""
+"""The tests of ./check --all, which need only the agent and Redis."""
 from harness import ALL_KINDS, BLACKOUT, EXAMPLES, KEYS, REDIS, TOPICS, Case
 
 

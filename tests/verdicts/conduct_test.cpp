@@ -2,14 +2,12 @@
 // The nodes are scripts in tests/cli/bad_nodes/.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <signal.h>
 
-#include <fstream>
 #include <map>
 #include <memory>
 
-#include "bruit/platform/processes.h"
 #include "cli/bruit_command.h"
+#include "verdicts/virtual_time.h"
 
 namespace bruit::cli::conduct_test {
 namespace {
@@ -41,7 +39,7 @@ const Case cases[] = {
     {"cannot-read", "requests with an error; the first: `read`: [:not-supported \"read?\"]", 1, 1},
 };
 
-// All at once: most of a test is its recovery period of ten seconds.
+// All at once: in real time most of a test is its recovery period of ten seconds.
 TEST(Conduct, IsNamedAndFailsWithStrict) {
   std::map<std::pair<std::string, bool>, std::unique_ptr<BruitCommand>> commands;
   for (const Case& each : cases) {
@@ -55,7 +53,7 @@ TEST(Conduct, IsNamedAndFailsWithStrict) {
                                          "--rate",        "20",
                                          "--seed",        "3"};
       if (strict) arguments.emplace_back("--strict");
-      command = std::make_unique<BruitCommand>("test", arguments);
+      command = std::make_unique<BruitCommand>("test", in_virtual_time(arguments));
     }
   }
   std::map<std::pair<std::string, bool>, Finished> finished;
@@ -74,8 +72,9 @@ TEST(Conduct, IsNamedAndFailsWithStrict) {
 }
 
 TEST(Conduct, OfANodeThatKeepsTheRulesIsNotMentioned) {
-  BruitCommand command("test", {"--bin", program("broadcast-3b"), "--node-count", "2", "--rate",
-                                "50", "--time-limit", "2", "--strict"});
+  BruitCommand command(
+      "test", in_virtual_time({"--bin", program("broadcast-3b"), "--node-count", "2", "--rate",
+                               "50", "--time-limit", "2", "--strict"}));
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, 0);
   EXPECT_THAT(finished.err, Not(HasSubstr("warning")));
@@ -87,39 +86,13 @@ TEST(Conduct, OfANodeThatKeepsTheRulesIsNotMentioned) {
 }
 
 TEST(Conduct, AMessageThatCanCrashMaelstromGetsANote) {
-  BruitCommand command("test", {"-w", "echo", "--bin", bad_node("greets-early"), "--node-count",
-                                "2", "--time-limit", "1", "--strict"});
+  BruitCommand command(
+      "test", in_virtual_time({"-w", "echo", "--bin", bad_node("greets-early"), "--node-count", "2",
+                               "--time-limit", "1", "--strict"}));
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, 0);
   EXPECT_THAT(finished.err, HasSubstr("note: n1 sent 1 message to peers too soon after `init`"));
   EXPECT_THAT(finished.err, HasSubstr("Invalid dest"));
-}
-
-TEST(Conduct, ProcessesThatAreLeftBehindAreNamedAndEnded) {
-  const TemporaryFolder folder;
-  const auto path = folder.path() / "processes";
-  ::setenv("BRUIT_TEST_PROCESSES", path.c_str(), 1);
-  BruitCommand command("test", {"--bin", bad_node("leaves-processes"), "--node-count", "1",
-                                "--time-limit", "1", "--rate", "20"});
-  const Finished finished = command.finish();
-  EXPECT_THAT(finished.err, HasSubstr("note: n0 left 1 process behind; the "
-                                      "first: process "));
-  EXPECT_THAT(finished.err, HasSubstr(", `sleep 1000`; Maelstrom would not stop it"));
-  // The second process is a daemon, which only a platform that adopts orphans can find.
-  EXPECT_EQ(finished.err.find(", `sleep 2000`; Maelstrom would not stop it") != std::string::npos,
-            platform::can_adopt_orphans());
-  std::ifstream in(path);
-  pid_t process = 0;
-  int count = 0;
-  while (in >> process) {
-    ++count;
-    if (count == 2 && !platform::can_adopt_orphans()) {
-      ::kill(process, SIGKILL);
-    } else {
-      EXPECT_FALSE(runs(process)) << process;
-    }
-  }
-  EXPECT_EQ(count, 2);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/bruit_command.h"
+#include "verdicts/virtual_time.h"
 
 namespace bruit::cli::workloads_test {
 namespace {
@@ -18,7 +19,7 @@ struct WorkloadRun {
                        const std::vector<std::string>& more = {},
                        const std::vector<std::string>& node_arguments = {},
                        const std::string& nodes = "3")
-      : command("test", words(workload, bin, more, node_arguments, nodes)),
+      : command("test", in_virtual_time(words(workload, bin, more, node_arguments, nodes))),
         finished(command.finish()) {}
 
   static std::vector<std::string> words(const std::string& workload, const std::string& bin,
