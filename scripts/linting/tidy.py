@@ -1,6 +1,7 @@
 """Runs clang-tidy on few large translation units, and caches the units that pass.
 
-Most of clang-tidy's time goes into library headers, so the files of one CMake target are included into one unit.
+Most of clang-tidy's time goes into library headers, so the files of one CMake target are included into one unit, and
+small targets share a unit.
 """
 
 import hashlib
@@ -10,7 +11,7 @@ import re
 import shlex
 import subprocess
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -18,6 +19,9 @@ from sources import ROOT
 from tools import WORK, Job, find, findings_of, set_up
 
 HEADER_SUFFIXES = (".h", ".hpp")
+# A unit of this many files spends about as long on the library headers as on its own code.
+FEW_FILES = 5
+ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,23 @@ def unit_of(path: str, commands: dict[str, list[str]], limit_complexity: bool) -
     target = arguments[arguments.index("-o") + 1].partition(".dir/")[0] if joins_target else path
     configured = next(directory for directory in Path(path).parents if (ROOT / directory / ".clang-tidy").exists())
     return Unit(target, compiler, tuple(flags), configured, limit_complexity)
+
+
+def pooled(units: dict[Unit, list[str]], commands: dict[str, list[str]]) -> dict[Unit, list[str]]:
+    """Joins the small units of each top directory. A program stays apart, because a unit has only one entry point."""
+    result: dict[Unit, list[str]] = {}
+    pools: dict[Unit, list[Unit]] = defaultdict(list)
+    for unit, paths in units.items():
+        if len(paths) >= FEW_FILES or any(ENTRY_POINT.search((ROOT / path).read_text()) for path in paths):
+            result[unit] = paths
+        else:
+            # The sources for another platform define the same functions as those in the build.
+            is_built = all(path in commands or path.endswith(HEADER_SUFFIXES) for path in paths)
+            pools[replace(unit, target=f"{Path(paths[0]).parts[0]} {is_built}", flags=())].append(unit)
+    for pool, members in pools.items():
+        flags = tuple(flag for unit in members for flag in unit.flags)
+        result[replace(pool, flags=flags)] = [path for unit in members for path in units[unit]]
+    return result
 
 
 def digest(*parts: object) -> str:
@@ -111,6 +132,7 @@ def jobs(new: list[str], exempt: list[str]) -> list[Job]:
     units: dict[Unit, list[str]] = defaultdict(list)
     for path in new + exempt:
         units[unit_of(path, commands, limit_complexity=path in new)].append(path)
+    units = pooled(units, commands)
     (WORK / "passed").mkdir(exist_ok=True)
     for stale in (WORK / "units").rglob(".clang-tidy"):
         stale.unlink()
