@@ -42,7 +42,7 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation_batch.h"
+#include "bruit/workbench/simulator/simulation_batch.h"
 
 extern char** environ;
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/checkers/kafka/kafka.h"
+#include "bruit/workbench/check/kafka/kafka.h"
 #include "bruit/workbench/workloads/txn_generator.h"
 #include "own_cost.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/checkers/register_linearizability.h"
+#include "bruit/workbench/check/register/register_linearizability.h"
 
 using namespace bruit::workbench;
 

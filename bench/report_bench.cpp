@@ -23,7 +23,7 @@
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/report.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace {

@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/history/history.h"
 #include "own_cost.h"
 

@@ -20,7 +20,7 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "own_cost.h"
 
 namespace {

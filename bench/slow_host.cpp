@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/hosts/in_process_host.h"
+#include "bruit/workbench/simulator/in_process_host.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace {

@@ -20,8 +20,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/txn/list_append.h"
-#include "bruit/workbench/checkers/txn/rw_register.h"
+#include "bruit/workbench/check/txn/list_append.h"
+#include "bruit/workbench/check/txn/rw_register.h"
 #include "bruit/workbench/history/txn_history_reader.h"
 #include "own_cost.h"
 

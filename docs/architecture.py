@@ -15,12 +15,10 @@ PLACES = {
     "core": (CENTRE, 0), "maelstrom": (CENTRE, 1), "platform": (690, 1), "journal": (800, 2),
     "broadcast_node": (190, 2), "mesh": (800, 3), "agent": (800, 4),
     "workbench/basics": (CENTRE, 2), "workbench/options": (CENTRE, 3), "workbench/history": (CENTRE, 4),
-    "workbench/network": (CENTRE, 5), "workbench/faults": (CENTRE, 6), "workbench/hosts": (190, 6),
-    "workbench/trace": (CENTRE, 7), "workbench/processes": (85, 7), "workbench/hunt": (295, 7),
-    "workbench/checkers": (CENTRE, 8), "workbench/workloads": (295, 9), "workbench/check": (CENTRE, 9),
-    "workbench/invariants": (600, 8), "workbench/report": (565, 10),
-    "workbench/engine": (CENTRE, 10), "workbench/verdict": (CENTRE, 11), "workbench/simulation": (CENTRE, 12),
-    "workbench/sweep": (690, 13), "workbench/runs": (CENTRE, 14),
+    "workbench/network": (295, 5), "workbench/check": (565, 5), "workbench/faults": (295, 6),
+    "workbench/nodes": (85, 6), "workbench/trace": (295, 7), "workbench/hunt": (690, 8),
+    "workbench/warnings": (CENTRE, 8), "workbench/workloads": (CENTRE, 9), "workbench/engine": (CENTRE, 10),
+    "workbench/report": (565, 11), "workbench/simulator": (CENTRE, 12), "workbench/runs": (CENTRE, 14),
     "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4), "cli": (CENTRE, 17.4),
 }
 WIDE = {"core": 840}

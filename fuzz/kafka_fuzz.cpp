@@ -6,8 +6,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "bruit/workbench/checkers/kafka/kafka.h"
-#include "bruit/workbench/checkers/kafka/kafka_words.h"
+#include "bruit/workbench/check/kafka/kafka.h"
+#include "bruit/workbench/check/kafka/kafka_words.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
 #include "fuzz/require.h"

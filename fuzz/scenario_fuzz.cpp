@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/workloads/workloads.h"
 #include "fuzz/require.h"
 

@@ -5,9 +5,9 @@
 #include <sstream>
 #include <string>
 
-#include "bruit/workbench/checkers/txn/list_append.h"
-#include "bruit/workbench/checkers/txn/rw_register.h"
-#include "bruit/workbench/checkers/txn/txn_words.h"
+#include "bruit/workbench/check/txn/list_append.h"
+#include "bruit/workbench/check/txn/rw_register.h"
+#include "bruit/workbench/check/txn/txn_words.h"
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/history/txn_history_reader.h"
 #include "fuzz/require.h"

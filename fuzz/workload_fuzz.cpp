@@ -7,7 +7,7 @@
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/hosts/services.h"
+#include "bruit/workbench/nodes/services.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 using namespace bruit;

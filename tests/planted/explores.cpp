@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <vector>
 
-#include "bruit/workbench/simulation/explore.h"
+#include "bruit/workbench/simulator/explore.h"
 
 namespace bruit::workbench {
 namespace {

@@ -31,7 +31,7 @@
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
-#include "bruit/workbench/verdict/verdict.h"
+#include "bruit/workbench/engine/verdict.h"
 
 namespace bruit::cli {
 namespace {

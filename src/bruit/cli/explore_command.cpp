@@ -39,8 +39,8 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/explore.h"
-#include "bruit/workbench/simulation/time_needed.h"
+#include "bruit/workbench/simulator/explore.h"
+#include "bruit/workbench/simulator/time_needed.h"
 
 namespace bruit::cli {
 namespace {

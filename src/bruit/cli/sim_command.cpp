@@ -31,8 +31,8 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulation/shrink.h"
-#include "bruit/workbench/simulation/simulation_batch.h"
+#include "bruit/workbench/simulator/shrink.h"
+#include "bruit/workbench/simulator/simulation_batch.h"
 #include "bruit/workbench/trace/packet_printer.h"
 
 namespace bruit::cli {

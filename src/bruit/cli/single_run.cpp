@@ -18,7 +18,7 @@
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/report/report.h"
-#include "bruit/workbench/simulation/shrink.h"
+#include "bruit/workbench/simulator/shrink.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace bruit::cli {

@@ -32,8 +32,8 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/sweep/sweep.h"
-#include "bruit/workbench/sweep/sweep_part.h"
+#include "bruit/workbench/simulator/sweep/sweep.h"
+#include "bruit/workbench/simulator/sweep/sweep_part.h"
 
 namespace bruit::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::serve {
 

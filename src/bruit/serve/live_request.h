@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::serve {
 

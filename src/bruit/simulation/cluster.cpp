@@ -12,7 +12,7 @@
 #include "bruit/simulation/require.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/hosts/library_host.h"
+#include "bruit/workbench/nodes/library_host.h"
 #include "bruit/workbench/network/client_codec.h"
 #include "bruit/workbench/trace/trace_hash.h"
 

@@ -9,7 +9,7 @@
 #include "bruit/workbench/engine/virtual_time.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "workbench/golden_runs.h"
 
 namespace bruit::workbench::result_shape_test {

@@ -9,10 +9,10 @@
 #include <sstream>
 #include <string>
 
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/explanation_text.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace bruit::workbench::report::explanation_test {

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace bruit::workbench::report::run_record_test {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "workbench/network/body_of.h"
 
 namespace bruit::workbench::fate_log_test {

@@ -15,7 +15,7 @@
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 #include "bruit/workbench/trace/trace_writer.h"
 
 namespace bruit::workbench::trace_reader_test {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::trace_writer_test {
 namespace {

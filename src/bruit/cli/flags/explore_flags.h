@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/simulation/explore.h"
+#include "bruit/workbench/simulator/explore.h"
 
 namespace bruit::cli {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/invariants/invariants.h"
+#include "bruit/workbench/simulator/invariants/invariants.h"
 #include "bruit/workbench/options/options.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
 

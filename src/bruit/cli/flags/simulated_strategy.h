@@ -7,7 +7,7 @@
 
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/core/strategy_options.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::cli {
 

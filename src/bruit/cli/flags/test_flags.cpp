@@ -18,7 +18,7 @@
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/checkers/txn/consistency_model.h"
+#include "bruit/workbench/check/txn/consistency_model.h"
 #include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/options/node_list.h"
 

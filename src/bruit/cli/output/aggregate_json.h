@@ -5,7 +5,7 @@
 #include <boost/json/value.hpp>
 #include <optional>
 
-#include "bruit/workbench/simulation/aggregate.h"
+#include "bruit/workbench/simulator/aggregate.h"
 
 namespace bruit::cli {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/simulation/explore.h"
+#include "bruit/workbench/simulator/explore.h"
 
 namespace bruit::cli {
 

@@ -16,10 +16,10 @@
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/hosts/members/cluster_options.h"
+#include "bruit/workbench/simulator/members/cluster_options.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
-#include "bruit/workbench/simulation/time_needed.h"
+#include "bruit/workbench/simulator/time_needed.h"
 
 namespace bruit::cli {
 namespace {

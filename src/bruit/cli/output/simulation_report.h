@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/simulation/simulation_batch.h"
+#include "bruit/workbench/simulator/simulation_batch.h"
 
 namespace bruit::cli {
 

@@ -11,9 +11,9 @@
 
 #include "bruit/cli/flags/sweep_grid.h"
 #include "bruit/cli/output/build_name.h"
-#include "bruit/workbench/sweep/line_fit.h"
-#include "bruit/workbench/sweep/lower_bound.h"
-#include "bruit/workbench/sweep/sweep.h"
+#include "bruit/workbench/simulator/sweep/line_fit.h"
+#include "bruit/workbench/simulator/sweep/lower_bound.h"
+#include "bruit/workbench/simulator/sweep/sweep.h"
 
 namespace bruit::cli {
 

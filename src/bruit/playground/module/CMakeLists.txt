@@ -12,19 +12,22 @@ get_filename_component(source ../.. ABSOLUTE)
 file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/workbench/history/*.cpp"
-  "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/hosts/*.cpp"
-  "${source}/workbench/engine/*.cpp" "${source}/workbench/checkers/*.cpp" "${source}/workbench/trace/*.cpp"
-  "${source}/workbench/invariants/*.cpp")
+  "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/nodes/*.cpp"
+  "${source}/workbench/engine/*.cpp" "${source}/workbench/warnings/*.cpp" "${source}/workbench/trace/*.cpp"
+  "${source}/workbench/simulator/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
-  "/(broadcast_programs|library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|lin_kv|register_linearizability)\\.cpp$")
+  "/(library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|verdict|headline|stale_cause)\\.cpp$")
 add_executable(bruit ${core} ${rooms}
   module.cpp workloads.cpp boost_json.cpp
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
   "${source}/maelstrom/numbers/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
   "${source}/serve/frontier.cpp" "${source}/serve/live_request.cpp" "${source}/serve/live_run.cpp"
-  "${source}/workbench/simulation/simulation.cpp" "${source}/workbench/simulation/time_needed.cpp"
-  "${source}/workbench/sweep/lower_bound.cpp"
-  "${source}/workbench/check/reasons.cpp" "${source}/workbench/check/rows/set_reasons.cpp"
+  "${source}/workbench/simulator/simulation.cpp" "${source}/workbench/simulator/time_needed.cpp"
+  "${source}/workbench/simulator/in_process_host.cpp" "${source}/workbench/simulator/sweep/lower_bound.cpp"
+  "${source}/workbench/check/reasons.cpp" "${source}/workbench/check/availability.cpp"
+  "${source}/workbench/check/stats.cpp" "${source}/workbench/check/set/set_full.cpp"
+  "${source}/workbench/check/set/set_reasons.cpp" "${source}/workbench/check/set/mistaken_kind.cpp"
+  "${source}/workbench/check/objects/echo.cpp" "${source}/workbench/check/objects/unique_ids.cpp"
   "${source}/workbench/workloads/broadcast.cpp" "${source}/workbench/workloads/workload_rules.cpp")
 set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "bruit/workbench/check/keying.h"
-#include "bruit/workbench/checkers/check_result.h"
-#include "bruit/workbench/checkers/coverage.h"
+#include "bruit/workbench/check/check_result.h"
+#include "bruit/workbench/check/coverage.h"
 #include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/history/txn_history.h"
 #include "bruit/workbench/options/options.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/check_result.h"
+#include "bruit/workbench/check/check_result.h"
 
 namespace bruit::workbench {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/checkers/txn/consistency_model.h"
+#include "bruit/workbench/check/txn/consistency_model.h"
 
 namespace bruit::workbench {
 

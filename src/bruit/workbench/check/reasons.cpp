@@ -13,8 +13,8 @@
 
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/checkers/echo.h"
-#include "bruit/workbench/checkers/unique_ids.h"
+#include "bruit/workbench/check/objects/echo.h"
+#include "bruit/workbench/check/objects/unique_ids.h"
 
 namespace bruit::workbench {
 namespace {

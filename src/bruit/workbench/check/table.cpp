@@ -7,13 +7,13 @@
 
 #include "bruit/workbench/check/lookalikes.h"
 #include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/rows/counters.h"
-#include "bruit/workbench/check/rows/objects.h"
-#include "bruit/workbench/check/rows/register_reasons.h"
-#include "bruit/workbench/check/rows/registers.h"
-#include "bruit/workbench/check/rows/sets.h"
-#include "bruit/workbench/check/rows/transactions.h"
-#include "bruit/workbench/checkers/models/key_value.h"
+#include "bruit/workbench/check/counter/row.h"
+#include "bruit/workbench/check/objects/row.h"
+#include "bruit/workbench/check/register/register_reasons.h"
+#include "bruit/workbench/check/register/row.h"
+#include "bruit/workbench/check/set/row.h"
+#include "bruit/workbench/check/txn/row.h"
+#include "bruit/workbench/check/objects/key_value.h"
 
 namespace bruit::workbench {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "bruit/workbench/checkers/conduct.h"
-#include "bruit/workbench/checkers/conduct_log.h"
+#include "bruit/workbench/warnings/conduct.h"
+#include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/engine/engine.h"
 
 namespace bruit::workbench {

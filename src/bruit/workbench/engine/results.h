@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/checkers/availability.h"
-#include "bruit/workbench/checkers/check_result.h"
-#include "bruit/workbench/checkers/net.h"
-#include "bruit/workbench/checkers/stats.h"
-#include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/check/availability.h"
+#include "bruit/workbench/check/check_result.h"
+#include "bruit/workbench/engine/net.h"
+#include "bruit/workbench/check/stats.h"
+#include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/net_stats.h"

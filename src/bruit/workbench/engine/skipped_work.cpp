@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/checkers/programs/ignored_writes.h"
-#include "bruit/workbench/checkers/programs/refused_operations.h"
-#include "bruit/workbench/checkers/programs/shared_state.h"
+#include "bruit/workbench/warnings/programs/ignored_writes.h"
+#include "bruit/workbench/warnings/programs/refused_operations.h"
+#include "bruit/workbench/warnings/programs/shared_state.h"
 
 namespace bruit::workbench {
 

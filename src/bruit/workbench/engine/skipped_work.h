@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "bruit/workbench/checkers/conduct_log.h"
-#include "bruit/workbench/checkers/programs/commit_sharing.h"
-#include "bruit/workbench/checkers/programs/message_flow.h"
+#include "bruit/workbench/warnings/conduct_log.h"
+#include "bruit/workbench/warnings/programs/commit_sharing.h"
+#include "bruit/workbench/warnings/programs/message_flow.h"
 #include "bruit/workbench/engine/engine.h"
 
 namespace bruit::workbench {

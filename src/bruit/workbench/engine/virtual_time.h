@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/hosts/simulated_host.h"
+#include "bruit/workbench/nodes/simulated_host.h"
 
 namespace bruit::workbench {
 

@@ -10,7 +10,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/table.h"
-#include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench::report {

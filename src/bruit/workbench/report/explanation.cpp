@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 
 namespace bruit::workbench::report {
 namespace {

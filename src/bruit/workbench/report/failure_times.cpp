@@ -9,7 +9,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "bruit/workbench/checkers/lin_kv.h"
+#include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/history/edn_items.h"
 
 namespace bruit::workbench::report {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/checkers/lin_kv.h"
+#include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/history/history.h"
 
 namespace bruit::workbench::report {

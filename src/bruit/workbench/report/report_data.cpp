@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "bruit/maelstrom/json.h"
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/history/edn_json.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/diagnosis_data.h"

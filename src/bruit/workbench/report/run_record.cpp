@@ -11,7 +11,7 @@
 
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/utf8.h"
-#include "bruit/workbench/checkers/set_full.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/edn_json.h"

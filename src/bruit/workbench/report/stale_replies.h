@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string>
 
-#include "bruit/workbench/checkers/programs/seq_kv_log.h"
+#include "bruit/workbench/warnings/programs/seq_kv_log.h"
 #include "bruit/workbench/report/run_record.h"
 
 namespace bruit::workbench::report {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/history/edn.h"
 
 namespace bruit::workbench {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "bruit/workbench/hunt/test_jobs.h"
-#include "bruit/workbench/processes/child_process.h"
-#include "bruit/workbench/processes/descendants.h"
-#include "bruit/workbench/processes/guardian.h"
+#include "bruit/workbench/nodes/processes/child_process.h"
+#include "bruit/workbench/nodes/processes/descendants.h"
+#include "bruit/workbench/nodes/processes/guardian.h"
 #include "bruit/workbench/runs/job_pace.h"
 
 namespace bruit::workbench {

@@ -11,7 +11,7 @@
 #include <optional>
 #include <utility>
 
-#include "bruit/workbench/processes/process_host.h"
+#include "bruit/workbench/nodes/processes/process_host.h"
 
 namespace bruit::workbench {
 namespace {

@@ -8,9 +8,9 @@
 #include <functional>
 #include <optional>
 
-#include "bruit/workbench/checkers/conduct_log.h"
+#include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/processes/child_process.h"
+#include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/runs/skip_report.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/processes/node_log.h"
+#include "bruit/workbench/nodes/processes/node_log.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 #include "bruit/workbench/trace/event_log.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-#include "bruit/workbench/processes/sandbox_host.h"
+#include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {
 namespace {

@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
-#include "bruit/workbench/checkers/conduct.h"
-#include "bruit/workbench/checkers/validity.h"
+#include "bruit/workbench/warnings/conduct.h"
+#include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 

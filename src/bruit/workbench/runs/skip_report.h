@@ -7,7 +7,7 @@
 
 #include "bruit/core/time.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/processes/cluster_wait_state.h"
+#include "bruit/workbench/nodes/processes/cluster_wait_state.h"
 
 namespace bruit::workbench {
 

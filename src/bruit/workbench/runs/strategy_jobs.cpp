@@ -4,8 +4,8 @@
 #include <string>
 
 #include "bruit/workbench/runs/test_run.h"
-#include "bruit/workbench/simulation/shrink.h"
-#include "bruit/workbench/simulation/time_needed.h"
+#include "bruit/workbench/simulator/shrink.h"
+#include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/load_log.h"
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "bruit/workbench/hunt/test_jobs.h"
-#include "bruit/workbench/simulation/simulation.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
 

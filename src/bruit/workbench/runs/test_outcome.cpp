@@ -16,7 +16,7 @@
 #include "bruit/workbench/check/reasons.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/processes/log_traceback.h"
+#include "bruit/workbench/nodes/processes/log_traceback.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/workloads/workloads.h"
 

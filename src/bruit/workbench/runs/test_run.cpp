@@ -11,7 +11,7 @@
 #include <span>
 #include <utility>
 
-#include "bruit/workbench/checkers/conduct_log.h"
+#include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/skipped_work.h"
@@ -19,19 +19,19 @@
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/compressed_output.h"
 #include "bruit/workbench/history/store.h"
-#include "bruit/workbench/invariants/invariants.h"
-#include "bruit/workbench/processes/log_traceback.h"
+#include "bruit/workbench/simulator/invariants/invariants.h"
+#include "bruit/workbench/nodes/processes/log_traceback.h"
 #include "bruit/workbench/report/report.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/repeat_check.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/runs/server_verdict.h"
-#include "bruit/workbench/simulation/time_needed.h"
+#include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/packet_printer.h"
 #include "bruit/workbench/trace/trace_hash.h"
 #include "bruit/workbench/trace/trace_writer.h"
-#include "bruit/workbench/verdict/stale_cause.h"
+#include "bruit/workbench/engine/stale_cause.h"
 
 namespace bruit::workbench {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "bruit/core/time.h"
 #include "bruit/workbench/history/edn.h"
-#include "bruit/workbench/processes/sandbox_host.h"
+#include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {
 

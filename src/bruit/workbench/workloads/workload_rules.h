@@ -14,7 +14,7 @@
 #include <boost/json/object.hpp>
 
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/checkers/conduct.h"
+#include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/network/client_codec.h"

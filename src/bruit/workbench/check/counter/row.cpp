@@ -1,0 +1,58 @@
+#include "bruit/workbench/check/counter/row.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/workbench/check/counter/counter_reasons.h"
+#include "bruit/workbench/check/counter/counter.h"
+#include "bruit/workbench/check/counter/counter_reads.h"
+
+namespace bruit::workbench::rows {
+namespace {
+
+// Earlier reads may be stale, so only final reads can be wrong.
+Pictures picture_of_final_sums(const CounterResult& counter, const History& history) {
+  if (counter.errors.empty()) return {};
+  try {
+    ReadTotals totals = jepsen::totals_of(find_read_bounds(history, StaleReads::are_errors));
+    for (ReadTotals::Read& read : totals.reads)
+      read.is_wrong = std::ranges::binary_search(counter.errors, read.completed);
+    return {.totals = {std::move(totals)}};
+  } catch (const std::invalid_argument&) {
+    return {};  // a read that these rules ignore is no integer
+  }
+}
+
+}  // namespace
+
+std::string_view choose_counter_rules(const KeyedHistory& /*history*/,
+                                      const JudgeOptions& /*options*/) {
+  return "counter";
+}
+
+CheckResult check_final_sums(const Subject& subject) {
+  const CounterResult counter = check_counter(subject.history);
+  return {.validity = counter.validity(),
+          .map = to_edn(counter, subject.history),
+          .pictures = picture_of_final_sums(counter, subject.history)};
+}
+
+void cover_final_sums(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_ignored_counter_results(subject.history, coverage);
+}
+
+Sentences explain_final_sums(const CheckResult& result, const History& history,
+                             const Speakers& speakers) {
+  return result.validity == Validity::valid ? Sentences() : counter_reasons(history, speakers);
+}
+
+CheckResult check_sums(const Subject& subject) {
+  return jepsen::check_counter_reads(subject.history);
+}
+
+void cover_sums(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_changed_arguments(subject.history, "add", coverage);
+}
+
+}  // namespace bruit::workbench::rows

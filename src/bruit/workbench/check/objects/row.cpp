@@ -1,0 +1,79 @@
+#include "bruit/workbench/check/objects/row.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "bruit/workbench/check/objects/echo.h"
+#include "bruit/workbench/check/objects/bank.h"
+#include "bruit/workbench/check/objects/mutex.h"
+#include "bruit/workbench/check/objects/queue.h"
+#include "bruit/workbench/check/objects/unique_ids.h"
+
+namespace bruit::workbench::rows {
+
+CheckResult check_echoes(const Subject& subject) {
+  const EchoResult echoes = check_echo(subject.history);
+  return {.validity = echoes.validity(), .map = to_edn(echoes)};
+}
+
+CheckResult check_ids(const Subject& subject) {
+  const UniqueIdsResult ids = check_unique_ids(subject.history);
+  return {.validity = ids.validity(), .map = to_edn(ids)};
+}
+
+void cover_ids(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  if (count_successes(subject.history, "generate") < 2)
+    coverage.nothing_compared = "Fewer than two IDs were generated, so none were compared";
+}
+
+CheckResult check_bank(const Subject& subject) {
+  return jepsen::check_bank(subject.history,
+                            {.total = subject.options.total_amount,
+                             .allows_negative_balances = subject.options.negative_balances});
+}
+
+// Money that was lost before the first read is missing from the assumed total too.
+void cover_bank(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  const std::vector<ReadTotals::Read>& reads = result.pictures.totals.front().reads;
+  if (subject.options.total_amount || reads.empty()) return;
+  const auto is_early = [&](const Call& call) { return call.invoked < reads.front().completed; };
+  coverage.add_unchecked("transfer",
+                         "the total is unknown before the first read; give it with --total-amount",
+                         Coverage::Doubt::if_complete,
+                         static_cast<std::uint64_t>(std::ranges::count_if(
+                             calls_of(subject.history, {"transfer"}), is_early)));
+}
+
+CheckResult check_mutex(const Subject& subject) { return jepsen::check_mutex(subject.history); }
+
+// Different arguments may be the names of clients, or those of several locks.
+void cover_mutex(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  const History& history = subject.history;
+  for (const char* f : {"acquire", "release"}) add_false_results(history, f, coverage);
+  const Op* first = nullptr;
+  for (const Call& call : calls_of(history, {"acquire"})) {
+    const Op& invocation = history.ops[call.invoked];
+    if (std::holds_alternative<Nil>(invocation.value)) continue;
+    if (first == nullptr) first = &invocation;
+    if (invocation.value == first->value) continue;
+    coverage.add_unchecked("acquire",
+                           "its argument may name another lock; write keys as [key value]",
+                           Coverage::Doubt::never);
+    coverage.add_dropped(invocation.index);
+  }
+}
+
+CheckResult check_queue(const Subject& subject) { return jepsen::check_queue(subject.history); }
+
+void cover_queue(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
+  add_changed_arguments(subject.history, "enqueue", coverage);
+  if (!subject.options.complete) return;
+  for (std::string& error : jepsen::find_surplus_dequeues(subject.history))
+    coverage.add_error(std::move(error));
+}
+
+}  // namespace bruit::workbench::rows

@@ -1,0 +1,45 @@
+#include "bruit/workbench/check/register/row.h"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/register/lin_kv.h"
+
+namespace bruit::workbench::rows {
+
+CheckResult check_registers(const Subject& subject) {
+  const JudgeOptions& options = subject.options;
+  const RegisterRules rules{
+      .nil_reads = options.complete ? NilReads::are_checked : NilReads::fit_any_state,
+      .initial = options.initial_value.value_or(Edn()),
+      .pairs = options.pairs};
+  CheckResult result;
+  LinKvResult& registers = result.pictures.linearizations;
+  registers = check_lin_kv(subject.history, rules);
+  // The registers of Maelstrom are empty at first.
+  if (!options.is_of_maelstrom)
+    registers.better_initial = find_initial_value(registers, subject.history, rules);
+  result.validity = registers.validity();
+  result.map = to_edn(registers, subject.history);
+  for (const KeyResult& key : registers.keys) {
+    if (key.result.counterexample) result.note_proof(rejected_reply(key, subject.history).index);
+  }
+  if (result.validity == Validity::invalid && registers.chosen.count > 0) {
+    result.notes.push_back(fmt::format(
+        "{} completed with another value than the argument. As in Knossos, the value of the "
+        "completion counts.",
+        count_of(registers.chosen.count, "write or cas", "writes or swaps")));
+  }
+  return result;
+}
+
+void cover_registers(const Subject& subject, const CheckResult& result, Coverage& coverage) {
+  for (const std::uint64_t index : result.pictures.linearizations.chosen.unknown_writes)
+    coverage.add_unrecorded_write("write", index);
+  add_false_results(subject.history, "cas", coverage);
+  add_ignored_register_results(subject.history, subject.options.pairs, coverage);
+}
+
+}  // namespace bruit::workbench::rows

@@ -1,0 +1,377 @@
+#include "bruit/workbench/nodes/processes/sandbox_host.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/platform/processes.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/nodes/processes/node_diagnosis.h"
+#include "bruit/workbench/nodes/processes/process_reports.h"
+
+namespace bruit::workbench {
+namespace {
+
+constexpr std::uint64_t sandbox_clock_stream = 60;
+constexpr std::uint64_t first_sandbox_stream = 1'000'000;  // one for each node
+
+// The wall clocks start at a random second of 1 January 2027, and agree up to the skew.
+constexpr std::chrono::seconds first_wall_time(1'798'761'600);
+constexpr Duration wall_skew_max = std::chrono::microseconds(20);
+// Steps keep the wall clock between 1970 and 2190, which 64 bits of nanoseconds can hold.
+constexpr Duration wall_offset_max = std::chrono::hours(24 * 365 * 220);
+constexpr Duration uptime_min = std::chrono::seconds(1000);
+// Real processes start at different times, so their timers are out of step.
+constexpr Duration launch_delay_max = std::chrono::milliseconds(20);
+// Timers that expire within the same interval share one run.
+constexpr Duration timer_resolution = std::chrono::microseconds(100);
+// A node is busy for this long after it ran, and again for each message that it sent. So time
+// passes even if nodes reply to each other forever over links without latency.
+constexpr Duration busy_time = std::chrono::microseconds(20);
+
+Duration random_duration(Random& random, Duration bound) {
+  return Duration(
+      static_cast<Duration::rep>(random.below(static_cast<std::uint64_t>(bound.count()))));
+}
+
+Duration stepped(Duration wall_offset, Duration by) {
+  return std::clamp(wall_offset + by, Duration::zero(), wall_offset_max);
+}
+
+}  // namespace
+
+SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
+                         const std::filesystem::path& log_folder, HostContext& context,
+                         Callbacks callbacks)
+    : options_(options),
+      context_(context),
+      callbacks_(std::move(callbacks)),
+      files_(program, options, log_folder),
+      lines_(options, context),
+      tracer_([this] { return !failure_.empty() || callbacks_.should_stop(); }) {
+  Random random(options.seed, sandbox_clock_stream);
+  const Duration wall_time = first_wall_time + std::chrono::seconds(random.below(24 * 60 * 60));
+  for (std::uint32_t index = 0; index < options.nodes.size(); ++index) {
+    const Duration uptime = uptime_min + random_duration(random, uptime_min);
+    nodes_.push_back({.random = Random(options.seed, first_sandbox_stream + index),
+                      .clock = NodeClock(uptime),
+                      .wall_offset = wall_time - uptime + random_duration(random, wall_skew_max)});
+    if (options.server.empty()) continue;
+    nodes_.back().server_log =
+        std::make_unique<ServerLog>(log_folder, options.nodes[index], options.log_stderr);
+  }
+  if (!options.sockets) return;
+  sockets_.emplace(program, options, log_folder.parent_path(), context, now_);
+  tracer_.create_network(sockets_->network_options());
+}
+
+void SandboxHost::offset_clock(std::uint32_t index, Duration by) {
+  Node& node = nodes_[index];
+  node.wall_offset = stepped(node.wall_offset, by);
+  ++node.steps_applied;
+}
+
+void SandboxHost::start() {
+  constexpr std::size_t socket_factor = 200;  // The tracer holds a descriptor for each socket.
+  allow_files_for_nodes(nodes_.size() * (sockets_ ? socket_factor : 1));
+  for (std::uint32_t index = 0; index < nodes_.size() && !callbacks_.should_stop(); ++index) {
+    launch(index);
+  }
+}
+
+Program SandboxHost::prepare(std::uint32_t index, platform::Sandbox::Options& sandbox) {
+  if (!sockets_) {
+    if (has_disks_) {
+      const bool has_folder = files_.program().wants_folder();
+      sandbox.host = {.index = index, .directory = has_folder ? files_.make_folder(index) : ""};
+    }
+    return files_.prepare(index);
+  }
+  sockets_->place(index, files_.make_folder(index), sandbox);
+  if (ServerLog* const log = nodes_[index].server_log.get()) {
+    sandbox.server = {.command = {"/bin/sh", "-c", options_.server},
+                      .directory = std::filesystem::current_path(),
+                      .on_output = [log](std::string_view bytes) { log->write(bytes); }};
+  }
+  return files_.prepare(index, sandbox.directory);
+}
+
+// The node first runs when its `init` has arrived.
+void SandboxHost::launch(std::uint32_t index) {
+  Node& node = nodes_[index];
+  platform::Sandbox::Options sandbox;
+  const Program program = prepare(index, sandbox);
+  sandbox.seed = node.random.below(std::numeric_limits<std::uint64_t>::max());
+  sandbox.now = node.clock.shown(now_).time_since_epoch();
+  sandbox.wall_offset = node.wall_offset;
+  node.process = std::make_unique<SandboxedNode>(
+      tracer_, program, std::move(sandbox),
+      NodeStreams::Receivers{
+          .on_stdout_line = [this, index](std::string_view line) { on_line(index, line); },
+          .on_endless_line =
+              [this](std::string_view line) { note_failure(endless_line_text(line)); },
+          .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); }});
+  node.process->sandbox().set_preemption(preemption_);
+  lines_.on_launch(index);
+  node.is_paused = false;
+  node.has_input = false;
+  node.busy_until = now_ + random_duration(node.random, launch_delay_max);
+  if (node.process->is_run_by_sh()) {
+    report_run_by_sh(context_, index, program.path(), options_.strict, now_);
+  }
+}
+
+// Messages that arrive at the same instant reach the node together.
+void SandboxHost::deliver(std::uint32_t index, Packet&& packet, Time now) {
+  now_ = now;
+  Node& node = nodes_[index];
+  if (!node.process) return;
+  std::string line;
+  lines_.write(packet, index, line);
+  node.process->sandbox().write_input(line);
+  node.has_input = true;
+  schedule(index);
+}
+
+// Any node's tick serves the network.
+void SandboxHost::advance_network() {
+  if (!sockets_) return;
+  for (const std::uint32_t index : tracer_.advance_network(now_.time_since_epoch())) {
+    nodes_[index].has_input = true;
+    schedule(index);
+  }
+  if (network_tick_ <= now_) network_tick_ = Time::max();
+  const auto due = tracer_.next_packet();
+  if (!due || Time(*due) >= network_tick_) return;
+  network_tick_ = Time(*due);
+  context_.request_tick(0, network_tick_);
+}
+
+void SandboxHost::tick(std::uint32_t index, Time now) {
+  now_ = now;
+  advance_network();
+  Node& node = nodes_[index];
+  if (node.requested_tick > now) return;  // an earlier tick has replaced this one
+  node.requested_tick = Time::max();
+  if (next_run(node) <= now) run(index);
+  schedule(index);
+}
+
+Time SandboxHost::next_run(const Node& node) const {
+  if (!node.process || node.is_paused) return Time::max();
+  if (node.has_input) return std::max(now_, node.busy_until);
+  const auto timer = node.process->sandbox().next_timer();
+  const Time due = timer ? node.clock.when_shown(Time(*timer)) : Time::max();
+  if (due > Time::max() - timer_resolution) return Time::max();
+  const Duration rounded = (due.time_since_epoch() + timer_resolution - Duration(1)) /
+                           timer_resolution * timer_resolution;
+  return std::max({Time(rounded), now_, node.busy_until});
+}
+
+void SandboxHost::schedule(std::uint32_t index) {
+  Node& node = nodes_[index];
+  const Time due = next_run(node);
+  if (due >= node.requested_tick) return;
+  node.requested_tick = due;
+  context_.request_tick(index, due);
+}
+
+void SandboxHost::run(std::uint32_t index) {
+  Node& node = nodes_[index];
+  SandboxedNode& process = *node.process;
+  node.has_input = false;
+  node.busy_until = now_ + busy_time;
+  std::string obstacle;
+  try {
+    process.run(node.clock.shown(now_).time_since_epoch());
+  } catch (const std::runtime_error& error) {
+    obstacle = error.what();
+  }
+  advance_network();
+  collect_incidents(index);
+  if (const auto status = process.sandbox().status()) {
+    process.end_stdout_line();
+    failure_ = failure_.empty() ? early_end_text(describe_end(*status)) +
+                                      lines_.describe_input(index, process.unread_bytes())
+                                : failure_ + "\n  then it " + describe_end(*status);
+  } else if (process.sandbox().has_closed_stdout()) {
+    note_failure(std::string(closed_stdout_text));
+  } else if (const std::size_t unread = process.unread_bytes(); unread > process.unread_limit) {
+    note_failure(unread_stdin_text(unread));
+  } else if (unread == 0) {
+    lines_.on_idle(index);
+  }
+  const std::string& name = options_.nodes[index];
+  if (const auto status = process.sandbox().server_status()) {
+    // A program that turns itself into a daemon exits with status 0.
+    const char* const hint = *status == 0 ? ". A server must keep running in the foreground" : "";
+    context_.fail(fmt::format("the server of {} {} during the test{}{}", name,
+                              describe_end(*status), hint, server_words(index)));
+  } else if (!failure_.empty()) {
+    context_.fail(fmt::format("node {} {}{}", name, failure_, last_words(index)));
+  } else if (!obstacle.empty()) {
+    callbacks_.give_up(
+        fmt::format("node {} {}. Virtual time cannot run it. Check for an infinite loop{}{}", name,
+                    obstacle, sockets_ ? "" : ", or test in real time",
+                    lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
+  }
+}
+
+void SandboxHost::on_line(std::uint32_t index, std::string_view line) {
+  if (!failure_.empty()) return;
+  nodes_[index].busy_until += busy_time;
+  if (auto wrong = lines_.read(index, line, now_)) note_failure(*std::move(wrong));
+}
+
+void SandboxHost::note_failure(std::string what) {
+  if (failure_.empty()) failure_ = std::move(what);
+}
+
+void SandboxHost::collect_incidents(std::uint32_t index) {
+  for (const platform::Incident& incident : nodes_[index].process->sandbox().incidents()) {
+    NodeIncident seen{index, incident};
+    if (std::find(incidents_.begin(), incidents_.end(), seen) != incidents_.end()) continue;
+    incidents_.push_back(std::move(seen));
+  }
+}
+
+void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
+  now_ = now;
+  Node& node = nodes_[index];
+  advance_network();
+  node.process->drain_stderr();
+  node.process.reset();
+  if (node.server_log) node.server_log->note("the server was killed");
+  advance_network();
+}
+
+void SandboxHost::cut_power(std::uint32_t index, Time now) {
+  now_ = now;
+  advance_network();
+  const std::string what = "a power cut has undone " + count_of(tracer_.cut_power(index), "write");
+  if (sockets_) sockets_->traffic().on_power_cut(index, now_);
+  if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
+  files_.log(index, "[bruit: " + what + "]");
+}
+
+void SandboxHost::drain_unlimited_links(Time now) {
+  if (!sockets_) return;
+  now_ = now;
+  advance_network();
+  sockets_->drain_unlimited_links(tracer_);
+  advance_network();
+}
+
+void SandboxHost::set_preemption(double probability) {
+  preemption_ = probability;
+  for (Node& node : nodes_) {
+    if (node.process) node.process->sandbox().set_preemption(probability);
+  }
+}
+
+void SandboxHost::restart(std::uint32_t index, Time now) {
+  now_ = now;
+  try {
+    launch(index);
+  } catch (const std::exception& error) {
+    context_.fail(
+        fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()));
+  }
+}
+
+void SandboxHost::pause(std::uint32_t index, Time) { nodes_[index].is_paused = true; }
+
+void SandboxHost::resume(std::uint32_t index, Time now) {
+  now_ = now;
+  nodes_[index].is_paused = false;
+  schedule(index);
+}
+
+void SandboxHost::set_clock_rate(std::uint32_t index, std::int64_t parts_per_million, Time now) {
+  now_ = now;
+  nodes_[index].clock.set_rate(parts_per_million, now);
+  schedule(index);
+}
+
+void SandboxHost::step_clock(std::uint32_t index, Duration by, Time now) {
+  now_ = now;
+  Node& node = nodes_[index];
+  if (node.steps_applied > 0) {
+    --node.steps_applied;
+    return;
+  }
+  node.wall_offset = stepped(node.wall_offset, by);
+  if (node.process) node.process->sandbox().set_wall_offset(node.wall_offset);
+  schedule(index);
+}
+
+void SandboxHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(index); }
+
+std::string SandboxHost::last_words(std::uint32_t index) const {
+  const auto& process = nodes_[index].process;
+  if (!process) return {};
+  return lines_.describe_swap(index) + workbench::last_words(*process) + server_words(index);
+}
+
+std::string SandboxHost::server_words(std::uint32_t index) const {
+  const auto& log = nodes_[index].server_log;
+  return log ? log->last_words() : std::string();
+}
+
+std::string SandboxHost::explain_silence(std::uint32_t index) {
+  SandboxedNode& process = *nodes_[index].process;
+  if (nodes_[index].server_log && process.unread_bytes() == 0 && process.begun_line().empty()) {
+    return "\n  it has read the request, so its server may never have answered";
+  }
+  const std::string outside = process.sandbox().outside_wait();
+  return outside.empty() ? workbench::explain_silence(process, lines_.reader())
+                         : "\n  it is waiting for " + outside;
+}
+
+bool SandboxHost::waits_for_outside() const {
+  if (incidents_.empty() || sockets_) return false;
+  return std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
+    return node.process && !node.is_paused && !node.process->sandbox().outside_wait().empty();
+  });
+}
+
+// Python caches compiled modules, which does not affect what a node does.
+std::vector<std::string> SandboxHost::shared_files() const {
+  std::vector<std::string> paths = tracer_.changed_inputs();
+  std::erase_if(paths, [this](const std::string& path) {
+    return files_.is_in_node_folder(path) || path.ends_with(".pyc");
+  });
+  return paths;
+}
+
+void SandboxHost::report_descendants() {
+  for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
+    if (!nodes_[index].process) continue;
+    nodes_[index].process->drain_stderr();
+    if (sockets_) continue;  // a server is meant to outlast the test
+    for (const pid_t pid : nodes_[index].process->sandbox().descendants()) {
+      const std::string command = platform::command_line_of(pid);
+      if (!ends_with_its_node(command)) context_.left_behind(index, left_behind_text(pid, command));
+    }
+  }
+}
+
+void SandboxHost::report_silence(std::span<const std::uint64_t> unanswered) {
+  for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
+    const Node& node = nodes_[index];
+    if (!node.process || node.is_paused || unanswered[index] == 0) continue;
+    const std::string outside = node.process->sandbox().outside_wait();
+    const std::string why = !outside.empty() ? "it is waiting for " + outside
+                            : node.server_log
+                                ? "its server may not have answered"
+                                : explain_late_silence(*node.process, lines_.reader());
+    for (std::uint64_t count = 0; count < unanswered[index]; ++count) {
+      context_.lapse(index, Lapse::silent, why, now_);
+    }
+  }
+}
+
+}  // namespace bruit::workbench

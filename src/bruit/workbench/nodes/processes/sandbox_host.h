@@ -1,0 +1,133 @@
+// SandboxHost: every node is a program that runs in virtual time (platform/sandbox.h).
+//
+// It enforces the same protocol as ProcessHost. A node runs only inside tick(), so a run is a
+// function of the seed unless incidents() says otherwise.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "bruit/platform/sandbox.h"
+#include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/nodes/host.h"
+#include "bruit/workbench/nodes/lines.h"
+#include "bruit/workbench/nodes/node_clock.h"
+#include "bruit/workbench/nodes/processes/descendants.h"
+#include "bruit/workbench/nodes/processes/node_files.h"
+#include "bruit/workbench/nodes/processes/sandboxed_node.h"
+#include "bruit/workbench/nodes/processes/server_log.h"
+#include "bruit/workbench/nodes/processes/socket_hosts.h"
+
+namespace bruit::workbench {
+
+class SandboxHost final : public Host {
+ public:
+  struct Callbacks {
+    // Whether the test has ended or was interrupted, so that no node needs to run any longer.
+    std::function<bool()> should_stop;
+    // A node cannot run in virtual time. The text is for people.
+    std::function<void(std::string)> give_up;
+  };
+  struct NodeIncident {
+    std::uint32_t node = 0;
+    platform::Incident incident;
+    friend bool operator==(const NodeIncident&, const NodeIncident&) = default;
+  };
+
+  // References outlive the host. Throws std::runtime_error where sandboxes are unavailable.
+  SandboxHost(const Program& program, const TestOptions& options,
+              const std::filesystem::path& log_folder, HostContext& context, Callbacks callbacks);
+
+  // Applies a step of the wall clock before the node starts. It replaces the node's next
+  // step_clock().
+  void offset_clock(std::uint32_t node, Duration by);
+  // Intercepts all writes, as is always done with sockets. Otherwise a power cut would undo none,
+  // and the sending of a message would not be preempted. Call it before start().
+  void intercept_writes() { has_disks_ = true; }
+  // Loads all programs. Throws std::exception with a message for people.
+  void start();
+
+  void deliver(std::uint32_t node, Packet&& packet, Time now) override;
+  void tick(std::uint32_t node, Time now) override;
+  void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
+  void cut_power(std::uint32_t node, Time now) override;
+  void drain_unlimited_links(Time now) override;
+  void set_preemption(double probability) override;
+  void restart(std::uint32_t node, Time now) override;
+  void pause(std::uint32_t node, Time now) override;
+  void resume(std::uint32_t node, Time now) override;
+  void set_clock_rate(std::uint32_t node, std::int64_t parts_per_million, Time now) override;
+  void step_clock(std::uint32_t node, Duration by, Time now) override;
+  void wipe_disk(std::uint32_t node, Time now) override;
+  bool restarts_need_init() const override { return true; }
+  std::string last_words(std::uint32_t node) const override;
+  std::string explain_silence(std::uint32_t node) override;
+
+  // Whether a node waits for something outside the test, which needs real time to pass.
+  bool waits_for_outside() const;
+  bool has_fixed_addresses() const { return tracer_.has_fixed_addresses(); }
+  // The files outside the nodes' own directories that nodes have read, and that the test changed.
+  std::vector<std::string> shared_files() const;
+  // Of all incarnations, in the order in which they were seen.
+  const std::vector<NodeIncident>& incidents() const { return incidents_; }
+  // Null without TestOptions::sockets.
+  const SocketHosts* sockets() const { return sockets_ ? &*sockets_ : nullptr; }
+  // The end of the log of the node's server, in the form of last_words().
+  std::string server_words(std::uint32_t node) const;
+
+  // At the end of a test: reports the processes that nodes have left running.
+  void report_descendants();
+  // At the end of a test, as ProcessHost::tell_of_silence().
+  void report_silence(std::span<const std::uint64_t> unanswered);
+
+ private:
+  struct Node {
+    Random random;  // of the seeds of its incarnations
+    NodeClock clock{};
+    Duration wall_offset{};
+    std::uint32_t steps_applied = 0;           // by offset_clock()
+    std::unique_ptr<SandboxedNode> process{};  // null while the node is killed
+    bool is_paused = false;
+    bool has_input = false;  // since it last ran
+    Time busy_until{};
+    Time requested_tick = Time::max();        // the earliest one that is still to come
+    std::unique_ptr<ServerLog> server_log{};  // null without a server
+  };
+
+  void launch(std::uint32_t index);
+  // Creates the node's files, adds them to `sandbox`, and returns the node's program.
+  Program prepare(std::uint32_t index, platform::Sandbox::Options& sandbox);
+  // Delivers the packets that are due, and schedules what follows.
+  void advance_network();
+  void run(std::uint32_t index);
+  Time next_run(const Node& node) const;
+  void schedule(std::uint32_t index);
+  void on_line(std::uint32_t index, std::string_view line);
+  void collect_incidents(std::uint32_t index);
+  // Ends the test once the node has stopped running.
+  void note_failure(std::string what);
+
+  const TestOptions& options_;
+  HostContext& context_;
+  Callbacks callbacks_;
+  NodeFiles files_;
+  Lines lines_;
+  AdoptOrphans adopt_orphans_;
+  std::optional<SocketHosts> sockets_;
+  platform::Tracer tracer_;
+  std::vector<Node> nodes_;
+  std::vector<NodeIncident> incidents_;
+  std::string failure_;  // of the node that runs
+  Time now_{};
+  Time network_tick_ = Time::max();  // the earliest one that is still to come
+  bool has_disks_ = false;
+  double preemption_ = 0;
+};
+
+}  // namespace bruit::workbench

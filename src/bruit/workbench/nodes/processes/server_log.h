@@ -1,0 +1,39 @@
+// ServerLog: the output of one node's server, through all its restarts.
+#pragma once
+
+#include <deque>
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/nodes/processes/node_log.h"
+
+namespace bruit::workbench {
+
+class ServerLog {
+ public:
+  // Writes `log_folder`/<node>.server.log, and also prints each line if `is_printed`. Throws
+  // std::system_error.
+  ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed);
+  ~ServerLog() { end_line(); }
+  ServerLog(const ServerLog&) = delete;
+  ServerLog& operator=(const ServerLog&) = delete;
+
+  void write(std::string_view bytes);
+  // Adds a line about what bruit did to the server.
+  void note(std::string_view what);
+  // In the form of Host::last_words().
+  std::string last_words() const;
+
+ private:
+  void end_line();
+
+  std::string node_;
+  bool is_printed_;
+  NodeLog file_;
+  std::string begun_line_;
+  std::deque<std::string> last_lines_;
+  std::string cause_;  // an earlier line that names the cause of a crash
+};
+
+}  // namespace bruit::workbench

@@ -1,0 +1,103 @@
+#include "bruit/workbench/nodes/processes/socket_hosts.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+namespace bruit::workbench {
+namespace {
+
+constexpr std::uint64_t socket_stream = 62;
+// With exactly equal latencies, two servers that connect to each other at once can close each
+// other's duplicate connection forever.
+constexpr Duration socket_jitter = std::chrono::microseconds(500);
+constexpr std::size_t packet_header_size = 40;  // of IPv4 and TCP
+
+std::optional<std::string> obstacle_to_fixed_paths(const Program& program,
+                                                   const TestOptions& options) {
+  const std::string needed = fmt::format(" {}/ {} {}", std::filesystem::current_path().string(),
+                                         program.command(), options.server);
+  for (const char* const hidden : platform::host_private_directories) {
+    if (needed.find(fmt::format(" {}/", hidden)) == std::string::npos) continue;
+    return fmt::format("the test uses {}, which a fixed path would hide", hidden);
+  }
+  return platform::namespace_obstacle();
+}
+
+std::string address_of_node(std::uint32_t node) {
+  return platform::ip_text(platform::ip_of_host(node));
+}
+
+}  // namespace
+
+SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
+                         const std::filesystem::path& folder, HostContext& context, const Time& now)
+    : options_(options),
+      context_(context),
+      now_(now),
+      random_(options.seed, socket_stream),
+      traffic_(options, folder),
+      why_paths_vary_(obstacle_to_fixed_paths(program, options)) {}
+
+platform::NetworkOptions SocketHosts::network_options() {
+  return {.names = options_.nodes,
+          .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
+          .passage = [this](auto from, auto to) { return passage(from, to); },
+          .on_packet = [this](const auto& packet) { traffic_.on_packet(packet, now_); }};
+}
+
+void SocketHosts::place(std::uint32_t node, const std::string& directory,
+                        platform::Sandbox::Options& sandbox) const {
+  const std::string& name = options_.nodes[node];
+  sandbox.host = {.index = node, .directory = directory};
+  if (!why_paths_vary_) {
+    sandbox.host->mount_point = fmt::format("{}/{}", platform::host_mount_directory, name);
+  }
+  sandbox.directory = why_paths_vary_ ? directory : sandbox.host->mount_point;
+  std::vector<std::string> addresses(options_.nodes.size());
+  for (std::uint32_t each = 0; each < addresses.size(); ++each) {
+    addresses[each] = address_of_node(each);
+  }
+  sandbox.environment = {"BRUIT_NODE=" + name, "BRUIT_ADDRESS=" + addresses[node],
+                         "BRUIT_DIR=" + sandbox.directory,
+                         fmt::format("BRUIT_NODES={}", fmt::join(options_.nodes, " ")),
+                         fmt::format("BRUIT_ADDRESSES={}", fmt::join(addresses, " "))};
+}
+
+// A slow link transmits one packet after the other, as it does with messages (network.h).
+platform::Transit SocketHosts::delay(std::uint32_t from, std::uint32_t to, std::size_t size) {
+  const Duration latency =
+      context_.draw_latency(from, to, now_) + Duration(random_.below(socket_jitter.count()));
+  const std::uint64_t rate = context_.link_conditions()->rate_of(from, to);
+  if (rate == 0) return {.latency = latency};
+  const Duration transmission =
+      Duration(std::chrono::seconds(size + packet_header_size)) / static_cast<Duration::rep>(rate);
+  Time& busy_until = busy_until_[{from, to}];
+  busy_until = std::max(busy_until, now_) + transmission;
+  return {busy_until - now_, latency};
+}
+
+void SocketHosts::drain_unlimited_links(platform::Tracer& tracer) {
+  for (const auto& [link, until] : std::exchange(busy_until_, {})) {
+    if (context_.link_conditions()->rate_of(link.first, link.second) > 0) {
+      busy_until_.emplace(link, until);
+    } else {
+      tracer.drain_link(link.first, link.second);
+    }
+  }
+}
+
+platform::Passage SocketHosts::passage(std::uint32_t from, std::uint32_t to) {
+  const Conditions& links = *context_.link_conditions();
+  if (links.is_stalled(from, to)) return platform::Passage::stalled;
+  if (links.cuts.contains(from, to) || (links.loss > 0 && random_.chance(links.loss))) {
+    return platform::Passage::lost;
+  }
+  const bool is_duplicated = links.duplication > 0 && random_.chance(links.duplication);
+  return is_duplicated ? platform::Passage::duplicated : platform::Passage::delivered;
+}
+
+}  // namespace bruit::workbench

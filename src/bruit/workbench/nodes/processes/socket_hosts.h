@@ -1,0 +1,58 @@
+// SocketHosts: the nodes of a test as hosts of a virtual network. It gives them their addresses and
+// directories, and applies the faults of links to their packets.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "bruit/platform/sandbox.h"
+#include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/nodes/host.h"
+#include "bruit/workbench/nodes/processes/child_process.h"
+#include "bruit/workbench/nodes/processes/traffic_log.h"
+
+namespace bruit::workbench {
+
+class SocketHosts {
+ public:
+  // `folder` is that of the run, and `now` is the current time whenever the network runs. The last
+  // three references and `options` outlive this object. Throws std::system_error.
+  SocketHosts(const Program& program, const TestOptions& options,
+              const std::filesystem::path& folder, HostContext& context, const Time& now);
+  SocketHosts(const SocketHosts&) = delete;
+  SocketHosts& operator=(const SocketHosts&) = delete;
+
+  // Its functions refer to this object.
+  platform::NetworkOptions network_options();
+  // Sets the host, the environment and the working directory, which is `directory` as the node
+  // sees it.
+  void place(std::uint32_t node, const std::string& directory,
+             platform::Sandbox::Options& sandbox) const;
+  // Set if the nodes see the real paths of their directories, which differ from run to run.
+  const std::optional<std::string>& why_paths_vary() const { return why_paths_vary_; }
+
+  // Sends off the packets that wait on links whose limit was lifted.
+  void drain_unlimited_links(platform::Tracer& tracer);
+
+  TrafficLog& traffic() { return traffic_; }
+  const TrafficLog& traffic() const { return traffic_; }
+
+ private:
+  platform::Transit delay(std::uint32_t from, std::uint32_t to, std::size_t size);
+  platform::Passage passage(std::uint32_t from, std::uint32_t to);
+
+  const TestOptions& options_;
+  HostContext& context_;
+  const Time& now_;
+  Random random_;
+  TrafficLog traffic_;
+  std::optional<std::string> why_paths_vary_;
+  // When each slow link has transmitted what was sent so far.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Time> busy_until_;
+};
+
+}  // namespace bruit::workbench

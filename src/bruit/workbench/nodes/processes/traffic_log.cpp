@@ -1,0 +1,157 @@
+#include "bruit/workbench/nodes/processes/traffic_log.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <chrono>
+
+#include "bruit/core/fnv.h"
+#include "bruit/core/mix.h"
+#include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/history/store.h"
+
+namespace bruit::workbench {
+namespace {
+
+using platform::WirePacket;
+
+constexpr std::chrono::milliseconds traffic_slot(100);
+constexpr std::size_t drawn_connections_max = 500;  // of a route
+
+std::uint64_t number_of_address(platform::SocketAddress address) {
+  return std::uint64_t{address.ip} << 16 | address.port;
+}
+
+void append_escaped(std::string& line, std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  for (const char byte : bytes) {
+    const auto code = static_cast<unsigned char>(byte);
+    if (byte >= ' ' && byte <= '~' && byte != '\\') {
+      line += byte;
+    } else {
+      line.append({'\\', 'x', digits[code / 16], digits[code % 16]});
+    }
+  }
+}
+
+}  // namespace
+
+TrafficLog::TrafficLog(const TestOptions& options, const std::filesystem::path& folder)
+    : options_(options), folder_(folder), file_(folder / "packets.log") {}
+
+void TrafficLog::on_packet(const WirePacket& packet, Time now) {
+  add_to_hash(packet, now);
+  write_line(packet, now);
+  if (!packet.is_lost) {
+    ++totals_.packets;
+    totals_.bytes += packet.bytes.size();
+  }
+  if (packet.kind == WirePacket::Kind::datagram) {
+    count(routes_[{packet.from, packet.to, 0}], packet, false, now);
+  } else if (packet.kind == WirePacket::Kind::connect) {
+    count(routes_[{packet.from, packet.to, packet.destination.port}], packet, false, now);
+    if (packet.is_lost) return;
+    latest_[{packet.from, packet.source, packet.destination}] = connections_.size();
+    connections_.push_back({{packet.from, packet.to, packet.destination.port}, Time::max()});
+  } else if (packet.kind != WirePacket::Kind::refusal) {
+    on_segment(packet, now);
+  }
+}
+
+void TrafficLog::add_to_hash(const WirePacket& packet, Time now) {
+  for (const std::uint64_t word :
+       {static_cast<std::uint64_t>(now.time_since_epoch().count()),
+        static_cast<std::uint64_t>(packet.kind) << 1 | (packet.is_lost ? 1 : 0),
+        std::uint64_t{packet.from}, number_of_address(packet.source),
+        number_of_address(packet.destination), core::fnv1a(packet.bytes)}) {
+    totals_.hash = core::mix(totals_.hash ^ word);
+  }
+}
+
+// A check of repeatability needs all bytes, to show where two packets differ.
+void TrafficLog::write_line(const WirePacket& packet, Time now) {
+  constexpr std::size_t bytes_shown = 100;
+  constexpr std::array kinds{"connect", "accept", "data", "close", "reset", "datagram", "refusal"};
+  std::string line = fmt::format(
+      "{:.6f} {}:{} > {}:{} {}{}", seconds_of(now.time_since_epoch()), options_.nodes[packet.from],
+      packet.source.port, options_.nodes[packet.to], packet.destination.port,
+      packet.is_lost ? "lost " : "", kinds.at(static_cast<std::size_t>(packet.kind)));
+  if (!packet.bytes.empty()) line += fmt::format(" {} ", packet.bytes.size());
+  append_escaped(line, options_.check_repeat ? packet.bytes : packet.bytes.substr(0, bytes_shown));
+  file_.write_line(line);
+}
+
+void TrafficLog::on_segment(const WirePacket& packet, Time now) {
+  auto found = latest_.find({packet.from, packet.source, packet.destination});
+  const bool is_reply = found == latest_.end();
+  if (is_reply) found = latest_.find({packet.to, packet.destination, packet.source});
+  if (found == latest_.end()) return;
+  Connection& connection = connections_[found->second];
+  Route& route = routes_[connection.route];
+  count(route, packet, is_reply, now);
+  if (packet.is_lost) return;
+  connection.bytes += packet.bytes.size();
+  if (packet.kind == WirePacket::Kind::accept) {
+    connection.opened = now;
+    ++totals_.connections;
+    if (route.accepted++ < drawn_connections_max) route.connections.push_back(found->second);
+  } else if (packet.kind != WirePacket::Kind::data && !connection.ended) {
+    connection.ended = now;
+    connection.ending = packet.kind == WirePacket::Kind::close ? "closed" : "reset";
+    if (connection.opened == Time::max()) ++route.refused;
+  }
+}
+
+void TrafficLog::count(Route& route, const WirePacket& packet, bool is_reply, Time now) {
+  if (packet.is_lost) ++route.lost;
+  if (packet.is_lost || packet.bytes.empty()) return;
+  (is_reply ? route.received : route.sent) += packet.bytes.size();
+  route.bytes_by_slot[now.time_since_epoch() / traffic_slot] += packet.bytes.size();
+}
+
+void TrafficLog::on_power_cut(std::uint32_t node, Time now) {
+  for (Connection& connection : connections_) {
+    const auto [client, server, port] = connection.route;
+    if (connection.ended || (client != node && server != node)) continue;
+    connection.ended = now;
+    connection.ending = "power cut";
+  }
+}
+
+void TrafficLog::save(Time load_began) const {
+  namespace json = boost::json;
+  const auto microseconds = [&](Time time) {
+    return std::chrono::floor<std::chrono::microseconds>(time - load_began).count();
+  };
+  json::array routes;
+  for (const auto& [key, route] : routes_) {
+    json::array connections;
+    for (const std::size_t position : route.connections) {
+      const Connection& each = connections_[position];
+      json::object entry{{"opened", microseconds(each.opened)}, {"bytes", each.bytes}};
+      if (each.ended) entry.insert({{"ended", microseconds(*each.ended)}, {"ending", each.ending}});
+      connections.push_back(std::move(entry));
+    }
+    json::array traffic;
+    for (const auto& [slot, bytes] : route.bytes_by_slot) {
+      traffic.push_back(json::array{microseconds(Time(slot * traffic_slot)), bytes});
+    }
+    routes.push_back(json::object{{"from", options_.nodes[std::get<0>(key)]},
+                                  {"to", options_.nodes[std::get<1>(key)]},
+                                  {"port", std::get<2>(key)},
+                                  {"accepted", route.accepted},
+                                  {"refused", route.refused},
+                                  {"sent", route.sent},
+                                  {"received", route.received},
+                                  {"lost", route.lost},
+                                  {"connections", std::move(connections)},
+                                  {"traffic", std::move(traffic)}});
+  }
+  const json::object whole{{"slot", std::chrono::microseconds(traffic_slot).count()},
+                           {"routes", std::move(routes)}};
+  write_whole_file(folder_ / "connections.json", json::serialize(whole) + "\n");
+}
+
+}  // namespace bruit::workbench

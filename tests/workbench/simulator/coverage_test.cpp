@@ -1,0 +1,118 @@
+// Every rule that has a mark is tried by the explorer and by schedules: what they never reach is
+// not tested by them, or is never needed.
+#include "bruit/core/coverage_marks.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <vector>
+
+#include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/simulator/explore.h"
+
+namespace bruit::workbench::coverage_test {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using testing::IsEmpty;
+using testing::Not;
+
+// All deviations of these kinds.
+void explore_everything(const core::StrategyOptions& strategy, std::uint32_t nodes,
+                        std::vector<Placement> placements,
+                        std::vector<KindLimit> kinds = any_kind(1), unsigned deviations = 1) {
+  ExploreOptions options;
+  options.simulation.strategy = strategy;
+  options.simulation.test.nodes = numbered_nodes(nodes);
+  options.simulation.test.latency = milliseconds(100);
+  options.placements = std::move(placements);
+  options.kinds = std::move(kinds);
+  options.deviations = deviations;
+  options.keep_going = true;
+  options.jobs = 2;
+  explore(options);
+}
+
+TEST(Coverage, OfReliableLinksIsCompleteWithOneDeviation) {
+  core::forget_coverage();
+  EXPECT_THAT(core::marks_not_reached("reliable-link."), Not(IsEmpty()));
+  core::StrategyOptions strategy;
+  strategy.kind = core::StrategyKind::reliable_flood;
+  explore_everything(strategy, 2, {all_placements.begin(), all_placements.end()});
+  EXPECT_THAT(core::marks_not_reached("reliable-link."), IsEmpty());
+}
+
+// Load, and everything that can go wrong at once.
+void simulate_chaos(std::uint32_t nodes, std::uint32_t fan_out, double rate, std::uint64_t seed,
+                    const core::Retention& retention = {}) {
+  SimulationOptions options;
+  options.strategy.rounds.retention = retention;
+  options.strategy.rounds.fan_out = fan_out;
+  options.strategy.rounds.budget = {.worst = milliseconds(600), .median = milliseconds(400)};
+  TestOptions& test = options.test;
+  test.nodes = numbered_nodes(nodes);
+  test.concurrency = nodes;
+  test.latency = milliseconds(100);
+  test.rate = rate;
+  test.time_limit = seconds(60);
+  test.seed = seed;
+  test.faults.loss = 0.05;
+  test.faults.one_way = true;
+  test.faults.reorder = seed == 0;
+  test.faults.pause = true;
+  test.faults.kill = true;
+  test.partition = true;
+  simulate(options);
+}
+
+// Forks, links between runs and leaving need an open cluster.
+void simulate_members(std::uint64_t seed, bool has_keys = false) {
+  SimulationOptions options;
+  TestOptions& test = options.test;
+  test.latency = milliseconds(20);
+  test.rate = 20;
+  test.time_limit = seconds(20);
+  test.nemesis_interval = seconds(6);
+  test.seed = seed;
+  test.faults = all_faults();
+  test.partition = test.random_options = true;
+  test.keys = has_keys;
+  simulate(options);
+}
+
+TEST(CoverageSlow, OfTheKeysAndTheRosterIsCompleteUnderAllFaults) {
+  core::forget_coverage();
+  for (const char* prefix : {"keys.", "roster."}) {
+    for (std::uint64_t seed = 0; seed < 200 && !core::marks_not_reached(prefix).empty(); ++seed) {
+      simulate_members(seed, true);
+    }
+    EXPECT_THAT(core::coverage_marks(prefix), Not(IsEmpty()));
+    EXPECT_THAT(core::marks_not_reached(prefix), IsEmpty());
+  }
+}
+
+TEST(Coverage, OfRoundsIsCompleteWithOneDeviationAndLoad) {
+  core::forget_coverage();
+  core::StrategyOptions strategy;
+  const std::vector<Placement> few{Placement::one, Placement::three, Placement::apart};
+  explore_everything(strategy, 2, few);
+  strategy.rounds.budget = {.worst = milliseconds(105), .median = milliseconds(105)};
+  explore_everything(strategy, 3, {Placement::three}, {{set_of(DeviationKind::loss), 1}});
+  strategy.rounds.budget = {.worst = milliseconds(50), .median = milliseconds(50)};
+  explore_everything(strategy, 2, few);
+  simulate_chaos(25, 64, 20, 0);
+  simulate_chaos(4, 64, 20, 0, {.bytes_max = 500});
+  simulate_chaos(4, 64, 1, 0, {.horizon = seconds(2)});
+  // Some rules need several faults at once, which few runs have.
+  for (std::uint32_t seed = 0; seed < 400; ++seed) {
+    if (core::marks_not_reached("rounds.").empty()) break;
+    simulate_chaos(4 + seed % 5, 2, 5, seed);
+    simulate_members(seed);
+  }
+  EXPECT_THAT(core::marks_not_reached("rounds."), IsEmpty());
+}
+
+}  // namespace
+}  // namespace bruit::workbench::coverage_test
