@@ -18,7 +18,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/keyed_findings.h"
 #include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/txn/row.h"
+#include "bruit/workbench/check/rows.h"
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/check/workload_inference.h"
 #include "bruit/workbench/check/availability.h"

@@ -1,5 +1,4 @@
-#include "bruit/workbench/check/counter/row.h"
-
+// The rows of g-counter, pn-counter and counter.
 #include <algorithm>
 #include <stdexcept>
 #include <utility>
@@ -7,6 +6,7 @@
 #include "bruit/workbench/check/counter/counter_reasons.h"
 #include "bruit/workbench/check/counter/counter.h"
 #include "bruit/workbench/check/counter/counter_reads.h"
+#include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
 namespace {
@@ -23,8 +23,6 @@ Pictures picture_of_final_sums(const CounterResult& counter, const History& hist
     return {};  // a read that these rules ignore is no integer
   }
 }
-
-}  // namespace
 
 std::string_view choose_counter_rules(const KeyedHistory& /*history*/,
                                       const JudgeOptions& /*options*/) {
@@ -53,6 +51,53 @@ CheckResult check_sums(const Subject& subject) {
 
 void cover_sums(const Subject& subject, const CheckResult& /*result*/, Coverage& coverage) {
   add_changed_arguments(subject.history, "add", coverage);
+}
+
+}  // namespace
+
+Checker g_counter_checker() {
+  return {.name = "g-counter",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"add", "read"},
+       .keys = Keys::of_values,
+       .needs_final_reads = true,
+       .fit =
+           [](const Survey& survey) {
+             return clear_if(survey.has({"add"}) && survey.reads_number && !survey.adds_negative);
+           },
+       .choose_jepsen_rules = choose_counter_rules,
+       .check = check_final_sums,
+       .cover = cover_final_sums,
+       .explain = explain_final_sums,
+       .has_pictures = true};
+}
+
+Checker pn_counter_checker() {
+  return {.name = "pn-counter",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"add", "read"},
+       .keys = Keys::of_values,
+       .needs_final_reads = true,
+       .fit =
+           [](const Survey& survey) {
+             return clear_if(survey.reads_number && survey.adds_negative);
+           },
+       .choose_jepsen_rules = choose_counter_rules,
+       .check = check_final_sums,
+       .cover = cover_final_sums,
+       .explain = explain_final_sums,
+       .has_pictures = true};
+}
+
+Checker counter_checker() {
+  return {.name = "counter",
+       .operations = {"add", "read"},
+       .keys = Keys::of_values,
+       .compared = {"read"},
+       .idle = "No read succeeded, so no sum was compared",
+       .check = check_sums,
+       .cover = cover_sums,
+       .has_pictures = true};
 }
 
 }  // namespace bruit::workbench::rows

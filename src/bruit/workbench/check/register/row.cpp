@@ -1,14 +1,18 @@
-#include "bruit/workbench/check/register/row.h"
-
+// The row of lin-kv.
 #include <fmt/format.h>
 
 #include <cstdint>
 
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/register/lin_kv.h"
+#include "bruit/workbench/check/lookalikes.h"
+#include "bruit/workbench/check/register/register_reasons.h"
+#include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
+namespace {
 
+// It receives the history of all keys.
 CheckResult check_registers(const Subject& subject) {
   const JudgeOptions& options = subject.options;
   const RegisterRules rules{
@@ -40,6 +44,26 @@ void cover_registers(const Subject& subject, const CheckResult& result, Coverage
     coverage.add_unrecorded_write("write", index);
   add_false_results(subject.history, "cas", coverage);
   add_ignored_register_results(subject.history, subject.options.pairs, coverage);
+}
+
+}  // namespace
+
+Checker lin_kv_checker() {
+  return {.name = "lin-kv",
+       .aliases = {"register", "cas-register"},
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"read", "write", "cas"},
+       .keys = Keys::of_registers,
+       .flags = {"--initial-value"},
+       .fit =
+           [](const Survey& survey) {
+             return clear_if(survey.has({"write", "cas"}));
+           },
+       .describe_lookalike = describe_register_lookalike,
+       .check = check_registers,
+       .cover = cover_registers,
+       .explain = register_reasons,
+       .has_pictures = true};
 }
 
 }  // namespace bruit::workbench::rows

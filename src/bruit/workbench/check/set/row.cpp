@@ -1,5 +1,4 @@
-#include "bruit/workbench/check/set/row.h"
-
+// The rows of broadcast, g-set, set and set-full.
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -9,6 +8,8 @@
 #include "bruit/workbench/check/set/set_reasons.h"
 #include "bruit/workbench/check/counter/counter_bounds.h"
 #include "bruit/workbench/check/set/sets.h"
+#include "bruit/workbench/check/lookalikes.h"
+#include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
 namespace {
@@ -28,8 +29,6 @@ std::optional<History> without_repeated_additions(const History& history) {
   return changed;
 }
 
-}  // namespace
-
 Fit fit_of_set(const Survey& survey) {
   if (!survey.has({"add"})) return Fit::none;
   if (survey.reads_collection) return Fit::clear;
@@ -37,6 +36,7 @@ Fit fit_of_set(const Survey& survey) {
   return survey.has({"read"}) && !survey.reads_anything ? Fit::likely : Fit::none;
 }
 
+// A read of a counter with keys, such as [3 10], looks like the read of a set at first.
 std::string_view tell_set_from_counters(const History& history) {
   const auto reads_no_number = [&](const Op& op) {
     const auto* list = std::get_if<ElementList>(&op.value);
@@ -94,6 +94,7 @@ void cover_last_read(const Subject& subject, const CheckResult& result, Coverage
   }
 }
 
+// Unless the user chose set-full, a value that `set` rejects is an error too.
 CheckResult check_every_read(const Subject& subject) {
   const std::optional<History> changed = without_repeated_additions(subject.history);
   return jepsen::check_all_reads(
@@ -107,6 +108,50 @@ void cover_every_read(const Subject& subject, const CheckResult& result, Coverag
   add_changed_arguments(subject.history, "add", coverage);
   if (!result.has_unexpected_values)
     add_ignored_set_results(subject.history, subject.is_substitute, coverage);
+}
+
+}  // namespace
+
+Checker broadcast_checker() {
+  return {.name = "broadcast",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"broadcast", "add", "read"},
+       .fit = [](const Survey& survey) { return clear_if(survey.has({"broadcast"})); },
+       .check = check_values,
+       .cover = cover_values,
+       .explain = explain_values};
+}
+
+Checker g_set_checker() {
+  return {.name = "g-set",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"broadcast", "add", "read"},
+       .keys = Keys::of_collections,
+       .flags = {"--linearizable"},
+       .fit = fit_of_set,
+       .reconsider = tell_set_from_counters,
+       .choose_jepsen_rules = choose_set_rules,
+       .describe_lookalike = describe_set_lookalike,
+       .check = check_values,
+       .cover = cover_values,
+       .explain = explain_values};
+}
+
+Checker set_checker() {
+  return {.name = "set",
+       .operations = {"add", "read"},
+       .keys = Keys::of_collections,
+       .check = check_last_read,
+       .cover = cover_last_read};
+}
+
+Checker set_full_checker() {
+  return {.name = "set-full",
+       .operations = {"add", "read"},
+       .keys = Keys::of_collections,
+       .flags = {"--linearizable"},
+       .check = check_every_read,
+       .cover = cover_every_read};
 }
 
 }  // namespace bruit::workbench::rows

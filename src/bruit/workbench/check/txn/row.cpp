@@ -1,14 +1,13 @@
-#include "bruit/workbench/check/txn/row.h"
-
+// The rows of txn-list-append and txn-rw-register.
 #include <fmt/format.h>
 
-#include "bruit/workbench/check/kafka/kafka.h"
-#include "bruit/workbench/check/kafka/kafka_words.h"
 #include "bruit/workbench/check/txn/list_append.h"
 #include "bruit/workbench/check/txn/rw_register.h"
 #include "bruit/workbench/check/txn/txn_coverage.h"
 #include "bruit/workbench/check/txn/txn_words.h"
 #include "bruit/workbench/history/txn_history_reader.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
 namespace {
@@ -35,6 +34,14 @@ CheckResult check_transactions(const Subject& subject, txn::Values values) {
   return result_of(find_anomalies(history, subject.options), history);
 }
 
+CheckResult check_list_transactions(const Subject& subject) {
+  return check_transactions(subject, txn::Values::lists);
+}
+
+CheckResult check_register_transactions(const Subject& subject) {
+  return check_transactions(subject, txn::Values::registers);
+}
+
 }  // namespace
 
 CheckResult check_recorded_transactions(const txn::TxnHistory& history, const JudgeOptions& options,
@@ -57,27 +64,26 @@ CheckResult check_recorded_transactions(const txn::TxnHistory& history, const Ju
   return result;
 }
 
-CheckResult check_list_transactions(const Subject& subject) {
-  return check_transactions(subject, txn::Values::lists);
+Checker txn_list_append_checker() {
+  return {.name = "txn-list-append",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"txn"},
+       .flags = {"--consistency-models"},
+       .transactions = txn::Values::lists,
+       .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"append"})); },
+       .check = check_list_transactions,
+       .explain = abridged_reasons};
 }
 
-CheckResult check_register_transactions(const Subject& subject) {
-  return check_transactions(subject, txn::Values::registers);
-}
-
-CheckResult check_log(const Subject& subject) {
-  const kafka::KafkaCheck log = kafka::check_kafka(subject.history);
-  return {.validity = log.result.validity,
-          .map = to_edn(log),
-          .words = in_words(log),
-          .unverifiable_sends = log.result.unverifiable};
-}
-
-void cover_log(const Subject& /*subject*/, const CheckResult& result, Coverage& coverage) {
-  coverage.add_unchecked("send",
-                         "the final polls recorded no messages, as in Maelstrom 0.2.3, so the loss "
-                         "of a log's last messages cannot be detected",
-                         Coverage::Doubt::if_complete, result.unverifiable_sends);
+Checker txn_rw_register_checker() {
+  return {.name = "txn-rw-register",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"txn"},
+       .flags = {"--consistency-models"},
+       .transactions = txn::Values::registers,
+       .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"w"})); },
+       .check = check_register_transactions,
+       .explain = abridged_reasons};
 }
 
 }  // namespace bruit::workbench::rows

@@ -1,0 +1,43 @@
+// The row of kafka.
+#include "bruit/workbench/check/kafka/kafka.h"
+#include "bruit/workbench/check/kafka/kafka_words.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/rows.h"
+
+namespace bruit::workbench::rows {
+namespace {
+
+CheckResult check_log(const Subject& subject) {
+  const kafka::KafkaCheck log = kafka::check_kafka(subject.history);
+  return {.validity = log.result.validity,
+          .map = to_edn(log),
+          .words = in_words(log),
+          .unverifiable_sends = log.result.unverifiable};
+}
+
+void cover_log(const Subject& /*subject*/, const CheckResult& result, Coverage& coverage) {
+  coverage.add_unchecked("send",
+                         "the final polls recorded no messages, as in Maelstrom 0.2.3, so the loss "
+                         "of a log's last messages cannot be detected",
+                         Coverage::Doubt::if_complete, result.unverifiable_sends);
+}
+
+}  // namespace
+
+Checker kafka_checker() {
+  return {.name = "kafka",
+       .origin = Checker::Origin::maelstrom,
+       .operations = {"send", "poll", "txn", "assign", "subscribe", "crash",
+                      "debug-topic-partitions"},
+       .compared = {"poll", "txn"},
+       .idle = "No poll succeeded, so no message was compared",
+       .fit =
+           [](const Survey& survey) {
+             return clear_if(survey.has({"send", "poll"}) || survey.has_micro_op({"send", "poll"}));
+           },
+       .check = check_log,
+       .cover = cover_log,
+       .explain = abridged_reasons};
+}
+
+}  // namespace bruit::workbench::rows
