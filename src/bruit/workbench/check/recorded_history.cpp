@@ -157,6 +157,42 @@ History first_completions(const txn::TxnHistory& history) {
   return firsts;
 }
 
+// What is checked of every history, whatever its workload.
+struct Outcomes {
+  StatsResult stats;
+  Sentences why_stats_fail;
+  AvailabilityResult availability;
+};
+
+Judgement conclude_check(const Checker& checker, CheckResult found, const Outcomes& outcomes,
+                         const Coverage& coverage, const ReadSummary& summary,
+                         const JudgeOptions& options) {
+  Sentences of_stats;
+  Sentences of_availability;
+  if (!options.workload_only) {
+    of_stats = outcomes.why_stats_fail;
+    of_availability = reasons_of(outcomes.availability, options.availability);
+  }
+  const bool has_paragraphs = checker.transactions || !found.words.empty();
+  const std::string doubt = withdraw_failure(found, coverage, options);
+  const std::string words =
+      has_paragraphs
+          ? in_paragraphs({}, in_paragraphs(of_stats, doubt + found.words, of_availability),
+                          found.reasons)
+          : lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability);
+  Sentences notes;
+  for (const std::string& note : found.notes) notes.push_back(fit_to_show(note));
+  const bool has_problems = !words.empty() || coverage.error_count > 0;
+  for (std::string& note : notes_on(coverage, summary, has_problems, has_paragraphs))
+    notes.push_back(std::move(note));
+  note_failure_of_stats(outcomes.stats, found, options, notes);
+  return {.results = merged(outcomes.stats, outcomes.availability, found, coverage, options),
+          .words = words + describe_problems(coverage),
+          .notes = std::move(notes),
+          .workload = std::string(checker.name),
+          .pictures = std::move(found.pictures)};
+}
+
 Judgement judge_txn(const Checker& checker, txn::Values values, const std::string& path,
                     const JudgeOptions& options) {
   ReadSummary summary;
@@ -167,23 +203,10 @@ Judgement judge_txn(const Checker& checker, txn::Values values, const std::strin
   coverage.add_nemesis_operations(checker.operations, summary);
   coverage.ignored_fields = ignored_fields(summary, {});
   const StatsResult stats = txn::check_stats(history);
-  const AvailabilityResult availability = txn::check_availability(history, options.availability);
-  std::string words = withdraw_failure(found, coverage, options) + found.words;
-  if (!options.workload_only) {
-    const bool is_any_futile = stats.validity() != Validity::valid;
-    words = in_paragraphs(
-        is_any_futile ? reasons_of(stats, first_completions(history), Speakers()) : Sentences{},
-        std::move(words), reasons_of(availability, options.availability));
-  }
-  words = in_paragraphs({}, std::move(words), found.reasons);
-  const bool has_problems = !words.empty() || coverage.error_count > 0;
-  Sentences notes = notes_on(coverage, summary, has_problems, true);
-  notes.insert(notes.begin(), found.notes.begin(), found.notes.end());
-  note_failure_of_stats(stats, found, options, notes);
-  return {.results = merged(stats, availability, found, coverage, options),
-          .words = words + describe_problems(coverage),
-          .notes = std::move(notes),
-          .workload = std::string(checker.name)};
+  return conclude_check(checker, std::move(found),
+                        {stats, reasons_of(stats, first_completions(history), Speakers()),
+                         txn::check_availability(history, options.availability)},
+                        coverage, summary, options);
 }
 
 bool is_of_some_workload(std::string_view f) {
@@ -356,38 +379,21 @@ class ElementCheck {
   }
 
   Judgement conclude(CheckResult found) const {
-    const StatsResult stats = check_stats(*history_);
-    const AvailabilityResult availability = check_availability(*history_, options_.availability);
-    Sentences of_stats;
-    Sentences of_availability;
-    if (!options_.workload_only) {
-      of_stats = reasons_of(stats, *history_, Speakers());
-      of_availability = reasons_of(availability, options_.availability);
-    }
-    const bool shows_times = !found.words.empty();
-    const std::string doubt = withdraw_failure(found, coverage_, options_);
-    const std::string words =
-        found.words.empty()
-            ? lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability)
-            : in_paragraphs(of_stats, doubt + found.words, of_availability);
-    Sentences notes;
     if (is_substitute() && !is_inferred() && !options_.linearizable) {
-      notes.push_back(fmt::format(
-          "The history has no final reads (:final? true), so Jepsen's rules for {} apply.",
-          checker_->name));
+      found.notes.insert(
+          found.notes.begin(),
+          fmt::format(
+              "The history has no final reads (:final? true), so Jepsen's rules for {} apply.",
+              checker_->name));
     }
-    for (const std::string& note : found.notes) notes.push_back(fit_to_show(note));
-    const bool has_problems = !words.empty() || coverage_.error_count > 0;
-    for (std::string& note : notes_on(coverage_, summary_, has_problems, shows_times))
-      notes.push_back(std::move(note));
-    note_failure_of_stats(stats, found, options_, notes);
-    return {.results = merged(stats, availability, found, coverage_, options_),
-            .words = words + describe_problems(coverage_),
-            .notes = std::move(notes),
-            .workload = std::string(checker_->name),
-            .history = history_,
-            .pictures = std::move(found.pictures),
-            .process_names = summary_.named_processes};
+    const StatsResult stats = check_stats(*history_);
+    Judgement judgement = conclude_check(*checker_, std::move(found),
+                                         {stats, reasons_of(stats, *history_, Speakers()),
+                                          check_availability(*history_, options_.availability)},
+                                         coverage_, summary_, options_);
+    judgement.history = history_;
+    judgement.process_names = summary_.named_processes;
+    return judgement;
   }
 
   const std::string& path_;
