@@ -59,6 +59,9 @@ struct CheckCommand {
     const auto& results = judgement.results;
     fmt::print("{}", as_json ? workbench::results_json(results) : workbench::results_edn(results));
     std::fflush(stdout);
+    if (workbench::validity_of(results) == workbench::Validity::valid) {
+      workbench::say("The history is valid.\n");
+    }
     if (!judgement.words.empty()) workbench::say("{}", judgement.words);
     for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
     switch (workbench::validity_of(results)) {

@@ -92,6 +92,8 @@ struct Checker {
   std::vector<std::string_view> aliases{};
   Origin origin = Origin::other;
   OperationNames operations;
+  // Other names of its operations. The user's own renaming takes precedence.
+  Renaming synonyms{};
   Keys keys = Keys::none;
   // Those flags that it accepts among the ones that only some checkers have.
   std::vector<std::string_view> flags{};

@@ -41,6 +41,21 @@ const Edn* key_field(const History& history, const Call& call) {
   return first != nullptr ? first : second;
 }
 
+// The checkers would otherwise assign the result to a key that the client may not have used.
+void expect_same_pair_key(const History& history, const Call& call) {
+  if (call.outcome != OpType::ok || !call.completed) return;
+  const Op& invocation = history.ops[call.invoked];
+  const auto argument = as_pair(invocation, history.elements);
+  const auto result = as_pair(history.ops[*call.completed], history.elements);
+  if (!argument || !result || argument->key.is_nil()) return;
+  if (invocation.f == "cas" && items_of(result->value) == nullptr) return;  // [from to], no key
+  if (without_lists(argument->key) == without_lists(result->key)) return;
+  throw std::invalid_argument(fmt::format(
+      "operation {}: it was invoked with the key {}, but completed with the key {}. Record the "
+      "same [key value] form in both entries",
+      invocation.index, to_string(argument->key), to_string(result->key)));
+}
+
 // Whether the operation has the form that it has in a history with pairs.
 bool fits_pairs(const History& history, const Call& call, Keys keys) {
   const Op& invocation = history.ops[call.invoked];
@@ -136,6 +151,10 @@ Keying find_keying(const History& history, const OperationNames& operations, Key
   });
   if (stray != calls.end()) keying.stray_pair = stray->invoked;
   return keying;
+}
+
+void expect_same_pair_keys(const History& history, const OperationNames& operations) {
+  for (const Call& call : calls_of(history, operations)) expect_same_pair_key(history, call);
 }
 
 void KeyedHistory::for_each(const KeyVisitor& visit) const {

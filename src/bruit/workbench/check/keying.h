@@ -42,6 +42,10 @@ struct Keying {
 // different :key fields.
 Keying find_keying(const History& history, const OperationNames& operations, Keys keys);
 
+// For a history whose values are pairs. Throws std::invalid_argument if an operation completes with
+// another key than it was invoked with.
+void expect_same_pair_keys(const History& history, const OperationNames& operations);
+
 // `positions` has the position in the whole history for each entry of `part`.
 using KeyVisitor = std::function<void(const Edn& key, const History& part,
                                       std::span<const std::size_t> positions)>;

@@ -251,6 +251,12 @@ void expect_fitting_flags(const Checker& checker, const JudgeOptions& options) {
   if (options.models) txn::parse_models(*options.models);  // before a long file is read
 }
 
+Renaming renaming_for(const Checker& checker, const JudgeOptions& options) {
+  Renaming renamed = options.renamed;
+  renamed.insert(checker.synonyms.begin(), checker.synonyms.end());
+  return renamed;
+}
+
 // The check of a workload without transactions.
 class ElementCheck {
  public:
@@ -259,7 +265,7 @@ class ElementCheck {
         options_(options),
         history_(std::make_shared<History>(read_history_file(
             path, &summary_,
-            {.renamed = options.renamed, .reads_elements = named.keys != Keys::of_registers}))),
+            {.renamed = renaming_for(named, options), .reads_elements = named.keys != Keys::of_registers}))),
         named_(&named),
         checker_(&named) {}
 
@@ -292,6 +298,7 @@ class ElementCheck {
     }
     keying_ = find_keying(*history_, named_->operations, named_->keys);
     if (options_.pairs == Pairs::are_values) keying_.by_pair = false;
+    if (keying_.by_pair) expect_same_pair_keys(*history_, named_->operations);
     // Registers read their keys from pairs. To ignore a :key there would mix the registers.
     const bool folds = named_->keys == Keys::of_registers && keying_.by_field;
     if (folds) {

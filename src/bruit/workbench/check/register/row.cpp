@@ -53,6 +53,7 @@ Checker lin_kv_checker() {
        .aliases = {"register", "cas-register"},
        .origin = Checker::Origin::maelstrom,
        .operations = {"read", "write", "cas"},
+       .synonyms = {{"get", "read"}, {"put", "write"}},
        .keys = Keys::of_registers,
        .flags = {"--initial-value"},
        .fit =

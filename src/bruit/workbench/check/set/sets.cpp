@@ -104,7 +104,9 @@ void add_unexpected(const History& history, CheckResult& conclusion) {
 
 // Jepsen compares times in milliseconds. The order of the entries also exposes shorter delays, and
 // those of a history without times.
-void reject_stale_reads(const History& history, CheckResult& conclusion) {
+// The order of the history decides. Jepsen's :stale needs a latency of a whole millisecond, which a
+// fast system or a history without times never has.
+void report_stale_reads(const History& history, StaleReads rule, CheckResult& conclusion) {
   std::vector<ElementId> stale;
   std::string example;
   for (const ElementOutcome& outcome : element_outcomes(history)) {
@@ -121,6 +123,14 @@ void reject_stale_reads(const History& history, CheckResult& conclusion) {
                           who(history.ops[*outcome.last_absent]));
   }
   if (stale.empty()) return;
+  if (rule == StaleReads::are_allowed) {
+    conclusion.notes.push_back(
+        fmt::format("{} missing from a stale read and returned later, which set-full allows unless "
+                    "--linearizable is given: {}.",
+                    count_of(stale.size(), "value was", "values were"),
+                    enumerate_values(sorted_values(stale, history))));
+    return;
+  }
   conclusion.set_validity(Validity::invalid);
   conclusion.reasons.push_back(
       fmt::format("The set is not linearizable: {} missing from a stale read: {}.",
@@ -212,15 +222,7 @@ CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_
                                                     history.ops[*outcome.last_absent], history));
     }
   }
-  if (stale_reads == StaleReads::are_errors) {
-    reject_stale_reads(history, conclusion);
-  } else if (!result.stale.empty()) {
-    conclusion.notes.push_back(
-        fmt::format("{} missing from a stale read and returned later, which set-full allows unless "
-                    "--linearizable is given: {}.",
-                    count_of(result.stale.size(), "value was", "values were"),
-                    enumerate_values(sorted_values(result.stale, history))));
-  }
+  report_stale_reads(history, stale_reads, conclusion);
   if (unexpected_values == UnexpectedValues::are_errors) add_unexpected(history, conclusion);
   if (conclusion.validity == Validity::invalid) {
     conclusion.note_proof(

@@ -1,6 +1,9 @@
 #include "bruit/workbench/check/txn/findings.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "bruit/workbench/basics/sort_by.h"
 
 namespace bruit::workbench::txn {
 
@@ -45,6 +48,16 @@ AnomalySet Findings::kinds() const {
     if (count(kind) > 0) found.add(kind);
   }
   return found;
+}
+
+// A transaction is reported once, with its first such read.
+void Findings::count_overlooked_reads() {
+  std::vector<InternalRead>& reads = internal;
+  for (InternalRead& read : std::exchange(overlooked_internal, {}))
+    reads.push_back(std::move(read));
+  sort_by(reads, &InternalRead::mop);
+  const auto is_same = [](const InternalRead& a, const InternalRead& b) { return a.op == b.op; };
+  reads.erase(std::unique(reads.begin(), reads.end(), is_same), reads.end());
 }
 
 }  // namespace bruit::workbench::txn

@@ -123,7 +123,7 @@ struct Findings {
   std::vector<DirtyRead> aborted_reads;       // G1a
   std::vector<DirtyRead> intermediate_reads;  // G1b
   std::vector<InternalRead> internal;
-  // Of registers: such reads after nil or false, which Elle 0.2.2 overlooks. They are not counted.
+  // Such reads after nil or false, which Elle 0.2.2 overlooks. They are not counted.
   std::vector<InternalRead> overlooked_internal;
   std::vector<FutureRead> future_reads;
   std::vector<DirtyUpdate> dirty_updates;
@@ -137,6 +137,8 @@ struct Findings {
   bool empty_graph = false;
 
   // How many there are of one kind.
+  // Moves `overlooked_internal` to `internal`, for a complete check.
+  void count_overlooked_reads();
   std::size_t count(Anomaly kind) const;
   // Those of which there is at least one.
   AnomalySet kinds() const;

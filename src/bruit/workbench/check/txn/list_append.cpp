@@ -55,6 +55,7 @@ TxnResult check_list_append(const TxnHistory& history, const ModelSet& models, C
   DependencyGraph graph(history, Vertices::possible, precedence_for(models));
   Findings findings;
   const ListRecords records(history, findings);
+  if (search == CycleSearch::complete) findings.count_overlooked_reads();
   ListDependencies dependencies(records, graph);
   ListAnomalies anomalies(records);
   VersionOrder order;

@@ -197,16 +197,6 @@ void sort_findings(Findings& findings, const AtomTable& atoms) {
   sort_by(findings.cyclic_versions, std::identity(), by_key_and_least);
 }
 
-// A transaction is reported once, with its first such read.
-void add_overlooked_reads(Findings& findings) {
-  std::vector<InternalRead>& reads = findings.internal;
-  for (InternalRead& read : std::exchange(findings.overlooked_internal, {}))
-    reads.push_back(std::move(read));
-  sort_by(reads, &InternalRead::mop);
-  const auto is_same = [](const InternalRead& a, const InternalRead& b) { return a.op == b.op; };
-  reads.erase(std::unique(reads.begin(), reads.end(), is_same), reads.end());
-}
-
 enum class RegisterOrder : std::uint8_t { as_elle, also_realtime };
 
 TxnResult check_registers(const TxnHistory& history, const ModelSet& models, CycleSearch search,
@@ -217,7 +207,7 @@ TxnResult check_registers(const TxnHistory& history, const ModelSet& models, Cyc
   DependencyGraph graph(history, Vertices::ok, precedence_for(models));
   Findings findings;
   const RegisterRecords records(history, findings);
-  if (search == CycleSearch::complete) add_overlooked_reads(findings);
+  if (search == CycleSearch::complete) findings.count_overlooked_reads();
   RegisterDependencies dependencies(records, graph);
   dependencies.add_edges(findings);
   if (auto failure = dependencies.failure()) {

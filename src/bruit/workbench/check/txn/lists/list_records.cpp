@@ -120,8 +120,16 @@ bool ListRecords::is_expected(OpPlace place, std::span<const MicroOp> mops, std:
   const List found = history_.list(mops[i].value);
   std::vector<Atom> expected;
   if (known) {
-    // After a read of nil anything may be read.
-    if (mops[j].value == MicroOp::nil_list && appended.empty()) return true;
+    // Elle 0.2.2 lets anything follow a read of nil.
+    if (mops[j].value == MicroOp::nil_list && appended.empty()) {
+      if (!found.empty()) {
+        findings.overlooked_internal.push_back({.op = place,
+                                                .mop = history_.ops()[place].first_mop + i,
+                                                .known = true,
+                                                .expected = {}});
+      }
+      return true;
+    }
     const List base = history_.list(mops[j].value);
     expected.assign(base.begin(), base.end());
   }
