@@ -123,7 +123,8 @@ class HuntFolder {
     for (fs::path above = hunts; !fs::exists(above); above = above.parent_path()) {
       made_.push_back(above);
     }
-    path_ = workbench::make_timed_folder(hunts, std::chrono::system_clock::now());
+    // Runs are known by their canonical paths, which keep_only() compares with this one.
+    path_ = fs::canonical(workbench::make_timed_folder(hunts, std::chrono::system_clock::now()));
   }
   ~HuntFolder() {
     if (is_kept_) return;

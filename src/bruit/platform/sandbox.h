@@ -59,9 +59,14 @@ class Tracer {
 
   // False if the system enforces address randomisation, which some runtimes use as a seed.
   bool has_fixed_addresses() const;
-  // The files that a program has opened for reading, and that have changed since this was created.
-  // Also the directories that programs have both listed and created files in.
-  std::vector<std::string> changed_inputs() const;
+  // The files that a program has opened for reading, and that were written since this was created.
+  struct ChangedInputs {
+    // The programs have opened these for writing, or created files next to them. It also has the
+    // directories that programs have both listed and created files in.
+    std::vector<std::string> by_programs;
+    std::vector<std::string> by_others;  // such as the cache of the dynamic linker
+  };
+  ChangedInputs changed_inputs() const;
 
   // Gives the later sandboxes, which must be hosts, this network instead of the real one. Times are
   // the caller's own, and begin at zero.

@@ -16,7 +16,7 @@ std::optional<std::string> namespace_obstacle() { return sandbox_obstacle(); }
 Tracer::Tracer(std::function<bool()>) { throw std::runtime_error(*sandbox_obstacle()); }
 Tracer::~Tracer() = default;
 bool Tracer::has_fixed_addresses() const { return false; }
-std::vector<std::string> Tracer::changed_inputs() const { return {}; }
+Tracer::ChangedInputs Tracer::changed_inputs() const { return {}; }
 void Tracer::create_network(NetworkOptions) {}
 std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { return {}; }
 void Tracer::drain_link(std::uint32_t, std::uint32_t) {}

@@ -82,10 +82,12 @@ class SandboxedRun {
   }
 
   VirtualTimeReport report() const {
+    auto [shared_files, foreign_files] = host_.changed_files();
     VirtualTimeReport result{.simulated = engine_.now() - Time{},
                              .waited = waited_,
                              .environment_hash = hash_of_environment(),
-                             .shared_files = host_.shared_files()};
+                             .shared_files = std::move(shared_files),
+ .foreign_files = std::move(foreign_files)};
     if (!host_.has_fixed_addresses()) {
       result.obstacles.emplace_back("this system enforces address randomisation");
     }

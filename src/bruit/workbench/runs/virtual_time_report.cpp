@@ -62,6 +62,11 @@ std::vector<std::string> VirtualTimeReport::notes() const {
   }
   for (const std::string& departure : departures) all.push_back(fit_to_show(departure) + ".");
   if (!shared_files.empty()) all.push_back(describe_shared_files(shared_files));
+  if (!foreign_files.empty()) {
+    all.push_back(fmt::format(
+        "Another program changed {} during the test. The nodes read that, so a rerun may differ.",
+        fit_to_show(enumerate(foreign_files))));
+  }
   return all;
 }
 

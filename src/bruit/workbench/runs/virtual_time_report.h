@@ -21,7 +21,8 @@ struct VirtualTimeReport {
   // Why the same command may give another history. Empty if the run is repeatable.
   std::vector<std::string> obstacles{};
   std::vector<std::string> remarks{};       // on incidents that leave it repeatable
-  std::vector<std::string> shared_files{};  // see SandboxHost::shared_files()
+  std::vector<std::string> shared_files{};  // that the nodes read and changed
+  std::vector<std::string> foreign_files{};  // that the nodes read and another program changed
   std::vector<std::string> departures{};    // from Linux's behaviour, which are repeatable
   std::optional<TrafficTotals> traffic{};   // with sockets
   std::vector<std::string> server_words{};  // by node, as SandboxHost::server_words()

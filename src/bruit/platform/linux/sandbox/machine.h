@@ -152,7 +152,8 @@ struct Neighbourhood {
   // Once a program has connected to an address or opened a named pipe, any descriptor may become
   // ready at any time. This names the cause.
   const char* outside = nullptr;
-  std::set<std::string> input_files;  // the paths that were opened for reading
+  std::set<std::string> input_files;   // the paths that were opened for reading
+  std::set<std::string> output_files;  // and for writing
   // The directories that were opened, and those in which a file may have been created.
   std::set<std::string> listed_directories, written_directories;
   bool uses_tmp = false;  // A program has read a file directly in /tmp, or created anything there.

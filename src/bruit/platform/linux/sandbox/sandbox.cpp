@@ -6,6 +6,8 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -97,16 +99,33 @@ Tracer::~Tracer() = default;
 
 bool Tracer::has_fixed_addresses() const { return state_->has_fixed_addresses; }
 
-std::vector<std::string> Tracer::changed_inputs() const {
-  const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
-  std::vector<std::string> paths;
-  for (const std::string& path : state_->neighbourhood.input_files) {
-    if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
-    struct stat file {};
-    if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
-    if (std::pair(file.st_ctim.tv_sec, file.st_ctim.tv_nsec) >= created) paths.push_back(path);
-  }
+Tracer::ChangedInputs Tracer::changed_inputs() const {
   const sandbox::Neighbourhood& seen = state_->neighbourhood;
+  std::set<std::pair<dev_t, ino_t>> outputs;  // A file may have several paths.
+  struct stat file {};
+  for (const std::string& path : seen.output_files) {
+    if (::stat(path.c_str(), &file) == 0) outputs.emplace(file.st_dev, file.st_ino);
+  }
+  const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
+  const auto is_new = [&](const timespec& time) {
+    return std::pair(time.tv_sec, time.tv_nsec) >= created;
+  };
+  ChangedInputs changed;
+  for (const std::string& path : seen.input_files) {
+    if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
+    if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
+    if (!is_new(file.st_ctim)) continue;
+    // A new hard link or a new mode changes only st_ctim.
+    if (outputs.contains({file.st_dev, file.st_ino})) {
+      changed.by_programs.push_back(path);
+    } else if (is_new(file.st_mtim)) {
+      // Another test's program may have renamed its own file over this one.
+      const bool is_near_output = seen.written_directories.contains(
+          std::filesystem::path(path).lexically_normal().parent_path());
+      (is_near_output ? changed.by_programs : changed.by_others).push_back(path);
+    }
+  }
+  std::vector<std::string>& paths = changed.by_programs;
   for (const std::string& directory : seen.listed_directories) {
     if (!seen.written_directories.contains(directory)) continue;
     const auto is_within = [&](const std::string& file) {
@@ -121,7 +140,7 @@ std::vector<std::string> Tracer::changed_inputs() const {
       paths.push_back(directory);
     }
   }
-  return paths;
+  return changed;
 }
 
 void Tracer::create_network(NetworkOptions options) {

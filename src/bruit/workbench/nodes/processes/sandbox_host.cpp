@@ -339,12 +339,14 @@ bool SandboxHost::waits_for_outside() const {
 }
 
 // Python caches compiled modules, which does not affect what a node does.
-std::vector<std::string> SandboxHost::shared_files() const {
-  std::vector<std::string> paths = tracer_.changed_inputs();
-  std::erase_if(paths, [this](const std::string& path) {
-    return files_.is_in_node_folder(path) || path.ends_with(".pyc");
-  });
-  return paths;
+platform::Tracer::ChangedInputs SandboxHost::changed_files() const {
+  platform::Tracer::ChangedInputs changed = tracer_.changed_inputs();
+  for (auto* const paths : {&changed.by_programs, &changed.by_others}) {
+    std::erase_if(*paths, [this](const std::string& path) {
+      return files_.is_in_node_folder(path) || path.ends_with(".pyc");
+    });
+  }
+  return changed;
 }
 
 void SandboxHost::report_descendants() {

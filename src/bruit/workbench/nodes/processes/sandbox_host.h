@@ -73,7 +73,7 @@ class SandboxHost final : public Host {
   bool waits_for_outside() const;
   bool has_fixed_addresses() const { return tracer_.has_fixed_addresses(); }
   // The files outside the nodes' own directories that nodes have read, and that the test changed.
-  std::vector<std::string> shared_files() const;
+  platform::Tracer::ChangedInputs changed_files() const;
   // Of all incarnations, in the order in which they were seen.
   const std::vector<NodeIncident>& incidents() const { return incidents_; }
   // Null without TestOptions::sockets.

@@ -148,6 +148,7 @@ Next on_open(Machine& machine, Thread& thread) {
   const std::string input = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0), path);
   if (machine.namespaces && machine.is_private(input)) return Next::run;
   note_directory(machine.neighbourhood, input, flags);
+  if ((flags & O_ACCMODE) != O_RDONLY) machine.neighbourhood.output_files.insert(input);
   if ((flags & O_ACCMODE) == O_WRONLY || (flags & (O_EXCL | O_DIRECTORY)) != 0) return Next::run;
   machine.neighbourhood.input_files.insert(input);
   if (is_named_pipe(input)) {
