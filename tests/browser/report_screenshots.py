@@ -41,6 +41,14 @@ with tempfile.TemporaryDirectory() as store:
         set_viewport(driver, 1040, 760)
         open_report(driver, os.path.join(store, "history.html"))
         driver.find_element("id", "register").screenshot(os.path.join(folder, "report-violation.png"))
+
+        raft = ["--bin", os.path.join(os.path.dirname(bruit), "raft"), "--", "--bug", "leader-read"]
+        found = subprocess.run([bruit, "hunt", "-w", "lin-kv", "--seed", "1", "--store", store, *raft],
+                               capture_output=True, text=True)
+        set_viewport(driver, 1280, 860)
+        open_report(driver, found.stdout.split("Report: ")[1].strip())
+        scroll_to(driver, "spacetime-section")
+        driver.save_screenshot(os.path.join(folder, "report-failure.png"))
         set_viewport(driver, 1280, 760)
 
         set_dark(driver, True)
@@ -53,6 +61,6 @@ with tempfile.TemporaryDirectory() as store:
 
 # Where pngquant is installed, a third of the size.
 if shutil.which("pngquant"):
-    for name in ("report-light", "report-messages", "report-journey", "report-violation"):
+    for name in ("report-light", "report-messages", "report-journey", "report-violation", "report-failure"):
         path = os.path.join(folder, name + ".png")
         subprocess.run(["pngquant", "--force", "--speed", "1", "--output", path, "128", path], check=True)

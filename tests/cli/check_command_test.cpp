@@ -31,7 +31,7 @@ TEST(CheckCommand, AValidHistory) {
   EXPECT_EQ(finished.code, 0) << finished.err;
   EXPECT_THAT(finished.out, HasSubstr(":workload {:valid? true}"));
   EXPECT_THAT(finished.out, StartsWith("{:stats {:valid? true,"));
-  EXPECT_EQ(finished.err, "");
+  EXPECT_EQ(finished.err, "The history is valid.\n");
 }
 
 TEST(CheckCommand, AnInvalidOneIsExplained) {
@@ -47,7 +47,7 @@ TEST(CheckCommand, AnInvalidOneIsExplained) {
 TEST(CheckCommand, ALogIsExplained) {
   const Finished valid = check({"-w", "kafka", recorded("kafka-correct")});
   EXPECT_EQ(valid.code, 0) << valid.err;
-  EXPECT_EQ(valid.err, "");
+  EXPECT_EQ(valid.err, "The history is valid.\n");
   const Finished lost = check({"-w", "kafka", recorded("kafka-lost")});
   EXPECT_EQ(lost.code, 1);
   EXPECT_THAT(lost.out, HasSubstr(":lost-write {:count 14"));

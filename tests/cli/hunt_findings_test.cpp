@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <string>
 #include <variant>
 #include <vector>
@@ -12,15 +13,12 @@
 #include "bruit/workbench/hunt/draw_case.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/report/failure_times.h"
 #include "cli/bruit_command.h"
 
 namespace bruit::cli::hunt_findings_test {
 namespace {
 
-using std::chrono::microseconds;
 using std::chrono::milliseconds;
-using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 using workbench::HuntCase;
@@ -114,19 +112,20 @@ TEST(HuntFindings, KindsAcceptTheWordsOfFaults) {
   EXPECT_EQ(parse_hunt_fault("churn"), std::nullopt);
 }
 
-TEST(HuntFindings, TheStoryFollowsTheOperationsThatTheVerdictNames) {
-  workbench::report::RunRecord record;
-  record.results = workbench::parse_edn(
-      R"({:workload {:errors (#jepsen.history.Op{:time 7000})}
-          :verdict {:why ["n1 acknowledged it at 0.523 s; n0 at 14.100 s did not list it."]}})");
-  EXPECT_THAT(workbench::report::failure_times(record, 3),
-              ElementsAre(microseconds(523'500), microseconds(14'100'500)));
-  record.results = workbench::parse_edn("{:workload {:errors (#jepsen.history.Op{:time 7000})}}");
-  EXPECT_THAT(workbench::report::failure_times(record, 3), ElementsAre(microseconds(7)));
-  record.history.ops.resize(2);
-  record.history.ops[1].time = milliseconds(9);
-  record.why = "T1 = index 1, process 0";
-  EXPECT_THAT(workbench::report::failure_times(record, 3), ElementsAre(milliseconds(9)));
+TEST(HuntFindings, AreKeptHoweverThePathOfTheStoreIsWritten) {
+  const TemporaryFolder folder;
+  std::filesystem::create_directories(folder.path() / "project");
+  std::filesystem::create_directory_symlink("project", folder.path() / "link");
+  for (const char* store : {"project/../runs", "link/runs", "./project//other/"}) {
+    const Finished hunted =
+        run_bruit({"hunt", "-w", "unique-ids", "--bin", bad_node("repeats-ids"), "--kinds", "none",
+                   "--shrink-for", "0s", "--seed", "1", "--store", folder.path() / store});
+    EXPECT_EQ(hunted.code, 1) << store << hunted.err;
+    const std::size_t report = hunted.out.find("Report: ");
+    ASSERT_NE(report, std::string::npos) << hunted.out;
+    const std::string path = hunted.out.substr(report + 8, hunted.out.size() - report - 9);
+    EXPECT_TRUE(std::filesystem::exists(path)) << path;
+  }
 }
 
 }  // namespace

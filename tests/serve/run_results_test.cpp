@@ -51,6 +51,8 @@ TEST(RunResults, OfAHuntAreThoseOfItsFailingTest) {
   const boost::json::value run = get(hunt.store(), "/api/runs").at("runs").at(0);
   EXPECT_EQ(run.at("valid"), false);
   EXPECT_EQ(run.at("hunted"), "broadcast");
+  EXPECT_THAT(std::string(run.at("replay").as_string()),
+              testing::AllOf(testing::StartsWith("bruit test "), testing::HasSubstr("--schedule")));
   const std::string time(run.at("time").as_string());
   EXPECT_THAT(boost::json::serialize(get(hunt.store(), "/api/run/hunt/" + time).at("files")),
               testing::HasSubstr("/report.html"));

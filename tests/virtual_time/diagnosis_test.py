@@ -66,7 +66,7 @@ class Hunts(Case):
 
     def test_the_traceback_of_a_thread_is_mentioned(self):
         run = self.hunt("--challenge", "3b", "--shrink-for", "1ms", *beginner("thread-dies"))
-        traceback = r"The log of n0 has a traceback.*KeyError: 'pending' \(File .* in retransmit\)"
+        traceback = r"The log of n\d has a traceback.*KeyError: 'pending' \(File .* in retransmit\)"
         self.assertRegex(run.said, traceback)
         self.assertRegex(subprocess.run([BRUIT, "explain", run.results["run"]], capture_output=True, text=True).stdout,
                          traceback)

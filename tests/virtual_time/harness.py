@@ -3,6 +3,7 @@ import ctypes
 import functools
 import json
 import os
+import re
 import shlex
 import struct
 import subprocess
@@ -89,6 +90,33 @@ class Case(unittest.TestCase):
     def log(self, node="n0"):
         """The lines that the node of the last test wrote to stderr."""
         return (self.directory / "store/latest/node-logs" / f"{node}.log").read_text().splitlines()
+
+    def explain(self, run):
+        return subprocess.run([BRUIT, "explain", run], cwd=self.directory, capture_output=True, text=True,
+                              check=True).stdout
+
+    def assert_one_verdict(self, hunt):
+        """Returns the kinds of violation, which must be the same wherever the finding of a hunt is shown."""
+        def kinds_in(results):
+            self.assertIs(results["valid"], False)
+            findings = results["verdict"]["findings"]
+            return list(dict.fromkeys(each["kind"] for each in findings if each["severity"] == "violation"))
+
+        run = Path(hunt.results["run"])
+        results = json.loads((run / "results.json").read_text())
+        kinds = kinds_in(results)
+        operations = results["verdict"]["findings"][0].get("operations", [])
+        self.assertRegex((run / "results.edn").read_text(), rf":kind :{kinds[0]},\s+:severity :violation")
+        for text in hunt.said, self.explain(run):
+            self.assertIn(f" of violation: {', '.join(kinds)}\n", text)
+            marked = "\n".join(line for line in text.splitlines() if "  >> " in line)
+            for operation in operations:
+                self.assertIn(operation["text"], marked)
+        page = json.loads(re.search(r'id="data">(.*?)</script>', (run / "report.html").read_text(), re.DOTALL)[1])
+        self.assertEqual(kinds_in(page["results"]), kinds)
+        self.assertEqual(shlex.split(page["replay"])[1:], printed_command(hunt))
+        self.assertEqual(kinds_in(self.bruit(*printed_command(hunt), status=(1, 255)).results), kinds)
+        return kinds
 
     def schedule(self, *lines):
         path = self.directory / "schedule.txt"

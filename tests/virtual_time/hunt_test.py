@@ -52,7 +52,8 @@ class Explanations(Case):
 
     def test_a_key_that_has_lost_its_writes_is_a_failure(self):
         run = self.hunt("lin-kv", "forgets-keys", "--node-count", 1)
-        self.assertRegex(run.results["why"], r"a key lost its acknowledged writes.*\nKey \d+: the read that ended at")
+        self.assertRegex(run.results["why"],
+                         r"A key had no value after a write to it was acknowledged.*\nKey \d+: the read that ended at")
         self.bruit(*printed_command(run), status=1)
 
     def test_a_poll_that_timed_out_is_named(self):

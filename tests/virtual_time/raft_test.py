@@ -59,3 +59,11 @@ class Flags(Case):
     def test_each_operation_of_a_node_gets_an_idle_client_that_waits_for_its_timeout(self):
         lines = ["0s cut n2 <-> n0,n1", *["0s client n2 write 0 1"] * 3]
         self.assertEqual(self.operations(["--warm-up", "20", "--client-timeout", "7s"], *lines), [(2, "info", 7)] * 3)
+
+    def test_an_election_timeout_is_not_an_early_message(self):
+        flags = [*RAFT, "--node-count", 3, "--concurrency", "2n", "--time-limit", 1, "--seed", 1, "--warm-up", 10]
+        flags += self.schedule("0s client n1 write 0 1")
+        self.assertNotIn("too soon", self.virtual(*flags).said)
+        hasty = self.virtual(*flags, "--", "--timeout", 100).said
+        self.assertIn("too soon", hasty)
+        self.assertNotIn("topology", hasty)

@@ -158,11 +158,19 @@ class Node {
   long last() const { return static_cast<long>(log_.size()) - 1; }
   size_t majority() const { return (peers_.size() + 1) / 2 + 1; }
   void reset_timer() { deadline_ = now_ + timeout_ + random_() % timeout_; }
+  // bruit shows the lines of stderr at their times, in the report and in its outlines.
+  void note(const string& text) const {
+    std::fprintf(stderr, "term %ld: %s\n", term_, text.c_str());
+  }
+  string end_of_log() const {
+    return "its log ends at index " + to_string(last()) + " of term " + to_string(log_.back().term);
+  }
   void send(const string& to, const string& type, const string& fields) {
     output_ += "{\"src\":" + quote(self_) + ",\"dest\":" + quote(to) +
                ",\"body\":{\"type\":" + quote(type) + fields + "}}\n";
   }
   void truncate(long length) {
+    if (length < last()) note("drops the entries after index " + to_string(length));
     log_.resize(length + 1);
     saved_ = std::min(saved_, length);
   }
@@ -220,7 +228,10 @@ class Node {
       return answer(Entry::of(body["entry"]), {body["error"].number, body["value"].number});
     const long term = body["term"].number;
     if (term > term_) {
-      if (role_ == leader) reset_timer();
+      if (role_ == leader) {
+        note("steps down");
+        reset_timer();
+      }
       term_ = term;
       role_ = follower;
       vote_.clear();
@@ -238,6 +249,7 @@ class Node {
       if (node.text != self_) peers_.push_back(node.text);
     }
     if (!directory_.empty()) load();
+    if (term_ > 0) note("restarts; " + end_of_log());
     reset_timer();
     send(from, "init_ok", field("in_reply_to", body["msg_id"].number));
   }
@@ -296,6 +308,7 @@ class Node {
     vote_ = self_;
     leader_.clear();
     voters_ = {self_};
+    note("is a candidate; " + end_of_log());
     reset_timer();
     for (const string& peer : peers_) {
       send(peer, vote_request,
@@ -313,6 +326,7 @@ class Node {
     const bool granted = term == term_ && is_free && is_current;
     if (granted) {
       vote_ = from;
+      note("votes for " + from + "; " + end_of_log());
       reset_timer();
     }
     send(from, vote_reply, field("term", term_) + field("granted", granted));
@@ -328,6 +342,7 @@ class Node {
     if (voters_.size() < majority()) return;
     role_ = leader;
     leader_ = self_;
+    note("becomes the leader");
     for (const string& peer : peers_) {
       next_[peer] = last() + 1;
       match_[peer] = 0;

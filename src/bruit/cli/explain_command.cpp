@@ -27,11 +27,13 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
+#include "bruit/workbench/report/failure.h"
 #include "bruit/workbench/report/stale_replies.h"
+#include "bruit/workbench/report/story.h"
 #include "bruit/workbench/trace/trace_reader.h"
-#include "bruit/workbench/engine/verdict.h"
 
 namespace bruit::cli {
 namespace {
@@ -42,6 +44,7 @@ using workbench::ElementId;
 
 // Without a value: so many of the worst.
 constexpr std::size_t worst_shown = 3;
+constexpr std::size_t interval_lines = 150;
 // Enough for hours of a busy cluster; bodies are not needed.
 constexpr report::Bounds explain_bounds{.messages = 20'000'000,
                                         .body_bytes = 0,
@@ -117,9 +120,9 @@ struct ExplainCommand {
     std::string both = report::describe_disagreement(record.results, examined.diagnosis.results);
     if (!both.empty()) both += '\n';
     if (const auto verdict = workbench::stored_verdict(record.results)) {
-      const bool is_unknown = verdict->validity == workbench::Validity::unknown;
-      return fmt::format("{} {}.\n{}{}", is_unknown ? "Validity is" : "The test is",
-                         verdict->line(), verdict->details(), both);
+      const bool is_unknown = verdict->validity() == workbench::Validity::unknown;
+      return fmt::format("{} {}.\n{}{}{}", is_unknown ? "Validity is" : "The test is",
+                         verdict->line(), verdict->details(), verdict->kinds_line(), both);
     }
     if (!both.empty()) return both;
     if (record.results.at("valid?") == nullptr) {
@@ -141,6 +144,14 @@ struct ExplainCommand {
     return text;
   }
 
+  // The record that follows values has no bodies, so a failed run is read again.
+  static std::string interval_text(const ExaminedRun& examined) {
+    if (!examined.record.has_trace || !report::find_failure(examined.record)) return {};
+    const report::RunRecord record = report::read_run(examined.record.folder);
+    return fmt::format("{}\n\n{}", report::title_of_story(record),
+                       report::story_of(record, interval_lines));
+  }
+
   // Runs whose values are not followed from node to node.
   int explain_as_a_whole(const ExaminedRun& examined, const fs::path& folder) const {
     const report::RunRecord& record = examined.record;
@@ -159,7 +170,10 @@ struct ExplainCommand {
     } else if (words.empty() && record.results.is_nil()) {
       words = "A trace has no reasons. Explain the directory of the run, or its history.\n";
     }
-    print(folder, verdict_text(examined), words + report::note_on_stale_replies(record));
+    words += report::note_on_stale_replies(record);
+    const std::string interval = interval_text(examined);
+    print(folder, verdict_text(examined),
+          words + (words.empty() || interval.empty() ? "" : "\n") + interval);
     return exit_valid;
   }
 
@@ -199,7 +213,7 @@ struct ExplainCommand {
         throw CLI::ValidationError(
             "RUN", "the run has no client operations, so there is nothing to explain");
       }
-      print(folder, verdict, {});
+      print(folder, verdict, interval_text(examined));
       return exit_valid;
     }
     std::vector<ElementId> chosen;
@@ -227,7 +241,9 @@ struct ExplainCommand {
     }
     if (value.empty()) {
       const std::string verdict = verdict_text(examined) + check_text(examined.diagnosis);
-      fmt::print("{}{}", verdict, verdict.empty() ? "" : "\n");
+      for (const std::string& part : {verdict, interval_text(examined)}) {
+        fmt::print("{}{}", part, part.empty() ? "" : "\n");
+      }
     }
     if (values.empty()) {
       fmt::print("Nothing was broadcast in this run.\n");

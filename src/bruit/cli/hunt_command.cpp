@@ -39,6 +39,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/hunt/hunt.h"
@@ -112,6 +113,11 @@ std::vector<std::string> single_challenges() {
   std::vector<std::string> names = workbench::series_names();
   std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
   return names;
+}
+
+bool may_need_peers(const workbench::Verdict& verdict, const workbench::HuntCase& test) {
+  return verdict.early_end() != nullptr && test.nodes == 1 && !test.has_fixed_node_count &&
+         !test.has_fixed_cluster;
 }
 
 // store/hunt/<time>. It goes again, with the folders above that were made for it, unless it is to
@@ -341,7 +347,7 @@ struct HuntCommand {
                                            ? "The search is inconclusive after"
                                            : "Nothing found in";
       say_to(out, "{} {}.\n{}", outcome, workbench::count_of(result.progress.runs, "run"),
-             what_was_tried(result.progress, plan));
+             what_was_tried(result.progress, plan) + describe_warnings(result.progress, strict));
       return result.is_inconclusive() || interrupted ? exit_unknown : exit_valid;
     }
     const HuntFind& find = *result.find;
@@ -349,16 +355,21 @@ struct HuntCommand {
     const fs::path schedule = folder / "schedule.txt";
     workbench::write_whole_file(schedule, workbench::schedule_of(find.test));
     std::vector<std::string> words = running.command(find.test, schedule);
-    if (find.outcome.needs_strict) words.insert(words.begin() + 1, "--strict");
-    // Otherwise the command could still fail for want of a success after the bug is fixed.
-    if (!hunts_strategy() && (!find.test.scenario.faults.empty() || has_keys(plan.workload))) {
-      words.insert(std::ranges::find(words, "--bin"), "--allow-failures");
-    }
     words.insert(words.begin(), "bruit");
+    workbench::write_whole_file(find.outcome.folder / workbench::report::replay_file_name,
+                                shell_line(words) + "\n");
     const fs::path report = workbench::report::write_report(find.outcome.folder);
     const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
     say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
            find.outcome.why);
+    const workbench::Verdict verdict =
+        workbench::stored_verdict(record.results).value_or(workbench::Verdict());
+    say_to(out, "{}", verdict.kinds_line());
+    if (may_need_peers(verdict, find.test)) {
+      say_to(out,
+             "The cluster had only one node. If the program needs peers, search with "
+             "--exact-node-count, such as --exact-node-count 3.\n");
+    }
     const std::string loss = plan.workload == workbench::Workload::broadcast && !plan.sockets
                                  ? workbench::report::loss_in_words(record)
                                  : "";
@@ -384,10 +395,9 @@ struct HuntCommand {
       const auto time_scale = find.test.time_scale.value_or(workbench::Duration::zero());
       say_to(out, "Outline of one failing run:\n\n{}\n",
              workbench::report::outline_of(record, time_scale, story_lines));
-    } else {
-      say_to(out, "Messages of one failing run:\n\n{}\n",
-             workbench::report::story_of(record, story_lines));
     }
+    say_to(out, "{}\n\n{}\n", workbench::report::title_of_story(record),
+           workbench::report::story_of(record, story_lines));
     say_to(out, "Explanation: {}\nReport: {}\n",
            shell_line({"bruit", "explain", find.outcome.folder.string()}), report.string());
     return find.is_doubtful ? exit_unknown : exit_invalid;

@@ -5,6 +5,7 @@
 
 #include <CLI/App.hpp>
 #include <CLI/Error.hpp>
+#include <CLI/Validators.hpp>
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -37,6 +38,7 @@
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/store_estimate.h"
 #include "bruit/workbench/runs/test_run.h"
+#include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::cli {
 namespace {
@@ -55,6 +57,8 @@ struct TestCommand {
   FaultFlags faults;
   SocketFlags sockets;
   bool allows_failures = false;
+  bool requires_proof = false;
+  std::vector<std::string> fails_on;
   std::string program;
   std::vector<std::string> arguments;
   std::string store = "store";
@@ -69,6 +73,8 @@ struct TestCommand {
   workbench::SimulationOptions options() const {
     workbench::TestOptions test = flags.options();
     test.allows_failures = allows_failures;
+    test.requires_proof = requires_proof;
+    test.fails_on = fails_on;
     if (!program.empty()) {
       strategy.expect_none();
       sockets.apply_to(test);
@@ -205,6 +211,18 @@ void add_test_command(CLI::App& app, int& exit_code) {
   command->add_flag("--allow-failures", state->allows_failures,
                     "Require only one operation to succeed, instead of one of each kind. Under "
                     "faults, a correct node may fail every cas or read of a short test");
+  command->add_flag(
+      "--require-proof", state->requires_proof,
+      "Call a test inconclusive instead of invalid if it only lacks evidence, as when "
+      "no operation of some kind succeeded");
+  command
+      ->add_option("--fail-on", state->fails_on,
+                   "Treat warnings of these kinds as failures, separated by commas, such as "
+                   "empty-read. --strict does so for all kinds")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember(workbench::breach_names()), "")
+      ->type_name("KINDS");
   state->sockets.add_to(*command, {"--skip-waiting"});
   state->strategy.add_to(*command->add_option_group("Without --bin"));
   add_store_option(*command, state->store);

@@ -15,6 +15,7 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/edn_json.h"
+#include "bruit/workbench/report/run_record.h"
 
 namespace bruit::serve {
 namespace {
@@ -77,6 +78,13 @@ std::optional<boost::json::value> read_results(const RunStore& store, const RunN
   } catch (const workbench::EdnError&) {
     return top_level_validity(edn.text);  // Maelstrom prints some Java objects that are not EDN
   }
+}
+
+std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run) {
+  const std::string name(workbench::report::replay_file_name);
+  const ResultsText file = read_results_file(store, run, name.c_str());
+  if (!file.is_whole || file.text.empty()) return std::nullopt;
+  return file.text.substr(0, file.text.find_last_not_of('\n') + 1);
 }
 
 }  // namespace bruit::serve

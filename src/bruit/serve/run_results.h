@@ -13,4 +13,7 @@ namespace bruit::serve {
 // has only "valid". Returns nothing if the run has no results yet.
 std::optional<boost::json::value> read_results(const RunStore& store, const RunName& run);
 
+// The command that repeats a finding of `bruit hunt`; nothing for another run.
+std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run);
+
 }  // namespace bruit::serve

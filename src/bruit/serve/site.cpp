@@ -78,6 +78,7 @@ json::object headline(const RunStore& store, const RunName& run,
   if (!results) return line;
   if (const auto test = store.test_directory(run); test.size() > 1) {
     line["hunted"] = test[test.size() - 2];
+    if (const auto command = read_replay_command(store, run)) line["replay"] = *command;
   }
   for (const auto& [name, pointer, content] : headlines) {
     line[name] = at(*results, pointer, content);

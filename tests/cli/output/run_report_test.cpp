@@ -21,8 +21,9 @@ TEST(RunReport, ExitsAsMaelstromDoes) {
   EXPECT_EQ(code(Validity::unknown), 2);
 }
 
-TEST(RunReport, ARunWithoutItsEndHasNoVerdict) {
-  EXPECT_EQ(code(Validity::valid, EarlyEnd{EarlyEnd::Kind::interrupt, "SIGINT"}), 2);
+TEST(RunReport, AnInterruptKeepsTheVerdictAndACrashHasItsOwnStatus) {
+  EXPECT_EQ(code(Validity::unknown, EarlyEnd{EarlyEnd::Kind::interrupt, "SIGINT"}), 2);
+  EXPECT_EQ(code(Validity::invalid, EarlyEnd{EarlyEnd::Kind::interrupt, "SIGINT"}), 1);
   EXPECT_EQ(code(Validity::valid, EarlyEnd{EarlyEnd::Kind::failure, "a node died"}), 255);
 }
 

@@ -116,14 +116,6 @@ TEST(Results, HaveExtraSectionsBeforeTheVerdictAndNeverInPlaceOfMaelstroms) {
   }
 }
 
-TEST(Results, OfAnInterruptedRunAreUnknownWhateverWasFound) {
-  CheckerResults checked = nothing_happened();
-  for (const bool found : {true, false}) {
-    checked.workload.map = Edn::map({{"valid?", found}});
-    EXPECT_EQ(validity_of(compose_results(checked, {}, Ending::interrupt)), Validity::unknown);
-  }
-}
-
 TEST(ResultsJson, HasTheSameKeysWithoutColonsAndQuestionMarks) {
   const Edn results = parse_edn(golden::read("3d-overload-fail-info", "results.edn"));
   const boost::json::value json = boost::json::parse(results_json(results));

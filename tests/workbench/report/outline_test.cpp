@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/history/edn.h"
+#include "workbench/report/failed_results.h"
 
 namespace bruit::workbench::report::outline_test {
 namespace {
@@ -17,7 +17,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 // Process 0 adds 0 from the start until 50 ms. Process 1 adds N at N ms, for N from 1 to 100.
-RunRecord hundred_additions(std::string_view reason) {
+RunRecord hundred_additions() {
   std::string trace =
       R"({"at":0,"event":"start","workload":"g-counter","nodes":["n0","n1"],"options":{"concurrency":2}})"
       "\n";
@@ -36,19 +36,22 @@ RunRecord hundred_additions(std::string_view reason) {
   std::istringstream in(trace);
   RunRecord record;
   read_trace(in, "trace", {}, record);
-  record.results = Edn::map({{"workload", Edn::map({{"valid?", false}})}});
-  record.why = reason;
   return record;
 }
 
 TEST(Outline, EndsAtTheFailureAndShowsTheOperationThatTheVerdictNames) {
-  const std::string outline = outline_of(hundred_additions("It ended at 0.050 s."), {}, 10);
-  EXPECT_THAT(outline, HasSubstr("n0: add 0 -> ok at 50 ms\n               ... 40 more ...\n"));
+  RunRecord record = hundred_additions();
+  record.results = results_with_violation(
+      {.kind = "wrong-sum",
+       .operations = {
+           {.node = "n0", .completed = std::chrono::milliseconds(50), .text = "add 0 -> ok"}}});
+  const std::string outline = outline_of(record, {}, 10);
+  EXPECT_THAT(outline, HasSubstr(">> n0: add 0 -> ok at 50 ms\n               ... 40 more ...\n"));
   EXPECT_THAT(outline, HasSubstr("n1: add 50 -> ok at 50 ms\n               ... 50 more ...\n"));
 }
 
 TEST(Outline, ShowsTheLastEventsIfTheVerdictNamesNone) {
-  const std::string outline = outline_of(hundred_additions(""), {}, 10);
+  const std::string outline = outline_of(hundred_additions(), {}, 10);
   EXPECT_THAT(outline, HasSubstr("... 91 more ...\n     91 ms  n1: add 91"));
   EXPECT_THAT(outline, Not(HasSubstr("n0: ")));
 }

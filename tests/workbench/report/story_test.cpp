@@ -6,6 +6,7 @@
 
 #include <sstream>
 #include <string>
+#include "workbench/report/failed_results.h"
 
 namespace bruit::workbench::report::story_test {
 namespace {
@@ -57,7 +58,7 @@ std::string line(int at, const std::string& text) {
   return fmt::format("{:>7} ms  {}\n", at, text);
 }
 
-RunRecord long_run() {
+RunRecord long_run(bool are_beats_equal = false) {
   std::string text = R"({"at":0,"event":"start","workload":"lin-kv","nodes":["n0","n1"]}
 {"at":0,"event":"load"}
 {"at":5,"event":"fault","fault":"cut n0 <-> n1"}
@@ -73,6 +74,7 @@ RunRecord long_run() {
   std::istringstream trace(text);
   RunRecord record;
   read_trace(trace, "trace.jsonl", {}, record);
+  for (Message& message : record.messages) message.is_heartbeat &= are_beats_equal;
   return record;
 }
 
@@ -83,15 +85,60 @@ TEST(Story, OfALongRunHasItsBeginningAndItsEnd) {
   EXPECT_EQ(story_of(long_run(), 8), expected);
 }
 
+Edn crash_at(int microseconds) {
+  return results_with_violation({.kind = "node-failure",
+                                 .text = {"node n1 exited\n  its last line"},
+                                 .node = "n1",
+                                 .time = std::chrono::microseconds(microseconds),
+                                 .ended_test = true});
+}
+
 TEST(Story, OfALongRunHasWhatLedToTheMistakeAndTheFaults) {
   RunRecord record = long_run();
-  record.workload = "lin-kv";
-  record.results =
-      parse_edn("{:workload {:results {3 {:valid? false :linearizable {:op {:time 40500000}}}}}}");
+  record.results = crash_at(40'500);
   std::string expected = line(5, "cut n0 <-> n1") + "               ... 27 more ...\n";
   for (int at = 37; at < 41; ++at) expected += line(at, "n0 -> n1        beat");
-  expected += "               ... 19 more ...\n";
+  expected += line(40, ">> node n1 exited") + "               ... 19 more ...\n";
   EXPECT_EQ(story_of(record, 8), expected);
+}
+
+TEST(Story, OfAFailureHidesHeartbeatsAndHasTheLinesOfTheLogs) {
+  RunRecord record = long_run(/*are_beats_equal=*/true);
+  record.results = crash_at(40'500);
+  record.log = {{.at = std::chrono::milliseconds(20), .node = "n1", .text = "became leader"}};
+  EXPECT_EQ(story_of(record, 8),
+            line(5, "cut n0 <-> n1") + line(10, "n0 -> n1        beat") +
+                line(20, "n1 log:         became leader") + line(40, ">> node n1 exited") +
+                "            Heartbeats, which repeat their link's last message, are hidden.\n");
+}
+
+TEST(Story, MarksADuplicateAndKeepsASingleRepetition) {
+  std::istringstream trace(R"({"at":0,"event":"start","workload":"lin-kv","nodes":["n0","n1"]}
+{"at":0,"event":"load"}
+{"at":1,"event":"sent","id":0,"from":"n0","to":"n1","body":{"type":"ask"}}
+{"at":1,"event":"received","id":0,"from":"n0","to":"n1"}
+{"at":1,"event":"sent","id":1,"from":"n1","to":"n0","body":{"type":"vote"}}
+{"at":2,"event":"received","id":0,"from":"n0","to":"n1"}
+{"at":2,"event":"sent","id":2,"from":"n1","to":"n0","body":{"type":"vote"}}
+)");
+  RunRecord record;
+  read_trace(trace, "trace.jsonl", {}, record);
+  EXPECT_FALSE(record.messages.back().is_heartbeat);
+  EXPECT_THAT(story_of(record, 8), testing::ContainsRegex("ask +DUPLICATED"));
+}
+
+TEST(Story, AlwaysHasEachOperationThatTheVerdictNames) {
+  using std::chrono::milliseconds;
+  RunRecord record = long_run();
+  record.results = results_with_violation(
+      {.kind = "G1a",
+       .operations = {{1, "T1", 0, "n0", milliseconds(11), milliseconds(12), "first"},
+                      {3, "T2", 1, "n1", milliseconds(55), milliseconds(58), "second"}}});
+  const std::string story = story_of(record, 8);
+  EXPECT_NE(story.find(line(12, ">> T1 = n0: first (invoked at 11 ms)")), std::string::npos)
+      << story;
+  EXPECT_NE(story.find(line(58, ">> T2 = n1: second (invoked at 55 ms)")), std::string::npos)
+      << story;
 }
 
 TEST(Story, OfALongRunLeavesOutWhatNodesSayToEachOtherAllTheTime) {

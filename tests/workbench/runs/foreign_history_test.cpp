@@ -135,11 +135,11 @@ TEST_F(ForeignHistory, WorkloadOnlyIgnoresTheStatistics) {
 }
 
 TEST_F(ForeignHistory, UnknownOperationsAreCountedAndNamed) {
-  const Judgement judgement = judge(done("write", "1") + done("get", "nil", "7"));
+  const Judgement judgement = judge(done("write", "1") + done("peek", "nil", "7"));
   EXPECT_EQ(validity_of(judgement.results), Validity::unknown);
   EXPECT_EQ(*judgement.results.at("coverage", "checked-count"), Edn(1));
   EXPECT_EQ(*judgement.results.at("coverage", "unchecked-count"), Edn(1));
-  EXPECT_THAT(judgement.words, HasSubstr("1 `get` operation was not checked"));
+  EXPECT_THAT(judgement.words, HasSubstr("1 `peek` operation was not checked"));
 }
 
 TEST_F(ForeignHistory, NamedClientsAreChecked) {

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "bruit/platform/processes.h"
+#include "bruit/workbench/engine/verdict.h"
 
 namespace bruit::workbench::process_jobs_test {
 namespace {
@@ -58,90 +59,78 @@ class ProcessJobsTest : public testing::Test {
             .folder = folder_ / "jobs",
             .width = 1};
   }
-  Kind outcome(const std::string& results, const HuntCase& test = usual) {
-    return outcome_of(results, test).kind;
-  }
 
  private:
   fs::path folder_;
 };
 
+// The results of a test with these findings, and the further entries `rest`.
+std::string results_with(std::vector<Verdict::Finding> findings,
+                         const std::string& rest = ":stats {:count 3}") {
+  const Verdict verdict{.findings = std::move(findings)};
+  return "{:valid? " + to_string(to_edn(verdict.validity())) + ", :verdict " +
+         to_string(to_edn(verdict)) + ", " + rest + "}";
+}
+
+Verdict::Finding violation(const char* kind) {
+  return {.kind = kind, .severity = Severity::violation, .text = {kind}};
+}
+
 TEST_F(ProcessJobsTest, TakeAWrongHistoryForAMistake) {
-  EXPECT_EQ(outcome(R"({:stats {:count 3},
-                        :workload {:valid? false, :anomaly-types (:G1a)}})"),
-            Kind::failed);
+  EXPECT_EQ(outcome_of(results_with({violation("G1a")})).kind, Kind::failed);
 }
 
 TEST_F(ProcessJobsTest, DoNotBlameANodeWhenThereWasNothingToJudge) {
-  EXPECT_EQ(outcome(R"({:stats {:count 3},
-                        :workload {:valid? false,
-                                   :anomaly-types (:empty-transaction-graph)}})"),
-            Kind::undecided);
-  EXPECT_EQ(outcome(R"({:stats {:count 3},
-                        :workload {:valid? false,
-                                   :bad-error-types (:empty-transaction-graph)}})"),
-            Kind::undecided);
-}
-
-TEST_F(ProcessJobsTest, DoNotBlameAFrozenNodeForNotAnswering) {
-  HuntCase test{.workload = Workload::echo};
-  const std::string unanswered =
-      R"({:stats {:count 2, :info-count 1}, :workload {:valid? false, :errors [[]]}})";
-  EXPECT_EQ(outcome(unanswered, test), Kind::failed);
-  test.scenario.faults = {{{}, Pause{0}}};
-  EXPECT_EQ(outcome(unanswered, test), Kind::undecided);
-  EXPECT_EQ(outcome(R"({:stats {:count 2, :info-count 1},
-                        :workload {:valid? false, :errors [[], []]}})",
-                    test),
-            Kind::failed);
+  const TestOutcome found = outcome_of(results_with(
+      {{.kind = "empty-transaction-graph", .severity = Severity::doubt, .text = {"Too few."}}}));
+  EXPECT_EQ(found.kind, Kind::undecided);
+  EXPECT_EQ(found.why, "Too few.");
 }
 
 TEST_F(ProcessJobsTest, TellWhetherNodesCountOnTime) {
-  const std::string failed = R"({:stats {:count 3}, :workload {:valid? false},)";
-  EXPECT_TRUE(outcome_of(failed + R"(:waited-for-timers 1.5})").has_timers());
-  EXPECT_FALSE(outcome_of(failed + R"(:waited-for-timers 0.04})").has_timers());
+  const auto after = [this](const std::string& seconds) {
+    return outcome_of(results_with({violation("G1a")}, ":waited-for-timers " + seconds));
+  };
+  EXPECT_TRUE(after("1.5").has_timers());
+  EXPECT_FALSE(after("0.04").has_timers());
 }
 
 TEST_F(ProcessJobsTest, DoNotBlameANodeThatWasAskedNothing) {
-  const TestOutcome found = outcome_of(R"({:stats {:count 0}, :early-end {:valid? false}})");
+  Verdict::Finding crash = violation("node-failure");
+  crash.ended_test = true;
+  const TestOutcome found = outcome_of(results_with({crash}, ":stats {:count 0}"));
   EXPECT_EQ(found.kind, Kind::undecided);
   EXPECT_TRUE(found.never_began);
 }
 
 TEST_F(ProcessJobsTest, FindWhatIsOnlyAWarningWithoutStrict) {
-  const std::string warned = R"({:stats {:count 3}, :workload {:valid? true},
-      :verdict {:why ["With --strict a warning makes a test invalid."],
-                :warnings ["n0 listed 3 twice"]},
-      :warnings {:list [{:kind :duplicate}])";
-  EXPECT_EQ(outcome(warned + "}}"), Kind::undecided);
-  const TestOutcome strict = outcome_of(warned + R"(, :valid? false}})");
+  const Verdict::Finding warning{
+      .kind = "duplicate", .severity = Severity::warning, .text = {"n0 listed 3 twice"}};
+  EXPECT_EQ(outcome_of(results_with({warning})).kind, Kind::passed);
+  const TestOutcome strict = outcome_of(results_with({violation("duplicate"), warning}));
   EXPECT_EQ(strict.kind, Kind::failed);
-  EXPECT_EQ(strict.why, "With --strict a warning makes a test invalid.\nn0 listed 3 twice");
+  EXPECT_EQ(strict.why, "duplicate\nn0 listed 3 twice");
   EXPECT_THAT(strict.mistakes, testing::ElementsAre("duplicate"));
 }
 
 TEST_F(ProcessJobsTest, TellMistakesApart) {
-  const auto mistakes = [this](const std::string& rest) {
-    return outcome_of(R"({:stats {:count 3}, )" + rest + "}").mistakes;
+  const auto mistakes = [this](std::vector<Verdict::Finding> findings) {
+    return outcome_of(results_with(std::move(findings))).mistakes;
   };
-  EXPECT_THAT(mistakes(R"(:workload {:valid? false, :anomaly-types (:G1a :G-single :G2-item)})"),
+  EXPECT_THAT(mistakes({violation("G1a"), violation("G-single"), violation("G2-item")}),
               testing::ElementsAre("G1a", "cycle"));
-  EXPECT_THAT(mistakes(R"(:workload {:valid? false})"), testing::ElementsAre("wrong history"));
-  EXPECT_THAT(mistakes(R"(:workload {:valid? false}, :early-end {:valid? false})"),
-              testing::ElementsAre("early end"));
-  const std::string strict = R"(, :warnings {:valid? false, :list [{:kind :duplicate}]})";
-  EXPECT_THAT(mistakes(R"(:workload {:valid? false})" + strict),
-              testing::ElementsAre("duplicate", "wrong history"));
-  EXPECT_THAT(mistakes(R"(:workload {:valid? false,
-                                     :anomaly-types (:empty-transaction-graph)})" +
-                       strict),
+  EXPECT_THAT(mistakes({violation("lost-value"), violation("duplicate")}),
+              testing::ElementsAre("duplicate", "lost-value"));
+  EXPECT_THAT(mistakes({violation("empty-read")}), testing::ElementsAre("not-linearizable"));
+  EXPECT_THAT(mistakes({violation("duplicate"),
+                        {.kind = "empty-transaction-graph", .severity = Severity::doubt}}),
               testing::ElementsAre("duplicate"))
       << "that there was nothing to judge is none";
 }
 
 TEST_F(ProcessJobsTest, TellWhichMessagesMetWhichFaults) {
   const MessageFates fates =
-      outcome_of(R"({:valid? true, :message-types {"gossip" {:sent 24, :cut 2}}})").fates;
+      outcome_of(results_with({}, R"(:message-types {"gossip" {:sent 24, :cut 2}})")).fates;
   ASSERT_TRUE(fates.contains("gossip"));
   EXPECT_EQ(fates.at("gossip").sent, 24U);
   EXPECT_EQ(fates.at("gossip").of(Fate::cut), 2U);
@@ -168,7 +157,8 @@ TEST_F(ProcessJobsTest, LeaveNoProcessBehindWhenTheyAreCancelled) {
 TEST_F(ProcessJobsTest, GoOnWhenATestCannotBeRunAnyMore) {
   const fs::path script = write_script(
       "[ \"$4\" = \"${4%/1}\" ] || { echo no memory >&2; exit 255; }\nmkdir \"$4/run\"\n"
-      "ln -s run \"$4/latest\"\necho '{:valid? true}' > \"$4/run/results.edn\"");
+      "ln -s run \"$4/latest\"\necho '" +
+      results_with({}) + "' > \"$4/run/results.edn\"");
   ProcessJobs jobs(options(script));
   EXPECT_EQ(run(jobs).kind, Kind::passed);
   const TestOutcome broken = run(jobs);

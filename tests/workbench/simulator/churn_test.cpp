@@ -15,8 +15,8 @@
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
-#include "bruit/workbench/simulator/invariants/membership.h"
 #include "bruit/workbench/simulator/explore.h"
+#include "bruit/workbench/simulator/invariants/membership.h"
 #include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench::churn_test {

@@ -80,16 +80,6 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   return text;
 }
 
-std::string describe_warnings(const HuntProgress& progress) {
-  if (progress.warnings.empty()) return {};
-  std::string text = "The tests had warnings. Add --strict to treat them as failures:\n";
-  for (const auto& entry : progress.warnings) {
-    text += fmt::format("  in {}: {}\n", workbench::count_of(entry.second.runs, "run"),
-                        workbench::fit_to_show(entry.second.example));
-  }
-  return text;
-}
-
 std::string enumerate_all(const std::vector<std::string>& items, std::string_view before_last) {
   return workbench::enumerate(items, items.size(), before_last);
 }
@@ -154,7 +144,9 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
     text += fmt::format("Maelstrom cannot produce {}.\n", enumerate_all(beyond_maelstrom, "or"));
   }
   const std::vector<std::string> challenges = workbench::challenges_of(test.workload);
-  if (challenges.empty() || (beyond_maelstrom.empty() && beyond_challenges.empty())) return text;
+  if (test.has_fixed_cluster || challenges.empty() ||
+      (beyond_maelstrom.empty() && beyond_challenges.empty()))
+    return text;
   if (!beyond_challenges.empty()) {
     text += fmt::format("No {} challenge has {}.\n", to_string(test.workload),
                         enumerate_all(beyond_challenges, "or"));
@@ -241,7 +233,19 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "No node was killed. If the program stores its state, test that with --kinds kill. An "
         "argument {node} gives each node a directory for it.\n";
   }
-  return text + describe_warnings(progress);
+  return text;
+}
+
+std::string describe_warnings(const HuntProgress& progress, bool is_strict) {
+  if (progress.warnings.empty()) return {};
+  std::string text = is_strict
+                         ? "The tests had warnings:\n"
+                         : "The tests had warnings. Add --strict to treat them as failures:\n";
+  for (const auto& entry : progress.warnings) {
+    text += fmt::format("  in {}: {}\n", workbench::count_of(entry.second.runs, "run"),
+                        workbench::fit_to_show(entry.second.example));
+  }
+  return text;
 }
 
 boost::json::object hunt_json(const workbench::HuntResult& result,

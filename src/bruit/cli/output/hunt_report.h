@@ -20,6 +20,8 @@ std::string describe_conditions(const workbench::HuntCase& test, bool is_minimal
 // was left out. Sentences and a table, each line with its end.
 std::string what_was_tried(const workbench::HuntProgress& progress,
                            const workbench::HuntPlan& plan);
+// One example of each kind of warning; empty if there was none. `is_strict`: --strict was given.
+std::string describe_warnings(const workbench::HuntProgress& progress, bool is_strict);
 
 // How often the test of a finding fails, and why not always: one or two sentences, without the full
 // stop of the last.

@@ -94,8 +94,8 @@ JunitCase junit_case(std::string name, const workbench::TestRun& run, bool passe
   result.outcome = code == exit_invalid || code == exit_valid ? JunitCase::Outcome::failed
                                                               : JunitCase::Outcome::unknown;
   const workbench::Verdict& verdict = run.verdict;
-  std::vector<std::string> reasons = verdict.reasons.empty() ? verdict.missed : verdict.reasons;
-  if (run.early_end) reasons = {run.early_end->reason};
+  std::vector<std::string> reasons = verdict.reasons();
+  if (reasons.empty()) reasons = verdict.missed;
   for (const std::string& reason : reasons) result.why += reason + "\n";
   if (result.why.empty()) result.why = verdict.line() + "\n";
   result.why += run.folder.string();

@@ -14,6 +14,7 @@ namespace {
 
 using workbench::EarlyEnd;
 using workbench::say;
+using workbench::Severity;
 using workbench::Validity;
 using workbench::Verdict;
 
@@ -24,14 +25,14 @@ std::string first_line(const workbench::TestRun& run) {
     return run.early_end->kind == EarlyEnd::Kind::interrupt
                ? fmt::format("bruit: interrupted ({}); the results so far are in {}",
                              run.early_end->reason, run.folder.string())
-               : "bruit: " + run.early_end->reason;
+               : "bruit: " + verdict.early_end()->text.front();
   }
-  switch (verdict.validity) {
+  const std::size_t warnings = verdict.texts(Severity::warning).size();
+  switch (verdict.validity()) {
     case Validity::valid:
       if (!verdict.missed.empty()) return "The test is valid, but not within the limits:";
-      if (verdict.warnings.empty()) return "Everything looks good! The test is valid.";
-      return fmt::format("The test is valid, with {}:",
-                         workbench::count_of(verdict.warnings.size(), "warning"));
+      if (warnings == 0) return "Everything looks good! The test is valid.";
+      return fmt::format("The test is valid, with {}:", workbench::count_of(warnings, "warning"));
     case Validity::invalid:
       return "The test is INVALID:";
     case Validity::unknown:
@@ -43,12 +44,12 @@ std::string first_line(const workbench::TestRun& run) {
 void print_from_first_line(const workbench::TestRun& run) {
   say("{}\n", first_line(run));
   Verdict below = run.verdict;
-  if (run.early_end) below.reasons.clear();  // the first line has it
+  if (run.early_end) {
+    std::erase_if(below.findings, [](const Verdict::Finding& each) { return each.ended_test; });
+    if (below.validity() == Validity::invalid) say("The test was INVALID before that:\n");
+  }
   say("{}", below.details());
-  // Of other workloads there is no more to say.
-  const bool has_more = !run.words.empty() || run.results.at("workload", "stable-count") != nullptr;
-  if (run.verdict.validity == Validity::invalid && has_more && !run.early_end &&
-      run.store_error.empty()) {
+  if (run.verdict.validity() == Validity::invalid && !run.early_end && run.store_error.empty()) {
     say("For details, run `bruit explain {}`.\n", run.folder.string());
   }
   if (!run.store_error.empty()) {
@@ -73,8 +74,8 @@ void print_verdict(const workbench::TestRun& run) {
 
 void print_findings(std::string_view name, const workbench::TestRun& run) {
   const Verdict& verdict = run.verdict;
-  const bool nothing_to_say = exit_code_of(run) == exit_valid && verdict.missed.empty() &&
-                              verdict.warnings.empty() && verdict.notes.empty();
+  const bool nothing_to_say =
+      exit_code_of(run) == exit_valid && verdict.missed.empty() && verdict.findings.empty();
   if (nothing_to_say) return;
   say("\n{}: ", name);
   print_from_first_line(run);
@@ -82,9 +83,7 @@ void print_findings(std::string_view name, const workbench::TestRun& run) {
 
 int exit_code_of(const workbench::TestRun& run) {
   if (!run.store_error.empty()) return exit_crash;
-  if (run.early_end) {
-    return run.early_end->kind == EarlyEnd::Kind::failure ? exit_crash : exit_unknown;
-  }
+  if (run.early_end && run.early_end->kind == EarlyEnd::Kind::failure) return exit_crash;
   switch (run.headline.validity) {
     case Validity::valid:
       return exit_valid;

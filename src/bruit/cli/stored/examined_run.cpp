@@ -8,10 +8,10 @@
 #include <system_error>
 #include <utility>
 
+#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/trace/trace_detection.h"
-#include "bruit/workbench/engine/verdict.h"
 
 namespace bruit::cli {
 namespace {

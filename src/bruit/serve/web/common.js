@@ -43,6 +43,11 @@ export function reasons(run) {
   return lines.length === 0 ? null : element("ul", { className: "reasons" }, ...lines.map((text) => element("li", {}, text)));
 }
 
+// The command that repeats a finding of `bruit hunt`. A click selects all of it.
+export function replay(run) {
+  return run.replay ? element("code", { className: "replay", title: run.replay }, run.replay) : null;
+}
+
 export function ratio(value) {
   return typeof value === "number" ? value.toFixed(2) : "–";
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/check/first_example.h"
 #include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/check/validity.h"
@@ -47,14 +48,16 @@ struct CheckResult {
   // Why the verdict is not valid. Empty if the sentences name nodes, which a history does not know;
   // Checker::explain then composes them.
   Sentences reasons{};
-  std::string words{};  // of transactions and logs: a paragraph for each kind of anomaly
-  Sentences notes{};    // anomalies that the checker allows
+  std::string words{};     // of transactions and logs: a paragraph for each kind of anomaly
+  FirstExample example{};  // of `words`
+  Sentences notes{};       // anomalies that the checker allows
   std::optional<SetFullResult> set_full{};  // if that checker ran
   bool has_unexpected_values = false;       // set-full has reported values that were never added
   std::uint64_t unverifiable_sends = 0;     // of a log, as in KafkaResult
   // If the verdict is invalid: the index of the entry after which no operation can repair that.
   std::optional<std::uint64_t> proven_at{};
   Pictures pictures{};
+  bool has_only_proofs = false;  // it is a result of Checker::prove
 
   void note_proof(std::uint64_t index) { proven_at = std::min(proven_at.value_or(index), index); }
   // Changes the verdict in both places.

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/check/keying.h"
 #include "bruit/workbench/check/check_result.h"
 #include "bruit/workbench/check/coverage.h"
+#include "bruit/workbench/check/keying.h"
 #include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/history/txn_history.h"
 #include "bruit/workbench/options/options.h"
@@ -25,7 +25,7 @@ struct JudgeOptions {
   // Of transactions: names of consistency models with commas between them; strict-serializable
   // unless given.
   std::optional<std::string> models{};
-  // Also check what Maelstrom's checkers ignore (checkers/coverage.h), and search for every kind of
+  // Also check what Maelstrom's checkers ignore (check/coverage.h), and search for every kind of
   // cycle. A check that compared nothing is then unknown.
   bool complete = false;
   AvailabilityGoal availability = NoAvailabilityGoal{};
@@ -117,6 +117,9 @@ struct Checker {
   std::string (*describe_lookalike)(const KeyedHistory&) = nullptr;
 
   CheckResult (*check)(const Subject&);
+  // The part of `check` that no later operation could undo, and that no missing reply causes. Null
+  // if there is none, as with a set, whose lost values may still arrive.
+  CheckResult (*prove)(const Subject&) = nullptr;
   // Accounts for the results that `check` ignored, and checks them under --complete.
   void (*cover)(const Subject&, const CheckResult&, Coverage&) = nullptr;
   // Null if `check` sets CheckResult::reasons.

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/value_lists.h"
 #include "bruit/workbench/check/validity.h"
+#include "bruit/workbench/check/value_lists.h"
 
 namespace bruit::workbench {
 namespace {

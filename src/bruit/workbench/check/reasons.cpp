@@ -65,6 +65,7 @@ Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
                                       ? "1 ID was"
                                       : fmt::format("{} IDs were", result.duplicated_count),
                                   result.acknowledged_count)};
+  constexpr std::size_t givers_max = 4;
   std::vector<std::string> givers;
   std::map<std::int64_t, std::size_t> by_speaker;
   std::map<std::int64_t, std::size_t> answers;  // of each speaker, so far
@@ -82,10 +83,13 @@ Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
     if (givers.empty()) first_given = op.time;
     last_given = op.time;
     ++by_speaker[speakers.number_of(op.process)];
-    givers.push_back(fmt::format("{} {}", speakers.name(op.process), speakers.when(op)));
+    // The others are only counted.
+    givers.push_back(givers.size() > givers_max
+                         ? std::string()
+                         : fmt::format("{} {}", speakers.name(op.process), speakers.when(op)));
   }
   sentences.push_back(fmt::format("ID {} was returned {} times: by {}.", to_string(most->first),
-                                  most->second, enumerate(givers, 4)));
+                                  most->second, enumerate(givers, givers_max)));
   if (by_speaker.size() == 1) {
     sentences.push_back(fmt::format("{} returned it each time, so that node repeats its own IDs.",
                                     speakers.name(by_speaker.begin()->first)));
@@ -117,7 +121,9 @@ Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
 Sentences echo_reasons(const CheckResult& checked, const History& history,
                        const Speakers& speakers) {
   if (checked.validity == Validity::valid) return {};
-  const std::size_t wrong = check_echo(history).errors.size();
+  const auto missing =
+      checked.has_only_proofs ? MissingEchoes::are_ignored : MissingEchoes::are_errors;
+  const std::size_t wrong = check_echo(history, missing).errors.size();
   std::unordered_map<std::int64_t, const Op*> open;
   std::size_t requests = 0;
   std::string example;
@@ -130,6 +136,7 @@ Sentences echo_reasons(const CheckResult& checked, const History& history,
     }
     const Op* const invoked = std::exchange(open[op.process.id], nullptr);
     if (invoked == nullptr || !example.empty()) continue;
+    if (op.type != OpType::ok && missing == MissingEchoes::are_ignored) continue;
     const Edn& sent = invoked->edn();
     const Edn& received = op.edn();
     const Edn* const echoed = received.at("echo");
@@ -209,16 +216,10 @@ bool was_nothing_compared(Workload workload, const History& history) {
                       [](const Op& op) { return op.final && op.type == OpType::ok; });
 }
 
-namespace {
-constexpr std::string_view chance_remark =
-    " So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
-}  // namespace
-
-bool may_be_chance(std::string_view sentence) { return sentence.ends_with(chance_remark); }
-
-Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers) {
-  Sentences sentences;
-  if (result.validity() == Validity::valid) return sentences;
+std::vector<Futility> futile_operations(const StatsResult& result, const History& history,
+                                        const Speakers& speakers) {
+  std::vector<Futility> futile;
+  if (result.validity() == Validity::valid) return futile;
   for (const auto& [f, counts] : result.by_f) {
     if (counts.ok > 0 || StatsResult::may_always_fail(f)) continue;
     const auto is_try = [&](const Op& op) {
@@ -230,19 +231,33 @@ Sentences reasons_of(const StatsResult& result, const History& history, const Sp
       return is_try(op) && !may_be_right(op.error);
     });
     const Op& shown = wrong == history.ops.end() ? *first : *wrong;
-    sentences.push_back(fmt::format(
+    std::string text = fmt::format(
         "No `{}` succeeded in {}. {}: {} {} {}.", f, count_of(counts.total(), "attempt"),
         &shown == &*first ? "First example" : "Example",
         speakers.name(shown.process) + speakers.place(shown),
         speakers.are_nodes() ? "was sent the request, and the client" : "sent the request, and",
-        outcome_of(shown)));
+        outcome_of(shown));
     const auto tries = std::count_if(history.ops.begin(), history.ops.end(), is_try);
     const auto right = std::count_if(history.ops.begin(), history.ops.end(), [&](const Op& op) {
       return is_try(op) && may_be_right(op.error);
     });
     // Guess: a workload like lin-kv has one success in ten swaps.
     constexpr std::uint64_t few = 30;
-    if (counts.total() < few && 2 * right > tries) sentences.back() += chance_remark;
+    const bool may_be_chance = counts.total() < few && 2 * right > tries;
+    if (may_be_chance) {
+      text +=
+          " So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
+    }
+    futile.push_back(
+        {.f = f, .text = std::move(text), .example = shown.index, .may_be_chance = may_be_chance});
+  }
+  return futile;
+}
+
+Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers) {
+  Sentences sentences;
+  for (Futility& futility : futile_operations(result, history, speakers)) {
+    sentences.push_back(std::move(futility.text));
   }
   return sentences;
 }

@@ -34,10 +34,17 @@ Sentences abridged_reasons(const CheckResult& checked, const History& history,
 // succeeded.
 bool was_nothing_compared(Workload workload, const History& history);
 
-// Which kind of operation never succeeded, and the first answer to one.
+// A kind of operation that never succeeded.
+struct Futility {
+  std::string f;
+  std::string text;            // with the answer to one of them
+  std::uint64_t example = 0;   // the index of that answer
+  bool may_be_chance = false;  // so few attempts can all fail on a correct node
+};
+std::vector<Futility> futile_operations(const StatsResult& result, const History& history,
+                                        const Speakers& speakers);
+// Their texts.
 Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers);
-// Whether such a sentence ends with the remark that so few may fail by chance.
-bool may_be_chance(std::string_view sentence);
 
 Sentences reasons_of(const AvailabilityResult& result, const AvailabilityGoal& goal);
 

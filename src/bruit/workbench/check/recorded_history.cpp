@@ -16,18 +16,18 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/keyed_findings.h"
-#include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/rows.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/check/workload_inference.h"
 #include "bruit/workbench/check/availability.h"
 #include "bruit/workbench/check/counter/counter_bounds.h"
 #include "bruit/workbench/check/coverage.h"
+#include "bruit/workbench/check/keyed_findings.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/rows.h"
 #include "bruit/workbench/check/stats.h"
+#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/check/txn/consistency_model.h"
 #include "bruit/workbench/check/txn/txn_stats.h"
 #include "bruit/workbench/check/validity.h"
+#include "bruit/workbench/check/workload_inference.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/txn_history_reader.h"
 
@@ -263,9 +263,10 @@ class ElementCheck {
   ElementCheck(const Checker& named, const std::string& path, const JudgeOptions& options)
       : path_(path),
         options_(options),
-        history_(std::make_shared<History>(read_history_file(
-            path, &summary_,
-            {.renamed = renaming_for(named, options), .reads_elements = named.keys != Keys::of_registers}))),
+        history_(std::make_shared<History>(
+            read_history_file(path, &summary_,
+                              {.renamed = renaming_for(named, options),
+                               .reads_elements = named.keys != Keys::of_registers}))),
         named_(&named),
         checker_(&named) {}
 

@@ -72,7 +72,8 @@ std::vector<std::string> unexplained_failures(const Edn& stored, const JudgeOpti
 }
 
 // The run's own checkers may have had stricter rules, which a history does not record.
-void doubt_valid_verdict(Judgement& judgement, const std::vector<std::string>& failures) {
+void doubt_valid_verdict(Judgement& judgement, const std::vector<std::string>& failures,
+                         bool is_complete) {
   EdnMap& results = *judgement.results.get_if<EdnMap>();
   if (failures.empty() || *results.find("valid?") != Edn(true)) return;
   const Edn unknown = to_edn(Validity::unknown);
@@ -83,9 +84,9 @@ void doubt_valid_verdict(Judgement& judgement, const std::vector<std::string>& f
   results.set("valid?", unknown);
   judgement.words += fmt::format(
       "The verdict is unknown: the run has stored a failure in {}, which bruit could not "
-      "reproduce. Give the run's rules as flags, such as --complete, or check the history file "
+      "reproduce. Give the run's rules as flags{}, or check the history file "
       "alone.\n",
-      enumerate(failures));
+      enumerate(failures), is_complete ? "" : ", such as --complete");
 }
 
 Judgement judge_directory(const std::filesystem::path& directory, JudgeOptions& options) {
@@ -126,7 +127,7 @@ Judgement judge_directory(const std::filesystem::path& directory, JudgeOptions& 
     notes.push_back(fmt::format("The expected total is {}, as in the run.", *options.total_amount));
   }
   Judgement judgement = judge_history_file(history_path, options, checker);
-  doubt_valid_verdict(judgement, failures);
+  doubt_valid_verdict(judgement, failures, options.complete);
   judgement.notes.insert(judgement.notes.begin(), notes.begin(), notes.end());
   judgement.stored_results = std::move(results);
   return judgement;

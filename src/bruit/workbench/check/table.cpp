@@ -8,26 +8,24 @@
 #include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench {
+namespace {
+
+JudgeOptions options_of_test(Workload workload, std::string_view models) {
+  return {.workload = std::string(to_string(workload)),
+          .models = std::string(models),
+          .is_of_maelstrom = true};
+}
+
+}  // namespace
 
 std::span<const Checker> all_checkers() {
   static const std::vector<Checker> table{
-      rows::broadcast_checker(),
-      rows::echo_checker(),
-      rows::unique_ids_checker(),
-      rows::g_set_checker(),
-      rows::g_counter_checker(),
-      rows::pn_counter_checker(),
-      rows::lin_kv_checker(),
-      rows::kafka_checker(),
-      rows::txn_list_append_checker(),
-      rows::txn_rw_register_checker(),
-      rows::set_checker(),
-      rows::set_full_checker(),
-      rows::counter_checker(),
-      rows::bank_checker(),
-      rows::mutex_checker(),
-      rows::queue_checker(),
-      rows::key_value_checker(),
+      rows::broadcast_checker(),       rows::echo_checker(),      rows::unique_ids_checker(),
+      rows::g_set_checker(),           rows::g_counter_checker(), rows::pn_counter_checker(),
+      rows::lin_kv_checker(),          rows::kafka_checker(),     rows::txn_list_append_checker(),
+      rows::txn_rw_register_checker(), rows::set_checker(),       rows::set_full_checker(),
+      rows::counter_checker(),         rows::bank_checker(),      rows::mutex_checker(),
+      rows::queue_checker(),           rows::key_value_checker(),
   };
   return table;
 }
@@ -52,10 +50,15 @@ const Checker& checker_named(std::string_view name) {
 }
 
 CheckResult check_history(Workload workload, const History& history, std::string_view models) {
-  const JudgeOptions options{.workload = std::string(to_string(workload)),
-                             .models = std::string(models),
-                             .is_of_maelstrom = true};
-  return checker_named(options.workload).check({history, options});
+  return checker_named(to_string(workload)).check({history, options_of_test(workload, models)});
+}
+
+CheckResult find_proofs(Workload workload, const History& history, std::string_view models) {
+  const auto prove = checker_named(to_string(workload)).prove;
+  if (prove == nullptr) return {};
+  CheckResult result = prove({history, options_of_test(workload, models)});
+  result.has_only_proofs = true;
+  return result;
 }
 
 Sentences reasons_of(Workload workload, const CheckResult& result, const History& history,

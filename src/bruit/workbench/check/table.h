@@ -25,6 +25,9 @@ const Checker& checker_named(std::string_view name);
 CheckResult check_history(Workload workload, const History& history,
                           std::string_view models = "strict-serializable");
 
+// The same, but the result is invalid only for what Checker::prove finds.
+CheckResult find_proofs(Workload workload, const History& history, std::string_view models);
+
 // What the workload's own checker has against the history; empty if it is valid.
 Sentences reasons_of(Workload workload, const CheckResult& result, const History& history,
                      const Speakers& speakers);

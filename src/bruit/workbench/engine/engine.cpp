@@ -81,9 +81,9 @@ void Engine::run_due(Time now) {
     dispatch(event, now);
     if (++events > events_at_once_most) {
       fail(
-          fmt::format("virtual time cannot advance: {} events occurred at the same instant. Check "
-                      "whether nodes reply to each other forever over links without latency",
-                      events_at_once_most));
+          {fmt::format("virtual time cannot advance: {} events occurred at the same instant. Check "
+                       "whether nodes reply to each other forever over links without latency",
+                       events_at_once_most)});
     }
   }
 }
@@ -172,8 +172,8 @@ void Engine::tick(std::uint32_t node, Time now) {
     host_->tick(node, now);
     return;
   }
-  fail(fmt::format("node {} requested {} ticks at the same instant; next_tick() must advance",
-                   options_.nodes[node], ticks_at_once_most));
+  fail({fmt::format("node {} requested {} ticks at the same instant; next_tick() must advance",
+                    options_.nodes[node], ticks_at_once_most)});
 }
 
 void Engine::ask_every_node(StartUp::Stage stage, Time now) {
@@ -268,12 +268,15 @@ void Engine::end_recovery(Time now) {
   queue_.push(now + step, EventKind::phase, 0, static_cast<std::uint64_t>(Phase::quiet));
 }
 
-void Engine::fail(std::string reason) {
-  end_early({.kind = EarlyEnd::Kind::failure, .reason = std::move(reason)});
+void Engine::logged(std::uint32_t node, LogSource source, std::string_view line, Time now) {
+  if (log_ != nullptr) log_->on_log_line(node, source, line, now);
 }
+
+void Engine::fail(NodeFailure failure) { end_early(EarlyEnd::of(std::move(failure))); }
 
 void Engine::end_early(EarlyEnd reason) {
   if (early_end_) return;
+  if (!reason.at) reason.at = now_;
   early_end_ = std::move(reason);
   phase_ = Phase::done;
 }

@@ -48,6 +48,19 @@ struct EarlyEnd {
   enum class Kind : std::uint8_t { failure, interrupt, abandoned };
   Kind kind{};
   std::string reason;
+  // These three are those of a NodeFailure.
+  std::optional<std::uint32_t> node{};
+  bool is_timeout = false;
+  std::optional<std::uint64_t> handled_packet{};
+  std::optional<Time> at{};  // Engine::end_early() sets it to its own time unless it is given
+
+  static EarlyEnd of(NodeFailure failure) {
+    return {.kind = Kind::failure,
+            .reason = std::move(failure.reason),
+            .node = failure.node,
+            .is_timeout = failure.is_timeout,
+            .handled_packet = failure.handled_packet};
+  }
 };
 
 // What to show while a test runs.
@@ -141,7 +154,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   std::string_view text_of(ElementId element) const override;
   void lapse(std::uint32_t node, Lapse kind, std::string_view what, Time now) override;
   void left_behind(std::optional<std::uint32_t> node, std::string_view what) override;
-  void fail(std::string reason) override;
+  void logged(std::uint32_t node, LogSource source, std::string_view line, Time now) override;
+  void fail(NodeFailure failure) override;
   // NemesisTarget
   void apply_to_node(const Fault& fault, Time now) override;
   void cut_power(std::uint32_t node, Time now) override;

@@ -38,7 +38,7 @@ Validity validity_of(const Edn& results) {
                   valid == nullptr ? "no :valid?" : ":valid? " + to_string(*valid)));
 }
 
-Edn compose_results(const CheckerResults& checked, const EdnMap& extra, Ending ending) {
+Edn compose_results(const CheckerResults& checked, const EdnMap& extra) {
   const Edn fine = Edn::map({{"valid?", true}});
   EdnMap results;
   results.set("perf", Edn::map({{"latency-graph", fine}, {"rate-graph", fine}, {"valid?", true}}));
@@ -61,7 +61,6 @@ Edn compose_results(const CheckerResults& checked, const EdnMap& extra, Ending e
       validity = merge(validity, validity_of(entry.value));
     }
   }
-  if (ending == Ending::interrupt) validity = Validity::unknown;
   results.set("valid?", to_edn(validity));
   return results;
 }

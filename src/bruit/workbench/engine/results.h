@@ -37,12 +37,7 @@ CheckerResults check_workload(Workload workload, const History& history, const N
 // nothing in them that could be invalid) :stats :availability :net :workload, then the entries of
 // `extra`, then :valid?, the merged verdict of all. An extra section that is a map with :valid?
 // takes part in the verdict. Throws std::invalid_argument if `extra` has a key of Maelstrom's.
-//
-// The verdict on an interrupted run is :unknown whatever the checkers found: what seems lost or
-// unavailable may have been on its way.
-enum class Ending : std::uint8_t { own, interrupt };
-Edn compose_results(const CheckerResults& checked, const EdnMap& extra = {},
-                    Ending ending = Ending::own);
+Edn compose_results(const CheckerResults& checked, const EdnMap& extra = {});
 
 // The verdict of a map by its :valid? (true, :unknown or false). Throws std::invalid_argument if it
 // has none.

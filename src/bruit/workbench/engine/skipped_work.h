@@ -4,10 +4,10 @@
 
 #include <vector>
 
+#include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/warnings/conduct_log.h"
 #include "bruit/workbench/warnings/programs/commit_sharing.h"
 #include "bruit/workbench/warnings/programs/message_flow.h"
-#include "bruit/workbench/engine/engine.h"
 
 namespace bruit::workbench {
 

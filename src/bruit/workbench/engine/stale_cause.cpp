@@ -363,15 +363,10 @@ class StaleCauseFinder {
   std::span<const ReceivedStaleReply> replies_;
 };
 
-// The report of a crash quotes the line that the node was handling (hosts/recent_input.h).
-std::optional<StaleBlame> stale_cause_of_crash(std::string_view report,
+std::optional<StaleBlame> stale_cause_of_crash(const EarlyEnd& crash,
                                                std::span<const ReceivedStaleReply> replies) {
-  const std::string_view before = "it was handling: {\"id\":";
-  const std::size_t at = report.find(before);
-  if (at == std::string_view::npos) return std::nullopt;
-  std::uint64_t packet = 0;
-  std::from_chars(report.data() + at + before.size(), report.data() + report.size(), packet);
-  const auto found = std::ranges::find(replies, packet, &ReceivedStaleReply::packet);
+  if (!crash.handled_packet) return std::nullopt;
+  const auto found = std::ranges::find(replies, *crash.handled_packet, &ReceivedStaleReply::packet);
   if (found == replies.end()) return std::nullopt;
   return StaleBlame{&*found, "crashed while handling it"};
 }
@@ -395,7 +390,7 @@ std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResul
   if (replies.empty()) return {};
   std::optional<StaleBlame> blame;
   if (const auto& early_end = engine.early_end()) {
-    blame = stale_cause_of_crash(early_end->reason, replies);
+    blame = stale_cause_of_crash(*early_end, replies);
   } else if (validity_of(checked.workload.map) == Validity::invalid) {
     blame = StaleCauseFinder(engine, replies).of_history(checked.workload);
   } else if (checked.availability.validity == Validity::invalid) {
@@ -414,19 +409,6 @@ std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResul
                       stale_value_excerpt(stale.latest),
                       at_time(stale.written_at - engine.started_at())),
           "Sequential consistency allows this. " + stale_remedy(reply)};
-}
-
-void lead_with_stale_cause(std::vector<std::string> cause, Workload workload,
-                           std::vector<std::string>& reasons) {
-  if (cause.empty()) return;
-  // For the other workloads, the sentences after the first guess at a cause.
-  const bool has_examples =
-      workload == Workload::lin_kv || workload == Workload::kafka || has_transactions(workload);
-  for (const std::string& reason : reasons) {
-    cause.push_back(reason.substr(0, reason.find(" Check that ")));
-    if (!has_examples) break;
-  }
-  reasons = std::move(cause);
 }
 
 }  // namespace bruit::workbench

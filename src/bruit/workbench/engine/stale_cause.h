@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/warnings/programs/seq_kv_log.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/warnings/programs/seq_kv_log.h"
 
 namespace bruit::workbench {
 
@@ -19,9 +19,5 @@ namespace bruit::workbench {
 // the checkers found, or the crash that ended the run.
 std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResults& checked,
                                         std::span<const ReceivedStaleReply> replies);
-
-// Puts `cause` before the checkers' `reasons`, and removes their advice, which assumes another bug.
-void lead_with_stale_cause(std::vector<std::string> cause, Workload workload,
-                           std::vector<std::string>& reasons);
 
 }  // namespace bruit::workbench

@@ -117,10 +117,11 @@ void StartUp::on_reply(const Packet& packet, const Cluster::StartUp& asked, Time
     const bool fine = stage_ == Stage::init ? is_init_ok(*body, node, now) : is_topology_ok(*body);
     if (!fine) {
       context_.fail(
-          fmt::format("node {} replied to `{}` with {}; expected body {{\"type\": \"{}_ok\", "
-                      "\"in_reply_to\": 1}}{}{}",
-                      name_of(packet.source, options_), request, excerpt(body->text), request,
-                      what_is_wrong(*body, stage_), host_->last_words(node)));
+          {fmt::format("node {} replied to `{}` with {}; expected body {{\"type\": \"{}_ok\", "
+                       "\"in_reply_to\": 1}}{}{}",
+                       name_of(packet.source, options_), request, excerpt(body->text), request,
+                       what_is_wrong(*body, stage_), host_->last_words(node)),
+           node});
       return;
     }
   }
@@ -134,10 +135,11 @@ void StartUp::on_timeout() {
   const std::string_view request = name_of(stage_);
   const std::string why = host_->explain_silence(node);
   context_.fail(
-      fmt::format("node {} did not reply to `{}` within {} s; expected a message with body "
-                  "{{\"type\": \"{}_ok\", \"in_reply_to\": 1}} on its stdout{}{}",
-                  options_.nodes[node], request, whole_seconds(timeout(stage_)), request, why,
-                  host_->last_words(node)));
+      {fmt::format("node {} did not reply to `{}` within {} s; expected a message with body "
+                   "{{\"type\": \"{}_ok\", \"in_reply_to\": 1}} on its stdout{}{}",
+                   options_.nodes[node], request, whole_seconds(timeout(stage_)), request, why,
+                   host_->last_words(node)),
+       node, /*is_timeout=*/true});
 }
 
 void StartUp::ask_again(std::uint32_t node, Time now) {
@@ -195,11 +197,11 @@ bool StartUp::takes(const Packet& packet, Time now) {
 void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::uint32_t client,
                                Time now) {
   if (!is_init_ok(body, node, now)) {
-    context_.fail(
-        fmt::format("node {} replied to `init` after its restart with {}; expected body "
-                    "{{\"type\": \"init_ok\", \"in_reply_to\": 1}}{}{}",
-                    options_.nodes[node], excerpt(body.text), what_is_wrong(body, Stage::init),
-                    host_->last_words(node)));
+    context_.fail({fmt::format("node {} replied to `init` after its restart with {}; expected body "
+                               "{{\"type\": \"init_ok\", \"in_reply_to\": 1}}{}{}",
+                               options_.nodes[node], excerpt(body.text),
+                               what_is_wrong(body, Stage::init), host_->last_words(node)),
+                   node});
     return;
   }
   restarting_.erase(client);
@@ -215,9 +217,10 @@ void StartUp::on_restart_reply(std::uint32_t node, const JsonBody& body, std::ui
 void StartUp::on_restart_timeout(std::uint32_t node, std::uint32_t client, Time now) {
   const auto waiting = restarting_.find(client);
   if (waiting == restarting_.end() || now < waiting->second.until) return;
-  context_.fail(fmt::format("node {} did not reply to `init` within {} s after its restart{}",
-                            options_.nodes[node], whole_seconds(timeout(Stage::init)),
-                            host_->last_words(node)));
+  context_.fail({fmt::format("node {} did not reply to `init` within {} s after its restart{}",
+                             options_.nodes[node], whole_seconds(timeout(Stage::init)),
+                             host_->last_words(node)),
+                 node, /*is_timeout=*/true});
 }
 
 }  // namespace bruit::workbench

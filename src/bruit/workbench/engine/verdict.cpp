@@ -1,23 +1,21 @@
 #include "bruit/workbench/engine/verdict.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <string_view>
+#include <array>
 #include <utility>
 
-#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/model_remark.h"
-#include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/table.h"
-#include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/speakers.h"
+#include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::workbench {
 namespace {
 
-constexpr std::size_t violations_shown = 3;
+constexpr std::int64_t verdict_version = 2;
+constexpr std::array<std::string_view, 4> severity_names{"violation", "doubt", "warning", "note"};
 
 std::string_view word_of(Validity validity) {
   switch (validity) {
@@ -31,66 +29,139 @@ std::string_view word_of(Validity validity) {
   return "unknown";
 }
 
-void append(std::vector<std::string>& to, Sentences&& sentences) {
-  for (std::string& sentence : sentences) to.push_back(std::move(sentence));
+Edn text_vector(const std::vector<std::string>& lines) {
+  return EdnVector{{lines.begin(), lines.end()}};
 }
 
-std::vector<std::string> reasons_of_all(const Evidence& evidence) {
-  if (evidence.early_end) {
-    const auto& [kind, reason] = *evidence.early_end;
-    return {kind == EarlyEnd::Kind::interrupt ? "The test was interrupted by " + reason + "."
-                                              : reason};
+Edn operation_edn(const NamedOperation& operation) {
+  EdnMap map;
+  map.set("index", operation.index);
+  if (!operation.label.empty()) map.set("label", operation.label);
+  map.set("process", operation.process);
+  map.set("node", operation.node);
+  map.set("invoked", operation.invoked.count());
+  if (operation.completed) map.set("completed", operation.completed->count());
+  map.set("text", operation.text);
+  return map;
+}
+
+Edn finding_edn(const Verdict::Finding& finding) {
+  EdnMap map;
+  map.set("kind", Edn::keyword(finding.kind));
+  map.set("severity",
+          Edn::keyword(std::string(severity_names[static_cast<std::size_t>(finding.severity)])));
+  map.set("text", text_vector(finding.text));
+  EdnVector operations;
+  for (const NamedOperation& each : finding.operations) {
+    operations.items.push_back(operation_edn(each));
   }
-  const Speakers speakers(evidence.options);
-  const CheckerResults& checked = evidence.checked;
-  std::vector<std::string> reasons;
-  append(reasons, reasons_of(checked.stats, evidence.history, speakers));
-  for (const auto& [f, counts] : checked.stats.by_f) {
-    if (counts.ok > 0 || checked.stats.validity() == Validity::valid ||
-        !explain_failures(evidence.outages, f, evidence.history, cluster_of(evidence.options))) {
-      continue;
-    }
-    reasons.push_back(
-        fmt::format("An injected fault had killed or paused every node that was sent `{}`{}, so "
-                    "these failures do not indicate a bug.",
-                    f, evidence.outages.of_disks.empty() ? "" : ", or corrupted its disk"));
+  if (!operations.items.empty()) map.set("operations", std::move(operations));
+  if (!finding.node.empty()) map.set("node", finding.node);
+  if (finding.time) map.set("time", finding.time->count());
+  if (finding.ended_test) map.set("ended-test?", true);
+  if (finding.may_be_slowness) map.set("may-be-slowness?", true);
+  return map;
+}
+
+std::optional<Duration> time_in(const Edn* field) {
+  return field == nullptr ? std::nullopt : std::optional(Duration(edn_integer(field)));
+}
+
+Verdict::Finding read_finding(const Edn& map) {
+  // A severity of a later release must not make a run valid.
+  const auto name = std::ranges::find(severity_names, edn_text(map.at("severity")));
+  Verdict::Finding finding{.kind = edn_text(map.at("kind")),
+                           .severity = name == severity_names.end()
+                                           ? Severity::doubt
+                                           : static_cast<Severity>(name - severity_names.begin()),
+                           .text = edn_texts(map.at("text")),
+                           .node = edn_text(map.at("node")),
+                           .time = time_in(map.at("time")),
+                           .ended_test = edn_is_true(map.at("ended-test?")),
+                           .may_be_slowness = edn_is_true(map.at("may-be-slowness?"))};
+  for (const Edn& each : edn_items(map.at("operations"))) {
+    finding.operations.push_back(
+        {.index = static_cast<std::uint64_t>(edn_integer(each.at("index"))),
+         .label = edn_text(each.at("label")),
+         .process = edn_integer(each.at("process")),
+         .node = edn_text(each.at("node")),
+         .invoked = Duration(edn_integer(each.at("invoked"))),
+         .completed = time_in(each.at("completed")),
+         .text = edn_text(each.at("text"))});
   }
-  append(reasons,
-         reasons_of(evidence.options.workload, checked.workload, evidence.history, speakers));
-  const auto& values = checked.workload.set_full;
-  if (values && !values->died.empty() && !evidence.options.journal_sync) {
-    reasons.emplace_back(
-        "Without a journal a value is lost if the only node that holds it crashes; with --strategy "
-        "rounds, "
-        "--journal prevents that.");
+  return finding;
+}
+
+std::vector<Verdict::Finding> findings_of_sentences(const Edn& results, const Edn& stored) {
+  const std::string kind(finding_kinds::unclassified);
+  std::vector<Verdict::Finding> findings;
+  if (const Validity validity = validity_of(results); validity != Validity::valid) {
+    findings.push_back(
+        {.kind = kind,
+         .severity = validity == Validity::invalid ? Severity::violation : Severity::doubt,
+         .text = edn_texts(stored.at("why")),
+         .ended_test = results.at("early-end") != nullptr});
   }
-  append(reasons, reasons_of(checked.availability, evidence.options.availability));
-  // Mostly they say of what the checkers found that it should not be.
-  if (reasons.empty()) {
-    const auto shown = std::min(violations_shown, evidence.violations.size());
-    for (const std::string& violation : evidence.violations.first(shown)) {
-      reasons.push_back("Violation: " + violation);
-    }
+  for (const std::string& text : edn_texts(stored.at("warnings"))) {
+    findings.push_back({.kind = kind, .severity = Severity::warning, .text = {text}});
   }
-  const bool breached = std::any_of(evidence.findings.begin(), evidence.findings.end(),
-                                    [](const Finding& each) { return is_breach(each.conduct); });
-  if (evidence.options.strict && breached) {
-    reasons.emplace_back("With --strict a warning makes a test invalid.");
+  for (const std::string& text : edn_texts(stored.at("notes"))) {
+    findings.push_back({.kind = kind, .severity = Severity::note, .text = {text}});
   }
-  // What is wrong for sure comes first.
-  std::stable_partition(reasons.begin(), reasons.end(),
-                        [](const std::string& reason) { return !may_be_chance(reason); });
-  for (std::string& reason : reasons) reason = fit_to_show(reason);
-  return reasons;
+  return findings;
 }
 
 }  // namespace
 
+Validity Verdict::validity() const {
+  const auto has = [this](Severity severity) {
+    return std::ranges::count(findings, severity, &Finding::severity) > 0;
+  };
+  if (has(Severity::violation)) return Validity::invalid;
+  return has(Severity::doubt) ? Validity::unknown : Validity::valid;
+}
+
+const Verdict::Finding* Verdict::find(std::string_view kind) const {
+  const auto found = std::ranges::find(findings, kind, &Finding::kind);
+  return found == findings.end() ? nullptr : &*found;
+}
+
+const Verdict::Finding* Verdict::early_end() const {
+  const auto found = std::ranges::find_if(findings, &Finding::ended_test);
+  return found == findings.end() ? nullptr : &*found;
+}
+
+std::vector<std::string> Verdict::violation_kinds() const {
+  std::vector<std::string> kinds;
+  for (const Finding& finding : findings) {
+    if (finding.severity == Severity::violation && std::ranges::count(kinds, finding.kind) == 0) {
+      kinds.push_back(finding.kind);
+    }
+  }
+  std::erase(kinds, finding_kinds::unclassified);
+  return kinds;
+}
+
+std::vector<std::string> Verdict::texts(Severity severity) const {
+  std::vector<std::string> all;
+  for (const Finding& finding : findings) {
+    if (finding.severity != severity) continue;
+    all.insert(all.end(), finding.text.begin(), finding.text.end());
+  }
+  return all;
+}
+
+std::vector<std::string> Verdict::reasons() const {
+  std::vector<std::string> all = texts(Severity::violation);
+  for (std::string& text : texts(Severity::doubt)) all.push_back(std::move(text));
+  return all;
+}
+
 std::string Verdict::line() const {
-  std::string line(word_of(validity));
+  std::string line(word_of(validity()));
   if (!missed.empty()) line += ", but not within the limits";
-  if (!warnings.empty()) line += ", " + count_of(warnings.size(), "warning");
-  return line;
+  const std::size_t warnings = texts(Severity::warning).size();
+  return warnings == 0 ? line : line + ", " + count_of(warnings, "warning");
 }
 
 std::string Verdict::details() const {
@@ -98,66 +169,46 @@ std::string Verdict::details() const {
   const auto add = [&](std::string_view before, const std::vector<std::string>& lines) {
     for (const std::string& line : lines) text += fmt::format("{}{}\n", before, line);
   };
-  add("  ", reasons);
+  add("  ", reasons());
   add("  ", missed);
-  add("warning: ", warnings);
-  add("note: ", notes);
+  add("warning: ", texts(Severity::warning));
+  add("note: ", texts(Severity::note));
   return text;
 }
 
-Verdict make_verdict(Validity validity, const Evidence& evidence) {
-  Verdict verdict{.validity = validity};
-  if (validity != Validity::valid) verdict.reasons = reasons_of_all(evidence);
-  if (!evidence.early_end && was_nothing_compared(evidence.options.workload, evidence.history)) {
-    verdict.notes.emplace_back("No final read succeeded, so no sum was compared.");
-  }
-  for (const auto& [f, counts] : evidence.checked.stats.by_f) {
-    if (counts.ok > 0 || !evidence.options.allows_failures) continue;
-    verdict.notes.push_back(fmt::format("No `{}` succeeded.", f));
-  }
-  for (const KindOfFinding& merged : merge_nodes(evidence.findings)) {
-    auto& list = is_breach(merged.conduct) ? verdict.warnings : verdict.notes;
-    list.push_back(fit_to_show(describe(merged, evidence.options.nodes)));
-  }
-  const TestOptions& options = evidence.options;
-  if (has_transactions(options.workload)) {
-    std::string remark = remark_on_models(options.consistency_models);
-    if (!remark.empty()) verdict.notes.push_back(std::move(remark));
-  }
-  return verdict;
+std::string Verdict::kinds_line() const {
+  const std::vector<std::string> kinds = violation_kinds();
+  if (kinds.empty()) return {};
+  return fmt::format("{} of violation: {}\n", kinds.size() == 1 ? "Kind" : "Kinds",
+                     fmt::join(kinds, ", "));
 }
 
 Edn to_edn(const Verdict& verdict) {
-  const auto list = [](const std::vector<std::string>& lines) {
-    return EdnVector{{lines.begin(), lines.end()}};
-  };
   EdnMap map;
+  map.set("version", verdict_version);
   map.set("line", verdict.line());
-  map.set("why", list(verdict.reasons));
-  if (!verdict.missed.empty()) map.set("missed", list(verdict.missed));
-  map.set("warnings", list(verdict.warnings));
-  map.set("notes", list(verdict.notes));
+  map.set("why", text_vector(verdict.reasons()));
+  if (!verdict.missed.empty()) map.set("missed", text_vector(verdict.missed));
+  map.set("warnings", text_vector(verdict.texts(Severity::warning)));
+  map.set("notes", text_vector(verdict.texts(Severity::note)));
+  EdnVector findings;
+  for (const Verdict::Finding& each : verdict.findings) findings.items.push_back(finding_edn(each));
+  map.set("findings", std::move(findings));
   return map;
 }
 
 std::optional<Verdict> stored_verdict(const Edn& results) {
   const Edn* const stored = results.at("verdict");
   if (stored == nullptr || stored->get_if<EdnMap>() == nullptr) return std::nullopt;
-  const auto lines = [&](std::string_view kind) {
-    std::vector<std::string> found;
-    const Edn* const list = stored->at(kind);
-    const auto* items = list == nullptr ? nullptr : list->get_if<EdnVector>();
-    if (items == nullptr) return found;
-    for (const Edn& item : items->items) {
-      if (const auto* text = item.get_if<std::string>()) found.push_back(*text);
-    }
-    return found;
-  };
-  return Verdict{.validity = validity_of(results),
-                 .reasons = lines("why"),
-                 .missed = lines("missed"),
-                 .warnings = lines("warnings"),
-                 .notes = lines("notes")};
+  Verdict verdict{.missed = edn_texts(stored->at("missed"))};
+  if (edn_integer(stored->at("version")) < verdict_version) {
+    verdict.findings = findings_of_sentences(results, *stored);
+    return verdict;
+  }
+  for (const Edn& each : edn_items(stored->at("findings"))) {
+    verdict.findings.push_back(read_finding(each));
+  }
+  return verdict;
 }
 
 }  // namespace bruit::workbench

@@ -1,54 +1,88 @@
-// Verdict: what is said of a run in the end, and why. Made once, when the run is checked, and kept
-// in its results as :verdict; whoever tells people of a run takes the words from there.
+// Verdict: the findings about one run. judge.h makes it, and the results keep it as :verdict. The
+// closing lines, `hunt`, `explain`, the report and `serve` all show this one verdict.
 #pragma once
 
+#include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "bruit/workbench/warnings/conduct.h"
-#include "bruit/workbench/warnings/outages.h"
 #include "bruit/workbench/check/validity.h"
-#include "bruit/workbench/engine/engine.h"
-#include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/engine/named_operation.h"
 #include "bruit/workbench/history/edn.h"
 
 namespace bruit::workbench {
 
+// In the order in which findings are shown.
+enum class Severity : std::uint8_t {
+  violation,  // the run is invalid
+  doubt,      // the run is inconclusive, unless it has a violation
+  warning,
+  note,
+};
+
+// The kinds of findings that code refers to. Anomalies of transactions and logs, and the kinds of
+// warnings (conduct.h), keep their own names. docs/workbench/results.md lists all of them.
+namespace finding_kinds {
+inline constexpr std::string_view lost_value = "lost-value";
+inline constexpr std::string_view wrong_echo = "wrong-echo";
+inline constexpr std::string_view duplicate_id = "duplicate-id";
+inline constexpr std::string_view wrong_sum = "wrong-sum";
+inline constexpr std::string_view not_linearizable = "not-linearizable";
+inline constexpr std::string_view empty_read = "empty-read";
+inline constexpr std::string_view no_success = "no-success";
+inline constexpr std::string_view node_failure = "node-failure";
+inline constexpr std::string_view start_timeout = "start-timeout";
+inline constexpr std::string_view needs_real_time = "needs-real-time";
+inline constexpr std::string_view traceback = "traceback";
+inline constexpr std::string_view unclassified = "unclassified";
+}  // namespace finding_kinds
+
 struct Verdict {
-  Validity validity = Validity::unknown;
-  // Why it is not valid: each checker's finding, a sentence a line. Empty if it is.
-  std::vector<std::string> reasons{};
+  struct Finding {
+    std::string kind;
+    Severity severity = Severity::note;
+    // Sentences. It is empty if the text of an earlier finding covers this one.
+    std::vector<std::string> text{};
+    std::vector<NamedOperation> operations{};
+    std::string node{};              // empty unless it concerns one node
+    std::optional<Duration> time{};  // since the load began
+    bool ended_test = false;         // the test ended early because of it
+    bool may_be_slowness = false;    // more time before the final reads might have prevented it
+  };
+
+  std::vector<Finding> findings{};  // by severity
   // Limits of a challenge that were not kept. They make no test invalid, but a challenge failed.
   std::vector<std::string> missed{};
-  // What nodes did, a line for each kind: breaches of conduct.h, and remarks.
-  std::vector<std::string> warnings{};
-  std::vector<std::string> notes{};
 
+  Validity validity() const;
+  // The first finding of this kind; null if there is none.
+  const Finding* find(std::string_view kind) const;
+  // Null if the test ran to its end.
+  const Finding* early_end() const;
+  // The kinds of the violations, each once. An old verdict has none.
+  std::vector<std::string> violation_kinds() const;
+
+  // The sentences of the findings of one severity.
+  std::vector<std::string> texts(Severity severity) const;
+  // Why it is not valid: the sentences of the violations and the doubts.
+  std::vector<std::string> reasons() const;
   // "INVALID, 2 warnings", "valid", "valid, but not within the limits".
   std::string line() const;
   // All the others, a line each: reasons and limits indented, "warning: ...", "note: ...".
   std::string details() const;
+  // "Kind of violation: lost-value" with a line break, or nothing if there is none.
+  std::string kinds_line() const;
 };
 
-// What there is to judge.
-struct Evidence {
-  const TestOptions& options;
-  const History& history;
-  const CheckerResults& checked;
-  const std::optional<EarlyEnd>& early_end;
-  std::span<const Finding> findings;
-  std::span<const std::string> violations;  // of invariants
-  Outages outages{};
-};
-
-Verdict make_verdict(Validity validity, const Evidence& evidence);
-
-// {:line "INVALID, 2 warnings" :why [..] :missed [..] :warnings [..] :notes [..]}; results may add
-// :died, the lost values that died with the only node that had them.
+// {:version 2 :line "INVALID, 2 warnings" :why [..] :missed [..] :warnings [..] :notes [..]
+// :findings [..]}. Results may add :died, the lost values that died with the only node that had
+// them.
 Edn to_edn(const Verdict& verdict);
-// The verdict in a run's results; nothing if they have none, as those of Maelstrom.
+
+// The verdict in a run's results; nothing if they have none, as those of Maelstrom. Before version
+// 2, a verdict had only sentences. Its findings then have the kind "unclassified".
 std::optional<Verdict> stored_verdict(const Edn& results);
 
 }  // namespace bruit::workbench

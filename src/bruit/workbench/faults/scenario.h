@@ -110,7 +110,7 @@ struct WipeDisk {
 };
 
 // The next five faults change the membership. A scenario that has one runs an open cluster, in
-// which each node is a machine that hosts one member at a time (hosts/members/member_host.h).
+// which each node is a machine that hosts one member at a time (simulator/members/member_host.h).
 
 // A new member with an empty disk starts on a node that was killed or has left. On a node that is
 // still leaving it starts afterwards. Nothing happens on any other node.

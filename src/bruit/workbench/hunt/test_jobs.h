@@ -48,7 +48,6 @@ struct TestOutcome {
   // Why virtual time does not suit the program; empty if it does.
   std::string why_real_time{};
   std::optional<Duration> first_success{};  // of a probe: when an operation first succeeded
-  bool needs_strict = false;                // `bruit test` only warns of this failure
   // The files that the nodes read and changed, and that other tests therefore see.
   std::vector<std::string> shared_files{};
 };

@@ -1,5 +1,5 @@
 // Lapse: what a node did against the protocol, or against good manners, where Maelstrom goes on and
-// so the test goes on. checkers/conduct.h says what becomes of it.
+// so the test goes on. warnings/conduct.h says what becomes of it.
 #pragma once
 
 #include <cstdint>

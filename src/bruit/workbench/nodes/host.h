@@ -18,9 +18,18 @@
 #include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/lapse.h"
+#include "bruit/workbench/network/log_source.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
+
+// Why a node cannot go on.
+struct NodeFailure {
+  std::string reason;                   // for people
+  std::optional<std::uint32_t> node{};  // nothing if no single node is to blame
+  bool is_timeout = false;              // it did not reply to a request of the start-up in time
+  std::optional<std::uint64_t> handled_packet{};  // the only message that it was handling
+};
 
 // What a host may ask of the engine.
 class HostContext {
@@ -59,8 +68,10 @@ class HostContext {
   // Something that the node (nothing: one of the nodes) had started runs still at the end of the
   // test. `what` is for people.
   virtual void left_behind(std::optional<std::uint32_t> /*node*/, std::string_view /*what*/) {}
-  // The test cannot go on. `reason` is for people.
-  virtual void fail(std::string /*reason*/) {}
+  // The node or its server wrote this line to stderr.
+  virtual void logged(std::uint32_t /*node*/, LogSource, std::string_view /*line*/, Time /*now*/) {}
+  // The test cannot go on.
+  virtual void fail(NodeFailure /*failure*/) {}
 };
 
 class Host {

@@ -86,7 +86,8 @@ void LibraryHost::collect(std::uint32_t node, Time now) {
   for (std::string_view rest = output_; !rest.empty();) {
     const std::size_t end = rest.find('\n');
     if (const auto wrong = lines_.read(node, rest.substr(0, end), now)) {
-      context_.fail(fmt::format("node {} {}{}", options_.nodes[node], *wrong, last_words(node)));
+      context_.fail(
+          {fmt::format("node {} {}{}", options_.nodes[node], *wrong, last_words(node)), node});
       return;
     }
     rest.remove_prefix(end + 1);

@@ -41,6 +41,9 @@ class Lines {
   std::string describe_input(std::uint32_t node, std::size_t unread_bytes) const {
     return inputs_[node].describe(unread_bytes);
   }
+  std::optional<std::uint64_t> handled_packet(std::uint32_t node, std::size_t unread_bytes) const {
+    return inputs_[node].handled_packet(unread_bytes);
+  }
   // For the report of any failure: the node's first reply with src and dest swapped, after a line
   // break. Empty if there was none.
   std::string describe_swap(std::uint32_t node) const {

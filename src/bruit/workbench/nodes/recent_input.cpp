@@ -31,6 +31,7 @@ void RecentInput::on_delivered(const Packet& packet, std::string_view line) {
   Line& kept = lines_[count_++ % lines_kept];
   kept.text.assign(line.substr(0, std::min(line.size() - 1, excerpt_limit)));
   kept.size = line.size();
+  kept.packet = packet.id;
   kept.from = packet.source;
   kept.msg_id = delivered_msg_id(packet.payload);
   kept.is_answered = false;
@@ -55,11 +56,22 @@ std::optional<std::string> RecentInput::find_request(Endpoint from, std::int64_t
   return number ? std::optional(line_at(*number).shown()) : std::nullopt;
 }
 
-std::string RecentInput::describe(std::size_t unread_bytes) const {
-  std::uint64_t end = count_;  // after the last line that the node has read
+std::uint64_t RecentInput::end_of_read(std::size_t unread_bytes) const {
+  std::uint64_t end = count_;
   for (; end > oldest() && unread_bytes >= line_at(end - 1).size; --end) {
     unread_bytes -= line_at(end - 1).size;
   }
+  return end;
+}
+
+std::optional<std::uint64_t> RecentInput::handled_packet(std::size_t unread_bytes) const {
+  const std::uint64_t begin = std::max(settled_, oldest());
+  if (begin + 1 != end_of_read(unread_bytes)) return std::nullopt;
+  return line_at(begin).packet;
+}
+
+std::string RecentInput::describe(std::size_t unread_bytes) const {
+  const std::uint64_t end = end_of_read(unread_bytes);
   if (end == oldest()) return end == 0 ? "\n  it had not read any message" : "";
   const std::uint64_t begin = std::max(settled_, oldest());
   if (begin >= end) {

@@ -27,11 +27,14 @@ class RecentInput {
   // Lines for the report of a crash, each after a line break. The node has not read the last
   // `unread_bytes` of its input. A node may read ahead, so there can be several candidates.
   std::string describe(std::size_t unread_bytes) const;
+  // The id of the packet that the node was handling, if there is only one candidate.
+  std::optional<std::uint64_t> handled_packet(std::size_t unread_bytes) const;
 
  private:
   struct Line {
     std::string text;      // its beginning
     std::size_t size = 0;  // of the whole line
+    std::uint64_t packet = 0;
     Endpoint from = Endpoint::node(0);
     std::optional<std::int64_t> msg_id;
     bool is_answered = false;
@@ -41,6 +44,8 @@ class RecentInput {
   static constexpr std::size_t lines_kept = 64;
 
   std::uint64_t oldest() const { return count_ < lines_kept ? 0 : count_ - lines_kept; }
+  // The number after that of the last line that the node has read.
+  std::uint64_t end_of_read(std::size_t unread_bytes) const;
   const Line& line_at(std::uint64_t number) const { return lines_[number % lines_kept]; }
   std::optional<std::uint64_t> number_of(Endpoint from, std::int64_t msg_id) const;
 

@@ -186,7 +186,7 @@ struct TestOptions {
   std::uint64_t seed = 0;
   // With real processes: time in which every node waits for input, and nothing else, is left out.
   bool skip_waiting = false;
-  bool strict = false;  // breaches of conduct (checkers/conduct.h) make a test invalid
+  bool strict = false;  // breaches of conduct (warnings/conduct.h) make a test invalid
   bool log_stderr = false;
   bool log_net_send = false;
   bool log_net_recv = false;
@@ -195,7 +195,7 @@ struct TestOptions {
   // In an open cluster: roster::Options::remove_after.
   Duration remove_after = std::chrono::hours(1);
   // The cluster is open, and the seed determines the options and the lifetimes of its members. They
-  // replace `remove_after`, `journal_sync` and the retention (hosts/members/cluster_options.h).
+  // replace `remove_after`, `journal_sync` and the retention (simulator/members/cluster_options.h).
   bool random_options = false;
   // The cluster is open, and each request of a client also writes or deletes keys on its member.
   bool keys = false;
@@ -216,6 +216,10 @@ struct TestOptions {
   std::string server{};
   // One successful operation is enough for Maelstrom's :stats, instead of one of each kind.
   bool allows_failures = false;
+  // The kinds of warnings that make a test invalid, such as "empty-read".
+  std::vector<std::string> fails_on{};
+  // A test in which no operation shows a bug is at worst inconclusive (engine/judge.h).
+  bool requires_proof = false;
 
   bool may_have_journals() const { return journal_sync || random_options; }
 };

@@ -10,14 +10,10 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/history/edn_items.h"
-#include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/report/failure_times.h"
+#include "bruit/workbench/report/failure.h"
 
 namespace bruit::workbench::report {
 namespace {
-
-constexpr std::size_t named_times_max = 3;
 
 struct Event {
   Duration at{};
@@ -76,14 +72,17 @@ void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Event
   }
 }
 
-void add_operations(const RunRecord& record, std::span<const Duration> named_times,
+void add_operations(const RunRecord& record, std::span<const NamedOperation> named,
                     std::vector<Event>& lines) {
-  // A verdict rounds its times to milliseconds.
-  const auto is_named = [&](Duration time) {
-    return std::ranges::any_of(named_times, [&](Duration named) {
-      return time <= named && named - time <= std::chrono::milliseconds(1);
-    });
+  const auto add = [&](const NamedOperation& operation, bool is_named) {
+    const std::string label = operation.label.empty() ? "" : operation.label + " = ";
+    lines.push_back(
+        {operation.invoked,
+         fmt::format("{}{}{}: {} at {} ms", is_named ? ">> " : "", label, operation.node,
+                     operation.text, whole_milliseconds(operation.end())),
+         is_named});
   };
+  for (const NamedOperation& operation : named) add(operation, true);
   std::map<std::int64_t, Duration> invoked;  // by process
   for (const Op& op : record.history.ops) {
     const std::optional<std::uint32_t> node =
@@ -93,39 +92,42 @@ void add_operations(const RunRecord& record, std::span<const Duration> named_tim
       invoked[op.process.id] = op.time;
       continue;
     }
-    const std::string_view result = op.type == OpType::ok     ? "ok"
-                                    : op.type == OpType::fail ? "failed"
-                                                              : "unknown";
-    const Edn& error = items_of(op.error) == nullptr ? op.error : items_of(op.error)->front();
-    lines.push_back({invoked[op.process.id],
-                     fmt::format("{}: {} {} -> {}{} at {} ms", record.nodes[*node], op.f,
-                                 excerpt(to_string(value_edn(op, record.history.elements))), result,
-                                 error.is_nil() ? "" : " " + excerpt(to_string(error)),
-                                 whole_milliseconds(op.time)),
-                     is_named(op.time) || is_named(invoked[op.process.id])});
+    const auto is_same = [&](const NamedOperation& each) {
+      return each.process == op.process.id && each.invoked == invoked[op.process.id];
+    };
+    if (std::ranges::any_of(named, is_same)) continue;
+    add({.node = record.nodes[*node],
+         .invoked = invoked[op.process.id],
+         .completed = op.time,
+         .text = describe_operation(op, record.history)},
+        false);
   }
 }
 
 // The end of the `count` events that lead up to the failure, or else of the last ones.
-std::size_t end_of_window(const std::vector<Event>& events, std::span<const Duration> named_times,
+std::size_t end_of_window(const std::vector<Event>& events, const std::optional<Failure>& failure,
                           std::size_t count) {
-  if (named_times.empty()) return events.size();
-  const auto after =
-      std::ranges::upper_bound(events, std::ranges::max(named_times), {}, &Event::at);
+  if (!failure) return events.size();
+  const auto after = std::ranges::upper_bound(events, failure->to, {}, &Event::at);
   return std::min(events.size(), std::max(static_cast<std::size_t>(after - events.begin()), count));
 }
 
 }  // namespace
 
 std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t lines_max) {
-  const std::vector<Duration> named_times = failure_times(record, named_times_max);
+  const std::optional<Failure> failure = find_failure(record);
   std::vector<Event> events;
   events.reserve(record.faults.size());
   for (const Note& fault : record.faults) events.push_back({fault.at, fault.text});
   add_leaders(record, time_scale, events);
-  add_operations(record, named_times, events);
+  add_operations(record, failure ? failure->operations : std::span<const NamedOperation>(), events);
+  if (failure) {
+    for (const auto& moment : failure->moments) {
+      events.push_back({moment.at, ">> " + moment.text, true});
+    }
+  }
   sort_by(events, &Event::at);
-  const std::size_t end = end_of_window(events, named_times, lines_max);
+  const std::size_t end = end_of_window(events, failure, lines_max);
   std::string outline;
   std::size_t left_out = 0;
   const auto end_gap = [&] {

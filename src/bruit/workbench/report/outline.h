@@ -13,7 +13,7 @@
 namespace bruit::workbench::report {
 
 // The faults, the operations and the leaders: the `lines_max` events that lead up to the failure,
-// and the operations that the verdict names.
+// and what the verdict names, which is marked with ">>".
 //
 // No message is interpreted. The heartbeat is the type that is most often sent to several nodes at
 // once. If the nodes take turns at sending it, a node leads while it does so with no pause of

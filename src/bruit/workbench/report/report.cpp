@@ -59,6 +59,8 @@ std::string page_script() {
                           embedded::view_js,
                           embedded::timeline_js,
                           embedded::operations_js,
+                          embedded::log_js,
+                          embedded::failure_js,
                           embedded::spacetime_js,
                           embedded::journey_js,
                           embedded::sockets_js,

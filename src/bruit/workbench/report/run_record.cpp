@@ -18,6 +18,8 @@
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/report/body_values.h"
+#include "bruit/workbench/report/failure.h"
+#include "bruit/workbench/report/heartbeats.h"
 #include "bruit/workbench/report/known_values.h"
 #include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
@@ -83,6 +85,7 @@ class Recorder {
 
   void finish() {
     // Times so far are since the run began.
+    record_.load_began = zero();
     for (auto& message : record_.messages) {
       message.sent -= zero();
       message.ended -= zero();
@@ -118,6 +121,7 @@ class Recorder {
                     .type = type_of(sent.body)};
     count(message);
     if (record_.messages.size() >= bounds_.messages) return;
+    if (bounds_.from && (!zero_ || now_ - *zero_ < *bounds_.from)) return;
     const auto index = static_cast<std::uint32_t>(record_.messages.size());
     under_way_[sent.id] = index;
     record_.messages.push_back(message);
@@ -145,8 +149,9 @@ class Recorder {
   void on(trace::Received& received) {
     const auto found = under_way_.find(received.id);
     if (found == under_way_.end()) return;
-    const Message& message = record_.messages[found->second];
-    if (message.fate == Message::Fate::received) return;  // a duplicate
+    Message& message = record_.messages[found->second];
+    message.is_duplicated = message.fate == Message::Fate::received;
+    if (message.is_duplicated) return;
     end_message(found->second, Message::Fate::received);
     if (message.to == a_client) return;
     for (const ElementId element : record_.carried_by(found->second)) {
@@ -249,6 +254,7 @@ class Recorder {
   void keep_body(const Message& message, const json::object& body) {
     const std::size_t begin = record_.bodies.size();
     if (begin < bounds_.body_bytes) {
+      ++record_.bodies_kept;
       maelstrom::append_json(body, record_.bodies);
       const std::size_t most =
           message.between_nodes() ? bounds_.node_body_bytes : bounds_.client_body_bytes;
@@ -355,6 +361,39 @@ void find_dead(RunRecord& record) {
   }
 }
 
+// A damaged log must not prevent the report.
+void read_log(const fs::path& path, RunRecord& record) {
+  constexpr std::uint64_t size_max = std::uint64_t{8} << 20U;
+  if (std::error_code ignored; !fs::exists(path, ignored)) return;
+  try {
+    record.log = read_timed_log(*open_input(path.string(), size_max));
+  } catch (const InputError&) {
+    return;
+  }
+  for (LogLine& line : record.log) line.at -= record.load_began;
+}
+
+// If the messages that were kept end before the failure: the second from which to keep them
+// instead. Broadcast values are followed from their first message, so such runs keep their start.
+std::optional<Duration> later_start(const RunRecord& record, const Bounds& bounds) {
+  if (bounds.from || !record.carried.empty() || record.messages.empty()) return std::nullopt;
+  const auto failure = find_failure(record);
+  if (!failure) return std::nullopt;
+  const std::size_t shown = bounds.body_bytes == 0 ? record.messages.size() : record.bodies_kept;
+  if (shown == record.message_count || record.messages[shown - 1].sent > failure->to) return {};
+  const auto sent_in = [](const std::vector<std::uint64_t>& counts, std::size_t second) {
+    return second < counts.size() ? counts[second] : 0;
+  };
+  auto second =
+      static_cast<std::size_t>(std::max(failure->to, Duration()) / std::chrono::seconds(1));
+  for (std::uint64_t count = 0; second > 0; --second) {
+    count += sent_in(record.between_nodes_by_second, second) +
+             sent_in(record.with_clients_by_second, second);
+    if (2 * count > shown) break;
+  }
+  return std::chrono::seconds(second);
+}
+
 // Reads all files of a run's directory but the history.
 void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord& record) {
   try {
@@ -364,9 +403,18 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
     record.results_error = error.what();
   }
   record.why = read_text(run / "why.txt").value_or("");
+  record.replay = read_text(run / replay_file_name).value_or("");
   for (const char* name : {"trace.jsonl.gz", "trace.jsonl"}) {
     if (std::error_code ignored; !fs::exists(run / name, ignored)) continue;
+    const RunRecord without_trace = record;
     read_trace_file(run / name, bounds, record);
+    if (const auto from = later_start(record, bounds)) {
+      Bounds later = bounds;
+      later.from = from;
+      record = without_trace;
+      read_trace_file(run / name, later, record);
+    }
+    read_log(run / timed_log_name, record);
     return;
   }
 }
@@ -374,15 +422,19 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
 }  // namespace
 
 // Traces say how many clients there are.
-std::optional<std::uint32_t> node_of_process(const RunRecord& record, std::int64_t process) {
+std::optional<Cluster> cluster_of_run(const RunRecord& record) {
   const auto* concurrency = record.options.if_contains("concurrency");
-  if (concurrency == nullptr || record.node_count() == 0 || process < 0) return std::nullopt;
+  if (concurrency == nullptr || record.node_count() == 0) return std::nullopt;
   boost::system::error_code error;
   const auto workers = concurrency->to_number<std::int64_t>(error);
   if (error || workers < 1 || workers > std::numeric_limits<std::uint32_t>::max()) return {};
-  const Cluster cluster{.nodes = record.node_count(),
-                        .concurrency = static_cast<std::uint32_t>(workers)};
-  return cluster.node_of({process});
+  return Cluster{.nodes = record.node_count(), .concurrency = static_cast<std::uint32_t>(workers)};
+}
+
+std::optional<std::uint32_t> node_of_process(const RunRecord& record, std::int64_t process) {
+  const std::optional<Cluster> cluster = cluster_of_run(record);
+  if (!cluster || process < 0) return std::nullopt;
+  return cluster->node_of({process});
 }
 
 void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, RunRecord& record) {
@@ -390,6 +442,7 @@ void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, R
   Recorder recorder(bounds, record);
   while (auto event = reader.next()) recorder.take(std::move(*event));
   recorder.finish();
+  mark_heartbeats(record);
   record.has_trace = true;
   record.complete = reader.complete();
   if (!record.complete) record.arrivals_are_partial = true;

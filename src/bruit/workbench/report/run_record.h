@@ -1,7 +1,7 @@
 // RunRecord: all that a report tells of a run, from the files that the run left.
 //
-// What is large is bounded: of a run with millions of messages the first ones are kept, and the
-// counts are of all.
+// What is large is bounded: of a run with millions of messages the first ones are kept, or those
+// before its failure, and the counts are of all.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -16,8 +16,10 @@
 #include <unordered_set>
 #include <vector>
 
+#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/trace/timed_log.h"
 
 namespace bruit::workbench::report {
 
@@ -28,6 +30,7 @@ struct Bounds {
   std::size_t node_body_bytes = 1'000;  // of one body between nodes
   std::size_t client_body_bytes = 300;  // of one body from or to a client
   std::size_t arrivals = 1'000'000;     // values times nodes
+  std::optional<Duration> from{};       // earlier messages are only counted
 };
 
 // Who sends and receives: a node or a service by its position, or any client.
@@ -47,6 +50,8 @@ struct Message {
   std::uint32_t to = a_client;
   std::uint32_t type = 0;  // a position in RunRecord::types
   Fate fate = Fate::under_way;
+  bool is_heartbeat = false;  // as in heartbeats.h
+  bool is_duplicated = false;  // the network delivered it more than once
 
   bool between_nodes() const { return from != a_client && to != a_client; }
 };
@@ -78,6 +83,9 @@ struct Note {
   bool is_of_jepsen = false;  // an entry of its nemesis, and not a line of a schedule
 };
 
+// In the directory of a run that `bruit hunt` keeps: the command that runs the test again.
+inline constexpr std::string_view replay_file_name = "replay.txt";
+
 struct RunRecord {
   std::string folder;  // where it lies, for people
   std::string workload;
@@ -87,6 +95,7 @@ struct RunRecord {
   Edn results;                // nil if the run has none
   std::string results_error;  // why results.edn is unreadable; empty if it is readable or absent
   std::string why;            // what is wrong with transactions or a log, in words
+  std::string replay;         // the command in replay_file_name; may be empty
   History history;
   std::unordered_set<ElementId> died;  // with the only node that had them, as the results say
 
@@ -100,6 +109,7 @@ struct RunRecord {
   // Of messages[i], on one line: bodies[body_ends[i - 1], body_ends[i]), a line break at its end.
   std::string bodies;
   std::vector<std::size_t> body_ends;
+  std::size_t bodies_kept = 0;  // of the first so many messages
   // Of messages[i], values that were broadcast: carried[carried_ends[i - 1], carried_ends[i]).
   std::vector<ElementId> carried;
   std::vector<std::size_t> carried_ends;
@@ -116,17 +126,26 @@ struct RunRecord {
   std::vector<Note> faults;  // lines of a schedule: "kill n2"
   std::optional<Duration> faults_over;
   std::vector<Note> violations;
+  Duration load_began{};                   // since the run began
+  std::vector<LogLine> log;                // with times since the load began
   std::vector<std::size_t> stale_replies;  // of seq-kv: ascending positions in `messages`
   std::string last_stale_reply;            // what it returned, and the write that it missed
 
   // Those of the cluster. Services hold nothing for clients to read, and have no client.
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(nodes.size()) - services; }
+  // Empty if it was not kept.
+  std::string_view body_of(std::size_t message) const {
+    const std::size_t begin = message == 0 ? 0 : body_ends[message - 1];
+    return std::string_view(bodies).substr(begin, body_ends[message] - begin - 1);
+  }
   std::span<const ElementId> carried_by(std::size_t message) const {
     const std::size_t begin = message == 0 ? 0 : carried_ends[message - 1];
     return {carried.data() + begin, carried_ends[message] - begin};
   }
 };
 
+// Nothing unless the record has the number of clients.
+std::optional<Cluster> cluster_of_run(const RunRecord& record);
 // The node that a client process talks to, if the record has the size of the cluster.
 std::optional<std::uint32_t> node_of_process(const RunRecord& record, std::int64_t process);
 

@@ -1,12 +1,12 @@
-// Marks the stale replies of seq-kv (checkers/programs/seq_kv_log.h) among the messages of a trace.
+// Marks the stale replies of seq-kv (warnings/programs/seq_kv_log.h) among the messages of a trace.
 #pragma once
 
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <string>
 
-#include "bruit/workbench/warnings/programs/seq_kv_log.h"
 #include "bruit/workbench/report/run_record.h"
+#include "bruit/workbench/warnings/programs/seq_kv_log.h"
 
 namespace bruit::workbench::report {
 

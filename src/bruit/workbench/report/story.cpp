@@ -7,6 +7,7 @@
 #include <cctype>
 #include <chrono>
 #include <cstddef>
+#include <limits>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -17,7 +18,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/report/explanation.h"
-#include "bruit/workbench/report/failure_times.h"
+#include "bruit/workbench/report/failure.h"
 #include "bruit/workbench/report/stale_replies.h"
 
 namespace bruit::workbench::report {
@@ -25,24 +26,22 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t longest_body = 60;
+constexpr std::size_t longest_body = 120;
+constexpr std::uint64_t after_messages = std::numeric_limits<std::uint64_t>::max();
 
 struct Line {
   Duration at{};
   std::string text;
   bool is_fault = false;
   bool is_routine = false;  // a message between nodes that arrived
+  bool is_heartbeat = false;
+  bool is_log = false;
+  bool is_marked = false;   // the verdict names it, so it is always shown
+  std::uint64_t order = 0;  // among the lines of the same microsecond
 };
 
 std::string_view end_name(const RunRecord& record, std::uint32_t end) {
   return end == a_client ? std::string_view("client") : std::string_view(record.nodes[end]);
-}
-
-std::string_view body_of(const RunRecord& record, std::size_t message) {
-  const std::size_t begin = message == 0 ? 0 : record.body_ends[message - 1];
-  std::string_view body(record.bodies);
-  body = body.substr(begin, record.body_ends[message] - begin);
-  return body.substr(0, body.find('\n'));
 }
 
 std::string shortened(std::string text) {
@@ -69,7 +68,7 @@ std::string in_words(std::string_view type, std::string_view body) {
 std::string_view fate_of(const Message& message) {
   switch (message.fate) {
     case Message::Fate::received:
-      return "";
+      return message.is_duplicated ? "DUPLICATED" : "";
     case Message::Fate::lost:
       return "LOST";
     case Message::Fate::under_way:
@@ -82,14 +81,16 @@ Line line_of(const RunRecord& record, std::size_t index) {
   const Message& message = record.messages[index];
   const bool is_stale = message.fate == Message::Fate::received && is_stale_reply(record, index);
   const std::string_view fate = is_stale ? "STALE" : fate_of(message);
-  const std::string said = in_words(record.types[message.type].name, body_of(record, index));
+  const std::string said = in_words(record.types[message.type].name, record.body_of(index));
   std::string text =
       fmt::format("{} -> {}", end_name(record, message.from), end_name(record, message.to));
   text = fate.empty() ? fmt::format("{:<14}  {}", text, said)
                       : fmt::format("{:<14}  {:<40}  {}", text, said, fate);
   return {.at = message.sent,
           .text = std::move(text),
-          .is_routine = message.between_nodes() && fate.empty()};
+          .is_routine = message.between_nodes() && fate.empty(),
+          .is_heartbeat = message.is_heartbeat,
+          .order = 2 * message.id + 2};
 }
 
 // What starts the nodes up, at first or again, says nothing about a mistake.
@@ -100,9 +101,8 @@ bool is_start_up(const RunRecord& record, std::size_t index) {
                                       type.starts_with("init") || type.starts_with("topology"));
 }
 
-// Which lines are told, at most `most` and one for each gap. `mistake_at`: when it showed.
-std::vector<bool> choose(const std::vector<Line>& lines, std::size_t most,
-                         std::span<const Duration> mistake_at) {
+// Which lines of a run without a failure are told, at most `most` and one for each gap.
+std::vector<bool> choose(const std::vector<Line>& lines, std::size_t most) {
   std::vector<bool> told(lines.size(), lines.size() <= most);
   if (lines.size() <= most) return told;
   const auto tell = [&](std::size_t begin, std::size_t end) {
@@ -117,22 +117,10 @@ std::vector<bool> choose(const std::vector<Line>& lines, std::size_t most,
     ++faults;
   }
   const std::size_t rest = most - 2 * faults;
-  if (mistake_at.empty()) {
-    // In the end there is little but last reads.
-    const std::size_t first = (2 * rest + 2) / 3;
-    tell(0, first);
-    tell(lines.size() - (rest - first - (rest > first ? 1 : 0)), lines.size());
-    return told;
-  }
-  // Each window may need a line for the gap before it, and the last one also for the gap after it.
-  const std::size_t window = std::max<std::size_t>((rest - 1) / mistake_at.size(), 2) - 1;
-  for (const Duration moment : mistake_at) {
-    const auto after = std::upper_bound(lines.begin(), lines.end(), moment,
-                                        [](Duration at, const Line& line) { return at < line.at; });
-    const auto end = std::clamp(static_cast<std::size_t>(after - lines.begin()) + window / 5,
-                                window, lines.size());
-    tell(end - window, end);
-  }
+  // In the end there is little but last reads.
+  const std::size_t first = (2 * rest + 2) / 3;
+  tell(0, first);
+  tell(lines.size() - (rest - first - (rest > first ? 1 : 0)), lines.size());
   return told;
 }
 
@@ -147,8 +135,7 @@ std::size_t line_count(const std::vector<bool>& told) {
 
 // The same, where nodes talk to each other all the time, as those do that elect a leader: first
 // what clients asked and what went wrong.
-std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::size_t most,
-                                         std::span<const Duration> mistake_at) {
+std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::size_t most) {
   std::vector<std::size_t> places;
   std::vector<Line> others;
   for (std::size_t i = 0; i < lines.size(); ++i) {
@@ -156,11 +143,11 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
     places.push_back(i);
     others.push_back(lines[i]);
   }
-  if (lines.size() <= most || others.size() < most / 4) return choose(lines, most, mistake_at);
+  if (lines.size() <= most || others.size() < most / 4) return choose(lines, most);
   std::vector<bool> told;
   // Each line may have a gap before it.
   for (std::size_t count = most; count >= most / 2; --count) {
-    const std::vector<bool> chosen = choose(others, count, mistake_at);
+    const std::vector<bool> chosen = choose(others, count);
     told.assign(lines.size(), false);
     for (std::size_t i = 0; i < places.size(); ++i) told[places[i]] = chosen[i];
     if (line_count(told) <= most) break;
@@ -168,9 +155,79 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
   return told;
 }
 
+// Which lines are told around a failure: the marked ones, and then those that most closely precede
+// one of them. Faults are preferred, since their effects last. So are the lines of a log that has
+// fewer lines than there are messages, since each of them then summarises several.
+std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most,
+                                const Failure& failure) {
+  std::vector<bool> told(lines.size());
+  std::vector<std::pair<std::size_t, std::size_t>> candidates;  // the distance, and the position
+  std::size_t distance = lines.size();
+  std::size_t faults = 0;
+  const auto logged = static_cast<std::size_t>(std::ranges::count(lines, true, &Line::is_log));
+  const std::size_t weight_of_log = lines.size() / std::max<std::size_t>(logged, 1);
+  for (std::size_t i = lines.size(); i-- > 0;) {
+    const Line& line = lines[i];
+    told[i] = line.is_marked || (line.is_fault && line.at <= failure.to && ++faults <= most / 8);
+    distance = line.is_marked ? 0 : distance + 1;
+    if (!told[i] && failure.from <= line.at && line.at <= failure.to) {
+      candidates.emplace_back(line.is_log ? distance / weight_of_log : distance, i);
+    }
+  }
+  std::ranges::sort(candidates);
+  for (const auto& [ignored, position] : candidates) {
+    told[position] = true;
+    if (line_count(told) <= most) continue;
+    told[position] = false;
+    break;
+  }
+  return told;
+}
+
+void add_marked_lines(const Failure& failure, std::vector<Line>& lines) {
+  for (const NamedOperation& operation : failure.operations) {
+    lines.push_back({.at = operation.end(),
+                     .text = marked_text(operation),
+                     .is_marked = true,
+                     .order = after_messages});
+  }
+  for (const Failure::Moment& moment : failure.moments) {
+    lines.push_back(
+        {.at = moment.at, .text = ">> " + moment.text, .is_marked = true, .order = after_messages});
+  }
+}
+
+std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure) {
+  std::vector<Line> lines;
+  // First, so that a fault stands before what it does at the same instant.
+  for (const Note& fault : record.faults) {
+    lines.push_back({.at = fault.at, .text = fault.text, .is_fault = true});
+  }
+  const bool has_load = !record.history.ops.empty();  // or else the start-up has failed
+  for (std::size_t i = 0; i < record.messages.size(); ++i) {
+    if (!is_start_up(record, i) || (failure && !has_load)) lines.push_back(line_of(record, i));
+  }
+  if (failure) {
+    for (const LogLine& line : record.log) {
+      if (line.node.empty()) continue;
+      const char* const source = line.source == LogSource::server ? "server" : "log";
+      lines.push_back({.at = line.at,
+                       .text = fmt::format("{:<14}  {}", fmt::format("{} {}:", line.node, source),
+                                           shortened(excerpt(line.text))),
+                       .is_log = true,
+                       .order = 2 * line.next_message + 1});
+    }
+    add_marked_lines(*failure, lines);
+  }
+  sort_by(lines, [](const Line& line) {
+    return std::pair(std::chrono::floor<std::chrono::microseconds>(line.at), line.order);
+  });
+  return lines;
+}
+
 // Whether the value occurs anywhere in the message, other than as a message id.
 bool mentions(const RunRecord& record, std::size_t message, const std::string& value) {
-  const std::string fields = fields_in_words(body_of(record, message));
+  const std::string fields = fields_in_words(record.body_of(message));
   const auto joins = [&](std::size_t at) {
     return at < fields.size() && std::isalnum(static_cast<unsigned char>(fields[at])) != 0;
   };
@@ -229,19 +286,35 @@ std::string why_never_sent(const RunRecord& record, const Explanation& told, std
 
 }  // namespace
 
-std::string story_of(const RunRecord& record, std::size_t lines_most) {
-  std::vector<Line> lines;
-  // First, so that a fault stands before what it does at the same instant.
-  for (const Note& fault : record.faults) {
-    lines.push_back({.at = fault.at, .text = fault.text, .is_fault = true});
-  }
-  for (std::size_t i = 0; i < record.messages.size(); ++i) {
-    if (!is_start_up(record, i)) lines.push_back(line_of(record, i));
-  }
-  sort_by(lines, &Line::at);
+std::string marked_text(const NamedOperation& operation) {
+  return fmt::format(">> {}{}: {} (invoked at {} ms)",
+                     operation.label.empty() ? "" : operation.label + " = ", operation.node,
+                     operation.text,
+                     std::chrono::floor<std::chrono::milliseconds>(operation.invoked).count());
+}
 
-  const std::vector<Duration> mistake_at = failure_times(record, 3);
-  const std::vector<bool> told = choose_without_routine(lines, lines_most, mistake_at);
+std::string title_of_story(const RunRecord& record) {
+  const std::optional<Failure> failure = find_failure(record);
+  if (!failure) return "Messages of one failing run:";
+  const auto milliseconds = [](Duration time) {
+    return std::chrono::floor<std::chrono::milliseconds>(time).count();
+  };
+  return fmt::format("Messages of one failing run, {} {} ms. >> marks what the verdict names:",
+                     failure->from < Duration::zero()
+                         ? "until"
+                         : fmt::format("from {} to", milliseconds(failure->from)),
+                     std::max<std::int64_t>(0, milliseconds(failure->to)));
+}
+
+std::string story_of(const RunRecord& record, std::size_t lines_most) {
+  const std::optional<Failure> failure = find_failure(record);
+  std::vector<Line> lines = lines_of(record, failure);
+  const bool hides_heartbeats =
+      failure && lines.size() > lines_most &&
+      std::erase_if(lines, [](const Line& line) { return line.is_heartbeat; }) > 0;
+  const std::vector<bool> told =
+      failure ? choose_around(lines, lines_most - (hides_heartbeats ? 1 : 0), *failure)
+              : choose_without_routine(lines, lines_most);
 
   std::string story;
   std::size_t left_out = 0;  // just before
@@ -250,7 +323,9 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
     left_out = 0;
   };
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    if (!told[i]) {
+    // A gap of one line would take as much room as that line.
+    const bool is_lone = left_out == 0 && i + 1 < lines.size() && told[i + 1];
+    if (!told[i] && !(failure && is_lone)) {
       ++left_out;
       continue;
     }
@@ -264,6 +339,10 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
                                lines[i].text);
   }
   tell_gap();
+  if (hides_heartbeats) {
+    story += fmt::format(
+        "{:>10}  Heartbeats, which repeat their link's last message, are hidden.\n", "");
+  }
   return story;
 }
 

@@ -101,9 +101,11 @@ class RealTimeRun {
               {.now = [this] { return now(); },
                .after_input = [this] { proceed(); },
                .fail =
-                   [this](std::string reason) {
+                   [this](NodeFailure failure) {
                      if (held_) engine_.run_due(*held_);  // what the node said before
-                     end({EarlyEnd::Kind::failure, std::move(reason)});
+                     EarlyEnd early_end = EarlyEnd::of(std::move(failure));
+                     early_end.at = now();
+                     end(std::move(early_end));
                    }}) {}
 
   RunTiming run() {

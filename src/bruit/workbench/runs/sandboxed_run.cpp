@@ -23,8 +23,8 @@ class SandboxedRun {
         host_(program, engine.options(), log_folder, engine.host_context(),
               {.should_stop = [this] { return is_interrupted() || engine_.early_end(); },
                .give_up =
-                   [this](std::string reason) {
-                     engine_.end_early({EarlyEnd::Kind::abandoned, std::move(reason)});
+                   [this](std::uint32_t node, std::string reason) {
+                     engine_.end_early({EarlyEnd::Kind::abandoned, std::move(reason), node});
                    }}) {}
 
   RunTiming run(const ConductLog& conduct) {
@@ -87,7 +87,7 @@ class SandboxedRun {
                              .waited = waited_,
                              .environment_hash = hash_of_environment(),
                              .shared_files = std::move(shared_files),
- .foreign_files = std::move(foreign_files)};
+                             .foreign_files = std::move(foreign_files)};
     if (!host_.has_fixed_addresses()) {
       result.obstacles.emplace_back("this system enforces address randomisation");
     }

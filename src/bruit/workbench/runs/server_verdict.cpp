@@ -52,22 +52,21 @@ std::optional<UncheckedCrash> find_unchecked_crash(const Engine& engine) {
 
 }  // namespace
 
-ServerVerdict judge_servers(const Engine& engine, std::span<const Finding> findings,
-                            const std::optional<VirtualTimeReport>& report) {
+std::optional<Verdict::Finding> observe_servers(const Engine& engine,
+                                                const std::optional<VirtualTimeReport>& report) {
   const TestOptions& options = engine.options();
   if (options.server.empty() || engine.early_end() || !report) return {};
-  const auto empty_read = std::ranges::find(findings, Conduct::empty_read, &Finding::conduct);
-  if (empty_read != findings.end()) {
-    return {Validity::invalid,
-            fmt::format("A key had no value after a write to it was acknowledged: {} returned {}.",
-                        options.nodes[empty_read->node], empty_read->example)};
-  }
+  const auto finding = [](Severity severity, std::string text) {
+    return Verdict::Finding{
+        .kind = "silent-servers", .severity = severity, .text = {std::move(text)}};
+  };
   const std::optional<std::size_t> from = engine.final_reads_from();
   if (const auto crash = from ? std::nullopt : find_unchecked_crash(engine)) {
-    return {crash->is_first ? Validity::unknown : Validity::valid,
-            fmt::format("No operation succeeded after the crash {}, so nothing shows that the "
-                        "servers have kept their data. If they need more time, raise --time-limit.",
-                        at_time(crash->at))};
+    return finding(
+        crash->is_first ? Severity::doubt : Severity::note,
+        fmt::format("No operation succeeded after the crash {}, so nothing shows that the "
+                    "servers have kept their data. If they need more time, raise --time-limit.",
+                    at_time(crash->at)));
   }
   const auto successes = successes_by_node(
       std::span(engine.history().ops).subspan(from.value_or(0)), cluster_of(options));
@@ -80,14 +79,15 @@ ServerVerdict judge_servers(const Engine& engine, std::span<const Finding> findi
   }
   if (silent.empty()) return {};
   if (from && silent.size() == successes.size()) {
-    return {Validity::unknown,
-            "Every final read failed, so nothing shows that the servers have kept their data. If "
-            "they need more time, raise --recovery." +
-                last_words};
+    return finding(
+        Severity::doubt,
+        "Every final read failed, so nothing shows that the servers have kept their data. If "
+        "they need more time, raise --recovery." +
+            last_words);
   }
-  return {Validity::valid,
-          fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
-                      enumerate(silent), last_words)};
+  return finding(Severity::note,
+                 fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
+                             enumerate(silent), last_words));
 }
 
 }  // namespace bruit::workbench

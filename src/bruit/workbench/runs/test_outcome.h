@@ -1,4 +1,4 @@
-// What a hunt makes of the results that a test has left.
+// Translates the verdict of a test into what a search needs. It judges nothing itself.
 #pragma once
 
 #include <filesystem>

@@ -101,10 +101,8 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   const auto [validity, reasons] = judge_workload(history, invariants, test, speakers, result);
   result.validity_of_answers = validity;
   const std::vector<std::string> impossible = never_possible(stats, engine);
-  const Sentences unsuccessful =
-      stats.validity() == Validity::valid ? Sentences() : reasons_of(stats, history, speakers);
-  const bool by_chance =
-      !unsuccessful.empty() && std::all_of(unsuccessful.begin(), unsuccessful.end(), may_be_chance);
+  const std::vector<Futility> futile = futile_operations(stats, history, speakers);
+  const bool by_chance = !futile.empty() && std::ranges::all_of(futile, &Futility::may_be_chance);
   const Validity of_stats = impossible.empty() && !by_chance ? stats.validity() : Validity::unknown;
   result.validity = merge(merge(of_stats, validity), availability.validity);
   if (result.validity == Validity::unknown && !impossible.empty()) {
@@ -115,7 +113,8 @@ void judge(const Engine& engine, const Invariants& invariants, const TestOptions
   } else if (result.validity != Validity::valid) {
     // Who cannot tell gives no reason for a failure.
     for (const auto& [part, why] :
-         {PartialVerdict{validity, reasons}, PartialVerdict{of_stats, unsuccessful},
+         {PartialVerdict{validity, reasons},
+          PartialVerdict{of_stats, reasons_of(stats, history, speakers)},
           PartialVerdict{availability.validity, reasons_of(availability, test.availability)}}) {
       if (part == result.validity && result.why.empty() && !why.empty()) result.why = why.front();
     }

@@ -72,7 +72,7 @@ struct SimulationResult {
   Validity validity = Validity::unknown;
   // The same of what was answered alone, whether or not every kind of operation ever succeeded.
   Validity validity_of_answers = Validity::unknown;
-  // With TestOptions::strict: a node broke a rule (checkers/conduct.h), and so the run is invalid.
+  // With TestOptions::strict: a node broke a rule (warnings/conduct.h), and so the run is invalid.
   bool has_breach = false;
   std::uint64_t operations = 0;
   std::uint64_t broadcasts = 0;

@@ -12,6 +12,7 @@
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/lapse.h"
+#include "bruit/workbench/network/log_source.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
@@ -48,6 +49,9 @@ class EventLog {
   // goes on. `what` says for people what it was and what was expected.
   virtual void on_lapse(std::optional<std::uint32_t> /*node*/, Lapse, std::string_view /*what*/,
                         Time /*now*/) {}
+  // A line of stderr. It is no part of the trace or of its hash.
+  virtual void on_log_line(std::uint32_t /*node*/, LogSource, std::string_view /*line*/,
+                           Time /*now*/) {}
   // The node (nothing: one of the nodes) had started a process that ran still when the test was
   // over.
   virtual void on_left_behind(std::optional<std::uint32_t> /*node*/, std::string_view /*what*/) {}
@@ -109,6 +113,9 @@ class EventLogs final : public EventLog {
   void on_lapse(std::optional<std::uint32_t> node, Lapse kind, std::string_view what,
                 Time now) override {
     for (auto* log : logs_) log->on_lapse(node, kind, what, now);
+  }
+  void on_log_line(std::uint32_t node, LogSource source, std::string_view line, Time now) override {
+    for (auto* log : logs_) log->on_log_line(node, source, line, now);
   }
   void on_left_behind(std::optional<std::uint32_t> node, std::string_view what) override {
     for (auto* log : logs_) log->on_left_behind(node, what);

@@ -279,6 +279,14 @@ std::string_view to_string(Conduct conduct) { return wording(conduct).name; }
 
 bool is_breach(Conduct conduct) { return conduct < Conduct::late_answer; }
 
+std::vector<std::string> breach_names() {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; is_breach(static_cast<Conduct>(i)); ++i) {
+    names.emplace_back(wordings[i].name);
+  }
+  return names;
+}
+
 Finding& Findings::of(Conduct conduct, std::uint32_t node) {
   const auto found = std::find_if(findings_.begin(), findings_.end(), [&](const Finding& finding) {
     return finding.conduct == conduct && finding.node == node;

@@ -71,6 +71,7 @@ enum class Conduct : std::uint8_t {
 // "duplicate", "acknowledgement-held-back", ...: as results.edn has it.
 std::string_view to_string(Conduct conduct);
 bool is_breach(Conduct conduct);
+std::vector<std::string> breach_names();
 
 // In the place of a node: it is not known which one it was.
 inline constexpr std::uint32_t unknown_node = ~std::uint32_t{0};

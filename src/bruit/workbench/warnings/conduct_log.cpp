@@ -42,11 +42,22 @@ Conduct conduct_of(Lapse kind) {
   return Conduct::stray_answer;
 }
 
+// Nodes of the other workloads do not gossip values, but may elect a leader.
+std::string_view storm_advice(Workload workload) {
+  if (has_final_reads(workload) && workload != Workload::kafka) {
+    return "Check that the node does not forward values it has already seen, or retry without a "
+           "delay.";
+  }
+  return "Heartbeats cause that in a test with few operations. Otherwise, check that the node does "
+         "not retry without a delay.";
+}
+
 }  // namespace
 
 ConductLog::ConductLog(const TestOptions& options)
     : names_(options.nodes),
       cluster_(cluster_of(options)),
+      workload_(options.workload),
       judges_times_(options.workload == Workload::broadcast),
       held_back_after_(std::max(options.latency, held_back_floor)),
       workers_(options.concurrency),
@@ -70,6 +81,9 @@ void ConductLog::on_sent(const Packet& packet) {
     invoking_.reset();
     return;
   }
+  if (const auto sender = packet.source.node_index(); sender && !nodes_[*sender].first_sent) {
+    nodes_[*sender].first_sent = packet.sent_at;
+  }
   if (!packet.destination.is_client()) {
     if (packet.source.is_service()) return;
     Node& node = nodes_[packet.source.index()];
@@ -91,11 +105,17 @@ void ConductLog::note_early_message(const Packet& packet) {
   const std::uint32_t sender = packet.source.index();
   if (body == nullptr || !peer || peer == sender) return;
   if (nodes_[sender].early_senders.contains(*peer)) return;
+  // Maelstrom starts its nodes in parallel, so an election timeout is not too early.
+  constexpr std::chrono::seconds start_of_all(1);
+  if (packet.sent_at - nodes_[sender].first_sent.value_or(packet.sent_at) > start_of_all) return;
   findings_.add(Conduct::early_message, sender, [&] {
     return fmt::format(
         "{} to {}. Maelstrom may not have started that node yet, and then fails with \"Invalid "
-        "dest\". Wait for a second message, such as `topology`, before sending to peers",
-        excerpt(body->text), names_[*peer]);
+        "dest\". {}",
+        excerpt(body->text), names_[*peer],
+        workload_ == Workload::broadcast
+            ? "Wait for a second message, such as `topology`, before sending to peers"
+            : "Wait for a second message, or for one second, before sending to peers");
   });
 }
 
@@ -218,9 +238,7 @@ void ConductLog::add_storms(Findings& findings) const {
     findings.add({.conduct = Conduct::message_storm,
                   .node = node,
                   .count = nodes_[node].sent_to_others,
-                  .example = fmt::format("{} per operation. Check that the node does not forward "
-                                         "values it has already seen, or retry without a delay.",
-                                         *storm)});
+                  .example = fmt::format("{} per operation. {}", *storm, storm_advice(workload_))});
   }
 }
 

@@ -1,4 +1,4 @@
-// ConductLog: what the messages of a run show of the nodes' conduct (checkers/conduct.h): answers
+// ConductLog: what the messages of a run show of the nodes' conduct (warnings/conduct.h): answers
 // that break the protocol or reach nobody, processes left behind, and how long nodes took to
 // answer.
 //
@@ -81,6 +81,7 @@ class ConductLog final : public EventLog {
     // than `init`, or such a peer has sent it a message. Until then it knows only `early_senders`.
     bool knows_peers_exist = false;
     std::set<std::uint32_t> early_senders{};
+    std::optional<Time> first_sent{};
   };
 
   Worker* worker_of(Endpoint client);
@@ -96,6 +97,7 @@ class ConductLog final : public EventLog {
 
   std::vector<std::string> names_;
   Cluster cluster_;
+  Workload workload_;
   bool judges_times_;  // in other workloads a node may have to ask others first
   Duration held_back_after_;
   std::vector<Worker> workers_;

@@ -102,8 +102,8 @@ bool Tracer::has_fixed_addresses() const { return state_->has_fixed_addresses; }
 Tracer::ChangedInputs Tracer::changed_inputs() const {
   const sandbox::Neighbourhood& seen = state_->neighbourhood;
   std::set<std::pair<dev_t, ino_t>> outputs;  // A file may have several paths.
-  struct stat file {};
   for (const std::string& path : seen.output_files) {
+    struct stat file {};
     if (::stat(path.c_str(), &file) == 0) outputs.emplace(file.st_dev, file.st_ino);
   }
   const std::pair created(state_->created.tv_sec, state_->created.tv_nsec);
@@ -113,6 +113,7 @@ Tracer::ChangedInputs Tracer::changed_inputs() const {
   ChangedInputs changed;
   for (const std::string& path : seen.input_files) {
     if (path.starts_with("/sys/")) continue;  // its files are dated by their first use
+    struct stat file {};
     if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) continue;
     if (!is_new(file.st_ctim)) continue;
     // A new hard link or a new mode changes only st_ctim.

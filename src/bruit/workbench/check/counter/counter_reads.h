@@ -8,7 +8,7 @@
 
 namespace bruit::workbench::jepsen {
 
-// Every read lies within the bounds of checkers/counter_bounds.h, and none may be stale. Unlike
+// Every read lies within the bounds of counter_bounds.h, and none may be stale. Unlike
 // Jepsen's checker, it accepts negative additions. Throws as find_read_bounds() does.
 CheckResult check_counter_reads(const History& history);
 

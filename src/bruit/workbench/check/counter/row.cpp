@@ -3,9 +3,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "bruit/workbench/check/counter/counter_reasons.h"
 #include "bruit/workbench/check/counter/counter.h"
 #include "bruit/workbench/check/counter/counter_reads.h"
+#include "bruit/workbench/check/counter/counter_reasons.h"
 #include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
@@ -56,48 +56,51 @@ void cover_sums(const Subject& subject, const CheckResult& /*result*/, Coverage&
 }  // namespace
 
 Checker g_counter_checker() {
-  return {.name = "g-counter",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"add", "read"},
-       .keys = Keys::of_values,
-       .needs_final_reads = true,
-       .fit =
-           [](const Survey& survey) {
-             return clear_if(survey.has({"add"}) && survey.reads_number && !survey.adds_negative);
-           },
-       .choose_jepsen_rules = choose_counter_rules,
-       .check = check_final_sums,
-       .cover = cover_final_sums,
-       .explain = explain_final_sums,
-       .has_pictures = true};
+  return {
+      .name = "g-counter",
+      .origin = Checker::Origin::maelstrom,
+      .operations = {"add", "read"},
+      .keys = Keys::of_values,
+      .needs_final_reads = true,
+      .fit =
+          [](const Survey& survey) {
+            return clear_if(survey.has({"add"}) && survey.reads_number && !survey.adds_negative);
+          },
+      .choose_jepsen_rules = choose_counter_rules,
+      .check = check_final_sums,
+      .prove = check_final_sums,
+      .cover = cover_final_sums,
+      .explain = explain_final_sums,
+      .has_pictures = true};
 }
 
 Checker pn_counter_checker() {
   return {.name = "pn-counter",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"add", "read"},
-       .keys = Keys::of_values,
-       .needs_final_reads = true,
-       .fit =
-           [](const Survey& survey) {
-             return clear_if(survey.reads_number && survey.adds_negative);
-           },
-       .choose_jepsen_rules = choose_counter_rules,
-       .check = check_final_sums,
-       .cover = cover_final_sums,
-       .explain = explain_final_sums,
-       .has_pictures = true};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"add", "read"},
+          .keys = Keys::of_values,
+          .needs_final_reads = true,
+          .fit =
+              [](const Survey& survey) {
+                return clear_if(survey.reads_number && survey.adds_negative);
+              },
+          .choose_jepsen_rules = choose_counter_rules,
+          .check = check_final_sums,
+          .prove = check_final_sums,
+          .cover = cover_final_sums,
+          .explain = explain_final_sums,
+          .has_pictures = true};
 }
 
 Checker counter_checker() {
   return {.name = "counter",
-       .operations = {"add", "read"},
-       .keys = Keys::of_values,
-       .compared = {"read"},
-       .idle = "No read succeeded, so no sum was compared",
-       .check = check_sums,
-       .cover = cover_sums,
-       .has_pictures = true};
+          .operations = {"add", "read"},
+          .keys = Keys::of_values,
+          .compared = {"read"},
+          .idle = "No read succeeded, so no sum was compared",
+          .check = check_sums,
+          .cover = cover_sums,
+          .has_pictures = true};
 }
 
 }  // namespace bruit::workbench::rows

@@ -13,8 +13,8 @@ namespace {
 
 class Writer {
  public:
-  explicit Writer(const KafkaCheck& check)
-      : history_(check.history), logs_(check.logs), result_(check.result) {}
+  Writer(const KafkaCheck& check, FirstExample& first)
+      : history_(check.history), logs_(check.logs), result_(check.result), first_(first) {}
 
   std::string text() {
     if (result_.invented) {
@@ -66,6 +66,7 @@ class Writer {
     text_ += fmt::format(format, std::forward<Parts>(parts)...);
   }
   void head(std::string_view type, std::size_t count, std::string_view what) {
+    first_.begin(type);
     add("{}{}\n", text_.empty() ? "" : "\n", found_in_words(what, type, count));
   }
 
@@ -87,10 +88,17 @@ class Writer {
     const std::string_view name = op.function == Function::send   ? "send"
                                   : op.function == Function::poll ? "poll"
                                                                   : "transaction";
+    return fmt::format("The {} at index {} (process {}, {:.3f} s)", name, cite(id), op.process,
+                       static_cast<double>(op.time_ns) / 1e9);
+  }
+  // Returns the operation's index.
+  std::uint64_t cite(OpId id) const {
+    if (id == no_op) return 0;
     const Edn edn = history_.op_edn(id);
-    return fmt::format("The {} at index {} (process {}, {:.3f} s)", name,
-                       *edn.get_if<EdnTagged>()->form.front().at("index")->get_if<std::int64_t>(),
-                       op.process, static_cast<double>(op.time_ns) / 1e9);
+    const auto index = static_cast<std::uint64_t>(
+        *edn.get_if<EdnTagged>()->form.front().at("index")->get_if<std::int64_t>());
+    first_.cite(index);
+    return index;
   }
   OpId first_reader(MessageId message) const {
     for (OpId id = 0; id < history_.ops().size(); ++id) {
@@ -117,6 +125,8 @@ class Writer {
     if (result_.unseen.empty()) return;
     head("unseen", result_.unseen.size(),
          "a message was acknowledged, but no client had polled it by the end");
+    const MessageId first = result_.unseen.front();
+    cite(first_sighting(first, offset_at(key_of(first), logs_.first_index(first))));
     std::map<KeyId, std::vector<std::string>> by_key;
     for (const MessageId message : result_.unseen)
       by_key[key_of(message)].push_back(value(message));
@@ -267,6 +277,7 @@ class Writer {
       if (std::find(slot.messages.begin(), slot.messages.end(), message) == slot.messages.end()) {
         continue;
       }
+      cite(first_sighting(message, slot.offset));
       offsets += fmt::format("{}{}", offsets.empty() ? "" : ", ", slot.offset);
     }
     add("  It was sent once, and {} is at offsets {}.\n", named(message), offsets);
@@ -316,11 +327,15 @@ class Writer {
   const MessageHistory& history_;
   const DenseLogs& logs_;
   const KafkaResult& result_;
+  FirstExample& first_;
   std::string text_;
 };
 
 }  // namespace
 
-std::string in_words(const KafkaCheck& check) { return Writer(check).text(); }
+std::string in_words(const KafkaCheck& check, FirstExample* example) {
+  FirstExample ignored;
+  return Writer(check, example == nullptr ? ignored : *example).text();
+}
 
 }  // namespace bruit::workbench::kafka

@@ -3,11 +3,12 @@
 
 #include <string>
 
+#include "bruit/workbench/check/first_example.h"
 #include "bruit/workbench/check/kafka/kafka.h"
 
 namespace bruit::workbench::kafka {
 
 // Some lines, with a line feed at the end; empty for a valid history.
-std::string in_words(const KafkaCheck& check);
+std::string in_words(const KafkaCheck& check, FirstExample* example = nullptr);
 
 }  // namespace bruit::workbench::kafka

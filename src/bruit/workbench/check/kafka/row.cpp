@@ -7,12 +7,25 @@
 namespace bruit::workbench::rows {
 namespace {
 
+CheckResult result_of_log(const kafka::KafkaCheck& log) {
+  CheckResult result{.validity = log.result.validity,
+                     .map = to_edn(log),
+                     .unverifiable_sends = log.result.unverifiable};
+  result.words = in_words(log, &result.example);
+  return result;
+}
+
 CheckResult check_log(const Subject& subject) {
-  const kafka::KafkaCheck log = kafka::check_kafka(subject.history);
-  return {.validity = log.result.validity,
-          .map = to_edn(log),
-          .words = in_words(log),
-          .unverifiable_sends = log.result.unverifiable};
+  return result_of_log(kafka::check_kafka(subject.history));
+}
+
+// A later poll could still return a message that no poll has returned so far.
+CheckResult prove_log(const Subject& subject) {
+  kafka::KafkaCheck log = kafka::check_kafka(subject.history);
+  log.result.unseen.clear();
+  log.result.lost_writes.clear();
+  if (log.result.bad_error_types().empty()) return {.validity = Validity::valid};
+  return result_of_log(log);
 }
 
 void cover_log(const Subject& /*subject*/, const CheckResult& result, Coverage& coverage) {
@@ -25,19 +38,21 @@ void cover_log(const Subject& /*subject*/, const CheckResult& result, Coverage& 
 }  // namespace
 
 Checker kafka_checker() {
-  return {.name = "kafka",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"send", "poll", "txn", "assign", "subscribe", "crash",
-                      "debug-topic-partitions"},
-       .compared = {"poll", "txn"},
-       .idle = "No poll succeeded, so no message was compared",
-       .fit =
-           [](const Survey& survey) {
-             return clear_if(survey.has({"send", "poll"}) || survey.has_micro_op({"send", "poll"}));
-           },
-       .check = check_log,
-       .cover = cover_log,
-       .explain = abridged_reasons};
+  return {
+      .name = "kafka",
+      .origin = Checker::Origin::maelstrom,
+      .operations = {"send", "poll", "txn", "assign", "subscribe", "crash",
+                     "debug-topic-partitions"},
+      .compared = {"poll", "txn"},
+      .idle = "No poll succeeded, so no message was compared",
+      .fit =
+          [](const Survey& survey) {
+            return clear_if(survey.has({"send", "poll"}) || survey.has_micro_op({"send", "poll"}));
+          },
+      .check = check_log,
+      .prove = prove_log,
+      .cover = cover_log,
+      .explain = abridged_reasons};
 }
 
 }  // namespace bruit::workbench::rows

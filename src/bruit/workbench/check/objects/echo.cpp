@@ -5,7 +5,7 @@
 
 namespace bruit::workbench {
 
-EchoResult check_echo(const History& history) {
+EchoResult check_echo(const History& history, MissingEchoes missing) {
   EchoResult result;
   std::map<std::int64_t, const Op*> open;  // invocations without completion, by process
   for (const Op& op : history.ops) {
@@ -19,11 +19,13 @@ EchoResult check_echo(const History& history) {
     Edn sent = invocation->second->edn();
     Edn received = op.edn();
     const Edn* const echoed = received.at("echo");
-    if (sent != (echoed == nullptr ? Edn() : *echoed)) {
+    const bool counts = op.type == OpType::ok || missing == MissingEchoes::are_errors;
+    if (counts && sent != (echoed == nullptr ? Edn() : *echoed)) {
       result.errors.push_back({std::move(sent), std::move(received)});
     }
     open.erase(invocation);
   }
+  if (missing == MissingEchoes::are_ignored) return result;
   for (const auto& [process, op] : open) result.errors.push_back({op->edn(), Edn()});
   return result;
 }

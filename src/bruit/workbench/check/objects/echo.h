@@ -10,6 +10,9 @@
 
 namespace bruit::workbench {
 
+// Maelstrom counts a request without a successful reply as a wrong echo.
+enum class MissingEchoes : bool { are_errors, are_ignored };
+
 // As in the original, an operation that failed or whose outcome is unknown is an error as well: its
 // completion has no :echo.
 struct EchoError {
@@ -24,7 +27,7 @@ struct EchoResult {
 };
 
 // Looks at the operations :echo only.
-EchoResult check_echo(const History& history);
+EchoResult check_echo(const History& history, MissingEchoes missing = MissingEchoes::are_errors);
 
 // {:valid? .. :errors (["Expected a message with :echo" "Please echo 3" "But received" {..}])}
 Edn to_edn(const EchoResult& result);

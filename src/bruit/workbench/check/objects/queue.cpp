@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/value_lists.h"
 #include "bruit/workbench/check/validity.h"
+#include "bruit/workbench/check/value_lists.h"
 #include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/shape/calls.h"
 

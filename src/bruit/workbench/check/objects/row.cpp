@@ -6,13 +6,13 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/check/objects/echo.h"
 #include "bruit/workbench/check/objects/bank.h"
+#include "bruit/workbench/check/objects/echo.h"
+#include "bruit/workbench/check/objects/key_value.h"
 #include "bruit/workbench/check/objects/mutex.h"
 #include "bruit/workbench/check/objects/queue.h"
 #include "bruit/workbench/check/objects/unique_ids.h"
 #include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/objects/key_value.h"
 #include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
@@ -20,6 +20,12 @@ namespace {
 
 CheckResult check_echoes(const Subject& subject) {
   const EchoResult echoes = check_echo(subject.history);
+  return {.validity = echoes.validity(), .map = to_edn(echoes)};
+}
+
+// A request without a reply proves nothing.
+CheckResult prove_echoes(const Subject& subject) {
+  const EchoResult echoes = check_echo(subject.history, MissingEchoes::are_ignored);
   return {.validity = echoes.validity(), .map = to_edn(echoes)};
 }
 
@@ -83,86 +89,89 @@ void cover_queue(const Subject& subject, const CheckResult& /*result*/, Coverage
 
 Checker echo_checker() {
   return {.name = "echo",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"echo"},
-       .fit = [](const Survey& survey) { return clear_if(survey.has({"echo"})); },
-       .check = check_echoes,
-       .explain = echo_reasons};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"echo"},
+          .fit = [](const Survey& survey) { return clear_if(survey.has({"echo"})); },
+          .check = check_echoes,
+          .prove = prove_echoes,
+          .explain = echo_reasons};
 }
 
 Checker unique_ids_checker() {
   return {.name = "unique-ids",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"generate"},
-       .fit = [](const Survey& survey) { return clear_if(survey.has({"generate"})); },
-       .check = check_ids,
-       .cover = cover_ids,
-       .explain = unique_ids_reasons};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"generate"},
+          .fit = [](const Survey& survey) { return clear_if(survey.has({"generate"})); },
+          .check = check_ids,
+          .prove = check_ids,
+          .cover = cover_ids,
+          .explain = unique_ids_reasons};
 }
 
 Checker bank_checker() {
   return {.name = "bank",
-       .operations = {"transfer", "read"},
-       .keys = Keys::of_collections,
-       .flags = {"--total-amount", "--negative-balances"},
-       .compared = {"read"},
-       .idle = "No read succeeded, so no sum was compared",
-       .fit = [](const Survey& survey) { return possible_if(survey.has({"transfer"})); },
-       .check = check_bank,
-       .cover = cover_bank,
-       .has_pictures = true};
+          .operations = {"transfer", "read"},
+          .keys = Keys::of_collections,
+          .flags = {"--total-amount", "--negative-balances"},
+          .compared = {"read"},
+          .idle = "No read succeeded, so no sum was compared",
+          .fit = [](const Survey& survey) { return possible_if(survey.has({"transfer"})); },
+          .check = check_bank,
+          .cover = cover_bank,
+          .has_pictures = true};
 }
 
 Checker mutex_checker() {
   return {.name = "mutex",
-       .operations = {"acquire", "release"},
-       .keys = Keys::of_values,
-       .compared = {"acquire", "release"},
-       .idle = "No acquire or release succeeded, so nothing was compared",
-       .fit =
-           [](const Survey& survey) {
-             return possible_if(survey.has({"acquire", "release"}));
-           },
-       .check = check_mutex,
-       .cover = cover_mutex,
-       .has_pictures = true};
+          .operations = {"acquire", "release"},
+          .keys = Keys::of_values,
+          .compared = {"acquire", "release"},
+          .idle = "No acquire or release succeeded, so nothing was compared",
+          .fit =
+              [](const Survey& survey) {
+                return possible_if(survey.has({"acquire", "release"}));
+              },
+          .check = check_mutex,
+          .cover = cover_mutex,
+          .has_pictures = true};
 }
 
 Checker queue_checker() {
   return {.name = "queue",
-       .operations = {"enqueue", "dequeue", "drain"},
-       .keys = Keys::of_values,
-       .compared = {"enqueue", "dequeue", "drain"},
-       .idle = "No operation on the queue succeeded, so nothing was compared",
-       .fit =
-           [](const Survey& survey) {
-             if (survey.has({"enqueue"}) && survey.has({"dequeue"})) return Fit::clear;
-             return possible_if(survey.has({"enqueue", "dequeue"}));
-           },
-       .check = check_queue,
-       .cover = cover_queue};
+          .operations = {"enqueue", "dequeue", "drain"},
+          .keys = Keys::of_values,
+          .compared = {"enqueue", "dequeue", "drain"},
+          .idle = "No operation on the queue succeeded, so nothing was compared",
+          .fit =
+              [](const Survey& survey) {
+                if (survey.has({"enqueue"}) && survey.has({"dequeue"})) return Fit::clear;
+                return possible_if(survey.has({"enqueue", "dequeue"}));
+              },
+          .check = check_queue,
+          .cover = cover_queue};
 }
 
 Checker key_value_checker() {
   return {.name = "key-value",
-       .aliases = {"kv"},
-       .operations = {"get", "put", "append"},
-       .keys = Keys::of_values,
-       .flags = {"--initial-value"},
-       .compared = {"get"},
-       .idle = "No get succeeded, so no value was compared",
-       .fit =
-           [](const Survey& survey) {
-             if (survey.has({"put", "append"}) && survey.has({"get"})) return Fit::clear;
-             return possible_if(survey.has({"put", "append"}));
-           },
-       .check =
-           [](const Subject& subject) {
-             return check_key_value(subject.history, subject.options.initial_value.value_or(Edn()));
-           },
-       .cover = [](const Subject& subject, const CheckResult&,
-                   Coverage& coverage) { cover_key_value(subject.history, coverage); },
-       .has_pictures = true};
+          .aliases = {"kv"},
+          .operations = {"get", "put", "append"},
+          .keys = Keys::of_values,
+          .flags = {"--initial-value"},
+          .compared = {"get"},
+          .idle = "No get succeeded, so no value was compared",
+          .fit =
+              [](const Survey& survey) {
+                if (survey.has({"put", "append"}) && survey.has({"get"})) return Fit::clear;
+                return possible_if(survey.has({"put", "append"}));
+              },
+          .check =
+              [](const Subject& subject) {
+                return check_key_value(subject.history,
+                                       subject.options.initial_value.value_or(Edn()));
+              },
+          .cover = [](const Subject& subject, const CheckResult&,
+                      Coverage& coverage) { cover_key_value(subject.history, coverage); },
+          .has_pictures = true};
 }
 
 }  // namespace bruit::workbench::rows

@@ -65,13 +65,6 @@ bool has_register_keys(const History& history, Pairs pairs) {
   });
 }
 
-bool reports_missing_key(const Op& completion) {
-  const auto* parts = items_of(completion.error);
-  const Edn& name = parts == nullptr || parts->empty() ? completion.error : parts->front();
-  return completion.type == OpType::fail &&
-         (name.is_keyword("key-does-not-exist") || name == Edn("key-does-not-exist"));
-}
-
 bool is_acknowledgement(const Edn& value) {
   return value == Edn(true) || value.is_keyword("ok") || value == Edn("ok") || value == Edn("OK");
 }

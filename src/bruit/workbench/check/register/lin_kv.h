@@ -104,6 +104,9 @@ struct NilReadCounts {
 };
 NilReadCounts count_nil_reads(const History& history, Pairs pairs);
 
+// Whether the operation failed with the error key-does-not-exist.
+bool reports_missing_key(const Op& completion);
+
 // The completion of the operation that fits no order. `key` has a counterexample.
 const Op& rejected_reply(const KeyResult& key, const History& history);
 // "key 3: a read returned 2, but the register can only have held 1 at that time". `key` has a

@@ -94,6 +94,13 @@ void add_counterexample(EdnMap& map, const KeyResult& key, const Counterexample&
 
 }  // namespace
 
+bool reports_missing_key(const Op& completion) {
+  const auto* parts = items_of(completion.error);
+  const Edn& name = parts == nullptr || parts->empty() ? completion.error : parts->front();
+  return completion.type == OpType::fail &&
+         (name.is_keyword("key-does-not-exist") || name == Edn("key-does-not-exist"));
+}
+
 const Op& rejected_reply(const KeyResult& key, const History& history) {
   return history.ops[key.operations[key.result.counterexample.value().operation].completed];
 }

@@ -20,6 +20,7 @@ std::string blame_failed_write(const KeyResult& key, const History& history,
                                const Speakers& speakers) {
   if (!key.failed_write) return {};
   const Op& write = history.ops[*key.failed_write];
+  speakers.cite(write);
   const std::string failure = fmt::format(
       "a failed {}, by {} (index {}{})", write.f, speakers.name(write.process), write.index,
       write.error.is_nil() ? "" : ", error " + excerpt(to_string(write.error)));
@@ -42,14 +43,17 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
   std::string text = fmt::format(" The reply came from {} {}.", source, speakers.when(reply));
   const auto previous = previous_success(key);
   const std::string before = previous ? speakers.name(history.ops[*previous].process) : source;
+  if (previous) speakers.cite(history.ops[*previous]);
   if (const std::string blame = blame_failed_write(key, history, speakers); !blame.empty()) {
     text += blame;
   } else if (speakers.are_nodes() && before != source) {
-    text += fmt::format(
-        " The previous reply came from {}. Check that writes are replicated before they are "
-        "acknowledged, and that no node answers a read from outdated state.",
-        before);
-  } else if (needs_advice) {
+    text += fmt::format(" The previous reply came from {}.", before);
+    if (speakers.gives_advice()) {
+      text +=
+          " Check that writes are replicated before they are acknowledged, and that no node "
+          "answers a read from outdated state.";
+    }
+  } else if (needs_advice && speakers.gives_advice()) {
     text += " Check that each operation acts atomically on the latest value.";
   }
   return text;

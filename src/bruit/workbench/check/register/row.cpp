@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/check/lookalikes.h"
+#include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/check/register/register_reasons.h"
 #include "bruit/workbench/check/rows.h"
 
@@ -50,21 +50,22 @@ void cover_registers(const Subject& subject, const CheckResult& result, Coverage
 
 Checker lin_kv_checker() {
   return {.name = "lin-kv",
-       .aliases = {"register", "cas-register"},
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"read", "write", "cas"},
-       .synonyms = {{"get", "read"}, {"put", "write"}},
-       .keys = Keys::of_registers,
-       .flags = {"--initial-value"},
-       .fit =
-           [](const Survey& survey) {
-             return clear_if(survey.has({"write", "cas"}));
-           },
-       .describe_lookalike = describe_register_lookalike,
-       .check = check_registers,
-       .cover = cover_registers,
-       .explain = register_reasons,
-       .has_pictures = true};
+          .aliases = {"register", "cas-register"},
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"read", "write", "cas"},
+          .synonyms = {{"get", "read"}, {"put", "write"}},
+          .keys = Keys::of_registers,
+          .flags = {"--initial-value"},
+          .fit =
+              [](const Survey& survey) {
+                return clear_if(survey.has({"write", "cas"}));
+              },
+          .describe_lookalike = describe_register_lookalike,
+          .check = check_registers,
+          .prove = check_registers,
+          .cover = cover_registers,
+          .explain = register_reasons,
+          .has_pictures = true};
 }
 
 }  // namespace bruit::workbench::rows

@@ -5,11 +5,11 @@
 #include <variant>
 #include <vector>
 
-#include "bruit/workbench/check/set/set_reasons.h"
 #include "bruit/workbench/check/counter/counter_bounds.h"
-#include "bruit/workbench/check/set/sets.h"
 #include "bruit/workbench/check/lookalikes.h"
 #include "bruit/workbench/check/rows.h"
+#include "bruit/workbench/check/set/set_reasons.h"
+#include "bruit/workbench/check/set/sets.h"
 
 namespace bruit::workbench::rows {
 namespace {
@@ -114,44 +114,44 @@ void cover_every_read(const Subject& subject, const CheckResult& result, Coverag
 
 Checker broadcast_checker() {
   return {.name = "broadcast",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"broadcast", "add", "read"},
-       .fit = [](const Survey& survey) { return clear_if(survey.has({"broadcast"})); },
-       .check = check_values,
-       .cover = cover_values,
-       .explain = explain_values};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"broadcast", "add", "read"},
+          .fit = [](const Survey& survey) { return clear_if(survey.has({"broadcast"})); },
+          .check = check_values,
+          .cover = cover_values,
+          .explain = explain_values};
 }
 
 Checker g_set_checker() {
   return {.name = "g-set",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"broadcast", "add", "read"},
-       .keys = Keys::of_collections,
-       .flags = {"--linearizable"},
-       .fit = fit_of_set,
-       .reconsider = tell_set_from_counters,
-       .choose_jepsen_rules = choose_set_rules,
-       .describe_lookalike = describe_set_lookalike,
-       .check = check_values,
-       .cover = cover_values,
-       .explain = explain_values};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"broadcast", "add", "read"},
+          .keys = Keys::of_collections,
+          .flags = {"--linearizable"},
+          .fit = fit_of_set,
+          .reconsider = tell_set_from_counters,
+          .choose_jepsen_rules = choose_set_rules,
+          .describe_lookalike = describe_set_lookalike,
+          .check = check_values,
+          .cover = cover_values,
+          .explain = explain_values};
 }
 
 Checker set_checker() {
   return {.name = "set",
-       .operations = {"add", "read"},
-       .keys = Keys::of_collections,
-       .check = check_last_read,
-       .cover = cover_last_read};
+          .operations = {"add", "read"},
+          .keys = Keys::of_collections,
+          .check = check_last_read,
+          .cover = cover_last_read};
 }
 
 Checker set_full_checker() {
   return {.name = "set-full",
-       .operations = {"add", "read"},
-       .keys = Keys::of_collections,
-       .flags = {"--linearizable"},
-       .check = check_every_read,
-       .cover = cover_every_read};
+          .operations = {"add", "read"},
+          .keys = Keys::of_collections,
+          .flags = {"--linearizable"},
+          .check = check_every_read,
+          .cover = cover_every_read};
 }
 
 }  // namespace bruit::workbench::rows

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/check/value_lists.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/check/validity.h"
+#include "bruit/workbench/check/value_lists.h"
 #include "bruit/workbench/history/shape/calls.h"
 
 namespace bruit::workbench::jepsen {
@@ -104,8 +104,6 @@ void add_unexpected(const History& history, CheckResult& conclusion) {
 
 // Jepsen compares times in milliseconds. The order of the entries also exposes shorter delays, and
 // those of a history without times.
-// The order of the history decides. Jepsen's :stale needs a latency of a whole millisecond, which a
-// fast system or a history without times never has.
 void report_stale_reads(const History& history, StaleReads rule, CheckResult& conclusion) {
   std::vector<ElementId> stale;
   std::string example;

@@ -16,7 +16,7 @@ CheckResult check_final_read(const History& history);
 // What a read of a value means that no client tried to add.
 enum class UnexpectedValues : std::uint8_t { are_ignored, are_errors };
 
-// `set-full`: no value is lost, in the sense of checkers/set_full.h. Throws as check_set_full()
+// `set-full`: no value is lost, in the sense of set_full.h. Throws as check_set_full()
 // does. Stale reads are errors with Jepsen's option :linearizable?.
 CheckResult check_all_reads(const History& history, UnexpectedValues unexpected_values,
                             StaleReads stale_reads);

@@ -136,9 +136,9 @@ struct Findings {
   std::vector<SearchLimit> limits;
   bool empty_graph = false;
 
-  // How many there are of one kind.
   // Moves `overlooked_internal` to `internal`, for a complete check.
   void count_overlooked_reads();
+  // How many there are of one kind.
   std::size_t count(Anomaly kind) const;
   // Those of which there is at least one.
   AnomalySet kinds() const;

@@ -1,13 +1,13 @@
 // The rows of txn-list-append and txn-rw-register.
 #include <fmt/format.h>
 
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/rows.h"
 #include "bruit/workbench/check/txn/list_append.h"
 #include "bruit/workbench/check/txn/rw_register.h"
 #include "bruit/workbench/check/txn/txn_coverage.h"
 #include "bruit/workbench/check/txn/txn_words.h"
 #include "bruit/workbench/history/txn_history_reader.h"
-#include "bruit/workbench/check/reasons.h"
-#include "bruit/workbench/check/rows.h"
 
 namespace bruit::workbench::rows {
 namespace {
@@ -24,9 +24,9 @@ txn::TxnResult find_anomalies(const txn::TxnHistory& history, const JudgeOptions
 }
 
 CheckResult result_of(const txn::TxnResult& anomalies, const txn::TxnHistory& history) {
-  return {.validity = anomalies.validity,
-          .map = to_edn(anomalies, history),
-          .words = txn::in_words(anomalies, history)};
+  CheckResult result{.validity = anomalies.validity, .map = to_edn(anomalies, history)};
+  result.words = txn::in_words(anomalies, history, &result.example);
+  return result;
 }
 
 CheckResult check_transactions(const Subject& subject, txn::Values values) {
@@ -66,24 +66,26 @@ CheckResult check_recorded_transactions(const txn::TxnHistory& history, const Ju
 
 Checker txn_list_append_checker() {
   return {.name = "txn-list-append",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"txn"},
-       .flags = {"--consistency-models"},
-       .transactions = txn::Values::lists,
-       .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"append"})); },
-       .check = check_list_transactions,
-       .explain = abridged_reasons};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"txn"},
+          .flags = {"--consistency-models"},
+          .transactions = txn::Values::lists,
+          .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"append"})); },
+          .check = check_list_transactions,
+          .prove = check_list_transactions,
+          .explain = abridged_reasons};
 }
 
 Checker txn_rw_register_checker() {
   return {.name = "txn-rw-register",
-       .origin = Checker::Origin::maelstrom,
-       .operations = {"txn"},
-       .flags = {"--consistency-models"},
-       .transactions = txn::Values::registers,
-       .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"w"})); },
-       .check = check_register_transactions,
-       .explain = abridged_reasons};
+          .origin = Checker::Origin::maelstrom,
+          .operations = {"txn"},
+          .flags = {"--consistency-models"},
+          .transactions = txn::Values::registers,
+          .fit = [](const Survey& survey) { return clear_if(survey.has_micro_op({"w"})); },
+          .check = check_register_transactions,
+          .prove = check_register_transactions,
+          .explain = abridged_reasons};
 }
 
 }  // namespace bruit::workbench::rows

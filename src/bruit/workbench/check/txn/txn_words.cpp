@@ -101,8 +101,8 @@ bool reads(OpPlace op, std::uint32_t position, Atom element, const TxnHistory& h
 
 class Writer {
  public:
-  Writer(const TxnResult& result, const TxnHistory& history)
-      : result_(result), findings_(result.findings), history_(history) {}
+  Writer(const TxnResult& result, const TxnHistory& history, FirstExample& first)
+      : result_(result), findings_(result.findings), history_(history), first_(first) {}
 
   std::string run() {
     if (result_.failure) {
@@ -130,6 +130,7 @@ class Writer {
       }
       if (!text_.empty()) line("");
       line("{}", found_in_words(meaning(kind), to_string(kind), count));
+      first_.begin(to_string(kind));
       example(kind);
     }
     if (!others.empty()) {
@@ -145,6 +146,8 @@ class Writer {
     const std::vector<LostAppend> lost = lost_appends(history_);
     if (lost.empty()) return;
     const LostAppend& first = lost.front();
+    cite(first.writer);
+    cite(first.reader);
     line("{} lost: acknowledged, but never read.",
          count_of(lost.size(), "append was", "appends were"));
     line(
@@ -184,7 +187,22 @@ class Writer {
   std::string atom(Atom value) const { return history_.atoms().text(value); }
   std::string mop(std::uint32_t place) const { return short_mop(history_.mops()[place], history_); }
 
+  void cite(OpPlace place, std::string_view name = {}) {
+    first_.cite(history_.ops()[place].index, name);
+  }
+
+  // The first transaction that read `key` as the list with this number.
+  void cite_reader(Atom key, std::uint32_t list) {
+    for (OpPlace place = 0; place < history_.ops().size(); ++place) {
+      if (history_.ops()[place].type != OpType::ok) continue;
+      for (const MicroOp& mop : history_.mops(place)) {
+        if (mop.kind == Kind::read && mop.key == key && mop.value == list) return cite(place);
+      }
+    }
+  }
+
   void txn(std::string_view name, OpPlace place) {
+    cite(place, name);
     const TxnOp& op = history_.ops()[place];
     line("  {} = index {}, process {}, {}: {}", name, op.index, op.process, to_string(op.type),
          short_text(place, history_));
@@ -228,6 +246,8 @@ class Writer {
       }
       case Anomaly::incompatible_order: {
         const IncompatibleOrder& order = findings_.incompatible_orders.front();
+        cite_reader(order.key, order.shorter);
+        cite_reader(order.key, order.longer);
         const auto shorter = history_.list(order.shorter);
         const auto [here, there] =
             std::mismatch(shorter.begin(), shorter.end(), history_.list(order.longer).begin());
@@ -274,6 +294,7 @@ class Writer {
       constexpr std::size_t shown_max = 20;
       const bool all = indices.size() <= shown_max;
       if (!all) indices.resize(shown_max);
+      for (const std::uint32_t index : indices) first_.cite(index);
       line("  It involves the transaction{} at index {}{}.", indices.size() == 1 ? "" : "s",
            fmt::join(indices, ", "), all ? "" : ", …");
       return;
@@ -336,6 +357,7 @@ class Writer {
   const TxnResult& result_;
   const Findings& findings_;
   const TxnHistory& history_;
+  FirstExample& first_;
   std::string text_;
 };
 
@@ -409,8 +431,9 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
   return {};
 }
 
-std::string in_words(const TxnResult& result, const TxnHistory& history) {
-  return Writer(result, history).run();
+std::string in_words(const TxnResult& result, const TxnHistory& history, FirstExample* example) {
+  FirstExample ignored;
+  return Writer(result, history, example == nullptr ? ignored : *example).run();
 }
 
 }  // namespace bruit::workbench::txn

@@ -8,9 +8,10 @@
 namespace bruit::workbench {
 
 NodeFiles::NodeFiles(Program program, const TestOptions& options,
-                     const std::filesystem::path& log_folder)
+                     const std::filesystem::path& log_folder, HostContext& context)
     : program_(std::move(program)),
       options_(options),
+      context_(context),
       log_folder_(log_folder),
       node_folders_(std::filesystem::absolute(log_folder).parent_path() / "node-folders") {}
 
@@ -30,7 +31,8 @@ std::string NodeFiles::make_folder(std::uint32_t node) const {
   return std::filesystem::canonical(folder);
 }
 
-void NodeFiles::log(std::uint32_t node, std::string_view line) {
+void NodeFiles::log(std::uint32_t node, std::string_view line, Time now) {
+  context_.logged(node, LogSource::node, line, now);
   logs_.at(node).write_line(line);
   if (options_.log_stderr) say("{}: {}\n", options_.nodes[node], line);
 }

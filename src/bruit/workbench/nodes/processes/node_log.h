@@ -28,6 +28,8 @@ class NodeLog {
   NodeLog& operator=(NodeLog&&) = delete;
 
   void write_line(std::string_view line);
+  // Makes the lines so far visible to readers of the file, such as `tail -f`.
+  void flush() { std::fflush(file_.get()); }
 
  private:
   void put(std::string_view line);

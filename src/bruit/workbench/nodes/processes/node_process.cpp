@@ -34,7 +34,8 @@ NodeProcess::NodeProcess(asio::io_context& io, const Program& program, Buffers& 
                          Callbacks callbacks)
     : NodeStreams({.on_stdout_line = callbacks.on_stdout_line,
                    .on_endless_line = callbacks.on_endless_line,
-                   .on_stderr_line = callbacks.on_stderr_line}),
+                   .on_stderr_line = callbacks.on_stderr_line,
+                   .after_stderr = callbacks.after_stderr}),
       child_(program),
       in_(io, child_.release_stdin()),
       out_(io, child_.release_stdout()),

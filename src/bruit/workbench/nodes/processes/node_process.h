@@ -33,6 +33,7 @@ class NodeProcess final : public NodeStreams {
     // It has closed its stdout. It has ended, unless it still runs half a second later.
     std::function<void()> on_stdout_closed;
     std::function<void(std::string_view)> on_stderr_line;
+    std::function<void()> after_stderr = [] {};
     // After what was read from stdout has been handled.
     std::function<void()> after_input;
   };

@@ -38,6 +38,7 @@ void NodeStreams::take_stdout(std::string_view bytes) {
 void NodeStreams::take_stderr(std::string_view bytes) {
   split_lines(err_pending_, bytes, [this](std::string_view line) { stderr_line(line); });
   if (err_pending_.size() > stderr_line_limit) stderr_line(std::exchange(err_pending_, {}));
+  receivers_.after_stderr();
 }
 
 void NodeStreams::stderr_line(std::string_view line) {

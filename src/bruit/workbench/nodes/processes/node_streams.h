@@ -23,6 +23,8 @@ class NodeStreams {
     // Called with the beginning of a line that is longer than the limit.
     std::function<void(std::string_view)> on_endless_line;
     std::function<void(std::string_view)> on_stderr_line;
+    // Called after the lines of one read of stderr.
+    std::function<void()> after_stderr;
   };
 
   explicit NodeStreams(Receivers receivers) : receivers_(std::move(receivers)) {}

@@ -62,7 +62,7 @@ ProcessHost::ProcessHost(asio::io_context& io, const Program& program, const Tes
       not_ours_(children_of_this_process()),
       child_signal_(io, SIGCHLD),
       io_(io),
-      files_(program, options, log_folder),
+      files_(program, options, log_folder, context),
       lines_(options, context) {}
 
 void ProcessHost::start(const std::function<bool()>& go_on) {
@@ -88,7 +88,9 @@ std::unique_ptr<ProcessHost::Node> ProcessHost::launch(std::uint32_t index) {
           .on_endless_line =
               [this, self](std::string_view line) { fail(**self, endless_line_text(line)); },
           .on_stdout_closed = [this, self] { on_stdout_closed(**self); },
-          .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); },
+          .on_stderr_line =
+              [this, index](std::string_view line) { files_.log(index, line, callbacks_.now()); },
+          .after_stderr = [this, index] { files_.flush_log(index); },
           .after_input = [this] { callbacks_.after_input(); }});
   *self = node.get();
   lines_.on_launch(index);
@@ -170,7 +172,8 @@ void ProcessHost::restart(std::uint32_t index, Time) {
     dead_.push_back(std::exchange(nodes_[index], launch(index)));
   } catch (const std::exception& error) {
     callbacks_.fail(
-        fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()));
+        {fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()),
+         index});
     return;
   }
   nodes_[index]->process.watch();
@@ -261,8 +264,11 @@ void ProcessHost::report_end(Node& node) {
   // stdout, for example, is reported as the line that is not a message.
   node.process.drain_stdout();
   node.process.end_stdout_line();
-  end_test(node, early_end_text(node.process.child().how_it_ended()) +
-                     lines_.describe_input(node.index, node.process.unread_bytes()));
+  const std::size_t unread = node.process.unread_bytes();
+  end_test(node,
+           early_end_text(node.process.child().how_it_ended()) +
+               lines_.describe_input(node.index, unread),
+           lines_.handled_packet(node.index, unread));
 }
 
 std::string ProcessHost::last_words(std::uint32_t index) const {
@@ -304,10 +310,12 @@ void ProcessHost::fail(Node& node, std::string_view what) {
 }
 
 // The node's first failure counts; whatever follows in the same moment is its consequence.
-void ProcessHost::end_test(Node& node, std::string_view why) {
+void ProcessHost::end_test(Node& node, std::string_view why,
+                           std::optional<std::uint64_t> handled_packet) {
   if (stopped_) return;
   callbacks_.fail(
-      fmt::format("node {} {}{}", options_.nodes[node.index], why, last_words(node.index)));
+      {fmt::format("node {} {}{}", options_.nodes[node.index], why, last_words(node.index)),
+       node.index, /*is_timeout=*/false, handled_packet});
 }
 
 }  // namespace bruit::workbench

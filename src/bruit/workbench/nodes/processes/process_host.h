@@ -35,8 +35,8 @@ class ProcessHost : public Host {
     std::function<Time()> now;
     // Called after input from a node: something may be due now.
     std::function<void()> after_input;
-    // A node broke the rules or died; the text is for people. The test cannot go on.
-    std::function<void(std::string)> fail;
+    // A node broke the rules or died. The test cannot go on.
+    std::function<void(NodeFailure)> fail;
   };
 
   // Node stderr goes to `log_folder`/<node>.log. Nodes that ask for a folder (child_process.h) get
@@ -99,7 +99,7 @@ class ProcessHost : public Host {
   // Ends the test because of this node: it did something wrong (and may have ended since), or just
   // ended.
   void fail(Node& node, std::string_view what);
-  void end_test(Node& node, std::string_view why);
+  void end_test(Node& node, std::string_view why, std::optional<std::uint64_t> handled_packet = {});
 
   const TestOptions& options_;
   HostContext& context_;

@@ -49,7 +49,7 @@ SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
     : options_(options),
       context_(context),
       callbacks_(std::move(callbacks)),
-      files_(program, options, log_folder),
+      files_(program, options, log_folder, context),
       lines_(options, context),
       tracer_([this] { return !failure_.empty() || callbacks_.should_stop(); }) {
   Random random(options.seed, sandbox_clock_stream);
@@ -60,8 +60,10 @@ SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
                       .clock = NodeClock(uptime),
                       .wall_offset = wall_time - uptime + random_duration(random, wall_skew_max)});
     if (options.server.empty()) continue;
-    nodes_.back().server_log =
-        std::make_unique<ServerLog>(log_folder, options.nodes[index], options.log_stderr);
+    nodes_.back().server_log = std::make_unique<ServerLog>(
+        log_folder, options.nodes[index], options.log_stderr, [this, index](std::string_view line) {
+          context_.logged(index, LogSource::server, line, now_);
+        });
   }
   if (!options.sockets) return;
   sockets_.emplace(program, options, log_folder.parent_path(), context, now_);
@@ -113,7 +115,8 @@ void SandboxHost::launch(std::uint32_t index) {
           .on_stdout_line = [this, index](std::string_view line) { on_line(index, line); },
           .on_endless_line =
               [this](std::string_view line) { note_failure(endless_line_text(line)); },
-          .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line); }});
+          .on_stderr_line = [this, index](std::string_view line) { files_.log(index, line, now_); },
+          .after_stderr = [this, index] { files_.flush_log(index); }});
   node.process->sandbox().set_preemption(preemption_);
   lines_.on_launch(index);
   node.is_paused = false;
@@ -208,12 +211,18 @@ void SandboxHost::run(std::uint32_t index) {
   if (const auto status = process.sandbox().server_status()) {
     // A program that turns itself into a daemon exits with status 0.
     const char* const hint = *status == 0 ? ". A server must keep running in the foreground" : "";
-    context_.fail(fmt::format("the server of {} {} during the test{}{}", name,
-                              describe_end(*status), hint, server_words(index)));
+    context_.fail({fmt::format("the server of {} {} during the test{}{}", name,
+                               describe_end(*status), hint, server_words(index)),
+                   index});
   } else if (!failure_.empty()) {
-    context_.fail(fmt::format("node {} {}{}", name, failure_, last_words(index)));
+    const auto handled = process.sandbox().status()
+                             ? lines_.handled_packet(index, process.unread_bytes())
+                             : std::nullopt;
+    context_.fail({fmt::format("node {} {}{}", name, failure_, last_words(index)), index,
+                   /*is_timeout=*/false, handled});
   } else if (!obstacle.empty()) {
     callbacks_.give_up(
+        index,
         fmt::format("node {} {}. Virtual time cannot run it. Check for an infinite loop{}{}", name,
                     obstacle, sockets_ ? "" : ", or test in real time",
                     lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
@@ -254,7 +263,7 @@ void SandboxHost::cut_power(std::uint32_t index, Time now) {
   const std::string what = "a power cut has undone " + count_of(tracer_.cut_power(index), "write");
   if (sockets_) sockets_->traffic().on_power_cut(index, now_);
   if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
-  files_.log(index, "[bruit: " + what + "]");
+  files_.log(index, "[bruit: " + what + "]", now_);
 }
 
 void SandboxHost::drain_unlimited_links(Time now) {
@@ -278,7 +287,8 @@ void SandboxHost::restart(std::uint32_t index, Time now) {
     launch(index);
   } catch (const std::exception& error) {
     context_.fail(
-        fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()));
+        {fmt::format("node {} could not be restarted: {}", options_.nodes[index], error.what()),
+         index});
   }
 }
 

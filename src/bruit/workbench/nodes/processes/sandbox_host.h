@@ -32,7 +32,7 @@ class SandboxHost final : public Host {
     // Whether the test has ended or was interrupted, so that no node needs to run any longer.
     std::function<bool()> should_stop;
     // A node cannot run in virtual time. The text is for people.
-    std::function<void(std::string)> give_up;
+    std::function<void(std::uint32_t node, std::string reason)> give_up;
   };
   struct NodeIncident {
     std::uint32_t node = 0;
@@ -113,6 +113,7 @@ class SandboxHost final : public Host {
   // Ends the test once the node has stopped running.
   void note_failure(std::string what);
 
+  Time now_{};  // first, because the logs need it while the nodes are destroyed
   const TestOptions& options_;
   HostContext& context_;
   Callbacks callbacks_;
@@ -123,8 +124,7 @@ class SandboxHost final : public Host {
   platform::Tracer tracer_;
   std::vector<Node> nodes_;
   std::vector<NodeIncident> incidents_;
-  std::string failure_;  // of the node that runs
-  Time now_{};
+  std::string failure_;              // of the node that runs
   Time network_tick_ = Time::max();  // the earliest one that is still to come
   bool has_disks_ = false;
   double preemption_ = 0;

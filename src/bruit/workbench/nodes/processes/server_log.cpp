@@ -9,9 +9,11 @@
 
 namespace bruit::workbench {
 
-ServerLog::ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed)
+ServerLog::ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed,
+                     std::function<void(std::string_view)> on_line)
     : node_(std::move(node)),
       is_printed_(is_printed),
+      on_line_(std::move(on_line)),
       file_(log_folder / (node_ + ".server.log")) {}
 
 void ServerLog::write(std::string_view bytes) {
@@ -21,6 +23,7 @@ void ServerLog::write(std::string_view bytes) {
     if (byte == '\n' && begun_line_.empty()) file_.write_line({});
     if (byte == '\n' || begun_line_.size() == line_size_max) end_line();
   }
+  file_.flush();
 }
 
 void ServerLog::note(std::string_view what) {
@@ -33,6 +36,7 @@ void ServerLog::end_line() {
   constexpr std::size_t lines_kept = 12;
   if (begun_line_.empty()) return;
   file_.write_line(begun_line_);
+  on_line_(begun_line_);
   if (is_printed_) say("{} server: {}\n", node_, begun_line_);
   if (last_lines_.size() == lines_kept) {
     // Go prints the cause of a crash before the stacks of its threads.

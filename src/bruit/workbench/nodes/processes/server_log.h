@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -12,9 +13,10 @@ namespace bruit::workbench {
 
 class ServerLog {
  public:
-  // Writes `log_folder`/<node>.server.log, and also prints each line if `is_printed`. Throws
-  // std::system_error.
-  ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed);
+  // Writes `log_folder`/<node>.server.log, and also prints each line if `is_printed`. `on_line`
+  // gets each line that is not empty. Throws std::system_error.
+  ServerLog(const std::filesystem::path& log_folder, std::string node, bool is_printed,
+            std::function<void(std::string_view)> on_line);
   ~ServerLog() { end_line(); }
   ServerLog(const ServerLog&) = delete;
   ServerLog& operator=(const ServerLog&) = delete;
@@ -30,6 +32,7 @@ class ServerLog {
 
   std::string node_;
   bool is_printed_;
+  std::function<void(std::string_view)> on_line_;
   NodeLog file_;
   std::string begun_line_;
   std::deque<std::string> last_lines_;

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "bruit/platform/virtual_network.h"
-#include "bruit/workbench/options/options.h"
 #include "bruit/workbench/nodes/processes/node_log.h"
+#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

@@ -2,21 +2,21 @@
 // rank of an event: each sending and each end of a message then takes the same room.
 'use strict';
 
-bruit.axes = (() => {
-  const { data, format } = bruit;
-  const { messages } = data;
+// The number of leading items of an ascending list for which `isBefore` holds.
+bruit.countBefore = (list, isBefore) => {
+  let low = 0;
+  let high = list.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isBefore(list[middle])) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+};
 
-  // The number of leading items of an ascending list for which `isBefore` holds.
-  const countBefore = (list, isBefore) => {
-    let low = 0;
-    let high = list.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (isBefore(list[middle])) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
+bruit.axes = (() => {
+  const { data, format, countBefore } = bruit;
+  const { messages } = data;
 
   const roundPositions = (from, to, step) => {
     const positions = [];
@@ -49,7 +49,8 @@ bruit.axes = (() => {
     },
   });
 
-  const byEvents = () => {
+  // Hidden heartbeats take no room.
+  const byEvents = (hidesHeartbeats) => {
     const endTime = (i) => messages.sent[i] + messages.took[i];
     const lastSentBeforeEnd = (i) => i + messages.sentMeanwhile[i];
     const ends = Array.from(messages.sent.keys())
@@ -57,10 +58,13 @@ bruit.axes = (() => {
     const sent = new Float64Array(messages.count);
     const ended = new Float64Array(messages.count);
     const times = [];
-    const rank = (time) => times.push(Math.max(time, times.at(-1) ?? time)) - 1;
+    const rank = (i, time) => {
+      if (!hidesHeartbeats || !messages.heartbeat[i]) times.push(Math.max(time, times.at(-1) ?? time));
+      return times.length - 1;
+    };
     for (let i = 0, next = 0; i < messages.count; ++i) {
-      sent[i] = rank(messages.sent[i]);
-      for (; next < ends.length && lastSentBeforeEnd(ends[next]) === i; ++next) ended[ends[next]] = rank(endTime(ends[next]));
+      sent[i] = rank(i, messages.sent[i]);
+      for (; next < ends.length && lastSentBeforeEnd(ends[next]) === i; ++next) ended[ends[next]] = rank(ends[next], endTime(ends[next]));
     }
     const time = (position) => times[Math.max(0, Math.min(times.length - 1, Math.round(position)))];
     return complete({
@@ -80,5 +84,5 @@ bruit.axes = (() => {
   };
 
   const made = {};
-  return (name) => (made[name] ??= name === 'events' ? byEvents() : byTime());
+  return (name, hidesHeartbeats = false) => (made[`${name} ${hidesHeartbeats}`] ??= name === 'events' ? byEvents(hidesHeartbeats) : byTime());
 })();

@@ -26,6 +26,8 @@ bruit.data = (() => {
     to: Int32Array.from(m.to),
     type: Int32Array.from(m.type),
     fate: Uint8Array.from(m.fate),  // 0 under way, 1 received, 2 lost
+    duplicated: Uint8Array.from(m.duplicated),
+    heartbeat: Uint8Array.from(m.heartbeat),
   };
 
   // Bodies stay one text until one of them is looked at.
@@ -101,6 +103,9 @@ bruit.data = (() => {
   const loadEnd = end;
   if (messages.count > 0) end = Math.max(end, messages.sent[messages.count - 1]);
 
+  const log = { ...raw.log, count: raw.log.text.length, at: summed(raw.log.at), next: summed(raw.log.next) };
+  end = Math.max(end, raw.failure?.to ?? 0);
+
   // For how many whole seconds all messages are known: a trace that reached its limit has no more.
   const seconds = Math.max(raw.between_nodes_by_second.length, raw.with_clients_by_second.length, 1);
   const knownSeconds = raw.left_out > 0 ? seconds - 1 : Infinity;
@@ -126,9 +131,10 @@ bruit.data = (() => {
     endedEarly,
     messages,
     operations,
+    log,
     values,
     valueByText: new Map(values.map((value) => [value.text, value])),
-    start: messages.count > 0 ? Math.min(0, messages.sent[0]) : 0,
+    start: Math.min(0, messages.sent[0] ?? 0, log.at[0] ?? 0),
     end: Math.max(end, loadEnd, 1),
     nodeCount,
     workers,

@@ -61,6 +61,13 @@
       view.onlyJourney = event.target.checked;
       view.changed();
     });
+    byId('hide-heartbeats').closest('label').hidden = !data.messages.heartbeat.includes(1);
+    byId('hide-heartbeats').addEventListener('change', (event) => {
+      view.hidesHeartbeats = event.target.checked;
+      view.useAxis(view.axis.name);
+    });
+    byId('events-box').hidden = !data.failure && data.log.count === 0;
+    byId('list-messages').addEventListener('change', view.changed);
     byId('zoom-in').addEventListener('click', () => view.zoom(0.5));
     byId('zoom-out').addEventListener('click', () => view.zoom(2));
     byId('zoom-all').addEventListener('click', view.showAll);
@@ -95,12 +102,31 @@
     if (shown.length > 0) view.show(sent[shown[0]] - 4, ended[shown.at(-1)] + 2);
   };
 
-  // The diagram of a lost value explains a failed broadcast, so it comes first.
+  // The messages that carried a lost value explain a failed broadcast.
   const showLostValue = () => {
     const lost = data.endedEarly ? [] : data.values.filter((value) => value.outcome === 1);
     if (lost.length === 0 || data.results?.valid === true) return;
-    byId('reasons').after(byId('spacetime-section'));
+    byId('violation-section').after(byId('spacetime-section'));
     bruit.chooseValue(lost.find((value) => !value.died) ?? lost[0]);
+  };
+
+  // The diagram comes directly below the violation, and shows the interval that led to it.
+  const showFailure = () => {
+    const { failure, messages } = data;
+    if (!failure) return;
+    byId('why-section').after(byId('spacetime-section'));
+    byId('zoom-failure').hidden = false;
+    byId('zoom-failure').addEventListener('click', bruit.failure.show);
+    byId('list-messages').checked = true;
+    if (view.value === null) {
+      byId('show-clients').checked = view.withClients = true;
+      byId('hide-heartbeats').checked = view.hidesHeartbeats = messages.heartbeat.includes(1);
+      // On an axis of time, the messages of one exchange would merge into a line.
+      const count = messages.sent.filter((sent, i) => sent >= failure.from && sent <= failure.to && spaceTime.passes(i)).length;
+      if (count <= 300) byId('axis').value = 'events';
+      view.useAxis(byId('axis').value);
+    }
+    bruit.failure.show();
   };
 
   bruit.summary();
@@ -118,6 +144,7 @@
     else byId('operations').remove();
     spaceTime.start();
     showLostValue();
+    showFailure();
     view.drawNow();
   } else {
     byId('spacetime-section').hidden = true;

@@ -24,7 +24,9 @@ bruit.operationsTimeline = () => {
   const canvas = byId('operations');
 
   const { workers } = data;
-  const rows = Math.min(workers, 1000);
+  const lastUsed =
+      operations.process.reduce((last, process) => Math.max(last, process % workers), 0);
+  const rows = Math.min(lastUsed + 1, 1000);
   const pitch = Math.max(2, Math.min(9, 150 / rows));
   const top = 20;
   const height = Math.round(top + rows * pitch + 8);

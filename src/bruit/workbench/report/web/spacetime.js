@@ -14,7 +14,7 @@ bruit.spaceTime = (() => {
 
   const top = 30;
   const nodeCount = Math.max(1, data.nodes.length);  // with the services: each has a line
-  const pitch = Math.max(2, Math.min(30, 640 / nodeCount));
+  const pitch = Math.max(2, Math.min(data.failure || data.log.count > 0 ? 76 : 30, 640 / nodeCount));
   const height = Math.round(top + 20 + nodeCount * pitch + 16);
   const clientsY = top;
   const y = (node) => (node === clientsRow ? clientsY : top + 20 + (node + 0.5) * pitch);
@@ -30,11 +30,12 @@ bruit.spaceTime = (() => {
     const to = messages.to[i];
     if (!view.withClients && (from < 0 || to < 0)) return false;
     if (view.node !== null && from !== view.node && to !== view.node) return false;
+    if (view.hidesHeartbeats && messages.heartbeat[i]) return false;
     return !view.hiddenTypes.has(messages.type[i]);
   };
 
   // What was drawn last, for hovering and for tests.
-  const stats = { inView: 0, mode: 'strokes', highlighted: 0, milliseconds: 0 };
+  const stats = { inView: 0, mode: 'strokes', highlighted: 0, labels: [], milliseconds: 0 };
   let drawn = [];  // messages that are there as strokes
 
   const collect = () => {
@@ -249,6 +250,49 @@ bruit.spaceTime = (() => {
     }
   };
 
+  // Returns a function that writes a text around a point, unless it would cover an earlier one. The
+  // texts are painted last, by `finish`, so that no stroke crosses them.
+  const labeller = (line) => {
+    const { context } = line;
+    const placed = [];
+    const label = (text, middle, at, shade) => {
+      const width = context.measureText(text).width + 4;
+      const left = Math.max(line.gutter, Math.min(middle - width / 2, line.width - 12 - width));
+      const covers = (other) => left < other.left + other.width && other.left < left + width && Math.abs(other.at - at) < 13;
+      if (placed.some(covers)) return false;
+      placed.push({ text, left, width, at, shade });
+      return true;
+    };
+    const finish = () => {
+      context.textAlign = 'left';
+      for (const { text, left, width, at, shade } of placed) {
+        context.fillStyle = theme.panel;
+        context.globalAlpha = 0.85;
+        context.fillRect(left, at - 6.5, width, 13);
+        context.globalAlpha = 1;
+        context.fillStyle = shade;
+        context.fillText(text, left + 2, at);
+      }
+      stats.labels = placed.map(({ text }) => text);
+    };
+    return { label, finish };
+  };
+
+  const labelArrows = (line, list, label) => {
+    if (list.length > arrowsMax || pitch < 20 || view.value !== null) return;
+    for (const i of list.toReversed()) {
+      const { name } = data.types[messages.type[i]];
+      const [from, to] = [y(messages.from[i]), y(messages.to[i])];
+      // Between two lanes, where the marks of the lanes leave room.
+      const offsets = from === to ? [] : [0.5, 0.33, 0.67].map((share) => Math.min(1, share * pitch / Math.abs(to - from)));
+      offsets.some((along) => {
+        const at = view.axis.sent[i] + along * (view.axis.ended[i] - view.axis.sent[i]);
+        return at >= view.from && at <= view.to
+          && label(name.slice(0, 24), line.x(at), from + along * (to - from), messages.fate[i] === lost ? theme.bad : colour(messages.type[i]));
+      });
+    }
+  };
+
   const status = (list) => {
     const parts = [`${format.moment(view.axis.time(view.from))} to ${format.moment(view.axis.time(view.to))}${view.axis.name === 'events' ? ', by order of events' : ''}: ${format.count(list.length)} message${list.length === 1 ? '' : 's'} in view`];
     if (stats.mode === 'density') parts.push(`too many to show individually, so bars show the messages that a node sends (above its line) and receives (below); zoom in to see single messages (${format.count(strokesMost)} at most)`);
@@ -270,7 +314,13 @@ bruit.spaceTime = (() => {
       }
       if (view.value !== null) drawJourney(line, view.value);
       if (view.message !== null) strokes(line, [view.message], () => theme.ink, 1, 2.5);
+      const { label, finish } = labeller(line);
+      bruit.failure.draw(line, y, label);
+      bruit.log.draw(line, y, pitch < 20 ? () => false : label);
+      labelArrows(line, drawn, label);
+      finish();
     });
+    if (!byId('events-box').hidden) bruit.log.list(bruit.failure.events(), list);
     status(list);
     stats.milliseconds = performance.now() - begun;
   };
@@ -313,7 +363,17 @@ bruit.spaceTime = (() => {
 
   const start = () => {
     byId('spacetime').setAttribute('data-height', String(height));
-    const line = bruit.timeline({ canvas: byId('spacetime'), height, draw, pick, describe, choose: (i) => bruit.chooseMessage(i) });
+    const line = bruit.timeline({
+      canvas: byId('spacetime'),
+      height,
+      draw,
+      pick: (_, point) => {
+        const logLine = bruit.log.pick(line, y, point);
+        return logLine === null ? pick(line, point) : { logLine };
+      },
+      describe: (found) => (typeof found === 'number' ? describe(found) : bruit.log.describe(found.logLine)),
+      choose: (found) => typeof found === 'number' && bruit.chooseMessage(found),
+    });
     bruit.spaceTime.position = (i, along = 0.5) => ({
       x: line.x(view.axis.sent[i] + along * (view.axis.ended[i] - view.axis.sent[i])),
       y: y(messages.from[i]) + along * (y(messages.to[i]) - y(messages.from[i])),

@@ -54,9 +54,13 @@ bruit.summary = (() => {
   // Why, in the words that the terminal had (verdict.h in the workbench).
   const reasons = () => {
     const given = (kind) => at('verdict', kind) ?? [];
-    const early = at('early-end', 'reason');
+    const findings = given('findings');
+    const kinds = [...new Set(findings.filter(({ severity }) => severity === 'violation').map(({ kind }) => kind))];
+    // Before version 2, a verdict had no findings, and an early end was its only reason.
+    const early = findings.length > 0 ? findings.find((finding) => finding['ended-test'])?.text[0] : at('early-end', 'reason');
+    const others = findings.length === 0 && early ? [] : given('why').filter((text) => text !== early);
     const why = [
-      ...(early ? [`The run ended early: ${early}`] : given('why')), ...given('missed'),
+      ...others, ...(early ? [`The run ended early: ${early}`] : []), ...given('missed'),
       ...(data.results ? [] : violations.slice(0, 3))
     ];
     const remarks = [...given('warnings').map((text) => `Warning: ${text}`), ...given('notes').map((text) => `Note: ${text}`)];
@@ -67,7 +71,9 @@ bruit.summary = (() => {
     byId('reasons').append(
       words ? reachable(element('p', { class: `notice words ${isBad ? 'bad' : ''}` }, words.trimEnd())) : '',
       disagreement ? element('p', { class: 'notice' }, disagreement) : '',
-      list(isBad ? 'bad' : '', stored));
+      list(isBad ? 'bad' : '', stored),
+      kinds.length > 0 && !data.check.results ? element('p', { id: 'kinds', class: 'notice plain' }, `Kind${kinds.length > 1 ? 's' : ''} of violation: ${kinds.join(', ')}`) : '',
+      data.replay ? element('p', { class: 'notice plain replay' }, 'This command replays the test:', element('code', {}, data.replay.trim())) : '');
     byId('notices').append(list('', [...remarks, ...notes.map((text) => `Note: ${text}`)]));
   };
 
@@ -85,7 +91,9 @@ bruit.summary = (() => {
       const counted = data.left_out > 0 ? at('net', 'all', 'msg-count') : undefined;
       const rest = data.left_out > 0 ? '' : '; counts and rates cover all of them';
       const all = format.count(counted ?? data.message_count);
-      list.push(`The diagram shows the first ${format.count(data.messages.count)} of ${all} messages, until ${until}${rest}.`);
+      const part = data.messages.id[0] > 0 ? `${format.count(data.messages.count)} of ${all} messages, from ${format.moment(data.messages.sent[0])}` :
+        `the first ${format.count(data.messages.count)} of ${all} messages,`;
+      list.push(`The diagram shows ${part} until ${until}${rest}.`);
     }
     if (data.operation_count > data.operations.count) {
       list.push(`The charts show the first ${format.count(data.operations.count)} of ${format.count(data.operation_count)} operations.`);

@@ -14,6 +14,7 @@ bruit.view = (() => {
     node: null,            // only messages of this one
     hiddenTypes: new Set(),
     withClients: false,
+    hidesHeartbeats: false,
     value: null,           // whose journey is shown
     onlyJourney: false,
     message: null,         // kept in the panel
@@ -47,7 +48,7 @@ bruit.view = (() => {
   // Shows the same stretch of time on the axis 'time' or 'events'.
   view.useAxis = (name) => {
     const times = [view.axis.time(view.from), view.axis.time(view.to)];
-    view.axis = bruit.axes(name);
+    view.axis = bruit.axes(name, view.hidesHeartbeats);
     whole = extent(view.axis);
     view.showTimes(...times);
   };

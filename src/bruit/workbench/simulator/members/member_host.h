@@ -17,12 +17,12 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/nodes/simulated_host.h"
 #include "bruit/workbench/simulator/members/cluster_options.h"
 #include "bruit/workbench/simulator/members/connections.h"
 #include "bruit/workbench/simulator/members/key_workload.h"
 #include "bruit/workbench/simulator/members/member_disk.h"
 #include "bruit/workbench/simulator/members/recorded_member.h"
-#include "bruit/workbench/nodes/simulated_host.h"
 
 namespace bruit::workbench {
 

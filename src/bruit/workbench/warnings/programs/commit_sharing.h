@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/trace/event_log.h"
+#include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::workbench {
 

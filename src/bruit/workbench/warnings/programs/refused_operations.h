@@ -5,9 +5,9 @@
 #include <functional>
 #include <span>
 
+#include "bruit/workbench/options/options.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

@@ -4,10 +4,10 @@
 
 #include <span>
 
+#include "bruit/workbench/options/options.h"
 #include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/warnings/programs/message_flow.h"
-#include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
 

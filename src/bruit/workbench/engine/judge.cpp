@@ -1,0 +1,324 @@
+#include "bruit/workbench/engine/judge.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/check/model_remark.h"
+#include "bruit/workbench/check/reasons.h"
+#include "bruit/workbench/check/register/empty_read.h"
+#include "bruit/workbench/check/table.h"
+#include "bruit/workbench/history/cluster.h"
+#include "bruit/workbench/history/edn_fields.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Transactions and logs have several kinds.
+std::vector<std::string> kinds_of_violation(Workload workload, const CheckResult& result) {
+  switch (workload) {
+    case Workload::broadcast:
+    case Workload::g_set:
+      return {std::string(finding_kinds::lost_value)};
+    case Workload::echo:
+      return {std::string(finding_kinds::wrong_echo)};
+    case Workload::unique_ids:
+      return {std::string(finding_kinds::duplicate_id)};
+    case Workload::g_counter:
+    case Workload::pn_counter:
+      return {std::string(finding_kinds::wrong_sum)};
+    case Workload::lin_kv:
+      return {std::string(finding_kinds::not_linearizable)};
+    case Workload::kafka:
+    case Workload::txn_list_append:
+    case Workload::txn_rw_register:
+      break;
+  }
+  std::vector<std::string> kinds = mistakes_in(result.map);
+  std::ranges::stable_partition(kinds,
+                                [&](const auto& kind) { return kind == result.example.anomaly(); });
+  if (kinds.empty()) kinds.emplace_back("empty-transaction-graph");
+  return kinds;
+}
+
+// Slow nodes only lack something at the final reads. A counter that only grows cannot return to a
+// lower sum.
+bool may_be_slowness(std::string_view kind, Workload workload, const CheckResult& result) {
+  if (kind != finding_kinds::wrong_sum) {
+    return kind == finding_kinds::lost_value || kind == "unseen" || kind == "lost-write";
+  }
+  const auto intervals = edn_items(result.map.at("acceptable"));
+  if (workload != Workload::g_counter || intervals.empty()) return true;
+  const std::int64_t highest = edn_integer(&edn_items(&intervals.back()).back());
+  return std::ranges::none_of(edn_items(result.map.at("final-reads")),
+                              [highest](const Edn& sum) { return edn_integer(&sum) > highest; });
+}
+
+// These warnings rest on the run as a whole, so later operations could undo them.
+bool needs_whole_run(Conduct conduct) {
+  return conduct == Conduct::reads_refused || conduct == Conduct::fell_silent ||
+         conduct == Conduct::acknowledgement_held_back || conduct == Conduct::read_held_back;
+}
+
+class Judge {
+ public:
+  Judge(const Evidence& evidence, const Policy& policy)
+      : evidence_(evidence), options_(evidence.options), policy_(policy), speakers_(options_) {}
+
+  Verdict run() && {
+    if (evidence_.early_end) {
+      judge_proofs();
+    } else {
+      const std::vector<Futility> futile =
+          futile_operations(evidence_.checked.stats, evidence_.history, speakers_);
+      judge_successes(futile, /*by_chance=*/false);
+      judge_history();
+      judge_availability();
+      judge_invariants();
+      judge_successes(futile, /*by_chance=*/true);
+      note_unchecked_operations();
+    }
+    judge_conduct();
+    if (evidence_.early_end) judge_early_end(*evidence_.early_end);
+    if (has_transactions(options_.workload)) {
+      std::string remark = remark_on_models(options_.consistency_models);
+      if (!remark.empty()) add("consistency-models", Severity::note, {std::move(remark)});
+    }
+    std::ranges::copy(evidence_.observations, std::back_inserter(verdict_.findings));
+    sort_by(verdict_.findings, &Verdict::Finding::severity);
+    return std::move(verdict_);
+  }
+
+ private:
+  Verdict::Finding& add(std::string_view kind, Severity severity, Sentences text) {
+    for (std::string& sentence : text) sentence = fit_to_show(sentence);
+    verdict_.findings.push_back(
+        {.kind = std::string(kind), .severity = severity, .text = std::move(text)});
+    return verdict_.findings.back();
+  }
+
+  std::vector<NamedOperation> named(std::span<const Citation> cited) const {
+    return name_operations(cited, evidence_.history, speakers_);
+  }
+
+  // For what Maelstrom fails although no operation shows a bug.
+  Severity without_proof() const {
+    return policy_.requires_proof ? Severity::doubt : Severity::violation;
+  }
+
+  // If nothing is written, a correct register refuses every read and every cas.
+  bool are_refusals_right(const std::vector<Futility>& futile) const {
+    return policy_.allows_failures && options_.workload == Workload::lin_kv &&
+           std::ranges::all_of(futile, [](const Futility& each) {
+             return each.may_be_chance && each.f != "write";
+           });
+  }
+
+  // What is certainly wrong is reported first, and what may be chance last.
+  void judge_successes(const std::vector<Futility>& futile, bool by_chance) {
+    const StatsResult& stats = evidence_.checked.stats;
+    if (futile.empty() && !by_chance && stats.validity() != Validity::valid) {
+      add(finding_kinds::no_success, without_proof(), {});
+    }
+    for (const Futility& each : futile) {
+      if (each.may_be_chance != by_chance) continue;
+      Sentences text{each.text};
+      if (explain_failures(evidence_.outages, each.f, evidence_.history, cluster_of(options_))) {
+        text.push_back(fmt::format(
+            "An injected fault had killed or paused every node that was sent `{}`{}, so these "
+            "failures do not indicate a bug.",
+            each.f, evidence_.outages.of_disks.empty() ? "" : ", or corrupted its disk"));
+      }
+      const bool is_excused =
+          policy_.requires_proof && by_chance && (stats.all.ok > 0 || are_refusals_right(futile));
+      const Citation example{.index = each.example};
+      add(finding_kinds::no_success, is_excused ? Severity::note : without_proof(), std::move(text))
+          .operations = named({&example, 1});
+    }
+  }
+
+  // Returns whether it found a violation.
+  bool judge_proofs() {
+    const CheckResult proofs =
+        find_proofs(options_.workload, evidence_.history, options_.consistency_models);
+    if (proofs.validity != Validity::invalid || judged_nothing(proofs.map)) return false;
+    add_history_findings(proofs, Severity::violation);
+    return true;
+  }
+
+  void judge_history() {
+    const CheckResult& result = evidence_.checked.workload;
+    if (result.validity == Validity::valid) return;
+    if (result.validity == Validity::unknown) {
+      add("unchecked-history", Severity::doubt,
+          reasons_of(options_.workload, result, evidence_.history, speakers_));
+    } else if (judged_nothing(result.map)) {
+      add_history_findings(result, without_proof());
+    } else if (options_.workload == Workload::echo && policy_.requires_proof &&
+               evidence_.has_faults) {
+      // A node that the test killed or paused could not reply.
+      if (!judge_proofs()) add_history_findings(result, Severity::doubt);
+    } else {
+      add_history_findings(result, Severity::violation);
+    }
+  }
+
+  // The first finding has the text and the operations of all.
+  void add_history_findings(const CheckResult& result, Severity severity) {
+    const std::size_t first = verdict_.findings.size();
+    for (const std::string& kind : kinds_of_violation(options_.workload, result)) {
+      const bool is_first = verdict_.findings.size() == first;
+      std::vector<Citation> cited = result.example.entries();
+      Verdict::Finding& finding =
+          add(kind, severity, is_first ? explain(result, cited) : Sentences());
+      finding.may_be_slowness = may_be_slowness(kind, options_.workload, result);
+      if (is_first) finding.operations = named(cited);
+    }
+  }
+
+  Sentences explain(const CheckResult& result, std::vector<Citation>& cited) const {
+    const Workload workload = options_.workload;
+    const bool has_cause = !evidence_.stale_cause.empty() && !evidence_.early_end;
+    Speakers speakers = speakers_;
+    speakers.record_citations(&cited);
+    if (has_cause) speakers.omit_advice();
+    Sentences text = reasons_of(workload, result, evidence_.history, speakers);
+    if (result.set_full && !result.set_full->died.empty() && !options_.journal_sync) {
+      text.emplace_back(
+          "Without a journal a value is lost if the only node that holds it crashes; with "
+          "--strategy rounds, --journal prevents that.");
+    }
+    if (!has_cause) return text;
+    // For the other workloads, the sentences after the first guess at a cause.
+    const bool has_examples =
+        workload == Workload::lin_kv || workload == Workload::kafka || has_transactions(workload);
+    if (!has_examples && !text.empty()) text.resize(1);
+    text.insert(text.begin(), evidence_.stale_cause.begin(), evidence_.stale_cause.end());
+    return text;
+  }
+
+  void judge_availability() {
+    const CheckerResults& checked = evidence_.checked;
+    if (checked.availability.validity == Validity::valid) return;
+    Sentences text;
+    if (checked.workload.validity != Validity::invalid) text = evidence_.stale_cause;
+    std::ranges::move(reasons_of(checked.availability, options_.availability),
+                      std::back_inserter(text));
+    Severity severity = checked.stats.all.total() == 0 ? without_proof() : Severity::violation;
+    if (checked.availability.validity == Validity::unknown) severity = Severity::doubt;
+    add("unavailable", severity, std::move(text)).may_be_slowness = true;
+  }
+
+  // They mostly repeat what the checkers have found, and then need no text.
+  void judge_invariants() {
+    constexpr std::size_t shown_max = 3;
+    const std::span<const Violation> broken = evidence_.broken_invariants;
+    if (broken.empty()) return;
+    Sentences text;
+    for (const Violation& violation : broken.first(std::min(shown_max, broken.size()))) {
+      if (verdict_.validity() != Validity::invalid) {
+        text.push_back("Violation: " + describe(violation));
+      }
+    }
+    add("broken-invariant", Severity::violation, std::move(text)).time = broken.front().at;
+  }
+
+  void note_unchecked_operations() {
+    if (was_nothing_compared(options_.workload, evidence_.history)) {
+      add("no-final-read", Severity::note, {"No final read succeeded, so no sum was compared."});
+    }
+    for (const auto& [f, counts] : evidence_.checked.stats.by_f) {
+      if (counts.ok > 0 || !policy_.allows_failures) continue;
+      add(finding_kinds::no_success, Severity::note, {fmt::format("No `{}` succeeded.", f)});
+    }
+  }
+
+  void judge_conduct() {
+    bool has_named_flag = false;
+    for (const KindOfFinding& kind : merge_nodes(evidence_.conduct)) {
+      const std::string_view name = to_string(kind.conduct);
+      const bool is_warning = is_breach(kind.conduct);
+      add(name, is_warning ? Severity::warning : Severity::note, {describe(kind, options_.nodes)});
+      if (!policy_.fails(kind.conduct) || (evidence_.early_end && needs_whole_run(kind.conduct))) {
+        continue;
+      }
+      if (kind.conduct == Conduct::empty_read) {
+        add_empty_read(kind);
+      } else if (!policy_.is_strict) {
+        add(name, Severity::violation,
+            {fmt::format("With --fail-on {} that warning makes a test invalid.", name)});
+      } else if (std::exchange(has_named_flag, true)) {
+        add(name, Severity::violation, {});
+      } else {
+        add(name, Severity::violation, {"With --strict a warning makes a test invalid."});
+      }
+    }
+  }
+
+  void add_empty_read(const KindOfFinding& kind) {
+    Sentences text{
+        fmt::format("A key had no value after a write to it was acknowledged: {} returned {}.",
+                    options_.nodes[kind.nodes.front()], kind.example)};
+    std::vector<Citation> cited;
+    Speakers speakers = speakers_;
+    speakers.record_citations(&cited);
+    if (auto example = describe_empty_read(evidence_.history, speakers)) {
+      text.push_back(*std::move(example));
+    }
+    add(finding_kinds::empty_read, Severity::violation, std::move(text)).operations = named(cited);
+  }
+
+  // The reason quotes the node's log in lines of its own, which are already fit to be shown.
+  void judge_early_end(const EarlyEnd& end) {
+    Verdict::Finding& finding = add(finding_kinds::node_failure, Severity::violation, {});
+    std::string reason;
+    for (const std::string& sentence : evidence_.stale_cause) reason += sentence + "\n";
+    reason += end.reason;
+    if (end.kind == EarlyEnd::Kind::interrupt) {
+      finding.kind = "interrupted";
+      finding.severity = Severity::doubt;
+      reason = "The test was interrupted by " + end.reason + ".";
+    } else if (end.kind == EarlyEnd::Kind::abandoned) {
+      finding.kind = finding_kinds::needs_real_time;
+      finding.severity = Severity::doubt;
+    } else if (end.is_timeout && evidence_.history.ops.empty()) {
+      // On a busy machine, a correct node may be slow to start.
+      finding.kind = finding_kinds::start_timeout;
+      if (!evidence_.is_repeatable) finding.severity = without_proof();
+    }
+    finding.text = {std::move(reason)};
+    if (end.node) finding.node = options_.nodes[*end.node];
+    if (end.at) finding.time = *end.at - evidence_.load_began;
+    finding.ended_test = true;
+  }
+
+  const Evidence& evidence_;
+  const TestOptions& options_;
+  const Policy& policy_;
+  Speakers speakers_;
+  Verdict verdict_;
+};
+
+}  // namespace
+
+bool Policy::fails(Conduct conduct) const {
+  return is_breach(conduct) && (is_strict || std::ranges::count(fails_on, to_string(conduct)) > 0);
+}
+
+Policy policy_of(const TestOptions& options) {
+  Policy policy{.is_strict = options.strict,
+                .fails_on = options.fails_on,
+                .allows_failures = options.allows_failures,
+                .requires_proof = options.requires_proof};
+  if (!options.server.empty()) policy.fails_on.emplace_back(finding_kinds::empty_read);
+  return policy;
+}
+
+Verdict judge(const Evidence& evidence, const Policy& policy) {
+  return Judge(evidence, policy).run();
+}
+
+}  // namespace bruit::workbench

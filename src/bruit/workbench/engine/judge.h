@@ -1,0 +1,53 @@
+// The one judge of a run: a pure function from its evidence and a policy to its verdict.
+//
+// The policy consists of flags of `bruit test`. `bruit hunt` has no rule of its own for one run. It
+// passes flags and prints the same flags, so its command gives its verdict.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/trace/violation.h"
+#include "bruit/workbench/warnings/conduct.h"
+#include "bruit/workbench/warnings/outages.h"
+
+namespace bruit::workbench {
+
+// The default gives Maelstrom's verdict.
+struct Policy {
+  bool is_strict = false;               // --strict: each warning is a violation
+  std::vector<std::string> fails_on{};  // --fail-on: the warnings of these kinds are
+  bool allows_failures = false;         // --allow-failures: one successful operation is enough
+  bool requires_proof = false;          // --require-proof: missing evidence is no violation
+
+  bool fails(Conduct conduct) const;
+};
+
+// A test with servers always fails on an empty read, which is how a server shows lost data.
+Policy policy_of(const TestOptions& options);
+
+struct Evidence {
+  const TestOptions& options;
+  const History& history;
+  const CheckerResults& checked;
+  std::optional<EarlyEnd> early_end{};
+  Time load_began{};
+  std::span<const Finding> conduct{};
+  std::span<const Violation> broken_invariants{};
+  Outages outages{};
+  bool has_faults = false;
+  bool is_repeatable = false;  // so a timeout is not due to a busy machine
+  Sentences stale_cause{};     // as in stale_cause.h
+  // The doubts and notes of the program that drove the test.
+  std::vector<Verdict::Finding> observations{};
+};
+
+// If the test ended early, only the violations that no later operation could undo count.
+Verdict judge(const Evidence& evidence, const Policy& policy);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,68 @@
+#include "bruit/workbench/report/failure_data.h"
+
+#include <chrono>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/report/failure.h"
+
+namespace bruit::workbench::report {
+namespace {
+
+std::int64_t page_time(Duration time) {
+  return std::chrono::floor<std::chrono::microseconds>(time).count();
+}
+
+class Lanes {
+ public:
+  explicit Lanes(const RunRecord& record) {
+    for (const std::string& node : record.nodes) lanes_.emplace(node, lanes_.size());
+  }
+  std::int64_t of(std::string_view node) const {
+    const auto found = lanes_.find(node);
+    return found == lanes_.end() ? -1 : found->second;
+  }
+
+ private:
+  std::map<std::string_view, std::int64_t> lanes_;
+};
+
+void write_interval(JsonObject& page, const Failure& failure, const Lanes& lanes) {
+  JsonObject data(page.member("failure"));
+  data.number("from", page_time(failure.from));
+  data.number("to", page_time(failure.to));
+  data.objects("operations", failure.operations, [&](JsonObject& entry, const auto& operation) {
+    entry.text("label", operation.label);
+    entry.number("node", lanes.of(operation.node));
+    entry.number("from", page_time(operation.invoked));
+    entry.number("to", page_time(operation.end()));
+    entry.text("text", operation.text);
+  });
+  data.objects("moments", failure.moments, [&](JsonObject& entry, const Failure::Moment& moment) {
+    entry.number("node", lanes.of(moment.node));
+    entry.number("at", page_time(moment.at));
+    entry.text("text", moment.text);
+  });
+}
+
+}  // namespace
+
+void write_failure_data(JsonObject& page, const RunRecord& record) {
+  const Lanes lanes(record);
+  if (const auto failure = find_failure(record)) write_interval(page, *failure, lanes);
+  if (!record.replay.empty()) page.text("replay", record.replay);
+  JsonObject log(page.member("log"));
+  log.column("at", record.log,
+             [steps = Steps()](const LogLine& line) mutable { return steps(page_time(line.at)); });
+  log.column("next", record.log, [steps = Steps()](const LogLine& line) mutable {
+    return steps(static_cast<std::int64_t>(line.next_message));
+  });
+  log.column("node", record.log, [&](const LogLine& line) { return lanes.of(line.node); });
+  log.column("server", record.log,
+             [](const LogLine& line) { return line.source == LogSource::server; });
+  log.column("omitted", record.log, [](const LogLine& line) { return line.omitted_before; });
+  log.texts("text", record.log, [](const LogLine& line) -> const auto& { return line.text; });
+}
+
+}  // namespace bruit::workbench::report

@@ -1,0 +1,52 @@
+// What the verdict names (failure.h): its operations and moments, marked in the space-time diagram.
+'use strict';
+
+bruit.failure = (() => {
+  const { data, view, theme } = bruit;
+  const { failure } = data;
+  const named = [
+    ...(failure?.operations ?? []).map(({ label, text, ...rest }) => ({ ...rest, text: label ? `${label} = ${text}` : text })),
+    ...(failure?.moments ?? []).map(({ at, node, text }) => ({ node, text, from: at, to: at, isMoment: true })),
+  ];
+
+  const span = ({ from, to, isMoment }) => {
+    const end = view.axis.last(to) + (view.axis.name === 'events' && isMoment ? 0.5 : 0);
+    return [isMoment ? end : Math.min(view.axis.first(from), end), end];
+  };
+
+  let inView = [];
+
+  // `y` gives the height of a lane, and `label` writes a text if there is room for it.
+  const draw = (line, y, label) => {
+    const { context } = line;
+    inView = named.filter((each) => span(each)[1] >= view.from && span(each)[0] <= view.to);
+    context.fillStyle = context.strokeStyle = theme.bad;
+    context.lineWidth = 2;
+    for (const each of inView) {
+      const [left, right] = span(each).map(line.x);
+      const lane = y(each.node);
+      const box = [left - 3, lane - 6, right - left + 6, 12];
+      context.globalAlpha = each.isMoment ? 1 : 0.25;
+      context.fillStyle = theme.bad;
+      context.fillRect(...box);
+      context.globalAlpha = 1;
+      context.strokeRect(...box);
+      const text = each.text.length > 60 ? `${each.text.slice(0, 59)}…` : each.text;
+      [-15, -28, 16].some((offset) => label(text, (left + right) / 2, lane + offset, theme.bad));
+    }
+  };
+
+  // The marks and the faults, for the list of events.
+  const events = () => [
+    ...named.map((each) => ({ position: span(each)[1], at: each.to, kind: 'named', who: each.node < 0 ? '' : data.nodeName(each.node), text: each.text })),
+    ...data.faults.map(({ from, text }) => ({ position: view.axis.first(from), at: from, kind: 'fault', who: 'fault', text })),
+  ];
+
+  const show = () => {
+    const [from, to] = span(failure);
+    const room = Math.max(0.03 * (to - from), view.axis.name === 'time' ? 200 : 1);
+    view.show(from - room, to + room);
+  };
+
+  return { draw, events, show, inView: () => inView };
+})();

@@ -1,0 +1,245 @@
+#include "bruit/workbench/runs/conclusion.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "bruit/workbench/engine/findings.h"
+#include "bruit/workbench/engine/judge.h"
+#include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/report/report.h"
+#include "bruit/workbench/runs/jepsen_log.h"
+#include "bruit/workbench/runs/server_verdict.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Which of the lost values no strategy could have saved.
+void find_dead(std::optional<SetFullResult>& values, const Invariants& checker) {
+  if (!values) return;
+  std::copy_if(values->lost.begin(), values->lost.end(), std::back_inserter(values->died),
+               [&](ElementId element) { return checker.has_died(element); });
+}
+
+class Conclusion {
+ public:
+  Conclusion(const Observed& observed, const Store& store, const Recording& recording)
+      : engine_(observed.engine),
+        conduct_(observed.conduct),
+        store_(store),
+        recording_(recording),
+        programs_(observed.programs) {
+    if (!observed.second_run_differs) return;
+    observations_.push_back({.kind = "not-repeated",
+                             .severity = engine_.early_end() ? Severity::note : Severity::doubt,
+                             .text = {*observed.second_run_differs}});
+  }
+
+  void draw(TestRun& run, EdnMap extra, const Simulated* simulated,
+            std::optional<TraceFile>& trace) {
+    run.folder = store_.folder();
+    run.early_end = engine_.early_end();
+    conclude(run, std::move(extra), simulated);
+    try {
+      write(run, simulated, trace);
+    } catch (const std::exception& error) {
+      run.store_error = error.what();
+      if (trace) save_without_trace(run, trace);
+    }
+  }
+
+ private:
+  void conclude(TestRun& run, EdnMap extra, const Simulated* simulated) {
+    const TestOptions& options = engine_.options();
+    CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
+                                            options.availability, options.consistency_models);
+    checked.stats.allows_failures = options.allows_failures;
+    if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
+    const std::vector<Finding> conduct = find_conduct(checked);
+    const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
+    observe(virtual_time);
+    Evidence evidence{.options = options,
+                      .history = engine_.history(),
+                      .checked = checked,
+                      .early_end = run.early_end,
+                      .load_began = engine_.started_at(),
+                      .conduct = conduct,
+                      .outages = conduct_.outages(),
+                      .has_faults = !engine_.scenario().faults.empty(),
+                      .is_repeatable = virtual_time && virtual_time->obstacles.empty(),
+                      .observations = observations_};
+    if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
+    if (sees_all_messages()) {
+      evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
+    }
+    run.verdict = judge(evidence, policy_of(options));
+    run.words = checked.workload.words;
+    run.headline = headline_of(checked, run.verdict.validity());
+    if (const auto* challenge = find_in_series(recording_.challenge)) {
+      run.verdict.missed = missed_limits(run.headline, challenge->limits);
+    }
+    add_settings(extra);
+    add_sections(extra, run.verdict, conduct);
+    run.results = compose_results(checked, extra);
+    EdnMap& results = *run.results.get_if<EdnMap>();
+    results.set("valid?", to_edn(run.verdict.validity()));
+    results.set("verdict", verdict_edn(run.verdict, checked.workload));
+  }
+
+  // The observers of programs would miss what nodes tell each other through sockets.
+  bool sees_all_messages() const { return programs_ != nullptr && !engine_.options().sockets; }
+
+  std::vector<Finding> find_conduct(const CheckerResults& checked) const {
+    std::vector<Finding> findings = findings_of(engine_, conduct_);
+    if (sees_all_messages() && !engine_.early_end() &&
+        checked.stats.validity() == Validity::valid &&
+        checked.workload.validity == Validity::valid) {
+      return programs_->skipped_work.added_to(findings, engine_, conduct_);
+    }
+    return findings;
+  }
+
+  void observe(const std::optional<VirtualTimeReport>& virtual_time) {
+    if (programs_ != nullptr) observe_tracebacks(programs_->tracebacks);
+    if (!virtual_time) return;
+    if (auto servers = observe_servers(engine_, virtual_time)) {
+      observations_.push_back(*std::move(servers));
+    }
+    for (std::string& note : virtual_time->notes()) {
+      observations_.push_back({.kind = "virtual-time", .text = {std::move(note)}});
+    }
+  }
+
+  void observe_tracebacks(const Tracebacks& tracebacks) {
+    const auto& first = tracebacks.first();
+    const auto& early_end = engine_.early_end();
+    // The report of a crash quotes the end of that node's log.
+    if (!first || (early_end && early_end->node == first->node && tracebacks.count() == 1)) return;
+    const auto& nodes = engine_.options().nodes;
+    observations_.push_back({.kind = std::string(finding_kinds::traceback),
+                             .text = {tracebacks.describe(nodes)},
+                             .node = nodes[first->node],
+                             .time = first->at - engine_.started_at()});
+  }
+
+  void add_settings(EdnMap& extra) const {
+    const TestOptions& options = engine_.options();
+    extra.set("seed", options.seed);
+    extra.set(
+        "test",
+        Edn::map({{"node-count", options.nodes.size()},
+                  {"rate", options.rate},
+                  {"time-limit", std::chrono::duration<double>(options.time_limit).count()}}));
+    if (!recording_.name.empty()) extra.set("name", recording_.name);
+    if (!recording_.challenge.empty()) extra.set("challenge", recording_.challenge);
+    if (has_transactions(options.workload)) {
+      extra.set("consistency-models", options.consistency_models);
+    }
+  }
+
+  // The sections that show the verdict in the form of Maelstrom's checkers.
+  void add_sections(EdnMap& extra, const Verdict& verdict, std::span<const Finding> conduct) const {
+    const TestOptions& options = engine_.options();
+    if (!conduct.empty()) {
+      Edn warnings = to_edn(conduct, options.nodes, options.strict);
+      if (std::ranges::any_of(conduct, [&](const Finding& each) {
+            return std::ranges::count(options.fails_on, to_string(each.conduct)) > 0;
+          })) {
+        warnings.get_if<EdnMap>()->set("valid?", false);
+      }
+      extra.set("warnings", std::move(warnings));
+    }
+    if (const auto& early_end = engine_.early_end()) {
+      const bool failed = verdict.early_end()->severity == Severity::violation;
+      extra.set("early-end", Edn::map({{"valid?", failed ? Edn(false) : Edn::keyword("unknown")},
+                                       {"reason", early_end->reason}}));
+      if (early_end->kind == EarlyEnd::Kind::abandoned) extra.set("needs-real-time?", true);
+    }
+    const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
+    if (!options.server.empty() && empty_read != nullptr) {
+      extra.set("servers", Edn::map({{"valid?", false}, {"why", empty_read->text.front()}}));
+    }
+    EdnVector doubts;
+    for (const Verdict::Finding& each : observations_) {
+      if (each.severity == Severity::doubt) doubts.items.emplace_back(each.text.front());
+    }
+    if (doubts.items.empty()) return;
+    extra.set("doubts",
+              Edn::map({{"valid?", Edn::keyword("unknown")}, {"why", std::move(doubts)}}));
+  }
+
+  Edn verdict_edn(const Verdict& verdict, const CheckResult& workload) const {
+    Edn map = to_edn(verdict);
+    if (!workload.set_full || workload.set_full->died.empty()) return map;
+    EdnVector died;
+    for (const ElementId id : workload.set_full->died) {
+      died.items.push_back(engine_.history().elements.value(id));
+    }
+    map.get_if<EdnMap>()->set("died", std::move(died));
+    return map;
+  }
+
+  // Without a failure, the end of a long log is kept.
+  void write_timed_log(const Verdict& verdict) const {
+    if (programs_ == nullptr || programs_->timed_log.empty()) return;
+    std::vector<Time> focus;
+    for (const Verdict::Finding& finding : verdict.findings) {
+      if (finding.time) focus.push_back(engine_.started_at() + *finding.time);
+      for (const NamedOperation& operation : finding.operations) {
+        focus.push_back(engine_.started_at() + operation.end());
+      }
+    }
+    store_.write_file(timed_log_name, [&](std::ostream& out) {
+      GzipOutput packed(out);
+      programs_->timed_log.write(packed.stream(), focus);
+      packed.finish();
+    });
+  }
+
+  void save_without_trace(TestRun& run, std::optional<TraceFile>& trace) const {
+    trace.reset();
+    try {
+      write(run, nullptr, trace);
+    } catch (const std::exception&) {  // the first error is reported
+    }
+  }
+
+  void write(TestRun& run, const Simulated* simulated, std::optional<TraceFile>& trace) const {
+    store_.write_results(run.results);  // the smallest first
+    store_.write_file("jepsen.log",
+                      jepsen_log(recording_.command_line, run.results, run.headline.validity,
+                                 run.timing.launched, run.timing.ended));
+    store_.write_history(engine_.history());
+    if (!run.words.empty()) store_.write_file("why.txt", run.words);
+    store_.mark_latest();
+    if (trace) {
+      const bool passed = run.headline.validity == Validity::valid && !run.early_end;
+      std::optional<std::uint64_t> hash;
+      if (simulated != nullptr) hash = simulated->trace_hash;
+      if (run.timing.virtual_time) hash = run.timing.virtual_time->trace_hash;
+      trace->finish(passed,
+                    simulated != nullptr ? simulated->invariants.told : std::vector<Violation>(),
+                    hash);
+    }
+    write_timed_log(run.verdict);
+    if (recording_.report) run.report = report::write_report(run.folder);
+  }
+
+  const Engine& engine_;
+  const ConductLog& conduct_;
+  const Store& store_;
+  const Recording& recording_;
+  const ProgramObservers* programs_;  // null for strategies
+  std::vector<Verdict::Finding> observations_;
+};
+
+}  // namespace
+
+void conclude_test(TestRun& run, const Observed& observed, EdnMap extra, const Store& store,
+                   const Recording& recording, std::optional<TraceFile>& trace) {
+  Conclusion(observed, store, recording).draw(run, std::move(extra), observed.simulated, trace);
+}
+
+}  // namespace bruit::workbench

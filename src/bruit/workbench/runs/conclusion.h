@@ -1,0 +1,84 @@
+// The end of a test: from what was observed to its verdict, its results and its files.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/engine/skipped_work.h"
+#include "bruit/workbench/engine/stale_cause.h"
+#include "bruit/workbench/history/compressed_output.h"
+#include "bruit/workbench/history/store.h"
+#include "bruit/workbench/runs/test_run.h"
+#include "bruit/workbench/simulator/invariants/invariants.h"
+#include "bruit/workbench/trace/timed_log.h"
+#include "bruit/workbench/trace/trace_writer.h"
+#include "bruit/workbench/warnings/conduct_log.h"
+#include "bruit/workbench/warnings/programs/tracebacks.h"
+
+namespace bruit::workbench {
+
+// trace.jsonl.gz, from the first event to the verdict.
+class TraceFile {
+ public:
+  TraceFile(const Store& store, const TestOptions& options)
+      : file_(store.open_file("trace.jsonl.gz")),
+        packed_(file_->stream()),
+        writer_(packed_.stream(), options) {}
+
+  EventLog* log() { return &writer_; }
+  // Throws StoreError if anything could not be written.
+  void finish(bool passed, std::span<const Violation> violations,
+              std::optional<std::uint64_t> trace_hash) {
+    writer_.finish(passed, violations, trace_hash);
+    packed_.finish();
+    file_->commit();
+  }
+
+ private:
+  std::unique_ptr<StoreFile> file_;
+  GzipOutput packed_;
+  TraceWriter writer_;
+};
+
+// What only simulated nodes tell.
+struct Simulated {
+  const Invariants& checker;
+  InvariantReport invariants;
+  std::uint64_t trace_hash = 0;
+};
+
+// What is observed only in tests of programs.
+struct ProgramObservers {
+  ProgramObservers(const TestOptions& options, const Store& store, EventLogs& logs)
+      : skipped_work(options, logs),
+        tracebacks(options.nodes.size()),
+        timed_log(options.nodes, store.folder()) {
+    logs.add(&stale);
+    logs.add(&tracebacks);
+  }
+
+  SkippedWork skipped_work;
+  StaleReplyLog stale;
+  Tracebacks tracebacks;
+  TimedLog timed_log;  // it gets events only if the trace is recorded
+};
+
+struct Observed {
+  const Engine& engine;
+  const ConductLog& conduct;
+  const ProgramObservers* programs = nullptr;  // null for strategies
+  const Simulated* simulated = nullptr;        // null for programs
+  // How it differs. The test is then not valid, whatever its history shows.
+  std::optional<std::string> second_run_differs{};
+};
+
+// Completes `run`, whose results also get the entries of `extra`. It judges before it writes, so a
+// full disk does not prevent a verdict. If the trace has filled the disk, it is dropped.
+void conclude_test(TestRun& run, const Observed& observed, EdnMap extra, const Store& store,
+                   const Recording& recording, std::optional<TraceFile>& trace);
+
+}  // namespace bruit::workbench

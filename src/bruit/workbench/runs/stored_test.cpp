@@ -1,0 +1,51 @@
+#include "bruit/workbench/runs/stored_test.h"
+
+#include <utility>
+
+#include "bruit/workbench/history/edn_fields.h"
+#include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/history/run_settings.h"
+
+namespace bruit::workbench {
+namespace {
+
+// {"gossip" {:sent 24, :cut 2}, ..}
+MessageFates fates_in(const Edn* types) {
+  MessageFates fates;
+  const auto* const map = types == nullptr ? nullptr : types->get_if<EdnMap>();
+  if (map == nullptr) return fates;
+  for (const auto& [type, counts] : map->entries) {
+    FateCount& found = fates[edn_text(&type)];
+    found.sent = static_cast<std::uint64_t>(edn_integer(counts.at("sent")));
+    for (const Fate fate : all_fates) {
+      found.met[static_cast<std::size_t>(fate)] =
+          static_cast<std::uint64_t>(edn_integer(counts.at(to_string(fate))));
+    }
+  }
+  return fates;
+}
+
+}  // namespace
+
+std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) {
+  Edn results;
+  try {
+    results = read_stored_results(folder);
+  } catch (const HistoryError&) {
+    return std::nullopt;
+  }
+  std::optional<Verdict> verdict = stored_verdict(results);
+  if (!verdict) return std::nullopt;
+  using Seconds = std::chrono::duration<double>;
+  return StoredTest{
+      .verdict = *std::move(verdict),
+      .completed_operations = static_cast<std::uint64_t>(edn_integer(results.at("stats", "count"))),
+      .fates = fates_in(results.at("message-types")),
+      .waited_for_timers = Seconds(edn_real(results.at("waited-for-timers"))),
+      .waited_for_outside = Seconds(edn_real(results.at("waited-in-real-time"))),
+      .is_repeatable = edn_is_true(results.at("repeatable?")),
+      .obstacles = edn_texts(results.at("not-repeatable-because")),
+      .shared_files = edn_texts(results.at("shared-files"))};
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,32 @@
+// StoredTest: what the results of a test of programs say, for `bruit hunt`.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/faults/message_fates.h"
+
+namespace bruit::workbench {
+
+struct StoredTest {
+  Verdict verdict;
+  std::uint64_t completed_operations = 0;
+  MessageFates fates{};
+  // In real time.
+  std::chrono::duration<double> waited_for_timers{};
+  std::chrono::duration<double> waited_for_outside{};
+  // Of a test in virtual time, as in VirtualTimeReport.
+  bool is_repeatable = false;
+  std::vector<std::string> obstacles{};
+  std::vector<std::string> shared_files{};
+};
+
+// Nothing if `folder` has no readable results with a verdict, as on a full disk.
+std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,94 @@
+"""The report of a failed run opens on the failure, with the lines of the nodes' logs.
+
+Usage: failure_test.py BRUIT [unittest arguments]
+"""
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from selenium.webdriver.common.by import By
+
+from browser import console_errors, frame, open_browser, open_report
+
+BRUIT = os.path.abspath(sys.argv.pop(1))
+FAILING = Path(__file__).resolve().parents[1] / "virtual_time/nodes/failing.py"
+HOSTILE = "</script><img src=x onerror=window.broken=1><script>window.broken=1</script><!-- @DATA@ & <u>"
+
+
+class FailureTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.driver = open_browser(1280, 900)
+        cls.addClassCleanup(cls.driver.quit)
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory(prefix="bruit-browser-")
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def tearDown(self):
+        self.assertEqual(console_errors(self.driver), [])
+
+    def bruit(self, *arguments):
+        done = subprocess.run([BRUIT, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
+        if "virtual time is unavailable" in done.stderr:
+            self.skipTest(done.stderr)
+        self.assertIn(done.returncode, (1, 255), done.stderr)
+        open_report(self.driver, next(self.folder.rglob("report.html")))
+        frame(self.driver)
+        return done.stdout
+
+    def open_ids(self, nodes, *arguments):
+        self.bruit("test", "--virtual-time", "-w", "unique-ids", "--node-count", nodes, "--rate", 20, "--time-limit", 5,
+                   "--seed", 1, "--bin", sys.executable, "--", FAILING, *arguments)
+
+    def value(self, expression):
+        frame(self.driver)
+        return self.driver.execute_script(f"return {expression}")
+
+    def rows(self, kind):
+        return self.value(f"[...document.querySelectorAll('#events tr.{kind}')]"
+                          ".map((row) => [...row.cells].map((cell) => cell.textContent))")
+
+    def test_the_guilty_operations_are_in_view_with_labelled_arrows_and_log_lines_at_their_times(self):
+        self.open_ids(1, "hostile", HOSTILE)
+        self.assertEqual(self.value("[...document.querySelectorAll('main > section:not([hidden])')][0].id"),
+                         "spacetime-section")
+        self.assertEqual(self.value("bruit.failure.inView().map((each) => each.text)"), ['generate "n0-25" -> ok'] * 2)
+        self.assertIn("generate_ok", self.value("bruit.spaceTime.stats.labels"))
+        times = {text: at for at, _, text in self.rows("line")}
+        self.assertEqual([times[f"request {count} {HOSTILE}"] for count in (49, 50)],
+                         [at for at, _, _ in self.rows("named")])
+        self.assertNotIn(f"request 90 {HOSTILE}", times)
+        self.assertIsNone(self.value("window.broken ?? document.querySelector('#events img, #events u')"))
+
+        # The list follows the diagram.
+        self.driver.find_element(By.ID, "zoom-all").click()
+        self.assertIn(f"request 5 {HOSTILE}", [text for _, _, text in self.rows("line")])
+        self.driver.find_element(By.ID, "zoom-failure").click()
+        self.assertEqual(len(self.rows("line")), len(times))
+
+    def test_the_interval_of_a_crash_ends_at_the_crash(self):
+        self.open_ids(2, "crashes")
+        self.assertRegex(self.rows("named")[-1][2], "^node n0 exited")
+        self.assertIn("KeyError: 'the second failure'", [text for _, _, text in self.rows("line")])
+        self.assertIs(self.value("bruit.data.failure.to === bruit.failure.inView().find((each) => each.node === 0).to"),
+                      True)
+
+    def test_the_finding_of_a_raft_hides_its_heartbeats_and_has_its_command(self):
+        said = self.bruit("hunt", "--virtual-time", "-w", "lin-kv", "--seed", 1, "--for", "5min", "--shrink-for", "3s",
+                          "--bin", Path(BRUIT).with_name("raft"), "--", "--bug", "leader-read")
+        self.assertEqual(self.driver.find_element(By.ID, "verdict").text, "Invalid")
+        self.assertIn(self.driver.find_element(By.ID, "kinds").text + "\n", said)
+        self.assertIn(f"  {self.driver.find_element(By.CSS_SELECTOR, '.replay code').text}\n", said)
+        self.assertGreaterEqual(self.value("bruit.failure.inView().length"), 2)
+        without = self.value("bruit.spaceTime.stats.inView")
+        self.driver.find_element(By.ID, "hide-heartbeats").click()
+        self.assertGreater(self.value("bruit.spaceTime.stats.inView"), without)
+
+
+if __name__ == "__main__":
+    unittest.main()
