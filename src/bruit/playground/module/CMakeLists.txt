@@ -13,11 +13,12 @@ file(GLOB_RECURSE core CONFIGURE_DEPENDS "${source}/core/*.cpp")
 file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/basics/*.cpp" "${source}/workbench/options/*.cpp" "${source}/workbench/history/*.cpp"
   "${source}/workbench/network/*.cpp" "${source}/workbench/faults/*.cpp" "${source}/workbench/nodes/*.cpp"
-  "${source}/workbench/engine/*.cpp" "${source}/workbench/warnings/*.cpp" "${source}/workbench/trace/*.cpp"
-  "${source}/workbench/simulator/invariants/*.cpp")
+  "${source}/workbench/engine/*.cpp" "${source}/workbench/warnings/*.cpp" "${source}/workbench/trace/*.cpp")
+file(GLOB_RECURSE members CONFIGURE_DEPENDS
+  "${source}/workbench/simulator/invariants/*.cpp" "${source}/workbench/simulator/members/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
-  "/(library_host|lines|parallel|store|compressed_input|txn_.*|trace_reader|trace_writer|body_writer|packet_printer|verdict|headline|stale_cause)\\.cpp$")
-add_executable(bruit ${core} ${rooms}
+  "/(library_host|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|verdict|judge|named_operation|timed_log|headline|stale_cause)\\.cpp$")
+add_executable(bruit ${core} ${rooms} ${members}
   module.cpp workloads.cpp boost_json.cpp
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
   "${source}/maelstrom/numbers/long_exponents.cpp" "${source}/maelstrom/message.cpp" "${source}/maelstrom/services.cpp"
@@ -33,6 +34,7 @@ set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")
 bruit_unite(bruit)
 bruit_unite(bruit core "${source}/core")
+bruit_unite(bruit members "${source}/workbench/simulator/invariants" "${source}/workbench/simulator/members")
 set_source_files_properties(boost_json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(bruit PRIVATE "${source}/..")
 target_compile_definitions(bruit PRIVATE FMT_HEADER_ONLY BOOST_JSON_STATIC_LINK BOOST_JSON_NO_LIB
