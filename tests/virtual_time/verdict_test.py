@@ -26,7 +26,11 @@ class Verdicts(Case):
         run = self.hunt("-w", "lin-kv", "--exact-node-count", 2, *failing("proxies"))
         self.assertEqual(self.assert_one_verdict(run), ["empty-read"])
         self.assertRegex(self.explain(run.results["run"]), r">> n\d: read .* -> failed :key-does-not-exist")
+        self.assertIn("Kind of violation: empty-read", self.check(run.results["run"]))
         self.bruit(*printed_command(run), "fixed")
+
+    def check(self, run):
+        return subprocess.run([BRUIT, "check", run], cwd=self.directory, capture_output=True, text=True).stderr
 
     def test_an_early_end_does_not_hide_a_violation(self):
         run = self.virtual(*IDS, "--node-count", 1, *failing("repeats-and-spins"), status=1)
@@ -38,6 +42,7 @@ class Verdicts(Case):
         text = self.explain("store/latest")
         self.assertRegex(text, r"(?s)>> The log of n1 has a traceback[^\n]*the first failure.*n0 log: +KeyError")
         self.assertRegex(text.splitlines()[-1], r">> node n0 exited")
+        self.assertRegex(self.check("latest"), r"own verdict is INVALID.*\n +node n0 exited")
 
     def test_a_crash_with_one_node_suggests_more_unless_their_number_was_given(self):
         flags = ["-w", "unique-ids", *failing("needs-peers")]

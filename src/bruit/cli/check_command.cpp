@@ -19,6 +19,8 @@
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/engine/results.h"
+#include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/history/edn_fields.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/report/diagnosis.h"
@@ -48,6 +50,21 @@ struct CheckCommand {
     if (!note.empty()) workbench::say("note: {}\n", note);
   }
 
+  // A run of bruit was judged under the flags of its test, and by more than its history.
+  static void note_own_verdict(const workbench::Judgement& judgement) {
+    const auto own = workbench::stored_verdict(judgement.stored_results);
+    if (!own) return;
+    const bool has_other_cause = own->validity() == workbench::Validity::invalid &&
+                                 workbench::edn_is_true(judgement.results.at("workload", "valid?"));
+    if (own->validity() == workbench::validity_of(judgement.results) && !has_other_cause) return;
+    workbench::say(
+        "note: This check has only the history, and not the flags of the test. The run's own "
+        "verdict is {}.\n",
+        own->line());
+    for (const std::string& reason : own->reasons()) workbench::say("  {}\n", reason);
+    workbench::say("{}", own->kinds_line());
+  }
+
   int run() const {
     const workbench::Judgement judgement = [&] {
       try {
@@ -64,6 +81,7 @@ struct CheckCommand {
     }
     if (!judgement.words.empty()) workbench::say("{}", judgement.words);
     for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
+    note_own_verdict(judgement);
     switch (workbench::validity_of(results)) {
       case workbench::Validity::valid:
         note_stored_failure(judgement);
