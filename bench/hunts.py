@@ -3,6 +3,7 @@
 
     bench/hunts.py BIN                  hunt each faulty node --tries times, and test it --tests times for 20 s
     bench/hunts.py BIN --right 10min    hunt each correct node for this long; any finding is a false alarm
+    bench/hunts.py BIN --right 300      the same with 300 tests of each
     bench/hunts.py BIN --keep DIR       save the smallest test of each faulty node, for tests/wrong_nodes/replay.py
 
 BIN is the build's bin directory. --only WORD selects the nodes whose line contains WORD, and --at-once N runs N hunts
@@ -179,11 +180,12 @@ def wrong_nodes(bruit, nodes, options):
 
 
 def right_nodes(bruit, nodes, options):
-    row("workload", "node", "runs", "undecided", "found")
-    row(*["---"] * 5)
+    row("workload", "node", "runs", "undecided", "checked the recovery", "found")
+    row(*["---"] * 6)
     with ThreadPoolExecutor(options.at_once) as pool:
-        for node, outcome in zip(nodes, pool.map(lambda node: hunt(bruit, node, 1, ["--for", options.right]), nodes)):
-            row(node.workload, f"`{node.name}`", outcome["runs"], outcome["undecided"], outcome.get("why", "nothing"))
+        for node, outcome in zip(nodes, pool.map(lambda node: hunt(bruit, node, 1, ["--tests" if options.right.isdigit() else "--for", options.right]), nodes)):
+            row(node.workload, f"`{node.name}`", outcome["runs"], outcome["undecided"], outcome["checked_recovery"],
+                outcome.get("why", "nothing"))
             if outcome["found"]:
                 print(outcome["said"], file=sys.stderr)
 
@@ -191,7 +193,7 @@ def right_nodes(bruit, nodes, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("bin", type=Path)
-    parser.add_argument("--right", metavar="TIME")
+    parser.add_argument("--right", metavar="TIME_OR_TESTS")
     parser.add_argument("--only", metavar="WORD", default="")
     parser.add_argument("--tries", type=int, default=10)
     parser.add_argument("--tests", type=int, default=6)

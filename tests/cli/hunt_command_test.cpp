@@ -16,7 +16,7 @@ using testing::Not;
 TEST(HuntCommand, SaysWhatWasTriedAndLeavesNothing) {
   const TemporaryFolder folder;
   const std::filesystem::path store = folder.path() / "not/there";
-  const Finished hunted = run_bruit({"hunt", "--strategy", "rounds", "--for", "300ms", "--seed",
+  const Finished hunted = run_bruit({"hunt", "--strategy", "rounds", "--tests", "200", "--seed",
                                      "1", "--jobs", "2", "--store", store.string()});
   EXPECT_EQ(hunted.code, 0) << hunted.out << hunted.err;
   EXPECT_THAT(hunted.out, ContainsRegex("messages +sent +loss +duplicate +hold +cut +pause\n"));

@@ -64,7 +64,7 @@ TEST(HuntFindings, ABroadcastWithoutRetriesFailsOnlyTheChallengeWithPartitions) 
   EXPECT_EQ(found.code, 1);
   EXPECT_THAT(found.out, HasSubstr("occurs with 5 nodes and a partition.\n"));
   EXPECT_THAT(found.out, Not(HasSubstr("Maelstrom")));
-  BruitCommand calm("hunt", {"--challenge", "3B", "--strategy", "flood", "--for", "500ms"});
+  BruitCommand calm("hunt", {"--challenge", "3B", "--strategy", "flood", "--tests", "50"});
   EXPECT_EQ(calm.finish().code, 0);
 }
 
@@ -94,8 +94,8 @@ TEST(HuntFindings, NameWhatMaelstromAndTheChallengesDoNotHave) {
 }
 
 TEST(HuntFindings, NothingFoundListsTheWarnings) {
-  BruitCommand hunt("hunt", {"--challenge", "3a", "--bin", bad_node("repeats-values"), "--for",
-                             "2s", "--jobs", "2"});
+  BruitCommand hunt("hunt", {"--challenge", "3a", "--bin", bad_node("repeats-values"), "--tests",
+                             "8", "--jobs", "2"});
   const Finished hunted = hunt.finish();
   EXPECT_EQ(hunted.code, 0) << hunted.out << hunted.err;
   EXPECT_THAT(hunted.out, testing::ContainsRegex("Add --strict[^\n]*\n  in [0-9]+ runs?: "));

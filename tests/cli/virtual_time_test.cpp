@@ -45,7 +45,7 @@ TEST(VirtualTest, DoesNotCallAValueLostBeforeItsBudgetIsOver) {
                              "--max-latency", "60s", "--median-latency", "60s"});
   EXPECT_EQ(test.finish().code, 0) << test.file("results.edn");
   BruitCommand hunt("hunt", {"--strategy", "rounds", "--max-latency", "30s", "--median-latency",
-                             "30s", "--for", "300ms"});
+                             "30s", "--tests", "60"});
   const Finished hunted = hunt.finish();
   EXPECT_EQ(hunted.code, 0) << hunted.out;
 }

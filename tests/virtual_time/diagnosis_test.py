@@ -43,7 +43,7 @@ class Interpreters(Case):
 
     def test_an_interpreter_runs_a_script_of_the_current_directory(self):
         commands = (["test", *ECHO, "--virtual-time"], ["challenge", 1, "--virtual-time", "--no-report"],
-                    ["hunt", "-w", "echo", "--kinds", "none", "--for", "1ms", "--jobs", 1, "--seed", 3])
+                    ["hunt", "-w", "echo", "--kinds", "none", "--tests", 5, "--seed", 3])
         for command in commands:
             for words in ([self.python, "my_echo.py"], [f"{self.python} my_echo.py"], [sys.executable, "my_echo.py"]):
                 with self.subTest(command=command[0], words=words):

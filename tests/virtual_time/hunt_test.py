@@ -72,7 +72,7 @@ class CommandLine(Case):
         _, interpreter, _, script = python(NODES / "awkward.py")
         for command in (["test", "--time-limit", "0.3", "--rate", 50, "--nemesis", "none"],
                         ["test", "--time-limit", "0.3", "--rate", 50, "-n", "a"],
-                        ["hunt", "--for", "2s", "--kinds=loss,cut"]):
+                        ["hunt", "--tests", 5, "--kinds=none"]):
             with self.subTest(command):
                 self.bruit(command[0], "-w", "echo", "--bin", interpreter, *command[1:],
                            "--", "-u", script, "show_randomness")
@@ -89,7 +89,7 @@ class CommandLine(Case):
 
 class Coverage(Case):
     def test_the_default_faults_leave_clocks_alone(self):
-        run = self.bruit("hunt", "-w", "unique-ids", "--for", "3s", "--seed", 1,
+        run = self.bruit("hunt", "-w", "unique-ids", "--tests", 20, "--seed", 1,
                          *python(WRONG_NODES / "wall-clock-ids"))
         self.assertEqual([run.results["with_fault"][kind] for kind in ("clock-offset", "drift", "clock-step")], [0] * 3)
         self.assertRegex(run.said, r"\d+ tests? ran in virtual time, and \d+ with real threads")

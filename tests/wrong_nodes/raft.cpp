@@ -41,6 +41,7 @@ const std::map<string, string> bugs = {
     {"stale-truncate", "truncates its log after every append, even a delayed one"},
     {"double-vote", "votes for several candidates in one term"},
     {"vote-not-saved", "forgets its vote in a restart"},
+    {"vote-not-cleared", "keeps its vote when a new term begins"},
     {"old-votes", "counts votes from earlier terms"},
     {"duplicate-votes", "counts the same voter twice"},
 };
@@ -234,7 +235,7 @@ class Node {
       }
       term_ = term;
       role_ = follower;
-      vote_.clear();
+      if (!has("vote-not-cleared")) vote_.clear();
       leader_.clear();
     }
     if (type == vote_request) on_vote_request(from, term, body);

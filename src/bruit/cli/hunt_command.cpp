@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
-#include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/hunt_bounds.h"
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/recording_flags.h"
@@ -26,27 +26,21 @@
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
-#include "bruit/cli/output/command_line.h"
-#include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/hunt_conclusion.h"
 #include "bruit/cli/output/hunt_report.h"
 #include "bruit/cli/output/junit.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/status_line.h"
 #include "bruit/cli/suggestion.h"
-#include "bruit/core/duration.h"
 #include "bruit/platform/files.h"
 #include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
-#include "bruit/workbench/engine/verdict.h"
-#include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/engine/judge.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/options/challenge.h"
-#include "bruit/workbench/report/outline.h"
-#include "bruit/workbench/report/report.h"
-#include "bruit/workbench/report/story.h"
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
@@ -58,19 +52,14 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 using workbench::HuntFault;
-using workbench::HuntFind;
 using workbench::HuntProgress;
 using workbench::HuntResult;
 using workbench::say;
-using workbench::say_to;
 
 // Tests wait for most of their time. Guess: so many a core leave programs in Python room.
 constexpr unsigned jobs_a_core = 10;
 constexpr std::uint64_t most_jobs = 1000;
 constexpr std::uint64_t nodes_most_allowed = 25;
-constexpr std::size_t story_lines = 60;
-// Beyond --for and --shrink-for, for the last tests and the reruns.
-constexpr std::chrono::seconds extra_time(60);
 
 // Most programs keep nothing on a disk, and would fail by any kill. Many may trust their clocks.
 // A server does keep its state, so it gets power cuts.
@@ -109,15 +98,25 @@ std::vector<HuntFault> parse_kinds(const std::vector<std::string>& words) {
   return faults;
 }
 
+// Returns the name of a kind of violation that was written in any letter case.
+std::string violation_kind(const std::string& written) {
+  const std::vector<std::string> names = workbench::violation_kind_names();
+  std::string_view word = workbench::trim(written);
+  if (word.starts_with(':')) word.remove_prefix(1);  // as in results.edn
+  for (const std::string& name : names) {
+    if (workbench::ascii_lower(name) == workbench::ascii_lower(word)) return name;
+  }
+  const std::string nearest = nearest_name(word, names);
+  throw CLI::ValidationError(
+      fmt::format("{} is not a kind of violation. {}", written,
+                  nearest.empty() ? "A finding names its own in the line \"Kind of violation\""
+                                  : fmt::format("Did you mean {}?", nearest)));
+}
+
 std::vector<std::string> single_challenges() {
   std::vector<std::string> names = workbench::series_names();
   std::erase_if(names, [](const std::string& name) { return name == "all" || name == "series"; });
   return names;
-}
-
-bool may_need_peers(const workbench::Verdict& verdict, const workbench::HuntCase& test) {
-  return verdict.early_end() != nullptr && test.nodes == 1 && !test.has_fixed_node_count &&
-         !test.has_fixed_cluster;
 }
 
 // store/hunt/<time>. It goes again, with the folders above that were made for it, unless it is to
@@ -158,7 +157,7 @@ struct HuntCommand {
   std::string challenge;
   std::string program;
   std::vector<std::string> arguments;
-  std::chrono::nanoseconds time = std::chrono::seconds(60);
+  HuntBounds bounds;
   unsigned jobs = jobs_a_core * std::max(1U, std::thread::hardware_concurrency());
   std::vector<std::string> kinds;
   SocketFlags sockets;
@@ -170,7 +169,9 @@ struct HuntCommand {
   bool real_time = !platform::can_observe_waiting();
   bool skip_waiting = false;
   bool needs_virtual_time = false;
-  std::chrono::nanoseconds shrinking_time = workbench::HuntLimits{}.shrinking_time;
+  std::vector<std::string> ignored;
+  bool skips_initial_sync = false;
+  std::optional<std::uint64_t> event_limit;
   bool keep_going = false;
   std::string json_file;
   std::string junit_file;
@@ -182,8 +183,7 @@ struct HuntCommand {
     const std::optional<std::string> obstacle = choose_time(plan);
     HuntFolder folder(store);
     const std::unique_ptr<workbench::TestJobs> running = make_jobs(plan, folder.path());
-    say("searching for {}, seed {}; with shrinking and reruns, at most {}\n",
-        core::format_duration(time), plan.seed, core::format_duration(time_max()));
+    say("{}\n", bounds.describe(plan.seed, sockets.has_server()));
     if (!hunts_strategy() && !platform::can_observe_waiting()) {
       say("note: tests run in real time, because skipping idle time needs Linux\n");
     } else if (obstacle) {
@@ -202,9 +202,16 @@ struct HuntCommand {
     }
     const auto began = steady_clock::now();
     const HuntResult result = search(plan, *running);
-    if (result.find) folder.keep();
+    const HuntConclusion conclusion{.result = result,
+                                    .plan = plan,
+                                    .jobs = *running,
+                                    .folder = folder.path(),
+                                    .is_strict = strict,
+                                    .was_interrupted = heed_interrupts(),
+                                    .was_shrinking_wanted = bounds.wants_shrinking()};
+    if (conclusion.keeps_run()) folder.keep();
     const std::chrono::duration<double> took = steady_clock::now() - began;
-    const int code = tell(result, plan, *running, folder.path(), out);
+    const int code = conclusion.print(out);
     if (!json_file.empty()) {
       write_text("--json", json_file, boost::json::serialize(hunt_json(result, plan)) + "\n");
     }
@@ -215,8 +222,6 @@ struct HuntCommand {
  private:
   // A program, or a strategy in virtual time.
   bool hunts_strategy() const { return program.empty(); }
-
-  std::chrono::nanoseconds time_max() const { return time + shrinking_time + extra_time; }
 
   // Uses virtual time if it can, and returns the obstacle if it cannot.
   std::optional<std::string> choose_time(workbench::HuntPlan& plan) const {
@@ -249,8 +254,8 @@ struct HuntCommand {
                                    "the built-in strategies support only broadcast. To test "
                                    "another workload, use --bin PROGRAM");
       }
-      for (const char* flag :
-           {"--consistency-models", "--strict", "--real-time", "--skip-waiting"}) {
+      for (const char* flag : {"--consistency-models", "--strict", "--real-time", "--skip-waiting",
+                               "--ignore", "--no-initial-sync", "--event-limit"}) {
         if (app->count(flag) == 0) continue;
         throw IdleFlag(flag, "it applies only to programs. Add --bin, or remove the flag");
       }
@@ -275,10 +280,24 @@ struct HuntCommand {
                                      .folder = folder,
                                      .width = jobs,
                                      .skips_waiting = !real_time,
-                                     .has_sockets = plan.sockets});
+                                     .has_sockets = plan.sockets,
+                                     .ignored = ignored,
+                                     .event_limit = event_limit,
+                                     .stops_slow_tests = !bounds.is_counted()});
   }
 
   workbench::HuntPlan make_plan() const {
+    workbench::HuntPlan plan = plan_of_cluster();
+    plan.sockets = sockets.has_sockets();
+    plan.has_real_threads = !bounds.is_counted();
+    plan.syncs_first = !skips_initial_sync;
+    plan.has_directories =
+        sockets.has_server() ||
+        (!hunts_strategy() && workbench::Program(program, arguments).wants_folder());
+    return plan;
+  }
+
+  workbench::HuntPlan plan_of_cluster() const {
     workbench::HuntPlan plan{.workload = *workbench::parse_workload(workload),
                              .faults = {},
                              .nodes_most = exact_nodes.value_or(nodes_most),
@@ -286,14 +305,13 @@ struct HuntCommand {
                              .seed = seed ? *seed : std::random_device{}() % 1'000'000};
     if (!challenge.empty()) {
       plan = workbench::plan_for_challenge(challenge, plan.seed);
-      plan.sockets = sockets.has_sockets();
       if (app->count("--workload") == 0 || workload == to_string(plan.workload)) return plan;
       throw CLI::ValidationError("--workload",
                                  fmt::format("challenge {} uses {}, not {}; omit -w", challenge,
                                              to_string(plan.workload), workload));
     }
     plan.faults = parse_kinds(kinds.empty() ? usual_kinds(sockets.has_server()) : kinds);
-    plan.sockets = sockets.has_sockets();
+    plan.are_faults_requested = !kinds.empty();
     if (app->count("--node-count") > 0) plan.long_test_nodes_max = nodes_most;
     plan.has_fixed_node_count = exact_nodes.has_value();
     return plan;
@@ -316,17 +334,15 @@ struct HuntCommand {
 
   HuntResult search(const workbench::HuntPlan& plan, workbench::TestJobs& running) const {
     const auto& interrupted = heed_interrupts();
-    steady_clock::duration searched{};  // without what was spent on a find that was none
-    const workbench::HuntLimits limits{
-        .search_is_over = [&] { return searched >= time; },
-        .stop = [&interrupted] { return interrupted.load(); },
-        .shrinking_time = std::chrono::duration_cast<std::chrono::milliseconds>(shrinking_time),
-        .keep_going = keep_going,
-        .deadline = steady_clock::now() + time_max()};
+    HuntProgress progress;  // only what the limits read
+    workbench::HuntLimits limits = bounds.limits(sockets.has_server(), progress);
+    limits.stop = [&interrupted] { return interrupted.load(); };
+    limits.keep_going = keep_going;
     StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
     const auto began = steady_clock::now();
     return workbench::hunt(plan, limits, running, [&](const HuntProgress& now) {
-      searched = now.spent[static_cast<std::size_t>(HuntProgress::Phase::search)];
+      progress.spent = now.spent;
+      progress.runs = now.runs;
       if (!line.due()) return;
       const double elapsed = std::chrono::duration<double>(steady_clock::now() - began).count();
       std::string text = fmt::format("{:.0f} s, {}", elapsed, workbench::count_of(now.runs, "run"));
@@ -336,85 +352,6 @@ struct HuntCommand {
       if (now.smallest) text += ": " + in_words(*now.smallest);
       line.show(text);
     });
-  }
-
-  int tell(const HuntResult& result, const workbench::HuntPlan& plan,
-           const workbench::TestJobs& running, const fs::path& folder, std::FILE* out) const {
-    if (!result.find) {
-      const bool interrupted = heed_interrupts();
-      const std::string_view outcome = interrupted ? "Interrupted; nothing found in"
-                                       : result.is_inconclusive()
-                                           ? "The search is inconclusive after"
-                                           : "Nothing found in";
-      say_to(out, "{} {}.\n{}", outcome, workbench::count_of(result.progress.runs, "run"),
-             what_was_tried(result.progress, plan) + describe_warnings(result.progress, strict));
-      return result.is_inconclusive() || interrupted ? exit_unknown : exit_valid;
-    }
-    const HuntFind& find = *result.find;
-    keep_only(find.outcome.folder, folder);
-    const fs::path schedule = folder / "schedule.txt";
-    workbench::write_whole_file(schedule, workbench::schedule_of(find.test));
-    std::vector<std::string> words = running.command(find.test, schedule);
-    words.insert(words.begin(), "bruit");
-    workbench::write_whole_file(find.outcome.folder / workbench::report::replay_file_name,
-                                shell_line(words) + "\n");
-    const fs::path report = workbench::report::write_report(find.outcome.folder);
-    const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
-    say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
-           find.outcome.why);
-    const workbench::Verdict verdict =
-        workbench::stored_verdict(record.results).value_or(workbench::Verdict());
-    say_to(out, "{}", verdict.kinds_line());
-    if (may_need_peers(verdict, find.test)) {
-      say_to(out,
-             "The cluster had only one node. If the program needs peers, search with "
-             "--exact-node-count, such as --exact-node-count 3.\n");
-    }
-    const std::string loss = plan.workload == workbench::Workload::broadcast && !plan.sockets
-                                 ? workbench::report::loss_in_words(record)
-                                 : "";
-    say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
-    if (!result.progress.why_real_time.empty()) say_to(out, "{}", describe_time(result.progress));
-    if (!find.outcome.shared_files.empty()) {
-      say_to(out, "The result is inconclusive, because another test may have caused it. {}\n",
-             workbench::describe_shared_files(find.outcome.shared_files));
-    } else if (find.is_doubtful) {
-      say_to(out,
-             "The result is inconclusive: the failure is too rare to tell whether the nodes are "
-             "wrong, or needed more than {} to recover.\n",
-             core::format_duration(find.test.recovery));
-    }
-    if (result.progress.is_shrinking_cut_short && shrinking_time > std::chrono::seconds(0)) {
-      say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
-             heed_interrupts() ? "" : " To give it more time, raise --shrink-for.");
-    }
-    say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
-           describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
-           describe_repeatability(find), shell_line(words));
-    if (find.test.time_scale || plan.sockets) {
-      const auto time_scale = find.test.time_scale.value_or(workbench::Duration::zero());
-      say_to(out, "Outline of one failing run:\n\n{}\n",
-             workbench::report::outline_of(record, time_scale, story_lines));
-    }
-    say_to(out, "{}\n\n{}\n", workbench::report::title_of_story(record),
-           workbench::report::story_of(record, story_lines));
-    say_to(out, "Explanation: {}\nReport: {}\n",
-           shell_line({"bruit", "explain", find.outcome.folder.string()}), report.string());
-    return find.is_doubtful ? exit_unknown : exit_invalid;
-  }
-
-  // Others that failed on the way are larger, or fail less often.
-  static void keep_only(const fs::path& run, const fs::path& folder) {
-    std::error_code ignored;
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
-      const fs::path relative = run.lexically_relative(entry.path());
-      if (relative == ".") continue;
-      if (relative.empty() || *relative.begin() == "..") {
-        fs::remove_all(entry.path(), ignored);
-      } else {
-        keep_only(run, entry.path());
-      }
-    }
   }
 
   void write_junit(const HuntResult& result, const workbench::HuntPlan& plan,
@@ -436,6 +373,7 @@ struct HuntCommand {
       test.outcome = JunitCase::Outcome::unknown;
       const HuntProgress& progress = result.progress;
       test.why = fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
+      if (!progress.gaps.empty()) test.why = fmt::to_string(fmt::join(progress.gaps, "\n"));
       if (!progress.why_unchecked.empty()) test.why = progress.why_unchecked;
       if (progress.runs == progress.undecided) test.why = "every run was inconclusive";
       if (progress.runs == 0) test.why = "no test finished";
@@ -458,16 +396,12 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
   command
       ->add_option("--bin", state->program, "Test this program, which speaks Maelstrom's protocol")
       ->type_name("PROGRAM");
-  add_duration_option(*command, "--for", state->time,
-                      "Search for this long. The whole command takes at most --shrink-for and a "
-                      "minute more");
-  add_duration_option(*command, "--shrink-for", state->shrinking_time,
-                      "Shrink a failing test for at most this long (0s: do not shrink)",
-                      std::chrono::nanoseconds::zero());
+  state->bounds.add_to(*command);
   command
       ->add_option("--jobs", state->jobs,
-                   "Run at most N tests at once, and fewer while the machine is busy. Default: ten "
-                   "per core, or one per core with --strategy")
+                   "Run at most N tests at once, and fewer while the machine is busy. The "
+                   "occasional test in real time runs beside them. Default: ten per core, or one "
+                   "per core with --strategy")
       ->check(whole_number(1, most_jobs));
   command
       ->add_option("--kinds", state->kinds,
@@ -501,6 +435,22 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
       ->excludes("--kinds", "--node-count", "--exact-node-count", "--consistency-models");
   command->add_flag("--strict", state->strict,
                     "Treat protocol violations as failures instead of warnings");
+  command
+      ->add_option("--ignore", state->ignored,
+                   "Count the tests that have only these kinds of violation, and search on. "
+                   "Separate the kinds by commas, as in lost-value,G2-item")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->transform(violation_kind, "")
+      ->type_name("KINDS");
+  command->add_flag("--no-initial-sync", state->skips_initial_sync,
+                    "Let a power cut also undo what the nodes wrote before the load");
+  command
+      ->add_option(
+          "--event-limit", state->event_limit,
+          "Stop a test that has more than N events, such as messages and timers, within 10 s of "
+          "virtual time. Default: a limit that grows with its nodes and operations")
+      ->check(whole_number(1));
   command->add_flag("--real-time", state->real_time,
                     "Run every test in real time, without virtual time and without skipping");
   command

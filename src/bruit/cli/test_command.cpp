@@ -22,6 +22,7 @@
 #include "bruit/cli/flags/simulated_strategy.h"
 #include "bruit/cli/flags/socket_flags.h"
 #include "bruit/cli/flags/test_flags.h"
+#include "bruit/cli/flags/verdict_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -38,7 +39,6 @@
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/store_estimate.h"
 #include "bruit/workbench/runs/test_run.h"
-#include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::cli {
 namespace {
@@ -56,9 +56,7 @@ struct TestCommand {
   TestFlags flags;
   FaultFlags faults;
   SocketFlags sockets;
-  bool allows_failures = false;
-  bool requires_proof = false;
-  std::vector<std::string> fails_on;
+  VerdictFlags verdict;
   std::string program;
   std::vector<std::string> arguments;
   std::string store = "store";
@@ -72,14 +70,12 @@ struct TestCommand {
   // Of a program only the test counts.
   workbench::SimulationOptions options() const {
     workbench::TestOptions test = flags.options();
-    test.allows_failures = allows_failures;
-    test.requires_proof = requires_proof;
-    test.fails_on = fails_on;
     if (!program.empty()) {
       strategy.expect_none();
       sockets.apply_to(test);
       faults.apply_to(test, FaultFlags::Nodes::programs);
       check_faults_of_servers(test);
+      verdict.apply_to(test);
       return {.test = std::move(test), .strategy = {}};
     }
     sockets.expect_none();
@@ -91,6 +87,7 @@ struct TestCommand {
                                  "the built-in strategies support only broadcast. To test another "
                                  "workload, add --bin PROGRAM");
     }
+    verdict.apply_to(test);
     workbench::SimulationOptions simulation =
         strategy.simulation(std::move(test), {}, note_or_refuse_idle_flag);
     faults.apply_to(simulation.test, FaultFlags::Nodes::strategies);
@@ -208,21 +205,7 @@ void add_test_command(CLI::App& app, int& exit_code) {
           "Test this program, which speaks Maelstrom's protocol. Nodes run in /tmp, so pass them "
           "absolute paths. Without this flag, a built-in strategy is tested in virtual time")
       ->type_name("PROGRAM");
-  command->add_flag("--allow-failures", state->allows_failures,
-                    "Require only one operation to succeed, instead of one of each kind. Under "
-                    "faults, a correct node may fail every cas or read of a short test");
-  command->add_flag(
-      "--require-proof", state->requires_proof,
-      "Call a test inconclusive instead of invalid if it only lacks evidence, as when "
-      "no operation of some kind succeeded");
-  command
-      ->add_option("--fail-on", state->fails_on,
-                   "Treat warnings of these kinds as failures, separated by commas, such as "
-                   "empty-read. --strict does so for all kinds")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->check(CLI::IsMember(workbench::breach_names()), "")
-      ->type_name("KINDS");
+  state->verdict.add_to(*command);
   state->sockets.add_to(*command, {"--skip-waiting"});
   state->strategy.add_to(*command->add_option_group("Without --bin"));
   add_store_option(*command, state->store);

@@ -82,6 +82,8 @@ class Tracer {
   // Call this right after the host's sandbox was destroyed. Its peers are not told, and its
   // unsynced writes are undone. Returns their number. Throws std::runtime_error.
   std::size_t cut_power(std::uint32_t host);
+  // Makes the writes of all hosts durable.
+  void sync_disks();
 
   struct State;
 

@@ -120,7 +120,8 @@ void read_faults(Reader& reader, TestOptions& test) {
           "disks");
     }
     if (needs_sandbox(scenario)) {
-      throw LiveRequestError("\"schedule\": power-cut and preempt need a program. Use bruit test");
+      throw LiveRequestError(
+          "\"schedule\": sync, power-cut and preempt need a program. Use bruit test");
     }
     if (needs_open_cluster(scenario)) {
       throw LiveRequestError(

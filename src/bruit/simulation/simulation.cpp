@@ -16,8 +16,8 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/nodes/library_host.h"
 #include "bruit/workbench/hunt/hunt.h"
+#include "bruit/workbench/nodes/library_host.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/run_record.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
@@ -43,10 +43,9 @@ unsigned threads(unsigned jobs) {
 
 std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& schedule,
                                                          const workbench::TestOptions& test) {
-  const bool complete = schedule.find(workbench::scenario_header) != std::string::npos ||
-                        schedule.find(workbench::scenario_header_2) != std::string::npos ||
-                        schedule.find(workbench::scenario_header_3) != std::string::npos ||
-                        schedule.find(workbench::scenario_header_4) != std::string::npos;
+  const bool complete = std::ranges::any_of(workbench::scenario_headers, [&](auto header) {
+    return schedule.find(header) != std::string::npos;
+  });
   const workbench::ScenarioBounds bounds{.nodes = test.nodes,
                                          .clients = test.concurrency,
                                          .time_limit = test.time_limit,

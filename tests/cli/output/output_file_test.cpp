@@ -17,7 +17,7 @@ using Words = std::vector<std::string>;
 const std::vector<Words> commands_with_files{
     {"test", "--strategy", "rounds", "--time-limit", "1", "--seed", "1", "--no-report"},
     {"challenge", "3a", "--sim", "--no-report"},
-    {"hunt", "--strategy", "rounds", "--for", "100ms"}};
+    {"hunt", "--strategy", "rounds", "--tests", "20"}};
 
 Words with(Words words, const TemporaryFolder& store, const Words& more) {
   words.insert(words.end(), {"--store", store.path().string()});

@@ -65,6 +65,13 @@ TEST_F(ScenarioText, PowerCutsAndPreemptionNeedVersion4) {
   EXPECT_THAT(error_of_line("1s preempt 2"), HasSubstr("not a probability"));
 }
 
+TEST_F(ScenarioText, ASyncNeedsVersion5) {
+  const Scenario scenario{.faults = {{{}, SyncDisks{}}}, .operations = {}};
+  EXPECT_THAT(to_text(scenario, names_), StartsWith("scenario 5\n"));
+  EXPECT_EQ(parse(to_text(scenario, names_)), scenario);
+  EXPECT_THAT(error_of_line("1s sync n0"), HasSubstr("expected `sync`"));
+}
+
 TEST_F(ScenarioText, EveryFaultSurvivesBeingWrittenAndReadAgain) {
   const Links one{{0}, {1}, false};
   const Links many{{1, 3}, {0, 2, 4}, true};
@@ -169,7 +176,7 @@ TEST_F(ScenarioText, IsWhatPeopleWouldWrite) {
 TEST_F(ScenarioText, ErrorsNameTheLine) {
   EXPECT_EQ(error_of(""), "the file is empty; expected \"scenario 1\"");
   EXPECT_THAT(error_of("# nothing\n\n"), HasSubstr("empty"));
-  EXPECT_THAT(error_of("\nscenario 5\n"), StartsWith("line 2: expected \"scenario 1\""));
+  EXPECT_THAT(error_of("\nscenario 6\n"), StartsWith("line 2: expected \"scenario 1\""));
   EXPECT_THAT(error_of("scenario 1\n\n1s heal\n2s hael\n"),
               StartsWith("line 4: \"hael\" is not a valid fault; expected partition, heal, cut"));
 }

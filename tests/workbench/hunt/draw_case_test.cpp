@@ -8,6 +8,8 @@
 
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/hunt/aimed_cases.h"
+#include "bruit/workbench/hunt/coverage.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 
 namespace bruit::workbench::draw_case_test {
@@ -51,7 +53,7 @@ TEST(DrawCase, LongTestsAndTheirSmallerCasesCanBeReadBack) {
       const auto names = numbered_nodes(each.nodes);
       EXPECT_EQ(
           parse_scenario(schedule_of(each), {names, each.clients, each.time_limit, each.workload}),
-          each.scenario);
+          *options_of(each).scenario);
     }
   }
   EXPECT_THAT(node_counts, testing::ElementsAre(3, 5));
@@ -67,6 +69,87 @@ TEST(DrawCase, LongTestsKeepToThePlan) {
     EXPECT_GE(test.warm_up, plan.time_scale->unit);
     EXPECT_FALSE((has_fault<Kill, StallLinks, SetDuplication, SetReordering>(test.scenario)));
   }
+}
+
+TEST(DrawCase, EveryLongTestHasTheOneKindThatWasAskedFor) {
+  for (const HuntFault kind : all_hunt_faults) {
+    for (const Workload workload : {Workload::lin_kv, Workload::g_set}) {
+      HuntPlan plan = slow_cluster(workload);
+      plan.faults = {kind};
+      HuntProgress progress;
+      for (std::uint64_t number = 0; number < 60; ++number) {
+        const HuntCase test = draw_case(plan, number);
+        if (!test.time_scale) continue;
+        SearchCoverage().add(test, {}, progress);
+        EXPECT_NO_THROW(parse_scenario(schedule_of(test), {numbered_nodes(test.nodes), test.clients,
+                                                           test.time_limit, workload}));
+      }
+      EXPECT_GE(progress.runs, 15U) << to_string(kind);
+      EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(kind)], progress.runs)
+          << to_string(kind);
+    }
+  }
+}
+
+TEST(DrawCase, ExpectsARecoveryOnlyFromFaultsThatHeal) {
+  HuntPlan plan = slow_cluster(Workload::lin_kv);
+  plan.time_scale->serving_nodes = {{3, 1}, {5, 5}};
+  for (const bool has_directories : {false, true}) {
+    plan.has_directories = has_directories;
+    for (std::uint64_t number = 0; number < 100; ++number) {
+      const HuntCase test = draw_case(plan, number);
+      const bool heals = !has_fault<StepClock, SetClockRate>(test.scenario) &&
+                         (has_directories || !has_fault<Kill>(test.scenario));
+      ASSERT_EQ(test.expected_recovery.has_value(), test.time_scale && heals);
+      if (!test.expected_recovery) continue;
+      EXPECT_GE(test.expected_recovery->within, 100 * plan.time_scale->unit);
+      EXPECT_EQ(test.expected_recovery->serving_nodes, test.nodes == 3 ? 1U : 5U);
+    }
+  }
+}
+
+TEST(DrawCase, ASyncPrecedesEveryPowerCutHoweverTheTestIsShrunk) {
+  HuntPlan plan = slow_cluster(Workload::lin_kv);
+  plan.faults = {HuntFault::power_cut};
+  std::vector<HuntCase> tests = smaller_cases(draw_pilot(plan, 0));
+  for (std::uint64_t number = 0; number < 20; ++number) tests.push_back(draw_case(plan, number));
+  for (const HuntCase& test : tests) {
+    EXPECT_EQ(schedule_of(test).starts_with("scenario 5\n0s              sync\n"),
+              has_power_cut(test.scenario));
+  }
+  plan.syncs_first = false;
+  EXPECT_THAT(schedule_of(draw_pilot(plan, 0)), testing::StartsWith("scenario 4"));
+}
+
+TEST(AimedCases, RepeatThePilotUpToAMicrosecondAfterAReply) {
+  using std::chrono::microseconds;
+  const HuntPlan plan = slow_cluster(Workload::g_set);
+  const HuntCase pilot = draw_pilot(plan, 0);
+  const std::vector<Success> replies{{0, microseconds(2000)}, {0, microseconds(2000)}};
+  const std::vector<HuntCase> tests = aim_crashes(plan, pilot, replies);
+  ASSERT_EQ(tests.size(), 1U);
+  EXPECT_EQ(tests[0].scenario.faults[0].at, microseconds(2001));
+  EXPECT_EQ(tests[0].seed, pilot.seed);
+  std::vector<TimedOperation> earlier = *pilot.scenario.operations;
+  std::erase_if(earlier, [](const TimedOperation& each) { return each.at > microseconds(2000); });
+  EXPECT_EQ(tests[0].scenario.operations, earlier);
+}
+
+TEST(AimedCases, CrossTransactionsInEveryOrderOfTheirSteps) {
+  const HuntCase test = draw_crossing_transactions(slow_cluster(Workload::txn_list_append), 0);
+  const std::vector<TimedOperation>& operations = *test.scenario.operations;
+  std::set<std::string> rounds;
+  for (std::size_t i = 0; i < operations.size(); i += 3) {
+    std::string round;
+    for (TimedOperation each : {operations[i], operations[i + 1], operations[i + 2]}) {
+      for (KeyAccess& step : each.what.steps) step.key %= 2;
+      round += to_text(each.what) + ". ";
+    }
+    rounds.insert(round);
+    EXPECT_NE(operations[i].client % test.nodes, operations[i + 1].client % test.nodes);
+  }
+  EXPECT_EQ(rounds.size(), 8U);
+  EXPECT_THAT(rounds, testing::Contains("txn r 0; append 1. txn append 0; r 1. txn append 1. "));
 }
 
 TEST(DrawCase, BeginsSmallAndReachesEveryFault) {
@@ -97,7 +180,7 @@ TEST(DrawCase, HasFaultsOfClocksAndLongOutagesOnlyInVirtualTime) {
     const HuntCase test = draw_case(plan, number);
     const Scenario read = parse_scenario(
         schedule_of(test), {numbered_nodes(test.nodes), test.clients, test.time_limit});
-    EXPECT_EQ(read.faults, test.scenario.faults);
+    EXPECT_EQ(read, test.has_schedule() ? *options_of(test).scenario : Scenario());
     if (has_fault<StepClock, SetClockRate>(test.scenario)) with_clock_fault.insert(test.time);
     if (test.time_limit > quiet_period) with_long_outage.insert(test.time);
   }

@@ -7,8 +7,12 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
+#include <tuple>
+
+#include "bruit/workbench/hunt/draw_case.h"
 
 namespace bruit::workbench::hunt_test {
 namespace {
@@ -27,17 +31,22 @@ std::vector<TimedOperation> asked_in(const HuntCase& test) {
   return load;
 }
 
-// Tests end in the order in which they were started.
+// Tests end in the order in which they were started, unless a member says otherwise.
 class InstantJobs final : public TestJobs {
  public:
   explicit InstantJobs(std::function<Kind(const HuntCase&)> program)
       : program_(std::move(program)) {}
 
-  std::size_t width() const override { return 20; }
-  std::size_t undisturbed_width() const override { return cores; }
+  std::size_t width(HuntTime /*time*/) const override { return places; }
+  std::size_t undisturbed_width(HuntTime /*time*/) const override {
+    return std::min(cores, places);
+  }
   std::size_t running() const { return running_.size(); }
   void start(const HuntCase& test, std::uint64_t ticket) override {
-    EXPECT_LT(running_.size(), width());
+    const auto others = std::ranges::count_if(
+        running_, [&](const Done& each) { return times_.at(each.ticket) == test.time; });
+    EXPECT_LT(static_cast<std::size_t>(others), places);
+    times_[ticket] = test.time;
     running_.push_back({ticket,
                         {.kind = program_(test),
                          .why = "",
@@ -54,8 +63,11 @@ class InstantJobs final : public TestJobs {
       --waits_in_vain;
       return std::nullopt;
     }
-    Done done = std::move(running_.front());
-    running_.pop_front();
+    auto next = ends_last_first ? running_.end() - 1 : running_.begin();
+    while (next != running_.end() && times_.at(next->ticket) == never_ends) ++next;
+    if (next == running_.end()) return std::nullopt;
+    Done done = std::move(*next);
+    running_.erase(next);
     return done;
   }
   void cancel() override { running_.clear(); }
@@ -65,7 +77,10 @@ class InstantJobs final : public TestJobs {
 
   std::function<std::set<std::string>(const HuntCase&)> mistakes;
   std::function<void(const HuntCase&, TestOutcome&)> amend;
+  std::size_t places = 20;
   std::size_t cores = 20;
+  bool ends_last_first = false;
+  std::optional<HuntTime> never_ends;
   bool never_begin = false;
   std::uint64_t started = 0;
   std::uint64_t waits_in_vain = 0;  // before the first test ends
@@ -73,6 +88,7 @@ class InstantJobs final : public TestJobs {
  private:
   std::function<Kind(const HuntCase&)> program_;
   std::deque<Done> running_;
+  std::map<std::uint64_t, HuntTime> times_;  // by ticket
 };
 
 HuntPlan plan() {
@@ -107,7 +123,7 @@ TEST(Hunt, MeasuresTheLongerOfStartAndFailoverAndDiscountsEarlierTests) {
   });
   jobs.amend = [](const HuntCase& test, TestOutcome& outcome) {
     const seconds needed(has<CutLinks>(test) ? 5 : 2);
-    if (test.is_probe && test.time_limit > needed) outcome.first_success = needed;
+    if (test.is_probe && test.time_limit > needed) outcome.successes = {{0, needed}};
   };
   const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
   ASSERT_TRUE(progress.time_scale);
@@ -122,7 +138,7 @@ TEST(Hunt, GivesAWarmUpToAClusterThatStartsQuicklyButLeftATestInconclusive) {
     return test.warm_up >= milliseconds(60) ? Kind::passed : Kind::undecided;
   });
   jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
-    outcome.first_success = milliseconds(60);
+    outcome.successes = {{0, milliseconds(60)}};
   };
   const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
   EXPECT_EQ(progress.undecided, 0U);
@@ -178,7 +194,10 @@ TEST(Hunt, EndsShrinkingInTimeThoughNoTestOfARoundHasEnded) {
 
 TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
-  const HuntResult result = hunt(virtual_plan(), until(jobs, 300), jobs);
+  HuntPlan without_aims = virtual_plan();
+  without_aims.workload = Workload::echo;
+  without_aims.has_fixed_node_count = true;
+  const HuntResult result = hunt(without_aims, until(jobs, 300), jobs);
   EXPECT_FALSE(result.find);
   EXPECT_FALSE(result.is_mostly_undecided());
   EXPECT_GE(result.progress.runs, 280U);
@@ -200,7 +219,7 @@ TEST(Hunt, LetsTestsEndThatTakeLongerThanTheSearch) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
   HuntLimits limits = until(jobs, 1);
   jobs.waits_in_vain = 1;
-  EXPECT_EQ(hunt(plan(), limits, jobs).progress.runs, jobs.width());
+  EXPECT_EQ(hunt(plan(), limits, jobs).progress.runs, jobs.places);
   limits.last_tests = {};
   jobs.started = 0;
   jobs.waits_in_vain = 1;
@@ -413,6 +432,80 @@ TEST(Hunt, TakesAnotherTestIfTheFirstDoesNotBecomeSmall) {
   const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
   ASSERT_TRUE(result.find);
   EXPECT_EQ(size_of(result.find->test).operations, 1U);
+}
+
+HuntLimits counted(std::uint64_t tests) {
+  HuntLimits limits{.search_is_over = [] { return false; }, .stop = {}};
+  limits.tests_max = tests;
+  return limits;
+}
+
+TEST(Hunt, ATestWithRealThreadsDoesNotHoldUpASingleJob) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
+  jobs.places = 1;
+  jobs.never_ends = HuntTime::real_threads;
+  HuntLimits limits = until(jobs, 100);
+  limits.deadline = std::chrono::steady_clock::now() + limits.last_tests + std::chrono::minutes(1);
+  EXPECT_GT(hunt(virtual_plan(), limits, jobs).progress.in_virtual_time, 3 * real_threads_every);
+}
+
+TEST(Hunt, TakesTheSameCourseInWhateverOrderItsTestsEnd) {
+  const auto find_with = [](std::size_t places, bool ends_last_first) {
+    InstantJobs jobs([](const HuntCase& test) {
+      const bool fails = has<Pause>(test) && test.warm_up > Duration::zero() && test.seed % 3 == 0;
+      return fails && size_of(test).operations > 2 ? Kind::failed : Kind::passed;
+    });
+    jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
+      outcome.is_repeatable = outcome.rules_out_slowness = true;
+      outcome.successes = {{0, std::chrono::seconds(1)}};
+    };
+    jobs.places = places;
+    jobs.ends_last_first = ends_last_first;
+    HuntPlan repeatable = virtual_plan();
+    repeatable.has_real_threads = false;
+    HuntLimits limits = counted(1000);
+    limits.shrinking_tests_max = 30;
+    const HuntResult result = hunt(repeatable, limits, jobs);
+    EXPECT_LE(result.progress.runs, result.find.value().found_after + 30 + limits.repetitions);
+    return std::tuple(result.find->test, result.find->found_after, result.progress.runs);
+  };
+  EXPECT_EQ(find_with(1, false), find_with(7, false));
+  EXPECT_EQ(find_with(1, false), find_with(4, true));
+}
+
+TEST(Hunt, ExtendsItsTimeUntilEnoughTestsHaveEnded) {
+  using std::chrono::seconds;
+  EXPECT_FALSE(has_run_out(seconds(59), seconds(60), 1000, 40));
+  EXPECT_TRUE(has_run_out(seconds(60), seconds(60), 40, 40));
+  EXPECT_FALSE(has_run_out(seconds(600), seconds(60), 39, 40));
+  EXPECT_TRUE(has_run_out(time_extension_max * seconds(60), seconds(60), 0, 40));
+  InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
+  HuntLimits limits = counted(10);
+  limits.shrinking_time = {};
+  limits.shrinking_tests_min = 80;
+  EXPECT_TRUE(hunt(plan(), limits, jobs).progress.is_shrinking_cut_short) << "0s stays 0s";
+}
+
+TEST(Hunt, IsInconclusiveIfTheTestsOfARequestedFaultHadNoVerdict) {
+  InstantJobs jobs(
+      [](const HuntCase& test) { return has<Pause>(test) ? Kind::undecided : Kind::passed; });
+  HuntPlan requested = plan();
+  requested.faults = {HuntFault::cut, HuntFault::loss, HuntFault::hold, HuntFault::freeze};
+  EXPECT_FALSE(hunt(requested, counted(100), jobs).is_inconclusive());
+  requested.are_faults_requested = true;
+  EXPECT_THAT(
+      hunt(requested, counted(100), jobs).progress.gaps,
+      testing::ElementsAre(testing::StartsWith("No test with a verdict had the fault pause")));
+}
+
+TEST(Hunt, OneRunawayAmongManyTestsMakesItInconclusive) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
+  jobs.amend = [&](const HuntCase&, TestOutcome& outcome) {
+    if (jobs.started == 50) outcome = {.why = "beats", .folder = "kept", .is_runaway = true};
+  };
+  const HuntResult result = hunt(plan(), counted(100), jobs);
+  EXPECT_TRUE(result.is_inconclusive());
+  EXPECT_EQ(result.progress.stopped.value().outcome.folder, "kept");
 }
 
 TEST(Hunt, GivesUpANodeThatNeverStarts) {

@@ -154,6 +154,25 @@ TEST_F(ProcessJobsTest, LeaveNoProcessBehindWhenTheyAreCancelled) {
   EXPECT_NE(::kill(sleeper, 0), 0);
 }
 
+TEST_F(ProcessJobsTest, KeepATestThatTheyHaveInterrupted) {
+  const std::string results = results_with(
+      {{.kind = "interrupted", .severity = Severity::doubt, .text = {"Ended."}, .ended_test = true},
+       {.kind = "runaway", .severity = Severity::doubt, .text = {"Beats multiply."}}});
+  std::ofstream(folder() / "results.edn") << results;
+  ProcessJobOptions patient = options(write_script(
+      "trap 'mkdir \"$4/run\"; cp \"$4/../../results.edn\" \"$4/run\"; ln -s run \"$4/latest\"; "
+      "exit 2' TERM\n: > \"$4/ready\"\nwhile :; do sleep 0.01; done"));
+  patient.stops_slow_tests = false;
+  ProcessJobs jobs(patient);
+  jobs.start({.time = HuntTime::virtual_time}, 0);
+  while (!fs::exists(folder() / "jobs/0/ready")) jobs.wait(std::chrono::milliseconds(10));
+  jobs.interrupt();
+  const TestOutcome outcome = jobs.wait(std::chrono::minutes(1)).value().outcome;
+  EXPECT_TRUE(outcome.is_runaway);
+  EXPECT_EQ(outcome.why, "Beats multiply.");
+  EXPECT_TRUE(fs::exists(outcome.folder / "results.edn"));
+}
+
 TEST_F(ProcessJobsTest, GoOnWhenATestCannotBeRunAnyMore) {
   const fs::path script = write_script(
       "[ \"$4\" = \"${4%/1}\" ] || { echo no memory >&2; exit 255; }\nmkdir \"$4/run\"\n"

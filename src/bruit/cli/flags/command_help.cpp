@@ -47,7 +47,8 @@ constexpr std::array<CommandGuide, 16> command_guides{{
      "bruit explain latest\n"
      "# Follow broadcast value 17 through the cluster\n"
      "bruit explain latest 17\n"},
-    {"bruit hunt", "--bin --challenge --workload --for --kinds --node-count --strict --seed",
+    {"bruit hunt",
+     "--bin --challenge --workload --for --tests --kinds --node-count --strict --seed",
      "# Search for a minute, with only the faults of challenge 3c\n"
      "bruit hunt --challenge 3c --bin ./node.py\n"
      "# Search for ten minutes, with chosen faults\n"

@@ -154,8 +154,8 @@ void choose_sandbox(workbench::TestOptions& options, FaultFlags::Nodes nodes) {
   if (!is_scheduled && !options.nemesis_power_cut && !options.nemesis_preempt) return;
   if (nodes != FaultFlags::Nodes::programs || options.skip_waiting) {
     throw CLI::ValidationError(is_scheduled ? "--schedule" : "--nemesis",
-                               "power-cut and preempt need a program in virtual time. Use bruit "
-                               "test with --bin, and without --skip-waiting");
+                               "power-cut and preempt need a program in virtual time, and so does "
+                               "sync. Use bruit test with --bin, and without --skip-waiting");
   }
   options.virtual_time = true;
 }

@@ -12,7 +12,6 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/hunt/conditions.h"
 
 namespace bruit::cli {
@@ -27,25 +26,16 @@ using workbench::HuntSize;
 
 constexpr std::size_t types_shown = 20;
 
-// The name of a fault in --help. JSON keeps the older synonyms as its keys.
-std::string shown_name(std::string_view kind) {
-  return kind == "slow" ? std::string(kind) : workbench::standard_fault_word(kind);
-}
-
-bool may_be_drawn(const workbench::HuntPlan& plan, std::string_view kind) {
-  return std::any_of(plan.faults.begin(), plan.faults.end(),
-                     [kind](HuntFault fault) { return to_string(fault) == kind; });
-}
-
 // The messages of a type, and how many of them met each kind of fault that was asked for. What no
 // fault met was not tested, so it is named.
 std::string what_faults_met(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   std::vector<Fate> fates;
   std::vector<std::string> header{"messages", "sent"};
   for (const Fate fate : workbench::all_fates) {
-    if (!may_be_drawn(plan, to_string(fate))) continue;
+    const HuntFault kind = *workbench::parse_hunt_fault(to_string(fate));
+    if (!plan.allows(kind)) continue;
     fates.push_back(fate);
-    header.push_back(shown_name(to_string(fate)));
+    header.push_back(help_name_of(kind));
   }
   if (fates.empty() || plan.sockets) return {};
   if (progress.fates.empty()) {
@@ -82,6 +72,30 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
 
 std::string enumerate_all(const std::vector<std::string>& items, std::string_view before_last) {
   return workbench::enumerate(items, items.size(), before_last);
+}
+
+// A kind that the user has asked for is among the gaps if no test had it.
+std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
+  std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
+  std::vector<std::string> untried;
+  for (const HuntFault fault : workbench::all_hunt_faults) {
+    const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
+    if (count > 0) text += fmt::format(", {} with {}", count, help_name_of(fault));
+    if (count == 0 && plan.allows(fault)) untried.push_back(help_name_of(fault));
+  }
+  if (untried.empty() || plan.are_faults_requested) return text + ".\n";
+  return fmt::format("{}.\nNo test had {}.\n", text, enumerate_all(untried, "or"));
+}
+
+std::string describe_aims(const HuntProgress& progress) {
+  std::string text;
+  for (const auto& [count, what] :
+       {std::pair(progress.checked_recovery, "checked that the cluster recovers from its faults"),
+        std::pair(progress.aimed_crashes, "had a crash just after a reply"),
+        std::pair(progress.crossing_tests, "had rounds of crossing transactions")}) {
+    if (count > 0) text += fmt::format("{} {}.\n", workbench::count_of(count, "test"), what);
+  }
+  return text;
 }
 
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
@@ -174,6 +188,14 @@ std::string describe_repeatability(const workbench::HuntFind& find) {
   return find.failed_again > 0 ? text : text + ". The run that failed is kept";
 }
 
+std::string describe_ignored(const HuntProgress& progress) {
+  std::vector<std::string> parts;
+  for (const auto& [kind, count] : progress.ignored) {
+    parts.push_back(fmt::format("{} in {}", kind, workbench::count_of(count, "test")));
+  }
+  return parts.empty() ? std::string() : fmt::format("Ignored: {}.\n", enumerate_all(parts, "and"));
+}
+
 std::string describe_time(const HuntProgress& progress) {
   if (!progress.why_real_time.empty()) {
     return fmt::format("The search left virtual time, because {}.\n",
@@ -195,19 +217,15 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     return fmt::format("Every test ended before any operation completed. For example: {}\n",
                        progress.why_undecided);
   }
-  std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
-  for (const HuntFault fault : workbench::all_hunt_faults) {
-    const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
-    if (count > 0) text += fmt::format(", {} with {}", count, shown_name(to_string(fault)));
-  }
-  text += ".\n" + (plan.sockets ? "" : describe_time(progress));
+  std::string text =
+      describe_faults_tried(progress, plan) + (plan.sockets ? "" : describe_time(progress));
   if (progress.time_scale) {
     text += fmt::format("The cluster's time scale is {}; {} long, in multiples of it.\n",
                         core::format_duration(progress.time_scale->unit),
                         workbench::count_of(progress.long_tests, "test") +
                             (progress.long_tests == 1 ? " was" : " were"));
   }
-  text += what_faults_met(progress, plan);
+  text += describe_aims(progress) + what_faults_met(progress, plan) + describe_ignored(progress);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);
@@ -215,6 +233,7 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
   if (progress.runs <= 2 * progress.undecided) {
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
   }
+  for (const std::string& gap : progress.gaps) text += gap + "\n";
   if (!progress.why_unchecked.empty()) {
     text += fmt::format("{}: {}.\n",
                         progress.why_real_time.empty() ? "The search is inconclusive"
@@ -227,8 +246,8 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  if (!plan.challenge && !plan.sockets && !may_be_drawn(plan, to_string(HuntFault::kill)) &&
-      !may_be_drawn(plan, to_string(HuntFault::power_cut))) {
+  if (!plan.challenge && !plan.sockets && !plan.allows(HuntFault::kill) &&
+      !plan.allows(HuntFault::power_cut)) {
     text +=
         "No node was killed. If the program stores its state, test that with --kinds kill. An "
         "argument {node} gives each node a directory for it.\n";
@@ -275,6 +294,15 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
   whole["long_tests"] = progress.long_tests;
+  whole["checked_recovery"] = progress.checked_recovery;
+  whole["aimed_crashes"] = progress.aimed_crashes;
+  whole["crossing_tests"] = progress.crossing_tests;
+  whole["runaways"] = progress.runaways;
+  whole["gaps"] = boost::json::array(progress.gaps.begin(), progress.gaps.end());
+  whole["ignored"] = boost::json::object(progress.ignored.begin(), progress.ignored.end());
+  if (progress.stopped && !result.find && result.is_inconclusive()) {
+    whole["stopped_run"] = progress.stopped->outcome.folder.string();
+  }
   if (progress.time_scale) {
     whole["time_scale"] = std::chrono::duration<double>(progress.time_scale->unit).count();
   }

@@ -27,6 +27,9 @@ std::string describe_warnings(const workbench::HuntProgress& progress, bool is_s
 // stop of the last.
 std::string describe_repeatability(const workbench::HuntFind& find);
 
+// The violations that --ignore passed over, as one line; empty if there was none.
+std::string describe_ignored(const workbench::HuntProgress& progress);
+
 // How the tests of the search ran, if some ran in virtual time. Each line ends with a line feed.
 std::string describe_time(const workbench::HuntProgress& progress);
 

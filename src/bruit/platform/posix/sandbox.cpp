@@ -22,6 +22,7 @@ std::vector<std::uint32_t> Tracer::advance_network(std::chrono::nanoseconds) { r
 void Tracer::drain_link(std::uint32_t, std::uint32_t) {}
 std::optional<std::chrono::nanoseconds> Tracer::next_packet() const { return std::nullopt; }
 std::size_t Tracer::cut_power(std::uint32_t) { return 0; }
+void Tracer::sync_disks() {}
 
 // These are unreachable, because a sandbox needs a tracer.
 Sandbox::Sandbox(Tracer&, Options) : state_(std::make_unique<State>()) {}

@@ -110,6 +110,12 @@ void Clients::invoke_listed(const std::vector<TimedOperation>& operations, Time 
   }
 }
 
+bool Clients::invoke_if_idle(std::uint32_t worker, const Invocation& what, Time now) {
+  if (workers_[worker].busy) return false;
+  invoke(worker, rules_.listed(what), false, now);
+  return true;
+}
+
 std::uint32_t Clients::open_client() {
   worker_of_.push_back(no_worker);
   return cluster_.first_load_client() + static_cast<std::uint32_t>(worker_of_.size()) - 1;

@@ -47,6 +47,8 @@ class Clients {
   // log.
   void on_reply(Packet&& packet, Time now);
   void on_timeout(std::uint32_t worker, std::uint64_t token, Time now);
+  // After the load: the worker invokes `what`, unless it is busy. Returns whether it did.
+  bool invoke_if_idle(std::uint32_t worker, const Invocation& what, Time now);
   // What each worker does at the end: one read in most workloads.
   void start_final_reads(Time now);
   void on_final_due(std::uint32_t worker, Time now);

@@ -32,6 +32,8 @@ std::string_view to_string(Phase phase) {
       return "load";
     case Phase::drain:
       return "waiting for the last operations";
+    case Phase::recovery_check:
+      return "waiting for the cluster to accept changes";
     case Phase::quiet:
       return "recovery";
     case Phase::final_reads:
@@ -150,6 +152,8 @@ void Engine::dispatch(const Event& event, Time now) {
       if (event.token != static_cast<std::uint64_t>(phase_)) break;
       if (phase_ == Phase::quiet) {
         end_recovery(now);
+      } else if (phase_ == Phase::recovery_check) {
+        check_recovery(now);
       } else if (phase_ == Phase::warm_up) {
         enter(Phase::load, now);
       } else if (phase_ == Phase::load) {
@@ -195,11 +199,11 @@ void Engine::advance(Time now) {
       if (clients_.load_is_over()) enter(Phase::drain, now);
       break;
     case Phase::drain:
-      if (clients_.idle()) {
-        enter(has_final_reads(options_.workload) ? Phase::quiet : Phase::done, now);
-      }
+      if (!clients_.idle()) break;
+      options_.expected_recovery ? enter(Phase::recovery_check, now) : prepare_final_reads(now);
       break;
     case Phase::warm_up:
+    case Phase::recovery_check:
     case Phase::quiet:
       break;
     case Phase::final_reads:
@@ -235,6 +239,11 @@ void Engine::enter(Phase phase, Time now) {
     case Phase::drain:
       advance(now);
       break;
+    case Phase::recovery_check:
+      nemesis_.finish(now);
+      recovery_check_.emplace(options_, clients_, history_, now);
+      check_recovery(now);
+      break;
     case Phase::quiet:
       nemesis_.finish(now);
       queue_.push(now + options_.recovery, EventKind::phase, 0,
@@ -248,6 +257,17 @@ void Engine::enter(Phase phase, Time now) {
     case Phase::done:
       break;
   }
+}
+
+void Engine::check_recovery(Time now) {
+  const std::optional<Time> next = recovery_check_->step(now);
+  if (finished()) return;
+  if (!next) return prepare_final_reads(now);
+  queue_.push(*next, EventKind::phase, 0, static_cast<std::uint64_t>(Phase::recovery_check));
+}
+
+void Engine::prepare_final_reads(Time now) {
+  enter(has_final_reads(options_.workload) ? Phase::quiet : Phase::done, now);
 }
 
 void Engine::extend_recovery(Duration extension_max, std::function<bool()> has_converged) {
@@ -490,6 +510,7 @@ void Engine::on_fault(const Fault& fault, Time now) {
   if (const auto* preemption = std::get_if<SetPreemption>(&fault)) {
     host_->set_preemption(preemption->probability);
   }
+  if (std::holds_alternative<SyncDisks>(fault)) host_->sync_disks();
   if (std::holds_alternative<SetLinkRate>(fault)) host_->drain_unlimited_links(now);
   start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_fault(fault, now);

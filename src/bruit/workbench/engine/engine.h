@@ -10,7 +10,8 @@
 // Phases, each of which waits for all outstanding operations (Maelstrom 0.2.4, core.clj):
 // init -> topology -> load (with the nemesis) -> drain -> heal -> quiet (10 s) -> final reads ->
 // done. Workloads without a topology leave that phase out, and those without final reads are done
-// after the drain (workloads/workload_rules.h). An optional warm-up precedes the load.
+// after the drain (workloads/workload_rules.h). An optional warm-up precedes the load, and an
+// optional check of the recovery follows the heal (recovery_check.h).
 #pragma once
 
 #include <cstdint>
@@ -24,28 +25,40 @@
 #include "bruit/workbench/basics/event_queue.h"
 #include "bruit/workbench/engine/clients.h"
 #include "bruit/workbench/engine/propagation.h"
+#include "bruit/workbench/engine/recovery_check.h"
 #include "bruit/workbench/engine/start_up.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/faults/nemesis.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history.h"
+#include "bruit/workbench/network/network.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/services.h"
-#include "bruit/workbench/network/network.h"
 #include "bruit/workbench/options/options.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/workloads/workload_rules.h"
 
 namespace bruit::workbench {
 
-enum class Phase : std::uint8_t { init, topology, warm_up, load, drain, quiet, final_reads, done };
+enum class Phase : std::uint8_t {
+  init,
+  topology,
+  warm_up,
+  load,
+  drain,
+  recovery_check,
+  quiet,
+  final_reads,
+  done
+};
 
 std::string_view to_string(Phase phase);
 
 // Why a test ended before its last read, for people.
 struct EarlyEnd {
   // `abandoned`: the host cannot run a node that may be correct, so the test is inconclusive.
-  enum class Kind : std::uint8_t { failure, interrupt, abandoned };
+  // `over_budget`: the test exceeded TestOptions::event_limit, and is inconclusive too.
+  enum class Kind : std::uint8_t { failure, interrupt, abandoned, over_budget };
   Kind kind{};
   std::string reason;
   // These three are those of a NodeFailure.
@@ -53,6 +66,9 @@ struct EarlyEnd {
   bool is_timeout = false;
   std::optional<std::uint64_t> handled_packet{};
   std::optional<Time> at{};  // Engine::end_early() sets it to its own time unless it is given
+
+  // Whether a second run with the same seed would end at the same moment.
+  bool is_repeatable() const { return kind == Kind::failure || kind == Kind::over_budget; }
 
   static EarlyEnd of(NodeFailure failure) {
     return {.kind = Kind::failure,
@@ -125,6 +141,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   Time started_at() const { return clients_.started_at(); }
   // The position in the history from which the operations are final reads, once these have begun.
   std::optional<std::size_t> final_reads_from() const { return final_reads_from_; }
+  // Set once the check of TestOptions::expected_recovery has begun.
+  const std::optional<RecoveryCheck>& recovery_check() const { return recovery_check_; }
   // The faults, as generated or given.
   const Scenario& scenario() const { return nemesis_.scenario(); }
   Progress progress(Time now) const;
@@ -173,6 +191,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void strike_machine(const Fault& fault, Time now);
   void advance(Time now);
   void enter(Phase phase, Time now);
+  void check_recovery(Time now);
+  void prepare_final_reads(Time now);
   void end_recovery(Time now);
   bool is_new_at(std::uint32_t node, ElementId element);
   void tick(std::uint32_t node, Time now);
@@ -201,6 +221,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   };
   std::vector<Ticks> ticks_;  // by node
   std::optional<EarlyEnd> early_end_;
+  std::optional<RecoveryCheck> recovery_check_;
   std::optional<std::size_t> final_reads_from_;
   struct Extension {
     Duration max{};

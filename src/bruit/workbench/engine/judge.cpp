@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "bruit/core/duration.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/check/kafka/kafka.h"
 #include "bruit/workbench/check/model_remark.h"
 #include "bruit/workbench/check/reasons.h"
 #include "bruit/workbench/check/register/empty_read.h"
 #include "bruit/workbench/check/table.h"
+#include "bruit/workbench/check/txn/anomaly.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/edn_fields.h"
 
@@ -76,6 +80,7 @@ class Judge {
           futile_operations(evidence_.checked.stats, evidence_.history, speakers_);
       judge_successes(futile, /*by_chance=*/false);
       judge_history();
+      if (evidence_.recovery != nullptr) judge_recovery(*evidence_.recovery);
       judge_availability();
       judge_invariants();
       judge_successes(futile, /*by_chance=*/true);
@@ -200,6 +205,28 @@ class Judge {
     return text;
   }
 
+  void judge_recovery(const RecoveryCheck& check) {
+    if (check.serving() >= options_.serving_nodes) return;
+    std::vector<std::string> silent;
+    std::vector<Citation> cited;
+    for (std::size_t node = 0; node < check.nodes().size(); ++node) {
+      if (check.nodes()[node].serves) continue;
+      silent.push_back(options_.nodes[node]);
+      cited.push_back({.index = check.nodes()[node].last_entry});
+    }
+    const Duration heal = check.began() - evidence_.load_began;
+    Verdict::Finding& finding =
+        add(finding_kinds::no_recovery, Severity::violation,
+            {fmt::format("The cluster did not recover: all faults ended {}, and {} later {} still "
+                         "accepted no change.",
+                         at_time(heal), core::format_duration(*options_.expected_recovery),
+                         enumerate(silent)),
+             fmt::format("The test expects {} to accept changes, and {} did.",
+                         count_of(options_.serving_nodes, "node"), check.serving())});
+    finding.operations = named(cited);
+    finding.time = heal;
+  }
+
   void judge_availability() {
     const CheckerResults& checked = evidence_.checked;
     if (checked.availability.validity == Validity::valid) return;
@@ -209,7 +236,7 @@ class Judge {
                       std::back_inserter(text));
     Severity severity = checked.stats.all.total() == 0 ? without_proof() : Severity::violation;
     if (checked.availability.validity == Validity::unknown) severity = Severity::doubt;
-    add("unavailable", severity, std::move(text)).may_be_slowness = true;
+    add(finding_kinds::unavailable, severity, std::move(text)).may_be_slowness = true;
   }
 
   // They mostly repeat what the checkers have found, and then need no text.
@@ -278,11 +305,14 @@ class Judge {
     for (const std::string& sentence : evidence_.stale_cause) reason += sentence + "\n";
     reason += end.reason;
     if (end.kind == EarlyEnd::Kind::interrupt) {
-      finding.kind = "interrupted";
+      finding.kind = finding_kinds::interrupted;
       finding.severity = Severity::doubt;
       reason = "The test was interrupted by " + end.reason + ".";
     } else if (end.kind == EarlyEnd::Kind::abandoned) {
       finding.kind = finding_kinds::needs_real_time;
+      finding.severity = Severity::doubt;
+    } else if (end.kind == EarlyEnd::Kind::over_budget) {
+      finding.kind = finding_kinds::event_limit;
       finding.severity = Severity::doubt;
     } else if (end.is_timeout && evidence_.history.ops.empty()) {
       // On a busy machine, a correct node may be slow to start.
@@ -315,6 +345,22 @@ Policy policy_of(const TestOptions& options) {
                 .requires_proof = options.requires_proof};
   if (!options.server.empty()) policy.fails_on.emplace_back(finding_kinds::empty_read);
   return policy;
+}
+
+std::vector<std::string> violation_kind_names() {
+  namespace kinds = finding_kinds;
+  std::vector<std::string> names = breach_names();
+  for (const std::string_view kind :
+       {kinds::lost_value, kinds::wrong_echo, kinds::duplicate_id, kinds::wrong_sum,
+        kinds::not_linearizable, kinds::no_success, kinds::no_recovery, kinds::unavailable,
+        kinds::node_failure, kinds::start_timeout}) {
+    names.emplace_back(kind);
+  }
+  for (std::size_t i = 0; i < txn::anomaly_count; ++i) {
+    names.emplace_back(to_string(static_cast<txn::Anomaly>(i)));
+  }
+  std::ranges::move(kafka::KafkaResult::names_of_errors(), std::back_inserter(names));
+  return names;
 }
 
 Verdict judge(const Evidence& evidence, const Policy& policy) {

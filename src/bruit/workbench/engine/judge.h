@@ -37,6 +37,7 @@ struct Evidence {
   const CheckerResults& checked;
   std::optional<EarlyEnd> early_end{};
   Time load_began{};
+  const RecoveryCheck* recovery = nullptr;  // null unless the options expect a recovery
   std::span<const Finding> conduct{};
   std::span<const Violation> broken_invariants{};
   Outages outages{};
@@ -46,6 +47,9 @@ struct Evidence {
   // The doubts and notes of the program that drove the test.
   std::vector<Verdict::Finding> observations{};
 };
+
+// Every kind that a violation in a test of programs can have. Some are given twice.
+std::vector<std::string> violation_kind_names();
 
 // If the test ended early, only the violations that no later operation could undo count.
 Verdict judge(const Evidence& evidence, const Policy& policy);

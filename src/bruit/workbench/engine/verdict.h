@@ -32,9 +32,15 @@ inline constexpr std::string_view wrong_sum = "wrong-sum";
 inline constexpr std::string_view not_linearizable = "not-linearizable";
 inline constexpr std::string_view empty_read = "empty-read";
 inline constexpr std::string_view no_success = "no-success";
+inline constexpr std::string_view no_recovery = "no-recovery";
+inline constexpr std::string_view unavailable = "unavailable";
 inline constexpr std::string_view node_failure = "node-failure";
 inline constexpr std::string_view start_timeout = "start-timeout";
 inline constexpr std::string_view needs_real_time = "needs-real-time";
+inline constexpr std::string_view event_limit = "event-limit";
+inline constexpr std::string_view runaway = "runaway";
+inline constexpr std::string_view many_messages = "many-messages";
+inline constexpr std::string_view interrupted = "interrupted";
 inline constexpr std::string_view traceback = "traceback";
 inline constexpr std::string_view unclassified = "unclassified";
 }  // namespace finding_kinds

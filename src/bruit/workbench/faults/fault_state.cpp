@@ -82,6 +82,7 @@ bool FaultState::apply(const Fault& fault, Time now) {
       [](const MoveNode&) {},
       [&](const SetLinkRate& rate) { conditions_.set_rate(rate); },
       [](const StepClock&) {},
+      [](const SyncDisks&) {},
       [&](const SetPreemption& preemption) { preemption_ = preemption.probability; },
       [&](const Suspend& suspend) {
         happens = !nodes_[suspend.node].dead && !std::exchange(nodes_[suspend.node].frozen, true);

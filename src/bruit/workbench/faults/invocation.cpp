@@ -120,6 +120,31 @@ void collect_numbers(const Edn& value, Workload workload, std::vector<std::int32
 
 std::string_view to_string(Verb verb) { return verb_names[static_cast<std::size_t>(verb)]; }
 
+Invocation change_of(Workload workload, std::int32_t number) {
+  switch (workload) {
+    case Workload::broadcast:
+      return {Verb::broadcast};
+    case Workload::echo:
+      return {Verb::echo, {number}};
+    case Workload::unique_ids:
+      return {Verb::generate};
+    case Workload::g_set:
+      return {Verb::add};
+    case Workload::g_counter:
+    case Workload::pn_counter:
+      return {Verb::add, {1}};
+    case Workload::lin_kv:
+      return {Verb::write, {number, 1}};
+    case Workload::kafka:
+      return {Verb::send, {number}};
+    case Workload::txn_list_append:
+      return {.verb = Verb::txn, .steps = {{KeyAccess::Kind::append, number}}};
+    case Workload::txn_rw_register:
+      return {.verb = Verb::txn, .steps = {{KeyAccess::Kind::write, number}}};
+  }
+  return {};
+}
+
 std::string to_text(const Invocation& invocation) {
   std::string text(to_string(invocation.verb));
   for (const std::int32_t argument : invocation.arguments) text += fmt::format(" {}", argument);

@@ -58,6 +58,10 @@ struct Invocation {
   friend bool operator==(const Invocation&, const Invocation&) = default;
 };
 
+// An operation that a cluster with a leader cannot complete without one. Where the workload has
+// keys, it changes only the key `number`.
+Invocation change_of(Workload workload, std::int32_t number);
+
 // "cas 0 3 4"
 std::string to_text(const Invocation& invocation);
 // Reads that back; a semicolon is a word. Throws std::invalid_argument, which says what was

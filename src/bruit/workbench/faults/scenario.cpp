@@ -33,18 +33,20 @@ struct Fits {
     return removal.node < count && removal.removed < count;
   }
   template <typename OfMessage>
-  requires requires(const OfMessage& fault) { fault.message; }
+    requires requires(const OfMessage& fault) { fault.message; }
   bool operator()(const OfMessage& fault) const {
     return fault.message.source < count && fault.message.destination < count;
   }
   template <typename OfNode>
-  requires requires(const OfNode& fault) { fault.node; }
-  bool operator()(const OfNode& fault) const { return fault.node < count; }
+    requires requires(const OfNode& fault) { fault.node; }
+  bool operator()(const OfNode& fault) const {
+    return fault.node < count;
+  }
   template <typename OfAll>
-  requires(
-      !requires(const OfAll& fault) { fault.node; } &&
-      !requires(const OfAll& fault) { fault.message; }) bool
-  operator()(const OfAll&) const {
+    requires(
+        !requires(const OfAll& fault) { fault.node; } &&
+        !requires(const OfAll& fault) { fault.message; })
+  bool operator()(const OfAll&) const {
     return true;
   }
 
@@ -58,11 +60,7 @@ struct Fits {
 }  // namespace
 
 bool concerns_node(const Fault& fault) {
-  return std::visit(
-      [](const auto& each) {
-        return requires { each.node; };
-      },
-      fault);
+  return std::visit([](const auto& each) { return requires { each.node; }; }, fault);
 }
 
 bool changes_membership(const Fault& fault) {
@@ -95,7 +93,7 @@ bool has_power_cut(const Scenario& scenario) {
 }
 
 bool needs_sandbox(const Scenario& scenario) {
-  return has_power_cut(scenario) || has_fault<SetPreemption>(scenario);
+  return has_power_cut(scenario) || has_fault<SetPreemption, SyncDisks>(scenario);
 }
 
 const NthMessage* message_of(const Fault& fault) {

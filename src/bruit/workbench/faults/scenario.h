@@ -97,6 +97,11 @@ struct SetPreemption {
   friend bool operator==(const SetPreemption&, const SetPreemption&) = default;
 };
 
+// All that programs have written so far becomes durable, so that no later power cut undoes it.
+struct SyncDisks {
+  friend bool operator==(const SyncDisks&, const SyncDisks&) = default;
+};
+
 // The disk of its journal, if it has one, is as `state` says from now on.
 struct SetDisk {
   std::uint32_t node = 0;
@@ -195,7 +200,7 @@ using Fault =
                  SetDuplication, SetReordering, Kill, Restart, Pause, Resume, SetClockRate, SetDisk,
                  WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage,
                  Join, Leave, Left, RemoveMember, MoveNode, SetLinkRate, StepClock, Suspend,
-                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk, SetPreemption>;
+                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk, SetPreemption, SyncDisks>;
 
 struct TimedFault {
   Duration at{};
@@ -231,7 +236,7 @@ bool is_open_cluster(const TestOptions& options);
 
 bool is_power_cut(const Fault& fault);
 bool has_power_cut(const Scenario& scenario);
-// Whether it has a power cut or preemption, which only programs in virtual time can have.
+// Whether it has a power cut, a sync or preemption, which need programs in virtual time.
 bool needs_sandbox(const Scenario& scenario);
 
 // The message that the fault is about, if it is about a single one; else null. Points into `fault`.

@@ -85,12 +85,11 @@ class ScenarioParser {
 
   void check_header(Words words, std::string_view line) const {
     const std::string header = words.size() == 2 ? fmt::format("{} {}", words[0], words[1]) : "";
-    for (const std::string_view known :
-         {scenario_header, scenario_header_2, scenario_header_3, scenario_header_4}) {
+    for (const std::string_view known : scenario_headers) {
       if (header == known) return;
     }
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
-    const std::string_view versions = words[0] == "scenario" ? ". The versions are 1 to 4" : "";
+    const std::string_view versions = words[0] == "scenario" ? ". The versions are 1 to 5" : "";
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
                      scenario_header, excerpt(line),
                      is_csv ? ". The file looks like CSV; save it as plain text" : versions));
@@ -208,7 +207,7 @@ class ScenarioParser {
         "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
         "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
         "lose, double, hold, release, join, leave, remove, move, slow-link, suspend, snapshot, "
-        "restore, revert, clone, power-cut, preempt or client",
+        "restore, revert, clone, power-cut, sync, preempt or client",
         what));
   }
 
@@ -283,6 +282,10 @@ class ScenarioParser {
     if (standard_fault_word(what) == "preempt") {
       expect(words.size() == 1, "preempt PROBABILITY");
       return SetPreemption{probability(words[0])};
+    }
+    if (what == "sync") {
+      expect(words.empty(), "sync");
+      return SyncDisks{};
     }
     if (what == "revert") return RevertMemory{only_node()};
     if (what != "clone") return std::nullopt;

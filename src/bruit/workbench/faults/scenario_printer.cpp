@@ -65,6 +65,7 @@ class Printer {
   std::string operator()(const SetPreemption& preemption) const {
     return fmt::format("preempt {}", preemption.probability);
   }
+  std::string operator()(const SyncDisks&) const { return "sync"; }
   std::string operator()(const SetDisk& disk) const {
     const std::string text = "disk " + names_[disk.node];
     if (disk.state.full) return text + " full";
@@ -143,6 +144,7 @@ class Printer {
 
 // The oldest version of the format that can express the scenario.
 std::string_view header_of(const Scenario& scenario) {
+  if (has_fault<SyncDisks>(scenario)) return scenario_header_5;
   if (needs_sandbox(scenario)) return scenario_header_4;
   if (scenario.operations &&
       std::ranges::any_of(*scenario.operations, &TimedOperation::is_for_node)) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <map>
 #include <numeric>
 #include <span>
 #include <utility>
@@ -9,10 +11,9 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/faults/fault_words.h"
-#include "bruit/workbench/hunt/draw_long_case.h"
-#include "bruit/workbench/options/challenge.h"
+#include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/faults/smaller_scenario.h"
+#include "bruit/workbench/hunt/draw_faults.h"
 
 namespace bruit::workbench {
 namespace {
@@ -20,13 +21,13 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Every fourth test is one without faults.
+constexpr std::uint64_t drawn_seeds = 1'000'000;
+
+// Every fourth short test is one without faults.
 constexpr std::uint64_t calm_every = 4;
 // After so many tests they may have one fault more, and a larger load.
 constexpr std::uint64_t more_faults_after = 16;
 constexpr std::uint64_t most_faults = 3;
-// The first messages of a link are those in which most is decided.
-constexpr std::uint64_t most_message = 8;
 struct Load {
   double rate;
   Duration time;
@@ -35,70 +36,78 @@ constexpr std::array small_loads{Load{10, seconds(1)}, Load{50, milliseconds(200
                                  Load{200, milliseconds(200)}, Load{50, seconds(1)}};
 constexpr std::array large_loads{Load{10, seconds(3)}, Load{50, seconds(2)}, Load{200, seconds(1)},
                                  Load{200, seconds(3)}};
-// Who asks a node that is away hears nothing for five seconds. So few ask at a time, and some are
-// left for when it is back.
-constexpr Load load_with_kill{5, seconds(3)};
-constexpr std::uint32_t clients_with_kill = 4;
-// An outage that outlasts a node's patience is affordable only in virtual time.
-constexpr double long_outage_share = 0.2;  // of the cuts
-constexpr double long_outage_operations = 15;
+
 // Of the tests of a quick cluster, one in so many is long. Of one that needs an election to start,
 // one in so many is short.
 constexpr std::uint64_t other_length_every = 15;
-// Times of schedules are read by people.
-constexpr Duration time_step = milliseconds(10);
+// Where no fault causes an election, the dense load of short tests finds more.
+constexpr std::uint64_t long_without_elections_every = 3;
+constexpr int phase_count = 16;
+// A second of a real server costs far more CPU time than one of a node.
+constexpr int socket_phase_count = 6;
+// A phase has at most three operations per node and lasts at least one unit, so a client is free.
+constexpr std::uint32_t listed_clients_per_node = 24;
+// Every client makes final reads, so a generated load has fewer.
+constexpr std::uint32_t drawn_clients_per_node = 4;
+// These break most clusters that elect a leader, so long tests have them more often than others.
+constexpr std::array frequent_settings{HuntFault::preempt, HuntFault::doubled, HuntFault::order};
+constexpr std::array frequent_events{HuntFault::cut, HuntFault::hold, HuntFault::kill,
+                                     HuntFault::power_cut};
+constexpr double other_kind_share = 0.2;  // of the long tests
+// A correct node with an unlimited backoff needs about as long to recover as its faults lasted.
+constexpr int recovery_units = 100;
+constexpr Duration recovery_wait_min = seconds(60);
 
-class Drawing {
+HuntTime time_of_test(const HuntPlan& plan, std::uint64_t number) {
+  if (!plan.virtual_time) return HuntTime::usual;
+  const bool is_real = plan.has_real_threads && !plan.sockets &&
+                       number % real_threads_every == real_threads_every - 1;
+  return is_real ? HuntTime::real_threads : HuntTime::virtual_time;
+}
+
+bool is_long_test(const HuntPlan& plan, std::uint64_t number) {
+  if (!plan.time_scale || time_of_test(plan, number) != HuntTime::virtual_time) return false;
+  const bool is_other = number % other_length_every == other_length_every - 1;
+  if (!plan.time_scale->needs_warm_up()) {
+    return plan.time_scale->is_slow() ? number % 2 == 1 : is_other;
+  }
+  const auto allows = [&](HuntFault kind) { return plan.allows(kind); };
+  const bool has_elections =
+      plan.time_scale->has_failover &&
+      (std::ranges::any_of(frequent_events, allows) || allows(HuntFault::freeze));
+  return has_elections ? !is_other : number % long_without_elections_every == 1;
+}
+
+class ShortDrawing {
  public:
-  Drawing(const HuntPlan& plan, std::uint64_t number)
+  ShortDrawing(const HuntPlan& plan, std::uint64_t number)
       : plan_(plan), number_(number), random_(plan.seed, number) {}
 
-  HuntCase run() {
-    test_.workload = plan_.workload;
-    test_.seed = random_.below(1'000'000);
-    test_.time = choose_time();
-    test_.has_sockets = plan_.sockets;
-    if (is_long()) return draw_long_case(plan_, number_);
+  HuntCase run() && {
+    const std::uint64_t seed = random_.below(drawn_seeds);
+    test_ = blank_case(plan_, plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes());
+    test_.seed = seed;
+    test_.time = time_of_test(plan_, number_);
     if (plan_.time_scale && plan_.time_scale->needs_warm_up()) {
       test_.warm_up = 2 * plan_.time_scale->unit;
     }
-    test_.nodes = plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes();
-    test_.has_fixed_node_count = plan_.has_fixed_node_count;
     test_.clients = test_.nodes * draw_clients();
     // What nobody else touches does not break.
-    if (has_keys(plan_.workload)) test_.keys = pick<std::uint32_t>({1, 2, test_.keys});
+    if (has_keys(plan_.workload)) test_.keys = pick_from(random_, {1U, 2U, test_.keys});
     draw_load();
-    test_.latency = pick<Duration>({Duration::zero(), milliseconds(5), milliseconds(50)});
+    test_.latency = milliseconds(pick_from(random_, {0, 5, 50}));
     if (plan_.challenge) use_cluster_of(*plan_.challenge);
-    for (std::uint64_t left = draw_fault_count(); left > 0; --left) add_fault();
-    auto& faults = test_.scenario.faults;
-    sort_by(faults, &TimedFault::at);
+    // An outage that outlasts a node's patience is affordable only in virtual time.
+    FaultGenerator faults(plan_, test_, random_,
+                          test_.time == HuntTime::virtual_time && number_ >= more_faults_after);
+    for (std::uint64_t left = draw_fault_count(); left > 0; --left) {
+      faults.add(pick_from(random_, plan_.faults));
+    }
+    sort_by(test_.scenario.faults, &TimedFault::at);
     return std::move(test_);
   }
 
  private:
-  template <typename Item>
-  Item pick(std::span<const Item> items) {
-    return items[random_.below(items.size())];
-  }
-  template <typename Item>
-  Item pick(std::initializer_list<Item> items) {
-    return pick(std::span<const Item>(items.begin(), items.size()));
-  }
-
-  HuntTime choose_time() const {
-    if (!plan_.virtual_time) return HuntTime::usual;
-    const bool is_real = !plan_.sockets && number_ % real_threads_every == real_threads_every - 1;
-    return is_real ? HuntTime::real_threads : HuntTime::virtual_time;
-  }
-
-  bool is_long() const {
-    if (!plan_.time_scale || test_.time != HuntTime::virtual_time) return false;
-    const bool is_other = number_ % other_length_every == other_length_every - 1;
-    if (plan_.time_scale->needs_warm_up()) return !is_other;
-    return plan_.time_scale->is_slow() ? number_ % 2 == 1 : is_other;
-  }
-
   void use_cluster_of(const TestOptions& challenge) {
     test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
     test_.clients = challenge.concurrency;
@@ -111,20 +120,20 @@ class Drawing {
   std::uint32_t draw_nodes() {
     if (plan_.workload == Workload::echo || number_ == 0) return 1;
     constexpr std::uint32_t more = 4;
-    const std::uint32_t drawn = pick<std::uint32_t>({1, 2, 2, 2, 3, 3, 3, 3, more, more});
+    const std::uint32_t drawn = pick_from(random_, {1U, 2U, 2U, 2U, 3U, 3U, 3U, 3U, more, more});
     if (drawn < more || plan_.nodes_most < more) return std::min(drawn, plan_.nodes_most);
     return more + static_cast<std::uint32_t>(random_.below(plan_.nodes_most - more + 1));
   }
 
   // Of one node. Those of lin-kv come in pairs, and what is shared breaks when several want it.
   std::uint32_t draw_clients() {
-    return plan_.workload == Workload::lin_kv ? pick<std::uint32_t>({2, 4})
-                                              : pick<std::uint32_t>({1, 2, 4});
+    return plan_.workload == Workload::lin_kv ? pick_from(random_, {2U, 4U})
+                                              : pick_from(random_, {1U, 2U, 4U});
   }
 
   void draw_load() {
     const bool small = number_ < more_faults_after || random_.chance(0.5);
-    const Load load = pick(std::span<const Load>(small ? small_loads : large_loads));
+    const Load load = pick_from(random_, small ? small_loads : large_loads);
     test_.rate = load.rate;
     test_.time_limit = load.time;
   }
@@ -134,180 +143,183 @@ class Drawing {
     return 1 + random_.below(std::min(most_faults, 1 + number_ / more_faults_after));
   }
 
-  // A moment of the load.
-  Duration draw_time() {
-    return time_step * random_.below(static_cast<std::uint64_t>(test_.time_limit / time_step));
-  }
-  void add(Duration at, Fault fault) {
-    if (at < test_.time_limit) test_.scenario.faults.push_back({at, std::move(fault)});
-  }
-  std::uint32_t draw_node() { return static_cast<std::uint32_t>(random_.below(test_.nodes)); }
-
-  void add_fault() {
-    const HuntFault kind = pick(std::span<const HuntFault>(plan_.faults));
-    if (needs_virtual_time(kind) && test_.time != HuntTime::virtual_time) return;
-    if (is_clock_fault(kind)) return disturb_clock(kind);
-    if (kind == HuntFault::preempt) return add({}, SetPreemption{pick({0.01, 0.05, 0.2})});
-    if (kind == HuntFault::freeze) return freeze();
-    if (kind == HuntFault::kill || kind == HuntFault::power_cut) return kill(kind);
-    if (kind == HuntFault::slow) return add({}, slow_host);
-    const bool has_links = test_.nodes > 1;
-    if (kind == HuntFault::order && (!has_links || random_.chance(0.5))) return overtake();
-    if (!has_links) return;  // which the others need
-    if (kind == HuntFault::cut) return plan_.challenge ? partition() : cut();
-    if (kind == HuntFault::order) return slow_link();
-    plan_.sockets ? befall_packets(kind) : befall_message(kind);
-  }
-
-  void befall_packets(HuntFault kind) {
-    if (kind == HuntFault::loss) return add({}, SetLoss{pick({0.02, 0.1})});
-    if (kind == HuntFault::doubled) return add({}, SetDuplication{pick({0.1, 0.5})});
-    const std::uint32_t source = draw_node();
-    const Links link{.sources = {source}, .destinations = {another_than(source)}};
-    const auto length = pick<Duration>({milliseconds(300), milliseconds(1200), seconds(3)});
-    add(draw_time(), StallLinks{link, length});
-  }
-
-  std::uint32_t another_than(std::uint32_t node) {
-    return (node + 1 + static_cast<std::uint32_t>(random_.below(test_.nodes - 1))) % test_.nodes;
-  }
-
-  // Some messages, of services too, arrive after others that were sent later.
-  void overtake() {
-    const Duration most = pick<Duration>({milliseconds(30), milliseconds(100), milliseconds(300)});
-    add({}, SetReordering{pick<double>({0.1, 0.3}), most, most / 2});
-  }
-
-  void slow_link() {
-    const std::uint32_t source = draw_node();
-    const Links link{.sources = {source}, .destinations = {another_than(source)}};
-    const Duration latency =
-        pick<Duration>({milliseconds(10), milliseconds(30), milliseconds(100), milliseconds(300)});
-    add(random_.chance(0.5) ? Duration::zero() : draw_time(),
-        SetLatency{link, {LatencyDistribution::constant, latency}});
-  }
-
-  void befall_message(HuntFault kind) {
-    const std::uint32_t source = draw_node();
-    const NthMessage message{source, another_than(source), 1 + random_.below(most_message)};
-    if (kind == HuntFault::loss) return add({}, LoseMessage{message});
-    if (kind == HuntFault::doubled) {
-      return add({}, DoubleMessage{message, pick<Duration>({Duration::zero(), seconds(1)})});
-    }
-    add({}, HoldMessage{message});
-    // Or until all faults are over.
-    if (random_.chance(0.5)) add(std::max(draw_time(), time_step), ReleaseMessage{message});
-  }
-
-  // A node from all others, both ways or one; or one link.
-  void cut() {
-    const std::uint32_t node = draw_node();
-    std::vector<std::uint32_t> others(test_.nodes);
-    std::iota(others.begin(), others.end(), 0U);
-    others.erase(others.begin() + node);
-    if (random_.chance(0.25)) others = {pick(std::span<const std::uint32_t>(others))};
-    const Links links{.sources = {node}, .destinations = others, .both_ways = random_.chance(0.75)};
-    const bool may_be_long = test_.time == HuntTime::virtual_time && number_ >= more_faults_after;
-    if (may_be_long && random_.chance(long_outage_share)) return long_outage(links);
-    const Duration at = draw_time();
-    add(at, CutLinks{links});
-    if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), MendLinks{links});
-  }
-
-  void long_outage(const Links& links) {
-    test_.time_limit = pick<Duration>({seconds(30), seconds(30), seconds(75)});
-    test_.rate = long_outage_operations / seconds_of(test_.time_limit);
-    add({}, CutLinks{links});
-  }
-
-  // A step back repeats times that the node has seen, which breaks more than a step forward.
-  void disturb_clock(HuntFault kind) {
-    const std::uint32_t node = draw_node();
-    const int sign = pick<int>({-1, -1, 1});
-    if (kind == HuntFault::drift) {
-      return add({}, SetClockRate{node, sign * pick<std::int64_t>({1'000, 100'000, 400'000})});
-    }
-    const Duration length = pick<Duration>({milliseconds(10), milliseconds(100), milliseconds(500),
-                                            seconds(2), seconds(60), std::chrono::hours(24)});
-    const bool is_offset = kind == HuntFault::clock_offset;
-    add(is_offset ? Duration::zero() : std::max(draw_time(), time_step),
-        StepClock{node, sign * length});
-  }
-
-  // A new partition replaces the previous one.
-  void partition() {
-    const PartitionShape shape = pick(std::span<const PartitionShape>(all_partition_shapes));
-    const Duration at = random_.chance(0.5) ? Duration::zero() : draw_time();
-    add(at, StartPartition{shape, draw_grudge(shape, test_.nodes, random_)});
-    if (random_.chance(0.5)) add(at + std::max(draw_time(), time_step), StopPartition{});
-  }
-
-  // Longer than a peer waits for an answer, or not.
-  void freeze() {
-    const std::uint32_t node = draw_node();
-    const Duration at = draw_time();
-    add(at, Pause{node});
-    add(at + pick<Duration>({milliseconds(300), milliseconds(1200), seconds(2)}), Resume{node});
-  }
-
-  // One, or two at once. A power cut often strikes all nodes, so that no copy in memory survives.
-  void kill(HuntFault kind) {
-    test_.rate = std::min(test_.rate, load_with_kill.rate);
-    test_.time_limit = std::max(test_.time_limit, load_with_kill.time);
-    test_.clients = clients_with_kill * test_.nodes;
-    const Duration at = draw_time();
-    const Duration away = pick<Duration>({Duration::zero(), milliseconds(200), seconds(1)});
-    const std::uint32_t first = draw_node();
-    std::vector<std::uint32_t> nodes{first};
-    if (test_.nodes > 1 && random_.chance(0.25)) nodes.push_back((first + 1) % test_.nodes);
-    const bool cuts_power = kind == HuntFault::power_cut;
-    if (cuts_power && random_.chance(0.5)) {
-      nodes.resize(test_.nodes);
-      std::iota(nodes.begin(), nodes.end(), 0U);
-    }
-    for (const std::uint32_t node : nodes) add(at, Kill{node, 0, cuts_power});
-    for (const std::uint32_t node : nodes) add(at + away, Restart{node});
-  }
-
   const HuntPlan& plan_;
   std::uint64_t number_;
   Random random_;
   HuntCase test_;
 };
 
-constexpr std::array<std::string_view, all_hunt_faults.size()> hunt_fault_names{
-    "loss",  "double",       "hold",  "cut",        "freeze",    "kill",   "slow",
-    "order", "clock-offset", "drift", "clock-step", "power-cut", "preempt"};
+class LongDrawing {
+ public:
+  LongDrawing(const HuntPlan& plan, std::uint64_t number)
+      : plan_(plan),
+        unit_(time_unit(plan)),
+        random_(plan.seed, number),
+        faults_(plan, test_, random_, /*allows_long_outage=*/false) {}
+
+  HuntCase run() && {
+    choose_cluster();
+    choose_frequent_kinds();
+    const std::uint32_t per_node = pick_from(random_, {1U, 3U, 3U});
+    const std::int32_t keys = pick_from(random_, {2, 8, 8});
+    for (int phase = 0; phase < (plan_.sockets ? socket_phase_count : phase_count); ++phase) {
+      add_phase();
+      if (test_.workload == Workload::lin_kv) ask_every_node(per_node, keys);
+    }
+    add_other_kinds();
+    sort_by(test_.scenario.faults, &TimedFault::at);
+    test_.workload == Workload::lin_kv ? list_load(keys) : generate_load(per_node, keys);
+    expect_recovery();
+    return std::move(test_);
+  }
+
+ private:
+  void choose_cluster() {
+    test_ = blank_case(plan_, plan_.long_test_nodes(pick_from(random_, long_test_sizes)));
+    test_.seed = random_.below(drawn_seeds);
+    test_.time_scale = unit_;
+    test_.warm_up = share_of(unit_, 1.5);
+    test_.request_timeout = client_patience(plan_);
+    test_.clients = test_.nodes * (plan_.workload == Workload::lin_kv ? listed_clients_per_node
+                                                                      : drawn_clients_per_node);
+  }
+
+  bool can_divide() const {
+    return test_.nodes > 1 && (plan_.allows(HuntFault::cut) || plan_.allows(HuntFault::hold));
+  }
+
+  void choose_frequent_kinds() {
+    hold_share_ = !plan_.allows(HuntFault::hold)  ? 0
+                  : !plan_.allows(HuntFault::cut) ? 1
+                                                  : pick_from(random_, {0.0, 0.5, 1.0, 1.0});
+    has_bridges_ = random_.chance(0.25) && test_.nodes >= 3;
+    const bool may_kill = plan_.allows(HuntFault::kill);
+    const bool may_cut_power = plan_.allows(HuntFault::power_cut);
+    const bool crashes = (may_kill || may_cut_power) && (random_.chance(1.0 / 3) || !can_divide());
+    const bool cuts_power = may_cut_power && (!may_kill || random_.chance(0.5));
+    if (crashes) crash_ = cuts_power ? HuntFault::power_cut : HuntFault::kill;
+    for (const HuntFault kind : frequent_settings) {
+      if (plan_.allows(kind) && random_.chance(0.5)) faults_.add(kind);
+    }
+  }
+
+  void add_phase() {
+    FaultPhase& phase = phases_.emplace_back(
+        FaultPhase{.begin = end_, .length = share_of(unit_, 1 + 2 * random_.unit())});
+    end_ += phase.length;
+    phase.order.resize(test_.nodes);
+    std::iota(phase.order.begin(), phase.order.end(), 0U);
+    random_.shuffle(std::span(phase.order));
+    if (can_divide()) {
+      phase.division = divide(phase.order);
+      faults_.add(random_.chance(hold_share_) ? HuntFault::hold : HuntFault::cut, &phase);
+    }
+    if (crash_) faults_.add(*crash_, &phase);
+  }
+
+  // Cuts off a minority, or leaves the middle node as the only bridge between two halves.
+  Links divide(std::span<const std::uint32_t> order) {
+    const std::size_t middle = order.size() / 2;
+    const auto left = order.first(has_bridges_ ? middle : 1 + random_.below(middle));
+    const auto right = order.subspan(left.size() + (has_bridges_ ? 1 : 0));
+    Links links{{left.begin(), left.end()}, {right.begin(), right.end()}, true};
+    std::sort(links.sources.begin(), links.sources.end());
+    std::sort(links.destinations.begin(), links.destinations.end());
+    return links;
+  }
+
+  // The fewer kinds a plan has, the more tests have each. No test stays without a fault by chance.
+  void add_other_kinds() {
+    if (plan_.faults.empty()) return;
+    const double share = std::max(other_kind_share, 1.0 / static_cast<double>(plan_.faults.size()));
+    for (const HuntFault kind : plan_.faults) {
+      const bool is_frequent =
+          std::ranges::count(frequent_settings, kind) + std::ranges::count(frequent_events, kind) >
+          0;
+      if (!is_frequent && random_.chance(share)) add_kind(kind);
+    }
+    if (test_.scenario.faults.empty()) add_kind(pick_from(random_, plan_.faults));
+  }
+
+  void add_kind(HuntFault kind) {
+    if (!occurs_in_phases(kind)) return faults_.add(kind);
+    for (const FaultPhase& phase : phases_) {
+      if (random_.chance(0.75)) faults_.add(kind, &phase);
+    }
+  }
+
+  void ask(Duration at, std::uint32_t node, Verb verb, std::int32_t key) {
+    operations_.push_back({.at = at, .client = node, .what = {verb, {key}}, .is_for_node = true});
+  }
+
+  void ask_every_node(std::uint32_t per_node, std::int32_t keys) {
+    const FaultPhase& phase = phases_.back();
+    for (std::uint32_t i = 0; i < per_node * test_.nodes; ++i) {
+      const Verb verb = random_.chance(0.5)   ? Verb::read
+                        : random_.chance(0.8) ? Verb::write
+                                              : Verb::cas;
+      const Duration at = phase.begin + share_of(phase.length, random_.unit());
+      ask(at, i % test_.nodes, verb, static_cast<std::int32_t>(random_.below(keys)));
+    }
+  }
+
+  // Each value is written once, so that a read tells which write it saw. Every key is read last.
+  void list_load(std::int32_t keys) {
+    for (std::int32_t key = 0; key < keys; ++key) {
+      ask(end_ + 2 * unit_, key % test_.nodes, Verb::read, key);
+    }
+    sort_by(operations_, &TimedOperation::at);
+    std::map<std::int32_t, std::int32_t> latest;
+    std::int32_t value = 0;
+    for (TimedOperation& operation : operations_) {
+      auto& arguments = operation.what.arguments;
+      if (operation.what.verb == Verb::read) continue;
+      const std::int32_t previous = std::exchange(latest[arguments[0]], ++value);
+      if (operation.what.verb == Verb::cas) arguments.push_back(previous);
+      arguments.push_back(value);
+    }
+    test_.scenario.operations = std::move(operations_);
+    test_.time_limit = shortest_time_limit(test_.scenario);
+  }
+
+  // A phase lasts two units on average. The rate is rounded, because a flag states it.
+  void generate_load(std::uint32_t per_node, std::int32_t keys) {
+    test_.rate = std::ceil(100 * per_node * test_.nodes / seconds_of(2 * unit_)) / 100;
+    test_.time_limit = std::chrono::ceil<seconds>(end_ + unit_);
+    if (has_keys(test_.workload)) test_.keys = keys;
+  }
+
+  // A correct cluster may stay down if a node has lost its state or its sense of time. The changes
+  // of the check can repair a lost value before the final reads, so half of those tests omit it.
+  void expect_recovery() {
+    const auto& serving = plan_.time_scale->serving_nodes;
+    const auto found = serving.find(test_.nodes);
+    const bool can_heal = !has_fault<StepClock, SetClockRate>(test_.scenario) &&
+                          (plan_.has_directories || !has_fault<Kill>(test_.scenario));
+    if (found == serving.end() || found->second == 0 || !can_heal) return;
+    if (has_final_reads(test_.workload) && random_.chance(0.5)) return;
+    const Duration wait = std::max({recovery_units * unit_, recovery_wait_min, 2 * end_});
+    test_.expected_recovery = {std::chrono::ceil<seconds>(wait), found->second};
+  }
+
+  const HuntPlan& plan_;
+  Duration unit_;
+  Random random_;
+  HuntCase test_;
+  FaultGenerator faults_;
+  std::vector<FaultPhase> phases_;
+  Duration end_{};  // of the last phase
+  std::vector<TimedOperation> operations_;
+  double hold_share_ = 0;
+  bool has_bridges_ = false;
+  std::optional<HuntFault> crash_;  // the kind that each phase has
+};
 
 }  // namespace
 
-std::string_view to_string(HuntFault fault) {
-  return hunt_fault_names[static_cast<std::size_t>(fault)];
-}
-
-std::optional<HuntFault> parse_hunt_fault(std::string_view name) {
-  const std::string standard = standard_fault_word(name);
-  if (standard == "partition") return HuntFault::cut;
-  for (const HuntFault fault : all_hunt_faults) {
-    if (standard_fault_word(to_string(fault)) == standard) return fault;
-  }
-  return std::nullopt;
-}
-
-HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {
-  // Of the two runs of 6b, the second adds partitions.
-  const TestOptions& options = series_of(name).back()->options;
-  HuntPlan plan{.workload = options.workload,
-                .faults = {},
-                .nodes_most = static_cast<std::uint32_t>(options.nodes.size()),
-                .seed = seed,
-                .challenge = options};
-  if (options.partition) plan.faults.push_back(HuntFault::cut);
-  return plan;
-}
-
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {
-  return Drawing(plan, number).run();
+  if (is_long_test(plan, number)) return LongDrawing(plan, number).run();
+  return ShortDrawing(plan, number).run();
 }
 
 }  // namespace bruit::workbench

@@ -1,11 +1,12 @@
 // Hunt: the smallest test that a program fails, and how often it fails it.
 //
-//     search    small tests of many kinds, side by side, until one fails
+//     search    small tests of many kinds, side by side, until one fails (search.h)
 //     shrink    everything that is a little smaller, side by side; the smallest that fails is next
+//               (shrinker.h)
 //     count     the smallest one again and again
 //
 // In virtual time, the search also measures how long the cluster takes to become ready, and then
-// adds long tests in multiples of that time.
+// adds long tests in multiples of that time (time_scale.h).
 //
 // Programs do not always repeat themselves. So a smaller test counts only if it fails each time
 // that it is tried, and by the same mistake. The last figure says how far the outcome can be
@@ -25,9 +26,10 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "bruit/workbench/faults/message_fates.h"
-#include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/hunt_plan.h"
 #include "bruit/workbench/hunt/test_jobs.h"
 
 namespace bruit::workbench {
@@ -65,6 +67,26 @@ struct HuntLimits {
   // The time scale is measured after so many short tests, which find most bugs of simple nodes, or
   // as soon as one is inconclusive.
   std::uint64_t tests_before_probes = 24;
+  // The search ends after so many tests, even if `search_is_over` is still false.
+  std::optional<std::uint64_t> tests_max{};
+  // Shrinking ends after so many tests, even within its time.
+  std::optional<std::uint64_t> shrinking_tests_max{};
+  // Shrinking continues beyond its time until so many tests have ended, as has_run_out() says.
+  std::uint64_t shrinking_tests_min = 0;
+};
+
+// Whether a phase is over that lasts for `time`, and longer while fewer than `tests_min` tests have
+// ended. It lasts at most `time_extension_max` times as long.
+inline constexpr int time_extension_max = 20;
+inline bool has_run_out(Duration spent, Duration time, std::uint64_t tests,
+                        std::uint64_t tests_min) {
+  return spent >= time && (tests >= tests_min || spent / time_extension_max >= time);
+}
+
+// A test that did not end by itself.
+struct StoppedTest {
+  HuntCase test;
+  TestOutcome outcome;
 };
 
 struct HuntWarning {
@@ -83,7 +105,7 @@ struct HuntProgress {
   std::uint64_t with_real_threads = 0;
   std::optional<TimeScale> time_scale;
   std::uint64_t long_tests = 0;  // of the search
-  std::string why_real_time;  // set if the search has left virtual time
+  std::string why_real_time;     // set if the search has left virtual time
   // Set if nothing else showed that the program works, after virtual time could not run it.
   std::string why_unchecked;
   bool is_shrinking_cut_short = false;  // by a limit or an interrupt
@@ -92,9 +114,18 @@ struct HuntProgress {
   std::string why_undecided;      // the first of them that gave a reason
   std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};  // of the search, by kind
   std::uint64_t without_faults = 0;
-  MessageFates fates;                           // of the search: what its faults met
-  std::optional<HuntSize> smallest;             // that fails
-  std::map<std::string, HuntWarning> warnings;  // of the search, by kind
+  MessageFates fates;                            // of the search: what its faults met
+  std::optional<HuntSize> smallest;              // that fails
+  std::map<std::string, HuntWarning> warnings;   // of the search, by kind
+  std::map<std::string, std::uint64_t> ignored;  // tests of the search, by kind of violation
+  std::uint64_t aimed_crashes = 0;               // tests of the search, with their pilots
+  std::uint64_t crossing_tests = 0;
+  std::uint64_t checked_recovery = 0;
+  std::uint64_t runaways = 0;
+  // The first runaway, or else the first test that was still running when the search ended.
+  std::optional<StoppedTest> stopped;
+  // Sentences on what the search has tried too seldom to claim that it found nothing (coverage.h).
+  std::vector<std::string> gaps;
 };
 
 struct HuntFind {
@@ -115,7 +146,9 @@ struct HuntResult {
 
   // Whether finding nothing says little, because at most half of the tests had a verdict.
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
-  bool is_inconclusive() const { return is_mostly_undecided() || !progress.why_unchecked.empty(); }
+  bool is_inconclusive() const {
+    return is_mostly_undecided() || !progress.why_unchecked.empty() || !progress.gaps.empty();
+  }
 };
 
 // `on_progress` may be empty. Throws what TestJobs::wait() does.

@@ -9,6 +9,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::workbench {
@@ -42,6 +43,14 @@ struct EndOf {
     return false;
   }
 };
+
+Scenario whole_scenario(const HuntCase& test) {
+  Scenario scenario = test.scenario;
+  if (test.syncs_first && test.time == HuntTime::virtual_time && has_fault<Kill>(scenario)) {
+    scenario.faults.insert(scenario.faults.begin(), {{}, SyncDisks{}});
+  }
+  return scenario;
+}
 
 }  // namespace
 
@@ -88,7 +97,11 @@ TestOptions options_of(const HuntCase& test) {
   if (test.time_scale) options.network = NetworkModel::ideal;
   options.virtual_time = test.time == HuntTime::virtual_time;
   if (test.has_schedule()) {
-    options.scenario = std::make_shared<const Scenario>(test.scenario);
+    options.scenario = std::make_shared<const Scenario>(whole_scenario(test));
+  }
+  if (test.expected_recovery) {
+    options.expected_recovery = test.expected_recovery->within;
+    options.serving_nodes = test.expected_recovery->serving_nodes;
   }
   return options;
 }
@@ -125,13 +138,17 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   if (test.request_timeout) {
     flags.insert(flags.end(), {"--client-timeout", core::format_duration(*test.request_timeout)});
   }
+  if (const auto& recovery = test.expected_recovery) {
+    flags.insert(flags.end(), {"--expect-recovery", core::format_duration(recovery->within),
+                               "--serving-nodes", std::to_string(recovery->serving_nodes)});
+  }
   if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
   return flags;
 }
 
 std::string schedule_of(const HuntCase& test) {
-  return to_text(test.scenario, numbered_nodes(test.nodes));
+  return to_text(whole_scenario(test), numbered_nodes(test.nodes));
 }
 
 }  // namespace bruit::workbench

@@ -37,11 +37,23 @@ struct HuntCase {
   HuntTime time = HuntTime::usual;
   Duration warm_up{};
   std::optional<Duration> request_timeout{};
-  // Set in a long test (draw_long_case.h). Such a test has an ideal network, on which a message
+  // Set in a long test (draw_case.h). Such a test has an ideal network, on which a message
   // that is held back does not block the others.
   std::optional<Duration> time_scale{};
-  bool is_probe = false;  // Only TestOutcome::first_success matters.
+  bool is_probe = false;     // Only TestOutcome::successes matter.
   bool has_sockets = false;  // TestJobs adds the flag.
+  // As in aimed_cases.h. Later tests aim at the TestOutcome::successes of a pilot.
+  enum class Aim : std::uint8_t { none, pilot, crash, crossing };
+  Aim aim = Aim::none;
+  // If the test has a crash and runs in virtual time, its schedule begins with a sync. That is not
+  // part of `scenario`, so that shrinking cannot remove it and arrive at another bug.
+  bool syncs_first = false;
+  struct Recovery {
+    Duration within{};
+    std::uint32_t serving_nodes = 0;
+    friend bool operator==(const Recovery&, const Recovery&) = default;
+  };
+  std::optional<Recovery> expected_recovery{};  // for --expect-recovery
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }

@@ -30,7 +30,7 @@ void erase_faults(HuntCase& test, const Predicate& goes) {
 }
 
 bool is_setting(const Fault& fault) {
-  return std::holds_alternative<SetDuplication>(fault) ||
+  return std::holds_alternative<SetLoss>(fault) || std::holds_alternative<SetDuplication>(fault) ||
          std::holds_alternative<SetPreemption>(fault) ||
          std::holds_alternative<SetReordering>(fault);
 }

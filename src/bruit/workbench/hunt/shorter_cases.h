@@ -1,4 +1,4 @@
-// shorter_cases: what to try in place of a long test (draw_long_case.h).
+// shorter_cases: what to try in place of a long test (draw_case.h).
 //
 // A long test has hundreds of events, and nearly any change gives its elections another course. So
 // the candidates remove much at once, above all what cannot have mattered: the end, and other keys.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 #include "bruit/workbench/basics/sort_by.h"
@@ -100,7 +101,8 @@ class Smaller {
 
   // Its clients go with it, or ask the next node.
   void without(std::uint32_t node) {
-    if (from_.nodes == 1) return;
+    // How many nodes of a smaller cluster should recover is not known.
+    if (from_.nodes == 1 || from_.expected_recovery) return;
     HuntCase moved = from_;
     for (TimedOperation& operation : *moved.scenario.operations) {
       if (operation.client % from_.nodes != node) continue;
@@ -254,6 +256,35 @@ HuntCase around_faults(HuntCase test) {
     operations.erase(std::max_element(operations.begin(), operations.end(), is_nearer));
   }
   return test;
+}
+
+// The first operation of a client opens its session, which changes the timing of that operation.
+std::vector<HuntCase> near_named_operations(const HuntCase& test, const std::set<Duration>& invoked,
+                                            Duration end) {
+  std::vector<HuntCase> cases;
+  if (invoked.empty() || test.time_scale || size_of(test).operations <= few_operations)
+    return cases;
+  const auto keep = [&](const auto& is_kept) {
+    HuntCase part = test;
+    part.scenario.operations->clear();
+    std::ranges::copy_if(*test.scenario.operations, std::back_inserter(*part.scenario.operations),
+                         is_kept);
+    if (part.scenario.operations->empty() || std::ranges::count(cases, part) > 0) return;
+    cases.push_back(std::move(part));
+  };
+  const auto is_within = [&](const TimedOperation& operation) {
+    return *invoked.begin() <= operation.at && operation.at <= end;
+  };
+  keep(is_within);
+  std::set<std::uint32_t> clients;
+  keep([&](const TimedOperation& operation) {
+    return clients.insert(operation.client).second || is_within(operation);
+  });
+  if (test.scenario.faults.empty()) return cases;
+  keep([&](const TimedOperation& operation) {
+    return operation.at < test.scenario.faults.back().at || invoked.contains(operation.at);
+  });
+  return cases;
 }
 
 bool is_part_of(const HuntCase& test, const HuntCase& whole) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -28,5 +29,11 @@ inline constexpr std::size_t few_operations = 6;
 // `test` with so many of its operations, the nearest to the beginning of a fault; the last ones if
 // it has no fault. Takes time quadratic in them.
 HuntCase around_faults(HuntCase test);
+
+// Parts of `test` that keep the operations which a verdict names: the interval that they span, the
+// same with the first operation of each client, and all that precedes the last fault. `invoked` has
+// their times, and the last of them ended at `end`. Returns none for a test that is small or long.
+std::vector<HuntCase> near_named_operations(const HuntCase& test, const std::set<Duration>& invoked,
+                                            Duration end);
 
 }  // namespace bruit::workbench

@@ -9,12 +9,19 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 
 namespace bruit::workbench {
+
+// A change that succeeded. Its time counts from the start of the load.
+struct Success {
+  std::uint32_t node = 0;  // that was asked
+  Duration completed{};
+};
 
 struct TestOutcome {
   enum class Kind : std::uint8_t {
@@ -26,7 +33,7 @@ struct TestOutcome {
   std::string why;  // what is wrong, and in more lines who and when; or empty
   // Its kinds, as far as they are told apart. Two tests show the same mistake if they share one.
   std::set<std::string> mistakes{};
-  std::filesystem::path folder;  // where its files are, if it failed
+  std::filesystem::path folder;  // where its files are, if it failed or was stopped
   bool never_began = false;      // nodes did not get as far as the first operation
   // In real time, with --skip-waiting.
   std::chrono::duration<double> waited_for_timers{};
@@ -47,20 +54,32 @@ struct TestOutcome {
   std::string why_not_repeatable{};  // of a test in virtual time
   // Why virtual time does not suit the program; empty if it does.
   std::string why_real_time{};
-  std::optional<Duration> first_success{};  // of a probe: when an operation first succeeded
+  std::vector<Success> successes{};  // of a probe or a pilot, in the order of their completion
   // The files that the nodes read and changed, and that other tests therefore see.
   std::vector<std::string> shared_files{};
+  // When the operations that the verdict names were invoked, and when the last of them ended.
+  std::set<Duration> named_operations{};
+  Duration named_end{};
+  // The kinds of its violations that the search passes over. They are not among `mistakes`.
+  std::vector<std::string> ignored{};
+  // It exceeded its budget of events, or was stopped while its messages multiplied.
+  bool is_runaway = false;
+  bool lacks_recovery = false;  // HuntCase::expected_recovery was not met
 };
+
+// TestOutcome::why of a test that TestJobs::interrupt() has ended.
+inline constexpr std::string_view still_running =
+    "the test was still running when the search ended";
 
 class TestJobs {
  public:
   virtual ~TestJobs() = default;
 
-  // Most tests at once.
-  virtual std::size_t width() const = 0;
+  // How many tests with this kind of time can run at once. At least one.
+  virtual std::size_t width(HuntTime time) const = 0;
   // Most at once, 1 to width(), if each is to run as it would alone on the machine.
-  virtual std::size_t undisturbed_width() const { return width(); }
-  // Fewer than width() are running.
+  virtual std::size_t undisturbed_width(HuntTime time) const { return width(time); }
+  // Fewer than width() tests with its kind of time are running.
   virtual void start(const HuntCase& test, std::uint64_t ticket) = 0;
   struct Done {
     std::uint64_t ticket = 0;
@@ -69,6 +88,8 @@ class TestJobs {
   // One that has ended; nothing if none does for `timeout`. Throws std::runtime_error with a
   // message for people if a test cannot be run at all.
   virtual std::optional<Done> wait(std::chrono::milliseconds timeout) = 0;
+  // The running tests in virtual time end soon, and wait() returns what they have shown so far.
+  virtual void interrupt() {}
   // Those that are running end without an outcome.
   virtual void cancel() = 0;
 

@@ -1,22 +1,36 @@
-// TimeScale: how long a cluster takes to become ready, measured by probes that read no message.
+// TimeScaleProbe: measures how long a cluster takes to become ready, by tests that read no message.
 //
 // A probe asks for a change at growing intervals, until one succeeds. The first probe begins with
-// the nodes. The others each isolate one node of a running cluster, and ask the remaining nodes.
+// the nodes. The next ones each isolate one node of a running cluster, and ask the remaining nodes.
+// The last ones count the nodes that accept changes without any fault.
 #pragma once
 
-#include <functional>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/hunt_plan.h"
+#include "bruit/workbench/hunt/trials.h"
 
 namespace bruit::workbench {
 
-// Runs the tests, and returns for each when its first operation succeeded.
-using RunProbes = std::function<std::vector<std::optional<Duration>>(std::span<const HuntCase>)>;
+class TimeScaleProbe {
+ public:
+  // References outlive the object. No other test is running.
+  TimeScaleProbe(const HuntPlan& plan, Trials& trials) : plan_(plan), trials_(trials) {}
 
-// Returns nothing if no operation succeeds within half a minute without faults.
-std::optional<TimeScale> measure_time_scale(const HuntPlan& plan, const RunProbes& run);
+  // Returns nothing if no operation succeeds within half a minute without faults.
+  std::optional<TimeScale> measure();
+
+ private:
+  HuntCase blank_probe(std::uint32_t nodes) const;
+  std::vector<std::vector<Success>> run(std::span<const HuntCase> probes);
+  std::optional<Duration> longest_wait(std::vector<HuntCase> probes);
+  void count_serving_nodes(TimeScale& scale);
+
+  const HuntPlan& plan_;
+  Trials& trials_;
+};
 
 }  // namespace bruit::workbench

@@ -95,6 +95,7 @@ class Host {
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
   // Follows the kill() of a power cut.
   virtual void cut_power(std::uint32_t /*node*/, Time /*now*/) {}
+  virtual void sync_disks() {}
   // The limit of some links may have been lifted. It concerns hosts that carry packets themselves.
   virtual void drain_unlimited_links(Time /*now*/) {}
   // Nothing happens where nodes have no threads.

@@ -113,11 +113,11 @@ struct FaultOptions {
   bool churn = false;        // members join, leave, are removed and change their addresses
   bool slow_link = false;    // the links of a node carry few bytes per second
   // These need an open cluster too.
-  bool clock_step = false;  // wall clocks jump forwards or backwards
-  bool suspend = false;     // machines stand still, and lose their connections
-  bool restore = false;     // members restart from an earlier copy of their disk
-  bool clone = false;       // a copy of a member's disk runs on another node
-  bool revert = false;      // processes and their disks return to an earlier state
+  bool clock_step = false;    // wall clocks jump forwards or backwards
+  bool suspend = false;       // machines stand still, and lose their connections
+  bool restore = false;       // members restart from an earlier copy of their disk
+  bool clone = false;         // a copy of a member's disk runs on another node
+  bool revert = false;        // processes and their disks return to an earlier state
   bool clock_offset = false;  // wall clocks differ from the start
 
   bool needs_open_cluster() const {
@@ -134,6 +134,8 @@ struct LatencyReplay;
 inline constexpr Duration init_timeout = std::chrono::seconds(10);
 inline constexpr Duration client_timeout = std::chrono::seconds(5);
 inline constexpr Duration quiet_period = std::chrono::seconds(10);
+// A limit per interval suits tests of any length, and still stops a sudden flood early.
+inline constexpr Duration event_window = std::chrono::seconds(10);
 // An adapter may answer `init` only once its server is ready.
 inline constexpr Duration server_init_timeout = std::chrono::seconds(60);
 
@@ -220,6 +222,12 @@ struct TestOptions {
   std::vector<std::string> fails_on{};
   // A test in which no operation shows a bug is at worst inconclusive (engine/judge.h).
   bool requires_proof = false;
+  // If set, `serving_nodes` nodes must accept changes this long after the faults have ended
+  // (engine/recovery_check.h).
+  std::optional<Duration> expected_recovery{};
+  std::uint32_t serving_nodes = 1;
+  // In virtual time: the test is stopped if it has more events within one `event_window`.
+  std::optional<std::uint64_t> event_limit{};
 
   bool may_have_journals() const { return journal_sync || random_options; }
 };

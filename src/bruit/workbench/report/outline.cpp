@@ -26,9 +26,9 @@ auto whole_milliseconds(Duration time) {
 }
 
 // The messages that directly follow one of the same sender and type to another node.
-std::vector<Message> heartbeats_of(const RunRecord& record) {
+std::vector<Message> heartbeats_of(const RunRecord& record, Duration until) {
   std::map<std::uint32_t, std::vector<Message>> by_type;
-  for (std::size_t i = 1; i < record.messages.size(); ++i) {
+  for (std::size_t i = 1; i < record.messages.size() && record.messages[i].sent <= until; ++i) {
     const Message& before = record.messages[i - 1];
     const Message& message = record.messages[i];
     if (message.between_nodes() && message.from == before.from && message.type == before.type &&
@@ -43,14 +43,15 @@ std::vector<Message> heartbeats_of(const RunRecord& record) {
   return most;
 }
 
-void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Event>& lines) {
+void add_leaders(const RunRecord& record, Duration time_scale, Duration until,
+                 std::vector<Event>& lines) {
   struct Term {
     Message first;
     Duration end;
   };
   std::vector<Term> terms;
   std::map<std::uint32_t, std::size_t> latest;  // by node
-  for (const Message& message : heartbeats_of(record)) {
+  for (const Message& message : heartbeats_of(record, until)) {
     const auto term = latest.find(message.from);
     if (term != latest.end() && message.sent - terms[term->second].end < time_scale) {
       terms[term->second].end = message.sent;
@@ -63,7 +64,7 @@ void add_leaders(const RunRecord& record, Duration time_scale, std::vector<Event
   // Nodes that gossip all send the type all the time.
   Duration total{};
   for (const Term& term : terms) total += term.end - term.first.sent;
-  const Duration whole = record.messages.back().sent - terms.front().first.sent;
+  const Duration whole = std::min(until, record.messages.back().sent) - terms.front().first.sent;
   if (4 * total > 3 * record.node_count() * whole) return;
   for (const auto& [first, end] : terms) {
     lines.push_back({first.sent, fmt::format("{} leads until {} ms: it keeps sending {}",
@@ -104,12 +105,25 @@ void add_operations(const RunRecord& record, std::span<const NamedOperation> nam
   }
 }
 
-// The end of the `count` events that lead up to the failure, or else of the last ones.
-std::size_t end_of_window(const std::vector<Event>& events, const std::optional<Failure>& failure,
-                          std::size_t count) {
-  if (!failure) return events.size();
-  const auto after = std::ranges::upper_bound(events, failure->to, {}, &Event::at);
+// The end of the `count` events that lead up to the time `to`.
+std::size_t end_of_window(const std::vector<Event>& events, Duration to, std::size_t count) {
+  const auto after = std::ranges::upper_bound(events, to, {}, &Event::at);
   return std::min(events.size(), std::max(static_cast<std::size_t>(after - events.begin()), count));
+}
+
+// The time at which the faults ended, if the cluster did not recover from them.
+std::optional<Duration> failed_heal(const RunRecord& record) {
+  const Verdict verdict = stored_verdict(record.results).value_or(Verdict());
+  const Verdict::Finding* const finding = verdict.find(finding_kinds::no_recovery);
+  return finding == nullptr ? std::nullopt : finding->time;
+}
+
+Duration last_success(const History& history) {
+  Duration last{};
+  for (const Op& op : history.ops) {
+    if (op.type == OpType::ok) last = op.time;
+  }
+  return last;
 }
 
 }  // namespace
@@ -119,7 +133,9 @@ std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t
   std::vector<Event> events;
   events.reserve(record.faults.size());
   for (const Note& fault : record.faults) events.push_back({fault.at, fault.text});
-  add_leaders(record, time_scale, events);
+  // In a cluster that is down for good, the nodes that keep sending are candidates.
+  const std::optional<Duration> heal = failed_heal(record);
+  add_leaders(record, time_scale, heal ? last_success(record.history) : Duration::max(), events);
   add_operations(record, failure ? failure->operations : std::span<const NamedOperation>(), events);
   if (failure) {
     for (const auto& moment : failure->moments) {
@@ -127,7 +143,9 @@ std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t
     }
   }
   sort_by(events, &Event::at);
-  const std::size_t end = end_of_window(events, failure, lines_max);
+  const std::size_t end =
+      heal ? end_of_window(events, *heal, 0)
+           : end_of_window(events, failure ? failure->to : Duration::max(), lines_max);
   std::string outline;
   std::size_t left_out = 0;
   const auto end_gap = [&] {

@@ -70,6 +70,7 @@ class Conclusion {
                       .has_faults = !engine_.scenario().faults.empty(),
                       .is_repeatable = virtual_time && virtual_time->obstacles.empty(),
                       .observations = observations_};
+    if (engine_.recovery_check()) evidence.recovery = &*engine_.recovery_check();
     if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
@@ -102,7 +103,12 @@ class Conclusion {
   }
 
   void observe(const std::optional<VirtualTimeReport>& virtual_time) {
-    if (programs_ != nullptr) observe_tracebacks(programs_->tracebacks);
+    if (programs_ != nullptr) {
+      observe_tracebacks(programs_->tracebacks);
+      if (auto cause = programs_->growth.explain_stop(engine_)) {
+        observations_.push_back(*std::move(cause));
+      }
+    }
     if (!virtual_time) return;
     if (auto servers = observe_servers(engine_, virtual_time)) {
       observations_.push_back(*std::move(servers));
@@ -160,6 +166,11 @@ class Conclusion {
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
     if (!options.server.empty() && empty_read != nullptr) {
       extra.set("servers", Edn::map({{"valid?", false}, {"why", empty_read->text.front()}}));
+    }
+    if (const auto& check = engine_.recovery_check(); check && !engine_.early_end()) {
+      extra.set("recovery",
+                Edn::map({{"valid?", verdict.find(finding_kinds::no_recovery) == nullptr},
+                          {"serving-nodes", check->serving()}}));
     }
     EdnVector doubts;
     for (const Verdict::Finding& each : observations_) {

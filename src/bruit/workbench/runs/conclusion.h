@@ -8,6 +8,7 @@
 #include <string>
 
 #include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/engine/message_growth.h"
 #include "bruit/workbench/engine/skipped_work.h"
 #include "bruit/workbench/engine/stale_cause.h"
 #include "bruit/workbench/history/compressed_output.h"
@@ -59,11 +60,13 @@ struct ProgramObservers {
         timed_log(options.nodes, store.folder()) {
     logs.add(&stale);
     logs.add(&tracebacks);
+    logs.add(&growth);
   }
 
   SkippedWork skipped_work;
   StaleReplyLog stale;
   Tracebacks tracebacks;
+  MessageGrowth growth;
   TimedLog timed_log;  // it gets events only if the trace is recorded
 };
 

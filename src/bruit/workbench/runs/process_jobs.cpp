@@ -52,6 +52,16 @@ std::vector<std::string> policy_flags(const HuntCase& test) {
   return flags;
 }
 
+// An operation may be retransmitted for as long as a cut lasts. With sockets there is no real time
+// to fall back on, so the limit exceeds the 100,000 events that polling alone causes in a window.
+std::uint64_t usual_event_limit(const HuntCase& test) {
+  constexpr std::uint64_t per_node = 20'000;
+  constexpr std::uint64_t per_node_with_sockets = 200'000;
+  constexpr std::uint64_t per_node_and_operation = 200;
+  return test.nodes * ((test.has_sockets ? per_node_with_sockets : per_node) +
+                       per_node_and_operation * size_of(test).operations);
+}
+
 }  // namespace
 
 ProcessJobs::ProcessJobs(ProcessJobOptions options)
@@ -63,19 +73,17 @@ ProcessJobs::~ProcessJobs() { cancel(); }
 
 // A test in virtual time keeps one core busy and cannot move to another. With two tests per core,
 // a core is rarely idle, and more would only delay each other.
-std::size_t ProcessJobs::width() const {
-  if (!is_virtual_) return pace_.width();
-  const auto real = std::count_if(running_.begin(), running_.end(), [](const auto& entry) {
-    return entry.second.test.time != HuntTime::virtual_time;
-  });
-  return std::min(options_.width, static_cast<std::size_t>(real) +
-                                      2 * std::max(1U, std::thread::hardware_concurrency()));
+std::size_t ProcessJobs::width(HuntTime time) const {
+  if (time != HuntTime::virtual_time) return pace_.width();
+  return std::min<std::size_t>(options_.width,
+                               std::size_t{2} * std::max(1U, std::thread::hardware_concurrency()));
 }
 
 // A test that never waits keeps a core busy. While one does wait, others can have it.
-std::size_t ProcessJobs::undisturbed_width() const {
+std::size_t ProcessJobs::undisturbed_width(HuntTime time) const {
   const std::size_t on_each_core = 1 + last_waited_ / usual_computing;
-  return std::clamp<std::size_t>(on_each_core * std::thread::hardware_concurrency(), 1, width());
+  return std::clamp<std::size_t>(on_each_core * std::thread::hardware_concurrency(), 1,
+                                 width(time));
 }
 
 // A test that is killed cannot end what its nodes have left to itself. Each that is ended here may
@@ -110,6 +118,10 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
   }
   if (test.time != HuntTime::usual) std::erase(words, "--skip-waiting");
   if (test.time != HuntTime::virtual_time) std::erase(words, "--check-repeat");
+  if (test.time == HuntTime::virtual_time) {
+    const std::uint64_t limit = options_.event_limit.value_or(usual_event_limit(test));
+    words.insert(words.end(), {"--event-limit", std::to_string(limit)});
+  }
   if (test.has_schedule()) {
     words.insert(words.end(), {"--schedule", schedule.string()});
   }
@@ -122,7 +134,6 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
 }
 
 void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
-  is_virtual_ = test.time == HuntTime::virtual_time;
   const fs::path folder = options_.folder / std::to_string(started_++);
   fs::create_directories(folder);
   const fs::path schedule = folder / "schedule.txt";
@@ -131,24 +142,50 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const Duration timeout = test.scenario.faults.empty()
                                ? Duration::zero()
                                : test.request_timeout.value_or(client_timeout);
+  const Duration recovery_wait = test.expected_recovery.value_or(HuntCase::Recovery()).within;
   std::vector<std::string> words = command(test, schedule);
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
   // The command of a server may have relative paths.
   const std::string directory = options_.has_sockets ? "." : node_directory;
-  running_.emplace(ticket, Job{ChildProcess(Program(options_.bruit, std::move(words)), directory),
-                               folder,
-                               test,
-                               JobPace::Clock::now(),
-                               test.warm_up + test.time_limit + test.recovery + timeout,
-                               {}});
+  running_.emplace(ticket,
+                   Job{ChildProcess(Program(options_.bruit, std::move(words)), directory),
+                       folder,
+                       test,
+                       JobPace::Clock::now(),
+                       test.warm_up + test.time_limit + recovery_wait + test.recovery + timeout,
+                       {}});
   guardian_.watch(running_.at(ticket).process.pid());
 }
 
 // CPU time decides, so that a busy machine does not.
-bool ProcessJobs::is_slower_than_real_time(const Job& job) {
-  return job.test.time == HuntTime::virtual_time &&
+bool ProcessJobs::is_slower_than_real_time(const Job& job) const {
+  return options_.stops_slow_tests && !options_.has_sockets &&
+         job.test.time == HuntTime::virtual_time &&
          JobPace::Clock::now() - job.began > job.planned &&
          platform::cpu_time_of(job.process.pid()).value_or(Duration::zero()) > job.planned;
+}
+
+// `bruit test` writes its results after one signal, and would die of a second.
+void ProcessJobs::ask_to_stop(Job& job) {
+  if (!std::exchange(job.was_stopped, true) && !job.process.has_ended()) {
+    ::kill(job.process.pid(), SIGTERM);
+  }
+}
+
+bool ProcessJobs::stop_if_slow(Job& job) const {
+  constexpr std::chrono::seconds time_to_write_results(10);
+  const auto now = JobPace::Clock::now();
+  if (!job.found_slow && is_slower_than_real_time(job)) {
+    job.found_slow = now;
+    ask_to_stop(job);
+  }
+  return job.found_slow && now - *job.found_slow > time_to_write_results;
+}
+
+void ProcessJobs::interrupt() {
+  for (auto& [ticket, job] : running_) {
+    if (job.test.time == HuntTime::virtual_time) ask_to_stop(job);
+  }
 }
 
 bool ProcessJobs::is_job(pid_t process) const {
@@ -162,6 +199,25 @@ void ProcessJobs::end_job(std::uint64_t ticket) {
   guardian_.forget(group);
 }
 
+TestJobs::Done ProcessJobs::finish(std::uint64_t ticket, Job& job) {
+  const auto now = JobPace::Clock::now();
+  Done done{ticket, outcome_of(job)};
+  TestOutcome& outcome = done.outcome;
+  if (job.found_slow && outcome.kind == TestOutcome::Kind::undecided && !outcome.is_runaway) {
+    outcome.why = "the nodes are so busy that a test took longer than in real time";
+    outcome.why_real_time = outcome.why;
+  }
+  const bool waits_throughout = job.test.time == HuntTime::real_threads ||
+                                (job.test.time == HuntTime::usual && !options_.skips_waiting);
+  last_waited_ = std::chrono::duration_cast<JobPace::Clock::duration>(
+      waits_throughout ? job.planned : outcome.waited_for_timers);
+  if (job.test.time != HuntTime::virtual_time) {
+    pace_.ended(job.began, now, now - job.began - last_waited_);
+  }
+  end_job(ticket);
+  return done;
+}
+
 std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeout) {
   const auto until = std::chrono::steady_clock::now() + timeout;
   while (true) {
@@ -170,24 +226,7 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       std::string ignored;
       drain(job.process.standard_output(), ignored);
       drain(job.process.standard_error(), job.said);
-      if (!ended && !options_.has_sockets && is_slower_than_real_time(job)) {
-        const std::string why = "the nodes are so busy that a test took longer than in real time";
-        Done done{ticket, {.why = why, .folder = {}, .why_real_time = why}};
-        end_job(ticket);
-        return done;
-      }
-      if (!ended) continue;
-      const auto now = JobPace::Clock::now();
-      Done done{ticket, outcome_of(job)};
-      const bool waits_throughout = job.test.time == HuntTime::real_threads ||
-                                    (job.test.time == HuntTime::usual && !options_.skips_waiting);
-      last_waited_ = std::chrono::duration_cast<JobPace::Clock::duration>(
-          waits_throughout ? job.planned : done.outcome.waited_for_timers);
-      if (job.test.time != HuntTime::virtual_time) {
-        pace_.ended(job.began, now, now - job.began - last_waited_);
-      }
-      end_job(ticket);
-      return done;
+      if (ended || stop_if_slow(job)) return finish(ticket, job);
     }
     if (std::chrono::steady_clock::now() >= until) return std::nullopt;
     std::this_thread::sleep_for(look_interval);
@@ -200,7 +239,7 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
   std::error_code error;
   const fs::path run = fs::canonical(job.folder / "latest", error);
   const bool left_results = !error;
-  if (status == 254 || (!left_results && !has_run_)) {
+  if (status == 254 || (!left_results && !has_run_ && !job.was_stopped)) {
     throw std::runtime_error(
         fmt::format("a test could not be run: it {}\n{}", job.process.how_it_ended(), job.said));
   }
@@ -209,7 +248,7 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
       .kind = TestOutcome::Kind::undecided,
       .why = fmt::format("it {}: {}", job.process.how_it_ended(), last_line(job.said)),
       .folder = {}};
-  if (left_results) outcome = outcome_in(run, job.test);
+  if (left_results) outcome = outcome_in(run, job.test, options_.ignored);
   has_run_ = has_run_ || left_results;
   // What is left there takes room and nothing else.
   if (outcome.folder.empty()) fs::remove_all(job.folder, error);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,14 +19,18 @@
 namespace bruit::workbench {
 
 struct ProcessJobOptions {
-  std::filesystem::path bruit;         // the command itself
-  std::vector<std::string> flags;      // of `bruit test`, for every test
-  std::string program;                 // --bin, absolute
-  std::vector<std::string> arguments;  // of the program
-  std::filesystem::path folder;        // absolute; each test gets a folder in it
-  std::size_t width = 1;               // most at once; fewer on a machine that is busy
-  bool skips_waiting = false;          // `flags` say so
-  bool has_sockets = false;            // likewise
+  std::filesystem::path bruit;                 // the command itself
+  std::vector<std::string> flags;              // of `bruit test`, for every test
+  std::string program;                         // --bin, absolute
+  std::vector<std::string> arguments;          // of the program
+  std::filesystem::path folder;                // absolute; each test gets a folder in it
+  std::size_t width = 1;                       // most at once; fewer on a machine that is busy
+  bool skips_waiting = false;                  // `flags` say so
+  bool has_sockets = false;                    // likewise
+  std::vector<std::string> ignored{};          // kinds of violations, as for outcome_in()
+  std::optional<std::uint64_t> event_limit{};  // instead of the default for the test's cluster
+  // A test in virtual time is stopped once it has taken longer than it would in real time.
+  bool stops_slow_tests = true;
 };
 
 class ProcessJobs final : public TestJobs {
@@ -35,10 +40,11 @@ class ProcessJobs final : public TestJobs {
   ProcessJobs(const ProcessJobs&) = delete;
   ProcessJobs& operator=(const ProcessJobs&) = delete;
 
-  std::size_t width() const override;
-  std::size_t undisturbed_width() const override;
+  std::size_t width(HuntTime time) const override;
+  std::size_t undisturbed_width(HuntTime time) const override;
   void start(const HuntCase& test, std::uint64_t ticket) override;
   std::optional<Done> wait(std::chrono::milliseconds timeout) override;
+  void interrupt() override;
   // With all that their nodes have started.
   void cancel() override;
   std::vector<std::string> command(const HuntCase& test,
@@ -52,9 +58,15 @@ class ProcessJobs final : public TestJobs {
     JobPace::Clock::time_point began;
     JobPace::Clock::duration planned{};
     std::string said;  // on stderr
+    std::optional<JobPace::Clock::time_point> found_slow{};
+    bool was_stopped = false;
   };
   TestOutcome outcome_of(Job& job);
-  static bool is_slower_than_real_time(const Job& job);
+  bool is_slower_than_real_time(const Job& job) const;
+  static void ask_to_stop(Job& job);
+  // Stops the job if it is too slow. Returns whether it has not reacted to that.
+  bool stop_if_slow(Job& job) const;
+  Done finish(std::uint64_t ticket, Job& job);
   bool is_job(pid_t process) const;
   void end_job(std::uint64_t ticket);
 
@@ -66,7 +78,6 @@ class ProcessJobs final : public TestJobs {
   std::map<std::uint64_t, Job> running_;  // by ticket
   std::uint64_t started_ = 0;
   JobPace::Clock::duration last_waited_{};  // the test that ended last, for time to pass
-  bool is_virtual_ = false;                 // the test that was started last
   bool has_run_ = false;                    // some test, and left results
 };
 

@@ -1,5 +1,6 @@
 #include "bruit/workbench/runs/sandboxed_run.h"
 
+#include <fmt/format.h>
 #include <signal.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "bruit/core/duration.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {
@@ -63,6 +65,7 @@ class SandboxedRun {
       return engine_.end_early(
           {EarlyEnd::Kind::failure, "no event is scheduled, but the test has not ended"});
     }
+    if (is_over_budget(*due)) return;
     engine_.run_next(host_.waits_for_outside() ? sleep_towards(*due) : *due);
     if (!timing_.first_operation && engine_.phase() >= Phase::load) {
       timing_.first_operation = std::chrono::system_clock::now();
@@ -71,6 +74,24 @@ class SandboxedRun {
       on_progress_(engine_.progress(engine_.now()));
       next_progress_ = std::chrono::steady_clock::now() + watch_interval;
     }
+  }
+
+  // Ends the test if the current window has had too many events. One step of the engine can carry
+  // many messages, so they count by themselves.
+  bool is_over_budget(Time due) {
+    const std::optional<std::uint64_t> limit = engine_.options().event_limit;
+    const std::uint64_t events = ++steps_ + engine_.net().all().send_count;
+    if (due >= window_end_) {
+      window_end_ = due + event_window;
+      events_before_window_ = events;
+    }
+    if (!limit || events - events_before_window_ <= *limit) return false;
+    engine_.end_early(
+        {EarlyEnd::Kind::over_budget,
+         fmt::format("The test was stopped, because it had more than {} events, such as messages "
+                     "and timers, within {}. If that is intended, raise --event-limit.",
+                     *limit, core::format_duration(event_window))});
+    return true;
   }
 
   // Lets real time pass, and returns the virtual time that is reached.
@@ -102,7 +123,7 @@ class SandboxedRun {
       }
     }
     result.add(host_.incidents(), engine_.options().nodes);
-    if (engine_.early_end() && engine_.early_end()->kind != EarlyEnd::Kind::failure) {
+    if (engine_.early_end() && !engine_.early_end()->is_repeatable()) {
       result.obstacles.emplace_back("it was ended at a moment that depends on real time");
     }
     return result;
@@ -114,6 +135,9 @@ class SandboxedRun {
   SandboxHost host_;
   RunTiming timing_;
   Duration waited_{};
+  Time window_end_{};
+  std::uint64_t steps_ = 0;
+  std::uint64_t events_before_window_ = 0;
   std::chrono::steady_clock::time_point next_progress_;
 };
 

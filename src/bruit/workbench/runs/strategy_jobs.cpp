@@ -54,8 +54,11 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
   logs.add(&fates);
   if (!test.scenario.operations) logs.add(&load);
   const SimulationResult result = simulate(options, &logs);
-  TestOutcome outcome{
-      .kind = TestOutcome::Kind::undecided, .why = {}, .folder = {}, .fates = fates.fates()};
+  TestOutcome outcome{.kind = TestOutcome::Kind::undecided,
+                      .why = {},
+                      .folder = {},
+                      .fates = fates.fates(),
+                      .is_repeatable = true};
   if (result.passed()) outcome.kind = TestOutcome::Kind::passed;
   // Nodes that break off, or stop the time for good, are no better than those that lose values.
   const auto failure = failure_of(result);

@@ -28,7 +28,7 @@ class StrategyJobs final : public TestJobs {
         folder_(std::move(folder)),
         width_(width) {}
 
-  std::size_t width() const override { return width_; }
+  std::size_t width(HuntTime /*time*/) const override { return width_; }
   void start(const HuntCase& test, std::uint64_t ticket) override;
   std::optional<Done> wait(std::chrono::milliseconds timeout) override;
   void cancel() override { running_.clear(); }

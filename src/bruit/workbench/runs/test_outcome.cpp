@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
@@ -31,9 +32,16 @@ History history_in(const fs::path& folder) {
   }
 }
 
-std::optional<Duration> first_success_in(const History& history) {
-  const auto found = std::ranges::find(history.ops, OpType::ok, &Op::type);
-  return found == history.ops.end() ? std::nullopt : std::optional(found->time);
+// Final reads can succeed in a cluster that accepts no change.
+std::vector<Success> successes_in(const History& history, const HuntCase& test) {
+  const Cluster cluster{.nodes = test.nodes, .concurrency = test.clients};
+  const std::string_view change = to_string(change_of(test.workload, 0).verb);
+  std::vector<Success> successes;
+  for (const Op& op : history.ops) {
+    if (op.type != OpType::ok || op.f != change) continue;
+    successes.push_back({cluster.node_of(op.process), op.time});
+  }
+  return successes;
 }
 
 // What a client never got may only look lost. Returns a further line for the reason, or nothing.
@@ -109,25 +117,66 @@ TestOutcome describe_run(StoredTest& stored) {
   return outcome;
 }
 
+// Nodes that are busy at a steady rate may be correct, and are cheaper to run in real time.
+void describe_stop(const Verdict& verdict, TestOutcome& outcome) {
+  if (const Verdict::Finding* const runaway = verdict.find(finding_kinds::runaway)) {
+    outcome.is_runaway = true;
+    outcome.why = runaway->text.front();
+    outcome.why_real_time.clear();
+  } else if (verdict.find(finding_kinds::event_limit) != nullptr) {
+    outcome.is_runaway = true;
+    outcome.why_real_time = "the nodes are so busy that a test exceeded its budget of events";
+  } else if (verdict.find(finding_kinds::interrupted) != nullptr) {
+    const Verdict::Finding* const messages = verdict.find(finding_kinds::many_messages);
+    outcome.why = std::string(still_running) + (messages ? "\n" + messages->text.front() : "");
+  }
+}
+
+void add_violations(const Verdict& verdict, std::span<const std::string> ignored,
+                    TestOutcome& outcome) {
+  for (const std::string& kind : verdict.violation_kinds()) {
+    if (std::ranges::count(ignored, kind) > 0) outcome.ignored.push_back(kind);
+  }
+  for (const Verdict::Finding& finding : verdict.findings) {
+    if (finding.severity != Severity::violation || std::ranges::count(ignored, finding.kind) > 0) {
+      continue;
+    }
+    outcome.mistakes.insert(family_of(finding.kind));
+    outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
+    outcome.lacks_recovery = outcome.lacks_recovery || finding.kind == finding_kinds::no_recovery;
+    for (const NamedOperation& operation : finding.operations) {
+      outcome.named_operations.insert(operation.invoked);
+      outcome.named_end = std::max(outcome.named_end, operation.end());
+    }
+  }
+}
+
 }  // namespace
 
-TestOutcome outcome_in(const fs::path& run, const HuntCase& test) {
+TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
+                       std::span<const std::string> ignored) {
   std::optional<StoredTest> stored = read_stored_test(run);
   if (!stored) return {.why = "the test left no results", .folder = {}};
   TestOutcome outcome = describe_run(*stored);
   const Verdict& verdict = stored->verdict;
-  const bool is_invalid = verdict.validity() == Validity::invalid;
-  outcome.broke_at_start = outcome.never_began && is_invalid;
-  if (test.is_probe) outcome.first_success = first_success_in(history_in(run));
-  if (test.is_probe || !is_invalid) return outcome;
+  if (test.is_probe || test.aim == HuntCase::Aim::pilot) {
+    outcome.successes = successes_in(history_in(run), test);
+  }
+  if (test.is_probe) return outcome;
+  add_violations(verdict, ignored, outcome);
+  if (outcome.mistakes.empty()) {
+    describe_stop(verdict, outcome);
+    const Verdict::Finding* const end = verdict.early_end();
+    if (outcome.is_runaway || (end != nullptr && end->kind == finding_kinds::interrupted)) {
+      outcome.folder = run;
+    }
+    if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
+    return outcome;
+  }
   // Until another test has begun, the command may just be wrong. The search decides that.
+  outcome.broke_at_start = outcome.never_began;
   if (!outcome.never_began) outcome.kind = TestOutcome::Kind::failed;
   outcome.folder = run;
-  for (const Verdict::Finding& finding : verdict.findings) {
-    if (finding.severity != Severity::violation) continue;
-    outcome.mistakes.insert(family_of(finding.kind));
-    outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
-  }
   const History history = history_in(run);
   if (!outcome.rules_out_slowness && has_final_reads(test.workload)) {
     outcome.why += describe_timeouts(history);

@@ -94,7 +94,7 @@ TestRun run_test(const TestOptions& options, const Program& program,
   if (run.timing.virtual_time) {
     VirtualTimeReport& report = *run.timing.virtual_time;
     report.set_trace_hash(hash.value());
-    if (repeat && (!engine.early_end() || engine.early_end()->kind == EarlyEnd::Kind::failure)) {
+    if (repeat && (!engine.early_end() || engine.early_end()->is_repeatable())) {
       observed.second_run_differs = repeat->run_again(program, report, on_progress, stop);
     }
     report.add_to(extra);

@@ -169,6 +169,10 @@ std::size_t Tracer::cut_power(std::uint32_t host) {
   return shared.disks[host].cut_power();
 }
 
+void Tracer::sync_disks() {
+  for (auto& [host, disk] : state_->neighbourhood.disks) disk.complete(disk.begin_sync(0));
+}
+
 Sandbox::Sandbox(Tracer& tracer, Options options)
     : state_(std::make_unique<State>(*tracer.state_, std::move(options))) {}
 

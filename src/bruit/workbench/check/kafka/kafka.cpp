@@ -303,26 +303,42 @@ bool has_blind_final_polls(const MessageHistory& messages, const History& histor
 
 }  // namespace
 
+namespace {
+
+// Calls `visit(cases, name)` for each type of error that is not a cycle.
+template <typename Visit>
+void visit_errors(const KafkaResult& result, const Visit& visit) {
+  visit(result.duplicates, "duplicate");
+  visit(result.inner_poll_skips, "int-poll-skip");
+  visit(result.inner_nonmonotonic_polls, "int-nonmonotonic-poll");
+  visit(result.inner_nonmonotonic_sends, "int-nonmonotonic-send");
+  visit(result.inner_send_skips, "int-send-skip");
+  visit(result.inconsistent_offsets, "inconsistent-offsets");
+  visit(result.precommitted_reads, "precommitted-read");
+  visit(result.aborted_reads, "G1a");
+  visit(result.lost_writes, "lost-write");
+  visit(result.nonmonotonic_polls, "nonmonotonic-poll");
+  visit(result.nonmonotonic_sends, "nonmonotonic-send");
+  visit(result.poll_skips, "poll-skip");
+  visit(result.unseen, "unseen");
+}
+
+}  // namespace
+
+std::vector<std::string> KafkaResult::names_of_errors() {
+  std::vector<std::string> names;
+  visit_errors(KafkaResult(),
+               [&](const auto&, std::string_view name) { names.emplace_back(name); });
+  return names;
+}
+
 std::vector<std::string> KafkaResult::error_types() const {
   std::vector<std::string> types;
-  const auto add = [&](const auto& found, std::string_view name) {
-    if (!found.empty()) types.emplace_back(name);
-  };
   for (const EdnEntry& entry : cycles.entries)
     types.push_back(entry.key.get_if<EdnKeyword>()->name);
-  add(duplicates, "duplicate");
-  add(inner_poll_skips, "int-poll-skip");
-  add(inner_nonmonotonic_polls, "int-nonmonotonic-poll");
-  add(inner_nonmonotonic_sends, "int-nonmonotonic-send");
-  add(inner_send_skips, "int-send-skip");
-  add(inconsistent_offsets, "inconsistent-offsets");
-  add(precommitted_reads, "precommitted-read");
-  add(aborted_reads, "G1a");
-  add(lost_writes, "lost-write");
-  add(nonmonotonic_polls, "nonmonotonic-poll");
-  add(nonmonotonic_sends, "nonmonotonic-send");
-  add(poll_skips, "poll-skip");
-  add(unseen, "unseen");
+  visit_errors(*this, [&](const auto& found, std::string_view name) {
+    if (!found.empty()) types.emplace_back(name);
+  });
   std::sort(types.begin(), types.end());
   return types;
 }

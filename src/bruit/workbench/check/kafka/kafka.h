@@ -96,6 +96,8 @@ struct KafkaResult {
   // Names as in the result map, sorted. Bad ones make a history invalid.
   std::vector<std::string> error_types() const;
   std::vector<std::string> bad_error_types() const;
+  // Every type that error_types() can have, apart from the cycles of transactions.
+  static std::vector<std::string> names_of_errors();
 };
 
 // The log that `history` and its checks speak of.

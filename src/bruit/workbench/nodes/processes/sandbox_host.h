@@ -57,6 +57,7 @@ class SandboxHost final : public Host {
   void tick(std::uint32_t node, Time now) override;
   void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
   void cut_power(std::uint32_t node, Time now) override;
+  void sync_disks() override { tracer_.sync_disks(); }
   void drain_unlimited_links(Time now) override;
   void set_preemption(double probability) override;
   void restart(std::uint32_t node, Time now) override;

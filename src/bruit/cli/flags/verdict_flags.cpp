@@ -1,0 +1,77 @@
+#include "bruit/cli/flags/verdict_flags.h"
+
+#include <fmt/format.h>
+
+#include <CLI/Validators.hpp>
+#include <chrono>
+
+#include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/number_check.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/options/node_list.h"
+#include "bruit/workbench/warnings/conduct.h"
+
+namespace bruit::cli {
+
+void VerdictFlags::add_to(CLI::App& app) {
+  constexpr double recovery_seconds_min = 0.001;
+  constexpr double recovery_seconds_max = 1e7;
+  app.add_flag("--allow-failures", allows_failures_,
+               "Require only one operation to succeed, instead of one of each kind. Under "
+               "faults, a correct node may fail every cas or read of a short test");
+  app.add_flag("--require-proof", requires_proof_,
+               "Call a test inconclusive instead of invalid if it only lacks evidence, as when "
+               "no operation of some kind succeeded");
+  app.add_option("--fail-on", fails_on_,
+                 "Treat warnings of these kinds as failures, separated by commas, such as "
+                 "empty-read. --strict does so for all kinds")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember(workbench::breach_names()), "")
+      ->type_name("KINDS");
+  CLI::Option* const recovery =
+      app.add_option("--expect-recovery", recovery_seconds_,
+                     "End all faults after the load, and fail if the cluster does not accept "
+                     "changes within this time (a bare number is in seconds)")
+          ->transform(optional_unit(std::chrono::seconds(1)))
+          ->check(decimal_number(Bound::from, recovery_seconds_min, recovery_seconds_max));
+  app.add_option("--serving-nodes", serving_nodes_,
+                 "With --expect-recovery, require N nodes to accept a change")
+      ->check(whole_number(1, workbench::node_count_max))
+      ->needs(recovery)
+      ->default_str("1");
+  app.add_option(
+         "--event-limit", event_limit_,
+         "In virtual time, stop the test as inconclusive if it has more than N events, such "
+         "as messages and timers, within 10 s. Default: no limit")
+      ->check(whole_number(1));
+}
+
+void VerdictFlags::apply_to(workbench::TestOptions& test) const {
+  test.allows_failures = allows_failures_;
+  test.requires_proof = requires_proof_;
+  test.fails_on = fails_on_;
+  test.event_limit = event_limit_;
+  if (event_limit_ && !test.virtual_time) {
+    workbench::say("note: --event-limit has no effect without --bin and --virtual-time\n");
+  }
+  if (recovery_seconds_) apply_recovery_to(test);
+}
+
+void VerdictFlags::apply_recovery_to(workbench::TestOptions& test) const {
+  const std::string nodes = workbench::count_of(test.nodes.size(), "node");
+  if (serving_nodes_ > test.nodes.size()) {
+    throw CLI::ValidationError("--serving-nodes", "the cluster has only " + nodes);
+  }
+  if (test.concurrency < test.nodes.size()) {
+    throw CLI::ValidationError(
+        "--expect-recovery",
+        fmt::format("each of the {} needs a client. Use --concurrency 1n or more", nodes));
+  }
+  test.expected_recovery =
+      std::chrono::round<workbench::Duration>(std::chrono::duration<double>(*recovery_seconds_));
+  test.serving_nodes = serving_nodes_;
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,143 @@
+#include "bruit/cli/output/hunt_conclusion.h"
+
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+#include "bruit/cli/output/command_line.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/hunt_report.h"
+#include "bruit/core/duration.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/history/store.h"
+#include "bruit/workbench/report/outline.h"
+#include "bruit/workbench/report/report.h"
+#include "bruit/workbench/report/story.h"
+#include "bruit/workbench/runs/virtual_time_report.h"
+
+namespace bruit::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using workbench::say_to;
+
+constexpr std::size_t story_lines = 60;
+
+bool may_need_peers(const workbench::Verdict& verdict, const workbench::HuntCase& test) {
+  return verdict.early_end() != nullptr && test.nodes == 1 && !test.has_fixed_node_count &&
+         !test.has_fixed_cluster;
+}
+
+// Others that failed on the way are larger, or fail less often.
+void keep_only(const fs::path& run, const fs::path& folder) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
+    const fs::path relative = run.lexically_relative(entry.path());
+    if (relative == ".") continue;
+    if (relative.empty() || *relative.begin() == "..") {
+      fs::remove_all(entry.path(), ignored);
+    } else {
+      keep_only(run, entry.path());
+    }
+  }
+}
+
+struct KeptRun {
+  std::string command;  // that runs it again
+  fs::path report;
+};
+
+KeptRun keep_run(const HuntConclusion& hunt, const workbench::HuntCase& test, const fs::path& run) {
+  keep_only(run, hunt.folder);
+  const fs::path schedule = hunt.folder / "schedule.txt";
+  workbench::write_whole_file(schedule, workbench::schedule_of(test));
+  std::vector<std::string> words = hunt.jobs.command(test, schedule);
+  words.insert(words.begin(), "bruit");
+  const std::string command = shell_line(words);
+  workbench::write_whole_file(run / workbench::report::replay_file_name, command + "\n");
+  return {command, workbench::report::write_report(run)};
+}
+
+int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
+  const workbench::HuntProgress& progress = hunt.result.progress;
+  const bool is_inconclusive = hunt.result.is_inconclusive();
+  const std::string_view outcome = hunt.was_interrupted ? "Interrupted; nothing found in"
+                                   : is_inconclusive    ? "The search is inconclusive after"
+                                                        : "Nothing found in";
+  say_to(out, "{} {}.\n{}", outcome, workbench::count_of(progress.runs, "run"),
+         what_was_tried(progress, hunt.plan) + describe_warnings(progress, hunt.is_strict));
+  if (hunt.keeps_run()) {
+    const auto& [test, stopped] = *progress.stopped;
+    const KeptRun kept = keep_run(hunt, test, stopped.folder);
+    say_to(out,
+           "\nThe first test that was stopped has {}.\n{}\nThis command runs it again:\n\n  "
+           "{}\n\nReport: {}\n",
+           in_words(workbench::size_of(test)), workbench::capitalised(stopped.why), kept.command,
+           kept.report.string());
+  }
+  return is_inconclusive || hunt.was_interrupted ? exit_unknown : exit_valid;
+}
+
+int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, std::FILE* out) {
+  const KeptRun kept = keep_run(hunt, find.test, find.outcome.folder);
+  const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
+  say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
+         find.outcome.why);
+  const workbench::Verdict verdict =
+      workbench::stored_verdict(record.results).value_or(workbench::Verdict());
+  say_to(out, "{}", verdict.kinds_line());
+  if (may_need_peers(verdict, find.test)) {
+    say_to(out,
+           "The cluster had only one node. If the program needs peers, search with "
+           "--exact-node-count, such as --exact-node-count 3.\n");
+  }
+  say_to(out, "{}", describe_ignored(hunt.result.progress));
+  const std::string loss =
+      hunt.plan.workload == workbench::Workload::broadcast && !hunt.plan.sockets
+          ? workbench::report::loss_in_words(record)
+          : "";
+  say_to(out, "{}{}\n", loss, loss.empty() ? "" : "\n");
+  if (!hunt.result.progress.why_real_time.empty())
+    say_to(out, "{}", describe_time(hunt.result.progress));
+  if (!find.outcome.shared_files.empty()) {
+    say_to(out, "The result is inconclusive, because another test may have caused it. {}\n",
+           workbench::describe_shared_files(find.outcome.shared_files));
+  } else if (find.is_doubtful) {
+    say_to(out,
+           "The result is inconclusive: the failure is too rare to tell whether the nodes are "
+           "wrong, or needed more than {} to recover.\n",
+           core::format_duration(find.test.recovery));
+  }
+  if (hunt.result.progress.is_shrinking_cut_short && hunt.was_shrinking_wanted) {
+    say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
+           hunt.was_interrupted ? "" : " To let it go on, raise --shrink-for or --shrink-tests.");
+  }
+  say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
+         describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),
+         describe_repeatability(find), kept.command);
+  if (find.test.time_scale || hunt.plan.sockets) {
+    const auto time_scale = find.test.time_scale.value_or(workbench::Duration::zero());
+    say_to(out, "Outline of one failing run:\n\n{}\n",
+           workbench::report::outline_of(record, time_scale, story_lines));
+  }
+  say_to(out, "{}\n\n{}\n", workbench::report::title_of_story(record),
+         workbench::report::story_of(record, story_lines));
+  say_to(out, "Explanation: {}\nReport: {}\n",
+         shell_line({"bruit", "explain", find.outcome.folder.string()}), kept.report.string());
+  return find.is_doubtful ? exit_unknown : exit_invalid;
+}
+
+}  // namespace
+
+bool HuntConclusion::keeps_run() const {
+  return result.find || (result.progress.stopped && (result.is_inconclusive() || was_interrupted));
+}
+
+int HuntConclusion::print(std::FILE* out) const {
+  return result.find ? print_failure(*this, *result.find, out) : print_nothing_found(*this, out);
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,54 @@
+// RecoveryCheck: whether a cluster accepts changes again after its faults have ended.
+//
+// It asks each node for a change at growing intervals, one request at a time. Reads would prove
+// nothing, because a node can answer them from its own state. Changes count only if they are
+// requested after the first twentieth of the wait: a leader may still accept one before the
+// returning nodes depose it. The check ends as soon as enough nodes have accepted one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "bruit/workbench/engine/clients.h"
+#include "bruit/workbench/history/history.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+class RecoveryCheck {
+ public:
+  struct Node {
+    bool serves = false;
+    std::uint64_t last_entry = 0;  // Op::index of the latest entry of its requests
+  };
+
+  // The options have an `expected_recovery`. References outlive the object.
+  RecoveryCheck(const TestOptions& options, Clients& clients, const History& history, Time now);
+
+  // Sends the request that is due. Returns when to call it again, or nothing once the result is
+  // known and every request has completed.
+  std::optional<Time> step(Time now);
+
+  // When the faults ended.
+  Time began() const { return began_; }
+  const std::vector<Node>& nodes() const { return nodes_; }
+  std::size_t serving() const;
+
+ private:
+  void read_history();
+
+  const TestOptions& options_;
+  Clients& clients_;
+  const History& history_;
+  Time began_;
+  Duration wait_;
+  Duration settling_;
+  std::vector<Node> nodes_;
+  std::vector<Duration> asked_at_;  // by node, since `began_`
+  std::size_t entries_read_;
+  std::int32_t steps_ = 0;
+};
+
+}  // namespace bruit::workbench

@@ -1,0 +1,33 @@
+// Tests that aim at a moment which random tests hardly ever hit. They need virtual time.
+//
+// A node that acknowledges a change before it is durable loses it only if it crashes within a
+// fraction of a millisecond. So a pilot test sends a burst of changes, and later tests repeat that
+// run exactly, up to a crash 1 µs after one of its replies. The burst matters, because a node may
+// acknowledge too early only the changes that arrive during a sync.
+//
+// An anomaly of transactions may need three of them to overlap in one way. So a test has many
+// rounds on two new keys each, in which a transaction crosses its mirror image.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt_case.h"
+#include "bruit/workbench/hunt/hunt_plan.h"
+#include "bruit/workbench/hunt/test_jobs.h"
+
+namespace bruit::workbench {
+
+bool has_aimed_crashes(const HuntPlan& plan);
+// A function of its arguments. Its own crash follows all replies.
+HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number);
+// Tests with a crash after one of the pilot's replies each, in a random order.
+std::vector<HuntCase> aim_crashes(const HuntPlan& plan, const HuntCase& pilot,
+                                  std::span<const Success> successes);
+
+bool has_crossing_transactions(const HuntPlan& plan);
+// A function of its arguments.
+HuntCase draw_crossing_transactions(const HuntPlan& plan, std::uint64_t number);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,33 @@
+// Coverage: what the tests of a search have tried. "Nothing found" is a claim about that, so a
+// search that has tried too little is inconclusive.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt.h"
+
+namespace bruit::workbench {
+
+class SearchCoverage {
+ public:
+  // Counts a test of the search, here and in `progress`.
+  void add(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress);
+
+  // A sentence with a remedy for each thing that too few tests with a verdict have tried.
+  std::vector<std::string> gaps(const HuntPlan& plan, const HuntProgress& progress) const;
+
+ private:
+  void add_faults(const HuntCase& test, bool has_verdict, HuntProgress& progress);
+  void add_fault_gaps(const HuntPlan& plan, std::vector<std::string>& gaps) const;
+
+  // These count only tests with a verdict.
+  std::uint64_t verdicts_ = 0;
+  std::uint64_t with_any_fault_ = 0;
+  std::array<std::uint64_t, all_hunt_faults.size()> with_fault_{};
+  bool had_links_ = false;
+};
+
+}  // namespace bruit::workbench

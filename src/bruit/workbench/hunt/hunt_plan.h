@@ -1,0 +1,125 @@
+// HuntPlan: the workload, the cluster and the faults from which a search generates its tests.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt_case.h"
+
+namespace bruit::workbench {
+
+// As the explorer calls them, where it has them.
+enum class HuntFault : std::uint8_t {
+  loss,
+  doubled,
+  hold,
+  cut,
+  freeze,
+  kill,
+  slow,
+  order,
+  clock_offset,
+  drift,
+  clock_step,
+  power_cut,
+  preempt
+};
+
+inline constexpr std::array all_hunt_faults{
+    HuntFault::loss,         HuntFault::doubled, HuntFault::hold,       HuntFault::cut,
+    HuntFault::freeze,       HuntFault::kill,    HuntFault::slow,       HuntFault::order,
+    HuntFault::clock_offset, HuntFault::drift,   HuntFault::clock_step, HuntFault::power_cut,
+    HuntFault::preempt};
+
+// These need programs in virtual time.
+constexpr bool needs_virtual_time(HuntFault fault) { return fault >= HuntFault::clock_offset; }
+constexpr bool is_clock_fault(HuntFault fault) {
+  return needs_virtual_time(fault) && fault <= HuntFault::clock_step;
+}
+constexpr bool needs_links(HuntFault fault) { return fault <= HuntFault::cut; }
+
+// In virtual time, one test in so many runs with real threads instead.
+inline constexpr std::uint64_t real_threads_every = 25;
+
+// "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order", "clock-offset", "drift",
+// "clock-step", "power-cut", "preempt".
+std::string_view to_string(HuntFault fault);
+// The name in --help, such as "pause". JSON keeps those above as its keys.
+std::string help_name_of(HuntFault fault);
+// Also accepts the synonyms of fault_words.h, and "partition" for "cut".
+std::optional<HuntFault> parse_hunt_fault(std::string_view name);
+
+// A long test wants one of these node counts.
+inline constexpr std::array<std::uint32_t, 3> long_test_sizes{3, 3, 5};
+// A shorter phase would end before a restarted node has started.
+inline constexpr Duration time_scale_min = std::chrono::milliseconds(200);
+
+// What time_scale.h has measured.
+struct TimeScale {
+  Duration start{};  // until the first operation succeeds
+  Duration unit{};   // the longer of that and the recovery from the loss of a node
+  bool follows_inconclusive_test = false;
+  // The loss of a node interrupts the service of the others, or the cluster is too small to tell.
+  bool has_failover = true;
+  // By the size of the cluster: how many nodes accept changes while there is no fault.
+  std::map<std::uint32_t, std::uint32_t> serving_nodes{};
+
+  // Whether short tests mostly end before the cluster has recovered from a fault.
+  bool is_slow() const { return unit > std::chrono::milliseconds(250); }
+  // Whether they would end before it is ready, or have done so.
+  bool needs_warm_up() const {
+    if (follows_inconclusive_test && start > std::chrono::milliseconds(20)) return true;
+    return is_slow() && start > std::chrono::milliseconds(100);
+  }
+};
+
+struct HuntPlan {
+  Workload workload = Workload::broadcast;
+  std::vector<HuntFault> faults;  // those that may be drawn
+  std::uint32_t nodes_most = 3;   // at least 1
+  std::uint64_t seed = 0;
+  // If set, every test has the nodes, clients and latency of these options, and a cut is one of
+  // Maelstrom's partitions.
+  std::optional<TestOptions> challenge{};
+  bool has_fixed_node_count = false;  // every test has `nodes_most` nodes
+  // Programs run in virtual time, where some tests have an outage of up to a minute.
+  bool virtual_time = false;
+  // Once this is known, some tests in virtual time are long ones.
+  std::optional<TimeScale> time_scale{};
+  std::uint32_t long_test_nodes_max = 5;
+  // The nodes talk through sockets. All tests run in virtual time, and faults befall all packets of
+  // a link instead of single messages.
+  bool sockets = false;
+  // In virtual time, one test in `real_threads_every` has real threads, unless this is false.
+  bool has_real_threads = true;
+  bool syncs_first = true;            // as in HuntCase, for the tests in which a sync matters
+  bool has_directories = false;       // a restarted node can have kept its state
+  bool are_faults_requested = false;  // the user named each of `faults`
+
+  bool allows(HuntFault kind) const { return std::ranges::count(faults, kind) > 0; }
+  // The node count of a long test that would have `wanted` nodes if it were free to choose.
+  std::uint32_t long_test_nodes(std::uint32_t wanted) const {
+    return has_fixed_node_count ? nodes_most : std::min(wanted, long_test_nodes_max);
+  }
+};
+
+// An empty test in the plan's workload and cluster, to which a generator adds the rest.
+HuntCase blank_case(const HuntPlan& plan, std::uint32_t nodes);
+// The time scale of the plan, or the smallest one while it is unknown.
+Duration time_unit(const HuntPlan& plan);
+// How long clients wait in a test that lasts some units. One that gives up early learns nothing of
+// a late reply.
+Duration client_patience(const HuntPlan& plan);
+
+// Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The
+// name must be that of a single challenge.
+HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,84 @@
+#include "bruit/workbench/hunt/trials.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace bruit::workbench {
+
+HuntCase FailedTest::listed() const {
+  HuntCase copy = test;
+  if (!copy.scenario.operations) copy.scenario.operations = outcome.load;
+  return copy;
+}
+
+void Trials::start(Trial trial) {
+  jobs_.start(trial.test, tickets_);
+  entries_.push_back({.trial = std::move(trial), .ticket = tickets_++});
+}
+
+std::optional<Trial> Trials::take_ready() {
+  bool must_wait = false;
+  for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
+    if (entry->has_ended && (entry->trial.is_beside || !must_wait)) {
+      Trial trial = std::move(entry->trial);
+      entries_.erase(entry);
+      shared_files_.insert(trial.outcome.shared_files.begin(), trial.outcome.shared_files.end());
+      return trial;
+    }
+    must_wait = must_wait || (is_ordered_ && !entry->trial.is_beside);
+  }
+  return std::nullopt;
+}
+
+std::optional<Trial> Trials::next() {
+  constexpr std::chrono::milliseconds report_interval(100);
+  report();
+  if (std::optional<Trial> ready = take_ready()) return ready;
+  if (std::optional<TestJobs::Done> done = jobs_.wait(report_interval)) {
+    Entry& entry = *std::ranges::find(entries_, done->ticket, &Entry::ticket);
+    entry.trial.outcome = std::move(done->outcome);
+    entry.has_ended = true;
+  }
+  return take_ready();
+}
+
+void Trials::cancel() {
+  jobs_.cancel();
+  entries_.clear();
+  is_ordered_ = true;
+}
+
+std::size_t Trials::running(bool is_beside) const {
+  return static_cast<std::size_t>(std::ranges::count_if(entries_, [=](const Entry& entry) {
+    return !entry.has_ended && entry.trial.is_beside == is_beside;
+  }));
+}
+
+std::size_t Trials::pending_in_virtual_time() const {
+  return static_cast<std::size_t>(std::ranges::count_if(entries_, [](const Entry& entry) {
+    return entry.trial.test.time == HuntTime::virtual_time;
+  }));
+}
+
+bool Trials::has_ended_test() const { return std::ranges::any_of(entries_, &Entry::has_ended); }
+
+void Trials::begin(HuntProgress::Phase phase) {
+  note_time();
+  progress_.phase = phase;
+}
+
+void Trials::note_time() {
+  const Clock::time_point now = Clock::now();
+  progress_.spent[static_cast<std::size_t>(progress_.phase)] += now - std::exchange(noted_, now);
+}
+
+void Trials::report() {
+  note_time();
+  if (on_progress_) on_progress_(progress_);
+}
+
+bool Trials::must_stop(std::chrono::milliseconds margin) const {
+  return is_interrupted() || (limits_.deadline && Clock::now() >= *limits_.deadline - margin);
+}
+
+}  // namespace bruit::workbench

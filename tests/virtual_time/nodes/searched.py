@@ -1,0 +1,188 @@
+#!/usr/bin/env python3
+"""Nodes whose bugs a search has to aim at: searched.py KIND [ARGUMENT...]. Each keeps its state by itself."""
+import heapq
+import json
+import os
+import select
+import sys
+import time
+
+KIND, *ARGUMENTS = sys.argv[1:]
+STARTED = time.monotonic()
+timers, unread, me, peers = [], b"", None, []
+
+
+def send(dest, body):
+    print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+
+
+def reply(request, **fields):
+    body = request["body"]
+    send(request["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **fields})
+
+
+def after(seconds, action):
+    heapq.heappush(timers, (time.monotonic() + seconds, id(action), action))
+
+
+def unique_id(request):
+    return [me, request["src"], request["body"]["msg_id"]]
+
+
+def starts_slowly(request):
+    """Refuses requests for two seconds. With `wall-clock`, its ids repeat after a step of the clock."""
+    if time.monotonic() - STARTED < 2:
+        return reply(request, type="error", code=11)
+    if "wall-clock" not in ARGUMENTS:
+        return reply(request, id=unique_id(request))
+    time.sleep(0.002)
+    reply(request, id=[me, int(time.time() * 1000)])
+
+
+def beat():
+    for peer in peers:
+        send(peer, {"type": "beat"})
+    after(float(ARGUMENTS[0]), lambda: beat())
+
+
+def leaks_timers(request):
+    """Each beat of a peer starts one more repeating timer."""
+    if request["body"]["type"] == "beat":
+        return after(float(ARGUMENTS[0]), lambda: beat())
+    reply(request, id=unique_id(request))
+
+
+def chatters(request):
+    """A correct node with one repeating timer."""
+    if request["body"]["type"] != "beat":
+        reply(request, id=unique_id(request))
+
+
+def stops_for_good(request):
+    """Refuses every request once it has missed the beats of its peers. With `returns`, that ends after 20 s."""
+    now = time.monotonic()
+    if now - state.get("heard", now) > 0.3:
+        state["down until"] = now + (20 if "returns" in ARGUMENTS else 1e9)
+    if request["body"]["type"] == "beat":
+        state["heard"] = now
+    elif now < state.get("down until", 0):
+        reply(request, type="error", code=11)
+    else:
+        reply(request, id=unique_id(request))
+
+
+def apply(body):
+    """Carries out a request of any workload with a disk, and returns the fields of its reply."""
+    kind = body["type"]
+    if kind == "generate":
+        state["id"] = state.get("id", 0) + 1
+        return {"id": [me, state["id"]]}
+    if kind == "add":
+        state.setdefault("set", []).append(body["element"])
+    elif kind == "txn":
+        for step in body["txn"]:
+            if step[0] == "append":
+                state.setdefault(step[1], []).append(step[2])
+            else:
+                step[2] = list(state.get(step[1], []))
+        return {"txn": body["txn"]}
+    elif "key" not in body:
+        return {"value": state.get("set", [])}
+    elif kind == "write":
+        state[body["key"]] = body["value"]
+    elif body["key"] not in state:
+        return {"type": "error", "code": 20}
+    elif kind == "read":
+        return {"value": state[body["key"]]}
+    elif state[body["key"]] != body["from"]:
+        return {"type": "error", "code": 22}
+    else:
+        state[body["key"]] = body["to"]
+    return {}
+
+
+def commit_group():
+    group, waiting[:] = waiting[:], []
+    journal.writelines(json.dumps(request["body"]) + "\n" for request in group)
+    journal.flush()
+    if "late" not in ARGUMENTS:
+        os.fdatasync(journal)
+    while "overlap" in ARGUMENTS and select.select([0], [], [], 0)[0]:
+        receive()
+        journal.writelines(json.dumps(request["body"]) + "\n" for request in waiting)
+        journal.flush()
+        group, waiting[:] = group + waiting, []
+    for request in group:
+        reply(request, **apply(request["body"]))
+    os.fdatasync(journal)
+
+
+def commits_groups(request):
+    """Its arguments are a directory, the seconds for which it collects a group, and `late` (it syncs after its
+    replies), `overlap` (it also acknowledges what arrived during the sync) or `right`."""
+    waiting.append(request)
+    if len(waiting) == 1:
+        after(float(ARGUMENTS[1]), lambda: commit_group())
+
+
+def open_journal():
+    """It never syncs the file `identity`, without which it does not start again."""
+    os.chdir(ARGUMENTS[0])
+    if not os.path.exists("identity"):
+        with open("identity", "w") as identity:
+            identity.write("a node")
+    elif not os.path.getsize("identity"):
+        sys.exit("the file identity is empty")
+    file = open("journal", "a+")
+    file.seek(0)
+    for line in file:
+        apply(json.loads(line))
+    return file
+
+
+def skews_writes(request):
+    """n0 runs transactions under snapshot isolation, for 10 ms each. Other nodes hand them to it."""
+    if me != "n0":
+        return send("n0", {"type": "hand_on", "request": request})
+    request = request["body"].get("request", request)
+    steps = request["body"]["txn"]
+    snapshot = {key: list(state.get(key, [])) for _, key, _ in steps}
+
+    def commit():
+        written = [key for verb, key, _ in steps if verb == "append"]
+        if any(state.get(key, []) != snapshot[key] for key in written):
+            return reply(request, type="error", code=30)
+        for step in steps:
+            if step[0] == "append":
+                state[step[1]] = snapshot[step[1]] = [*snapshot[step[1]], step[2]]
+            else:
+                step[2] = snapshot[step[1]]
+        reply(request, txn=steps)
+    after(0.01, commit)
+
+
+def receive():
+    global unread, me, peers
+    received = os.read(0, 1 << 16)
+    if not received:
+        sys.exit()
+    *lines, unread = (unread + received).split(b"\n")
+    for request in map(json.loads, lines):
+        if request["body"]["type"] != "init":
+            handle(request)
+            continue
+        me = request["dest"]
+        peers = [node for node in request["body"]["node_ids"] if node != me]
+        reply(request)
+        if handle in (leaks_timers, chatters, stops_for_good):
+            after(float(ARGUMENTS[0]), lambda: beat())
+
+
+handle = globals()[KIND.replace("-", "_")]
+state, waiting = {}, []
+journal = open_journal() if handle is commits_groups else None
+while True:
+    if select.select([0], [], [], max(0, timers[0][0] - time.monotonic()) if timers else None)[0]:
+        receive()
+    else:
+        heapq.heappop(timers)[2]()

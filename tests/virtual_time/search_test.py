@@ -1,0 +1,159 @@
+"""What the search of `bruit hunt` tries, and when it may say that it found nothing."""
+from pathlib import Path
+
+from harness import BRUIT, NODES, WRONG_NODES, Case, printed_command, python
+
+RAFT = ["-w", "lin-kv", "--bin", Path(BRUIT).with_name("raft"), "--", "--timeout", 150]
+
+
+def node(*arguments):
+    return python("-S", NODES / "searched.py", *arguments)
+
+
+class Search(Case):
+    def hunt(self, *arguments, tests=40, shrink=0, seed=1, status=0):
+        return self.bruit("hunt", "--tests", tests, "--shrink-tests", shrink, "--seed", seed, *arguments, status=status)
+
+
+class Kinds(Search):
+    def test_a_cluster_that_starts_slowly_gets_every_kind(self):
+        for kind, key in (("clock-step", "clock-step"), ("pause", "freeze"), ("loss", "loss")):
+            with self.subTest(kind):
+                run = self.hunt("-w", "unique-ids", "--exact-node-count", 2, "--kinds", kind, *node("starts-slowly"),
+                                tests=10)
+                self.assertGreater(run.results["long_tests"], 0)
+                self.assertGreater(2 * run.results["with_fault"][key], run.results["runs"])
+
+    def test_ids_from_the_wall_clock_are_found_after_a_slow_start(self):
+        run = self.hunt("-w", "unique-ids", "--node-count", 1, "--kinds", "clock-step",
+                        *node("starts-slowly", "wall-clock"), tests=100, status=1)
+        self.assertIn("Kind of violation: duplicate-id", run.said)
+
+    def test_a_fault_that_no_test_can_have_makes_the_search_inconclusive(self):
+        flags = ["-w", "unique-ids", "--node-count", 1]
+        run = self.hunt(*flags, "--kinds", "cut,pause", *node("chatters", 1), tests=20, status=2)
+        self.assertEqual(run.results["gaps"], ["No test with a verdict had the fault cut. It needs at least two nodes."])
+        self.assertRegex(self.hunt(*flags, *node("chatters", 1), tests=20).said, "No test had loss, duplicate, hold")
+
+    def test_a_few_tests_are_not_enough(self):
+        run = self.hunt("-w", "unique-ids", "--kinds", "none", *node("chatters", 1), tests=2, status=2)
+        self.assertIn("Only 2 tests had a verdict", run.said)
+
+
+class Crashes(Search):
+    def crash(self, workload, *arguments, flags=(), **options):
+        return self.hunt("-w", workload, "--exact-node-count", 1, "--kinds", "power-cut", *flags,
+                         *node("commits-groups", "{node}", *arguments), **options)
+
+    def test_a_reply_before_its_sync_is_found_in_each_workload(self):
+        for workload in ("g-set", "lin-kv", "txn-list-append", "unique-ids"):
+            with self.subTest(workload):
+                run = self.crash(workload, 0, "late", tests=8, status=1)
+                self.assertEqual(run.results["aimed_crashes"], 1)
+                self.bruit(*printed_command(run)[:-1], "right")
+
+    def test_a_group_that_is_acknowledged_too_early_is_found(self):
+        for arguments in (0.7, "late"), (0, "overlap"):
+            with self.subTest(arguments):
+                run = self.crash("g-set", *arguments, tests=32, shrink=40, status=1)
+                self.assertIn("Kind of violation: lost-value", run.said)
+                self.assertLess(run.results["operations"], 8)
+
+    def test_a_node_that_syncs_first_passes_although_it_never_syncs_its_first_file(self):
+        self.assertGreater(self.crash("g-set", 0.01, "right", tests=16).results["aimed_crashes"], 0)
+        run = self.crash("g-set", 0.01, "right", flags=["--no-initial-sync"], status=1)
+        self.assertIn("the file identity is empty", run.said)
+
+    def test_a_known_failure_is_counted_and_another_is_found_behind_it(self):
+        run = self.crash("g-set", 0, "late", flags=["--ignore", "Lost-Value"], tests=16)
+        self.assertEqual(run.results["ignored"], {"lost-value": 3})
+        self.assertIn("Ignored: lost-value in 3 tests.", run.said)
+        self.assertFalse((self.directory / "store").exists())
+        self.crash("g-set", 0, "late", flags=["--ignore", "node-failure,G2-item"], tests=16, status=1)
+        self.assertIn("Did you mean lost-value?", self.bruit("hunt", "--ignore", "lost-values", status=254).said)
+
+    def test_tests_that_an_ignored_crash_has_ended_have_no_verdict(self):
+        run = self.crash("g-set", 0, "right", flags=["--no-initial-sync", "--ignore", "node-failure"], tests=12,
+                         status=2)
+        self.assertEqual(run.results["undecided"], run.results["ignored"]["node-failure"])
+
+
+class Counts(Search):
+    def test_a_search_and_its_shrinking_do_not_depend_on_the_number_of_jobs(self):
+        def finding(jobs):
+            run = self.hunt("--jobs", jobs, "--kinds", "cut,kill", *RAFT, "--data", "{node}", "--bug", "leader-read",
+                            tests=100, shrink=25, status=1)
+            schedule = (Path(run.results["run"]).parents[2] / "schedule.txt").read_text()
+            return schedule, [run.results[key] for key in ("found_after", "runs", "with_fault", "messages", "why")]
+        self.assertEqual(finding(1), finding(4))
+
+    def test_the_count_is_exact(self):
+        run = self.hunt("-w", "unique-ids", *node("chatters", 1), tests=27)
+        self.assertEqual((run.results["runs"], run.results["in_virtual_time"]), (27, 27))
+
+
+class Recovery(Search):
+    def test_a_raft_that_elects_no_leader_again_is_found(self):
+        run = self.hunt("--exact-node-count", 3, "--kinds", "cut", *RAFT, "--bug", "vote-not-cleared", status=1)
+        self.assertEqual(self.assert_one_verdict(run), ["no-recovery"])
+        self.assertNotIn("keeps sending request_vote", run.said)
+        self.bruit(*printed_command(run)[:-2])
+
+    def test_the_correct_raft_recovers_and_its_time_scale_is_not_the_timeout_of_a_client(self):
+        run = self.hunt("--exact-node-count", 3, "--kinds", "cut", *RAFT, tests=12)
+        self.assertGreater(run.results["checked_recovery"], 5)
+        self.assertLess(run.results["time_scale"], 0.7)
+
+    def test_a_cluster_without_directories_need_not_recover_from_a_kill(self):
+        run = self.hunt("--exact-node-count", 3, "--kinds", "kill", "--ignore", "empty-read,not-linearizable", *RAFT,
+                        tests=12)
+        self.assertEqual((run.results["checked_recovery"], run.results["long_tests"] > 0), (0, True))
+
+    def test_a_node_may_rely_on_its_services_in_a_workload_with_final_reads(self):
+        run = self.hunt("-w", "g-counter", "--exact-node-count", 2, "--kinds", "loss",
+                        *python(WRONG_NODES / "right_node.py", "shared"), tests=60)
+        self.assertGreater(run.results["checked_recovery"], 0)
+
+    def recover(self, *arguments, wait, serving=3, status=0):
+        return self.virtual("-w", "unique-ids", "--node-count", 3, "--time-limit", 3, "--seed", 1,
+                            *self.schedule("1s cut n0 <-> n1,n2"), "--expect-recovery", wait, "--serving-nodes", serving,
+                            *node("stops-for-good", 0.1, *arguments), status=status)
+
+    def test_the_flags_say_how_many_nodes_must_serve_and_when(self):
+        run = self.recover(wait="30s", status=1)
+        self.assertRegex(run.said, r"all faults ended at 3\.\d+ s, and 30s later n0 still accepted no change")
+        self.assertEqual(run.results["recovery"], {"valid": False, "serving-nodes": 2})
+        self.recover(wait="30s", serving=2)
+        self.recover("returns", wait="30s")
+        self.recover("returns", wait="10s", status=1)
+        self.assertIn("only 3 nodes", self.recover(wait=1, serving=4, status=254).said)
+
+
+class Budget(Search):
+    def test_a_test_whose_messages_multiply_is_kept_and_explained(self):
+        run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none", "--event-limit", 8000,
+                        *node("leaks-timers", 0.05), tests=3, status=2)
+        explanation = r"messages of the type `beat` in .* their rate grew from \d+ to \d+ per second"
+        self.assertRegex(run.said, explanation)
+        self.assertRegex(self.explain(run.results["stopped_run"]), explanation)
+        self.assertRegex(self.bruit(*printed_command(run), status=2).said, explanation)
+
+    def test_the_default_budget_stops_it_too(self):
+        run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none", *node("leaks-timers", 0.01),
+                        tests=6, status=2)
+        self.assertGreater(run.results["runaways"], 0)
+
+    def test_the_budget_is_one_of_ten_seconds_and_steady_messages_are_no_runaway(self):
+        flags = ["-w", "unique-ids", "--node-count", 2, "--rate", 1, "--time-limit", 25, "--seed", 1]
+        self.virtual(*flags, "--event-limit", 2500, *node("chatters", 0.05))
+        run = self.virtual(*flags, "--event-limit", 15000, *node("chatters", 0.002), status=2)
+        kinds = [finding["kind"] for finding in run.results["verdict"]["findings"] if finding["severity"] == "doubt"]
+        self.assertEqual(kinds, ["event-limit", "many-messages"])
+
+
+class Transactions(Search):
+    def test_crossing_transactions_show_write_skew_and_shrink_to_one_round(self):
+        run = self.hunt("-w", "txn-list-append", "--exact-node-count", 2, "--kinds", "none", "--consistency-models",
+                        "serializable", *node("skews-writes"), tests=3, shrink=20, seed=3, status=1)
+        self.assertEqual((run.results["crossing_tests"], run.results["operations"]), (1, 2))
+        self.assertIn("G2-item", run.said)
