@@ -15,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,12 @@ struct Incident {
   std::string what;  // follows the program's name: "waited for a file lock"
 
   friend bool operator==(const Incident&, const Incident&) = default;
+};
+
+// A program keeps using the CPU without making progress.
+class Spinning : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
 };
 
 // The sandboxes of one test. Only the thread that created it may use them. While it exists, that
@@ -138,7 +145,7 @@ class Sandbox {
   void write_input(std::string_view bytes);
   void close_input();
   // Runs the program at the time `now`, which never decreases, until all its threads wait. To pause
-  // the program, do not call this. Throws std::runtime_error if the program spins or cannot be
+  // the program, do not call this. Throws Spinning, or std::runtime_error if the program cannot be
   // traced. The text follows the program's name, and the sandbox must not run again.
   void run(Nanos now);
   // Returns when to call run() if no input arrives first.

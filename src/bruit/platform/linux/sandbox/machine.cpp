@@ -151,6 +151,7 @@ Next Machine::yield(Thread& thread) {
 void Machine::note_input() {
   ++changes;
   ++activity;
+  spin_detector.note_input();
   for (Thread& thread : threads) thread.free_polls = free_polls_per_input;
 }
 

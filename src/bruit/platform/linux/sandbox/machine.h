@@ -21,6 +21,7 @@
 #include "bruit/platform/linux/sandbox/host/namespaces.h"
 #include "bruit/platform/linux/sandbox/ids.h"
 #include "bruit/platform/linux/sandbox/network/network.h"
+#include "bruit/platform/linux/sandbox/spin_detector.h"
 #include "bruit/platform/linux/sandbox/streams.h"
 #include "bruit/platform/linux/sandbox/tracee.h"
 #include "bruit/platform/sandbox.h"
@@ -142,6 +143,9 @@ struct Thread {
   std::uint32_t short_sleeps = 0;
   std::uint32_t blocks = 0;
   Nanos retry_at = never;  // when a wait for a change is repeated without one
+
+  Effort effort{};
+  bool is_computing = false;  // Its last turn ended with an interruption.
 };
 
 // What the handler of a stop has decided.
@@ -208,6 +212,7 @@ struct Machine {
   std::list<Process> processes;  // in the order of their creation
   std::list<Thread> threads;     // likewise
   std::optional<Streams> streams;
+  SpinDetector spin_detector;
   std::vector<Incident> incidents;
   std::optional<int> status;  // of the first process
   std::optional<int> server_status;

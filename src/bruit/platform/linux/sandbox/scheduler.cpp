@@ -32,11 +32,8 @@ constexpr Nanos blocked_retry_max = std::chrono::milliseconds(100);
 // A program that has written this much may be waiting for room in the pipe.
 constexpr std::size_t nearly_full_pipe = 16 * 1024;
 
-// A program may use the CPU for three times the virtual time. A stop is charged on top of that.
-constexpr int allowance_per_virtual_time = 3;
+// What a stop adds to the CPU time of a program.
 constexpr Nanos cost_of_stop = std::chrono::microseconds(5);
-constexpr Nanos debt_max = std::chrono::seconds(10);
-constexpr std::uint32_t interruptions_max = 30;
 
 // The tracer's interruption cuts a write short, which a program without signals does not expect.
 void continue_short_write(const Thread& thread) {
@@ -54,7 +51,7 @@ void continue_short_write(const Thread& thread) {
 }  // namespace
 
 void Scheduler::run(Nanos now) {
-  debt_ = std::max(Nanos::zero(), debt_ - allowance_per_virtual_time * (now - machine_.now));
+  machine_.spin_detector.note_virtual_time(now - machine_.now);
   machine_.now = now;
   Nanos& shown = machine_.clock.data().monotonic;
   shown = std::max(shown, now);
@@ -66,7 +63,7 @@ void Scheduler::run(Nanos now) {
     }
     if (machine_.streams->feed()) machine_.note_input();
     if (run_round()) continue;
-    if (machine_.streams->drain() < nearly_full_pipe) return;
+    if (machine_.streams->drain() < nearly_full_pipe) return note_rest();
     ++machine_.changes;
   }
   machine_.streams->drain();
@@ -121,8 +118,13 @@ void Scheduler::take_turn(Thread& thread) {
   thread.outside = nullptr;
   thread.retry_at = never;
   thread.may_have_signal = false;
-  if (thread.sync) machine_.disk().complete(*std::exchange(thread.sync, std::nullopt));
+  thread.is_computing = false;
+  if (thread.sync) {
+    machine_.disk().complete(*std::exchange(thread.sync, std::nullopt));
+    machine_.spin_detector.note_output(thread.effort);
+  }
   const std::uint32_t calls = run_until_wait(thread);
+  note_output(thread);
   const bool is_in_vain = is_retry && thread.wait == previous && calls <= 1;
   // An interrupted write may have made progress. On a host, the filter stops every write.
   const bool writes_unseen = thread.process->is_redirected && !machine_.host;
@@ -140,7 +142,7 @@ std::uint32_t Scheduler::run_until_wait(Thread& thread) {
   for (Next next = Next::run; next == Next::run;) {
     thread.tracee.resume(std::exchange(signal, 0));
     const Stop stop = watchdog_.await_stop(machine_, thread);
-    charge(cost_of_stop + stop.cpu_time);
+    machine_.spin_detector.charge(thread.effort, cost_of_stop + stop.cpu_time);
     if (stop.kind == Stop::Kind::ended) {
       machine_.end_process(*thread.process);
       break;
@@ -221,9 +223,8 @@ Next Scheduler::on_interruption(Thread& thread, Stop::Kind kind) {
   }
   // A thread that reads the clock may be timing its own work, which the pause below completes.
   const bool has_read_clock = machine_.clock.data().reads_left < clock_reads_per_turn;
-  if (!has_read_clock && ++blind_interruptions_ > interruptions_max) {
-    throw std::runtime_error("spins: a thread keeps using the CPU without a system call");
-  }
+  if (!has_read_clock) machine_.spin_detector.note_interruption(thread.effort);
+  thread.is_computing = true;
   return machine_.hold(thread, Wait::turn, {machine_.now + pause_of_busy_threads});
 }
 
@@ -254,10 +255,18 @@ Next Scheduler::on_exit(Thread& thread) {
   return Next::wait;
 }
 
-void Scheduler::charge(Nanos work) {
-  debt_ += work;
-  if (debt_ > debt_max) {
-    throw std::runtime_error("spins: it keeps using the CPU while virtual time hardly passes");
+// Writes to stdout do not stop a thread, so they are looked for only when it matters.
+void Scheduler::note_output(Thread& thread) {
+  if (!machine_.spin_detector.is_suspicious()) return;
+  const std::uint64_t size = machine_.streams->stdout_size();
+  if (std::exchange(seen_output_, size) != size) machine_.spin_detector.note_output(thread.effort);
+}
+
+void Scheduler::note_rest() {
+  const std::uint64_t size = machine_.streams->drained_stdout_size();
+  if (std::exchange(seen_output_, size) != size) machine_.spin_detector.note_output();
+  if (std::ranges::none_of(machine_.threads, &Thread::is_computing)) {
+    machine_.spin_detector.note_rest();
   }
 }
 

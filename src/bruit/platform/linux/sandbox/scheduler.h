@@ -30,14 +30,13 @@ class Scheduler {
   Next on_event(Thread& thread, int status, int& signal);
   Next on_interruption(Thread& thread, Stop::Kind kind);
   Next on_exit(Thread& thread);
-  void charge(Nanos work);
+  void note_output(Thread& thread);
+  void note_rest();
 
   Machine& machine_;
   Watchdog& watchdog_;
   double preemption_ = 0;
-  // The real time that the program has used beyond its allowance. It bounds the duration of a test.
-  Nanos debt_{};
-  std::uint32_t blind_interruptions_ = 0;  // of turns in which no clock was read
+  std::uint64_t seen_output_ = 0;          // Streams::stdout_size() when it was last considered
   std::uint64_t signalled_changes_ = 0;    // Machine::changes when SIGIO was last considered
   Nanos postponed_until_ = never;          // set if run() left threads that can run
 };

@@ -24,6 +24,11 @@ std::size_t drain_pipe(Descriptor& pipe, const Streams::Receiver& receiver) {
   return total;
 }
 
+std::size_t bytes_in(const Descriptor& pipe) {
+  int bytes = 0;
+  return ::ioctl(pipe.get(), FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
+}
+
 }  // namespace
 
 Streams::Streams(Launched pipes, Receiver on_stdout, Receiver on_stderr)
@@ -59,23 +64,26 @@ void Streams::close_input() {
   fed_ = 0;
 }
 
-std::size_t Streams::bytes_in_pipe() const {
-  int bytes = 0;
-  return ::ioctl(pipes_.input.get(), FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
+bool Streams::is_input_ready() const {
+  return !pipes_.input.is_open() || bytes_in(pipes_.input) > 0;
 }
-
-bool Streams::is_input_ready() const { return !pipes_.input.is_open() || bytes_in_pipe() > 0; }
 
 bool Streams::is_input(const struct stat& file) const {
   return file.st_dev == input_file_.st_dev && file.st_ino == input_file_.st_ino;
 }
 
-std::size_t Streams::unread_input() const { return queued_.size() - fed_ + bytes_in_pipe(); }
+std::size_t Streams::unread_input() const { return queued_.size() - fed_ + bytes_in(pipes_.input); }
 
 std::size_t Streams::drain() {
   const std::size_t added = drain_pipe(added_output_, on_added_output_);
   const std::size_t errors = drain_pipe(pipes_.errors, on_stderr_);
-  return added + errors + drain_pipe(pipes_.output, on_stdout_);
+  const std::size_t output = drain_pipe(pipes_.output, on_stdout_);
+  drained_stdout_size_ += output;
+  return added + errors + output;
+}
+
+std::uint64_t Streams::stdout_size() const {
+  return drained_stdout_size_ + bytes_in(pipes_.output);
 }
 
 }  // namespace bruit::platform::sandbox

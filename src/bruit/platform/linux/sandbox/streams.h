@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -32,11 +33,12 @@ class Streams {
 
   // Passes the contents of all output pipes to the receivers, and returns their size.
   std::size_t drain();
+  // How many bytes of stdout drain() has passed on, and how many the program has written.
+  std::uint64_t drained_stdout_size() const { return drained_stdout_size_; }
+  std::uint64_t stdout_size() const;
   bool has_closed_stdout() const { return !pipes_.output.is_open(); }
 
  private:
-  std::size_t bytes_in_pipe() const;
-
   Launched pipes_;
   Receiver on_stdout_;
   Receiver on_stderr_;
@@ -45,6 +47,7 @@ class Streams {
   struct stat input_file_ {};
   std::string queued_;
   std::size_t fed_ = 0;  // the bytes of `queued_` that were written
+  std::uint64_t drained_stdout_size_ = 0;
   bool has_closed_stdin_ = false;
 };
 

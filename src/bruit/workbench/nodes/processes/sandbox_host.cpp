@@ -190,8 +190,12 @@ void SandboxHost::run(std::uint32_t index) {
   std::string obstacle;
   try {
     process.run(node.clock.shown(now_).time_since_epoch());
+  } catch (const platform::Spinning& error) {
+    obstacle = fmt::format("{}. Virtual time cannot run it. Check for an infinite loop{}",
+                           error.what(), sockets_ ? "" : ", or test in real time");
   } catch (const std::runtime_error& error) {
-    obstacle = error.what();
+    obstacle = fmt::format("{}. Virtual time cannot run it{}", error.what(),
+                           sockets_ ? "" : ". Test it in real time");
   }
   advance_network();
   collect_incidents(index);
@@ -221,11 +225,9 @@ void SandboxHost::run(std::uint32_t index) {
     context_.fail({fmt::format("node {} {}{}", name, failure_, last_words(index)), index,
                    /*is_timeout=*/false, handled});
   } else if (!obstacle.empty()) {
-    callbacks_.give_up(
-        index,
-        fmt::format("node {} {}. Virtual time cannot run it. Check for an infinite loop{}{}", name,
-                    obstacle, sockets_ ? "" : ", or test in real time",
-                    lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
+    callbacks_.give_up(index, fmt::format("node {} {}{}", name, obstacle,
+                                          lines_.describe_input(index, process.unread_bytes()) +
+                                              last_words(index)));
   }
 }
 

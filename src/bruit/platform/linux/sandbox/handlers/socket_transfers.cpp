@@ -57,6 +57,7 @@ Next send_datagram(const SocketCall& call, const Transfer& transfer) {
   const auto to = name.address == 0 ? socket.remote : call.read_address(name.address, name.size);
   if (!to || to->port == 0) return call.finish(-EINVAL);
   const int error = call.network.send_datagram(socket, *to, *std::move(bytes));
+  if (error == 0) call.machine.spin_detector.note_output(call.thread.effort);
   return finish_transfer(call, error != 0 ? error : size);
 }
 
@@ -83,6 +84,7 @@ Word room_in_window(const Socket& socket) {
 }
 
 void send_segments(const SocketCall& call, const std::string& bytes) {
+  call.machine.spin_detector.note_output(call.thread.effort);
   for (std::size_t at = 0; at < bytes.size(); at += segment_size_max) {
     call.network.send(call.socket, WirePacket::Kind::data, bytes.substr(at, segment_size_max));
   }
