@@ -29,8 +29,8 @@ constexpr std::string_view harmless_calls =
     // The caller's own state. ptrace reports the end of a thread without the filter.
     "rt_sigprocmask rt_sigreturn rt_sigpending sigaltstack restart_syscall exit exit_group "
     "arch_prctl modify_ldt set_thread_area get_thread_area set_robust_list personality "
-    "getrlimit setrlimit getuid geteuid getresuid getgid getegid getresgid getgroups setuid "
-    "setreuid setresuid setfsuid setgid setregid setresgid setfsgid setgroups lsm_get_self_attr "
+    "getrlimit setrlimit getuid geteuid getresuid getgid getegid getresgid getgroups "
+    "setgroups lsm_get_self_attr "
     // Constants of the system.
     "uname sched_get_priority_max sched_get_priority_min lsm_list_modules "
     // Linux has removed these, or never had them.

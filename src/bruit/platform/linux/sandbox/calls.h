@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/machine.h"
 
 namespace bruit::platform::sandbox {
@@ -69,6 +70,11 @@ Value take_back(const Machine& machine) {
   Value value;
   std::memcpy(static_cast<void*>(&value), machine.clock.data().scratch.data(), sizeof value);
   return value;
+}
+
+// For further calls after a substitute.
+inline Injector injector_for(const Thread& thread) {
+  return {thread.tracee, thread.process->clock_pages + ClockPages::injected_call()};
 }
 
 // Runs a call that cannot block, with real ids in the given arguments.

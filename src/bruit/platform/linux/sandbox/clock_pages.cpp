@@ -7,7 +7,6 @@
 #include <ctime>
 #include <new>
 
-#include "bruit/platform/linux/proc_file.h"
 #include "bruit/platform/linux/sandbox/throw_error.h"
 
 // The functions of the vDSO, which are copied to offset 1024 of the first page. Label 1 takes a
@@ -198,10 +197,7 @@ bool is_wall_clock(clockid_t id) {
          id == CLOCK_TAI;
 }
 
-ClockPages::ClockPages() : ClockPages(Descriptor(::memfd_create("bruit-clock", MFD_CLOEXEC)), {}) {}
-
-ClockPages::ClockPages(Descriptor file, std::string path)
-    : memory_(std::move(file)), path_(std::move(path)) {
+ClockPages::ClockPages() : memory_(::memfd_create("bruit-clock", MFD_CLOEXEC)) {
   if (!memory_.is_open() || ::ftruncate(memory_.get(), size) != 0) {
     throw_error("cannot create the shared clock");
   }
@@ -213,11 +209,6 @@ ClockPages::ClockPages(Descriptor file, std::string path)
 }
 
 ClockPages::~ClockPages() { ::munmap(pages_, size); }
-
-std::string ClockPages::path() const {
-  if (!path_.empty()) return path_;
-  return proc_directory(::getpid()) + "/fd/" + std::to_string(memory_.get());
-}
 
 Word ClockPages::finish_write() {
   return vdso_code_offset + offset_in_code(bruit_vdso_finish_write);

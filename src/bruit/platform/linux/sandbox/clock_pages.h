@@ -8,7 +8,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <string>
 
 #include "bruit/platform/descriptor.h"
 #include "bruit/platform/linux/sandbox/tracee.h"
@@ -39,14 +38,12 @@ class ClockPages {
   static constexpr Word scratch_offset = page_size + offsetof(Data, scratch);
 
   ClockPages();
-  // In an empty file, which the processes of the sandbox can open at `path`.
-  ClockPages(Descriptor file, std::string path);
   ~ClockPages();
   ClockPages(const ClockPages&) = delete;
   ClockPages& operator=(const ClockPages&) = delete;
 
-  // The path by which a child of this process opens the pages.
-  std::string path() const;
+  // The file that holds the pages.
+  const Descriptor& file() const { return memory_; }
   // The offset of code that writes what a short write() has left, and returns the total. It takes
   // the registers after that call, and a return address below the 128 bytes of the red zone.
   static Word finish_write();
@@ -62,7 +59,6 @@ class ClockPages {
 
  private:
   Descriptor memory_;
-  std::string path_;  // empty if /proc leads to the file
   char* pages_ = nullptr;
   Data* data_ = nullptr;
 };

@@ -59,8 +59,6 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
     : neighbourhood(shared),
       host(std::move(options.host)),
       namespaces(namespaces_for(host)),
-      clock(namespaces ? ClockPages(namespaces->take_clock_file(), Namespaces::clock_path)
-                       : ClockPages()),
       random(options.seed),
       ids(random()),
       now(options.now) {

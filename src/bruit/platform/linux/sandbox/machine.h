@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "bruit/platform/linux/sandbox/clock_pages.h"
+#include "bruit/platform/linux/sandbox/door.h"
 #include "bruit/platform/linux/sandbox/host/disk.h"
 #include "bruit/platform/linux/sandbox/host/namespaces.h"
 #include "bruit/platform/linux/sandbox/ids.h"
@@ -163,6 +164,7 @@ struct Neighbourhood {
   bool uses_tmp = false;  // A program has read a file directly in /tmp, or created anything there.
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
+  Door door;  // by which the programs receive their clock
   std::optional<Network> network;
   std::map<std::uint32_t, Disk> disks;  // by host
 };

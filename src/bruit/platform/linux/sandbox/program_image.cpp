@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/instructions.h"
 #include "bruit/platform/linux/sandbox/throw_error.h"
@@ -19,23 +20,66 @@ constexpr Word code_segment_64_bit = 0x33;
 // do not depend on the size of the environment. Exec maps 128 KiB of stack beyond its strings.
 constexpr Word stack_alignment = 64 * 1024;
 
-Word map_clock_pages(const ClockPages& clock, const Tracee& tracee) {
-  const std::string path = clock.path();
-  const Word buffer = tracee.registers().rsp - path.size() - 1;
-  if (!tracee.write(buffer, path.c_str(), path.size() + 1)) {
+// A message with one byte and one descriptor. Its pointers are valid at the address `self`.
+struct DescriptorMessage {
+  explicit DescriptorMessage(Word self)
+      : header{.buffers = self + offsetof(DescriptorMessage, buffer),
+               .buffer_count = 1,
+               .control = self + offsetof(DescriptorMessage, control),
+               .control_size = CMSG_SPACE(sizeof descriptor)},
+        buffer{self + offsetof(DescriptorMessage, byte), sizeof byte} {}
+
+  MessageHeader header;
+  Buffer buffer;
+  struct {
+    std::size_t size = CMSG_LEN(sizeof(int));
+    int level = SOL_SOCKET;
+    int type = SCM_RIGHTS;
+  } control;
+  int descriptor = -1;
+  char byte = 0;
+};
+
+void send_descriptor(const Descriptor& socket, const Descriptor& file) {
+  DescriptorMessage message(reinterpret_cast<Word>(&message));
+  message.descriptor = file.get();
+  if (::syscall(SYS_sendmsg, socket.get(), &message.header, MSG_NOSIGNAL) < 0) {
+    throw_error("cannot pass the clock to a traced process");
+  }
+}
+
+// Returns the program's descriptor of the clock. The program could not open it by a path once it
+// has changed its user or its root directory. The free stack serves as a buffer.
+Word receive_clock_file(const Machine& machine, const Tracee& tracee, Injector& injector,
+                        Word stack_pointer) {
+  const Door& door = machine.neighbourhood.door;
+  const std::string zeros(std::max(sizeof(sockaddr_un), sizeof(DescriptorMessage)), '\0');
+  const Word buffer = stack_pointer - zeros.size();
+  if (!tracee.write(buffer, &door.name().address, sizeof(sockaddr_un))) {
     throw_error("cannot write to the memory of a traced process");
   }
-  const Word entry = tracee.registers().rip;
+  const Word socket = injector.call(SYS_socket, {AF_UNIX, SOCK_STREAM, 0});
+  injector.call(SYS_connect, {socket, buffer, door.name().size});
+  send_descriptor(door.admit(tracee.tid()), machine.clock.file());
+  tracee.put(buffer, DescriptorMessage(buffer));
+  injector.call(SYS_recvmsg, {socket, buffer, MSG_DONTWAIT});
+  injector.call(SYS_close, {socket});
+  const auto file = tracee.get<int>(buffer + offsetof(DescriptorMessage, descriptor));
+  tracee.write(buffer, zeros.data(), zeros.size());  // the name of the door differs between runs
+  return static_cast<Word>(file);
+}
+
+Word map_clock_pages(const Machine& machine, const Tracee& tracee) {
+  const Registers start = tracee.registers();
+  const Word entry = start.rip;
   const Word code = tracee.patch(entry, syscall_then_breakpoint);
   Injector injector(tracee, entry);
-  const Word file = injector.call(SYS_open, {buffer, O_RDWR});
+  const Word file = receive_clock_file(machine, tracee, injector, start.rsp);
   const Word address =
       injector.call(SYS_mmap, {0, ClockPages::size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0});
   injector.call(SYS_mprotect, {address, ClockPages::page_size, PROT_READ | PROT_EXEC});
   injector.call(SYS_close, {file});
   tracee.patch(entry, code);
-  const std::string zeros(path.size(), '\0');  // the path holds the tracer's process id
-  tracee.write(buffer, zeros.data(), zeros.size());
   return address;
 }
 
@@ -113,7 +157,7 @@ void map_clock(Machine& machine, Thread& thread) {
   if (tracee.registers().cs != code_segment_64_bit) {
     throw std::runtime_error("is not a 64-bit program");
   }
-  thread.process->clock_pages = map_clock_pages(machine.clock, tracee);
+  thread.process->clock_pages = map_clock_pages(machine, tracee);
 }
 
 void prepare_image(Machine& machine, Thread& thread) {

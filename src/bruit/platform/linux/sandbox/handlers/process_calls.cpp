@@ -54,6 +54,36 @@ Next on_capabilities(Machine& machine, Thread& thread) {
   return finish(thread, result);
 }
 
+bool can_inspect(const Thread& thread) {
+  char byte = 0;
+  return thread.tracee.read(thread.process->clock_pages, &byte, 1);
+}
+
+// Linux lets only a tracer with CAP_SYS_PTRACE read the memory of another user's process. A change
+// of the effective user or group also clears the signal for the parent's death.
+Next on_change_of_user(Machine& machine, Thread& thread) {
+  const long result = thread.tracee.substitute(thread.tracee.call());
+  if (!can_inspect(thread)) {
+    throw std::runtime_error(
+        "changed its user or group, after which bruit cannot read its memory without the "
+        "capability SYS_PTRACE. Grant that, as with `docker run --cap-add SYS_PTRACE`, or start "
+        "bruit as that user");
+  }
+  if (int& signal = thread.process->parent_death_signal; signal != 0) {
+    injector_for(thread).call(SYS_prctl, {PR_GET_PDEATHSIG, lend(machine, thread, 0)});
+    signal = take_back<int>(machine);
+  }
+  return finish(thread, result);
+}
+
+// A server makes itself dumpable again after it has changed its user. The opposite can hide its
+// memory from the tracer.
+Next set_dumpable(Machine& machine, Thread& thread) {
+  const long result = thread.tracee.substitute(thread.tracee.call());
+  if (!can_inspect(thread)) report(machine, thread, "PR_SET_DUMPABLE");
+  return finish(thread, result);
+}
+
 Next on_prctl(Machine& machine, Thread& thread) {
   constexpr int names_memory = 0x53564d41;  // PR_SET_VMA
   constexpr std::array harmless{
@@ -61,8 +91,10 @@ Next on_prctl(Machine& machine, Thread& thread) {
       PR_SET_KEEPCAPS,     PR_GET_KEEPCAPS,    PR_GET_SECUREBITS,      PR_CAPBSET_READ,
       PR_CAP_AMBIENT,      PR_SET_TIMERSLACK,  PR_GET_TIMERSLACK,      PR_SET_NO_NEW_PRIVS,
       PR_GET_NO_NEW_PRIVS, PR_GET_TID_ADDRESS, PR_GET_CHILD_SUBREAPER, PR_SET_THP_DISABLE,
-      PR_GET_THP_DISABLE,  PR_SET_PTRACER,     PR_GET_SECCOMP,         names_memory};
+      PR_GET_THP_DISABLE,  PR_SET_PTRACER,     PR_GET_SECCOMP,         names_memory,
+      PR_SET_SECUREBITS,   PR_CAPBSET_DROP};
   const int option = thread.tracee.int_arg(0);
+  if (option == PR_SET_DUMPABLE) return set_dumpable(machine, thread);
   if (option == PR_SET_PDEATHSIG) {
     thread.process->parent_death_signal = thread.tracee.int_arg(1);
   } else if (std::find(harmless.begin(), harmless.end(), option) == harmless.end()) {
@@ -148,6 +180,14 @@ std::vector<CallRule> process_rules() {
           {SYS_ioprio_set, on_ids<1>},
           {SYS_capget, on_capabilities},
           {SYS_capset, on_capabilities},
+          {SYS_setuid, on_change_of_user},
+          {SYS_setreuid, on_change_of_user},
+          {SYS_setresuid, on_change_of_user},
+          {SYS_setfsuid, on_change_of_user},
+          {SYS_setgid, on_change_of_user},
+          {SYS_setregid, on_change_of_user},
+          {SYS_setresgid, on_change_of_user},
+          {SYS_setfsgid, on_change_of_user},
           {SYS_prctl, on_prctl},
           {SYS_getcpu, on_getcpu},
           {SYS_sched_getaffinity, on_getaffinity},

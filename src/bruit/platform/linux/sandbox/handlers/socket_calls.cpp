@@ -8,7 +8,6 @@
 
 #include "bruit/platform/linux/sandbox/handlers/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
-#include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/network/interfaces.h"
 
 namespace bruit::platform::sandbox {
@@ -17,11 +16,6 @@ namespace {
 using SocketState = Socket::State;
 
 constexpr int socket_flags = SOCK_NONBLOCK | SOCK_CLOEXEC;
-
-// For further calls after a substitute.
-Injector injector_for(const Thread& thread) {
-  return {thread.tracee, thread.process->clock_pages + ClockPages::injected_call()};
-}
 
 long open_unix_socket(Thread& thread, int flags) {
   return thread.tracee.substitute(SYS_socket,

@@ -41,16 +41,22 @@ bool unshare_namespaces(const MountPlan& plan) {
                                     write_setting_file("/proc/self/gid_map", plan.group_map));
 }
 
+// The mode does not depend on the umask, because a server may run as another user.
+bool make_directory(const char* path, mode_t mode) {
+  return ::mkdir(path, mode) == 0 && ::chmod(path, mode) == 0;
+}
+
 // Without the first mount(), the others would propagate to the rest of the system.
 bool mount_directories(const MountPlan& plan) {
   constexpr mode_t for_all = 0755;
+  constexpr mode_t like_tmp = 01777;
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
   if (::chdir(plan.directory) != 0) return false;  // its path may be hidden next
   for (const char* const path : host_private_directories) {
     if (::mount("tmpfs", path, "tmpfs", MS_NOSUID | MS_NODEV, nullptr) != 0) return false;
   }
-  return ::mkdir(Namespaces::temporary_directory, for_all) == 0 &&
-         ::mkdir(host_mount_directory, for_all) == 0 &&
+  return make_directory(Namespaces::temporary_directory, like_tmp) &&
+         make_directory(host_mount_directory, for_all) &&
          (*plan.mount_point == '\0' ||
           (::mkdir(plan.mount_point, for_all) == 0 &&
            ::mount(".", plan.mount_point, nullptr, MS_BIND, nullptr) == 0));
@@ -84,13 +90,13 @@ Namespaces::Namespaces(const std::string& directory, const std::string& mount_po
     if (is_same_file(proc + name, std::string("/proc/self") + name)) continue;
     namespaces_.emplace_back(::open((proc + name).c_str(), O_RDONLY | O_CLOEXEC));
   }
-  clock_file_ = Descriptor(::open((proc + "/root" + clock_path).c_str(),
-                                  O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
   const int error = errno;
   ::kill(child, SIGKILL);
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
   }
-  if (!clock_file_.is_open()) throw_error("cannot use the namespaces of a host", error);
+  if (namespaces_.empty() || !std::ranges::all_of(namespaces_, &Descriptor::is_open)) {
+    throw_error("cannot use the namespaces of a host", error);
+  }
 }
 
 bool Namespaces::enter() const {

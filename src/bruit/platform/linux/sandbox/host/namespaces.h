@@ -13,9 +13,6 @@ namespace bruit::platform::sandbox {
 
 class Namespaces {
  public:
-  // Where programs find the clock's pages. From a user namespace they cannot open the tracer's
-  // descriptors.
-  static constexpr const char* clock_path = "/run/bruit-clock";
   static constexpr const char* temporary_directory = "/run/tmp";
 
   // `mount_point` is directly below host_mount_directory; if it is empty, nothing is mounted.
@@ -24,12 +21,9 @@ class Namespaces {
 
   // Moves the calling process into them. Safe between fork() and exec().
   bool enter() const;
-  // The empty file at `clock_path`. At most once.
-  Descriptor take_clock_file() { return std::move(clock_file_); }
 
  private:
   std::vector<Descriptor> namespaces_;  // in the order in which they must be entered
-  Descriptor clock_file_;
 };
 
 }  // namespace bruit::platform::sandbox

@@ -32,34 +32,18 @@ void FarEnd::unplug() {
   }
 }
 
-// Without a path, bind() chooses an unused abstract name, which leaves no file behind.
-Door::Door()
-    : listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)),
-      poller_(::epoll_create1(EPOLL_CLOEXEC)) {
-  name_.address.sun_family = AF_UNIX;
-  auto* const address = reinterpret_cast<sockaddr*>(&name_.address);
-  if (!poller_.is_open() || ::bind(listener_.get(), address, sizeof(sa_family_t)) != 0 ||
-      ::getsockname(listener_.get(), address, &name_.size) != 0 ||
-      ::listen(listener_.get(), SOMAXCONN) != 0) {
-    throw_error("cannot create the virtual network");
-  }
+CloseWatcher::CloseWatcher() : poller_(::epoll_create1(EPOLL_CLOEXEC)) {
+  if (!poller_.is_open()) throw_error("cannot create the virtual network");
 }
 
-FarEnd Door::admit(pid_t process, SocketId id) const {
-  Descriptor socket;
-  for (ucred peer{}; peer.pid != process;) {
-    socket = Descriptor(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
-    if (!socket.is_open()) throw_error("opened a socket that the virtual network cannot connect");
-    socklen_t size = sizeof peer;
-    ::getsockopt(socket.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size);
-  }
+FarEnd CloseWatcher::watch(Descriptor socket, SocketId id) const {
   // epoll always reports hang-ups and errors.
   epoll_event event{.events = EPOLLONESHOT, .data = {.u64 = id}};
   ::epoll_ctl(poller_.get(), EPOLL_CTL_ADD, socket.get(), &event);
   return FarEnd(std::move(socket));
 }
 
-std::map<SocketId, bool> Door::take_closed() const {
+std::map<SocketId, bool> CloseWatcher::take_closed() const {
   constexpr int batch = 64;
   std::map<SocketId, bool> closed;
   std::array<epoll_event, batch> events;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -43,28 +42,19 @@ class FarEnd {
   bool is_plugged_ = false;
 };
 
-// The listener to which the programs' sockets are connected. It also watches their far ends.
-class Door {
+// Watches the far ends for programs that close their sockets.
+class CloseWatcher {
  public:
-  struct Name {
-    sockaddr_un address{};
-    socklen_t size = sizeof address;
-  };
+  // Throws std::runtime_error.
+  CloseWatcher();
 
-  // Throws std::runtime_error, as does admit().
-  Door();
-
-  const Name& name() const { return name_; }
-  // Accepts the connection that the process has just made.
-  FarEnd admit(pid_t process, SocketId id) const;
+  FarEnd watch(Descriptor socket, SocketId id) const;
   // The sockets whose last descriptor was closed since the previous call, and whether they had
   // unread bytes.
   std::map<SocketId, bool> take_closed() const;
 
  private:
-  Descriptor listener_;
   Descriptor poller_;
-  Name name_;
 };
 
 }  // namespace bruit::platform::sandbox

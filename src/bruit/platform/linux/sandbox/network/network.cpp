@@ -34,7 +34,7 @@ Socket& Network::create(std::uint32_t host, Protocol protocol) {
 }
 
 void Network::attach(Socket& socket, pid_t process, ino_t inode) {
-  socket.far = door_.admit(process, socket.id);
+  socket.far = close_watcher_.watch(door_.admit(process), socket.id);
   socket.inode = inode;
   by_inode_[inode] = socket.id;
   flush(socket);
@@ -195,7 +195,7 @@ std::vector<std::uint32_t> Network::advance(Nanos now) {
 }
 
 void Network::settle() {
-  for (const auto& [id, has_unread] : door_.take_closed()) {
+  for (const auto& [id, has_unread] : close_watcher_.take_closed()) {
     Socket* const socket = find(id);
     if (socket == nullptr) continue;
     socket->is_closed = true;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/platform/linux/sandbox/door.h"
 #include "bruit/platform/linux/sandbox/network/socket.h"
 
 namespace bruit::platform::sandbox {
@@ -105,6 +106,7 @@ class Network {
 
   NetworkOptions options_;
   Door door_;
+  CloseWatcher close_watcher_;
   std::vector<Host> hosts_;
   std::map<SocketId, Socket> sockets_;
   std::map<ino_t, SocketId> by_inode_;
