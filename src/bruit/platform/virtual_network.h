@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/platform/subnet.h"
+
 namespace bruit::platform {
 
 // In host byte order.
@@ -17,20 +19,6 @@ struct SocketAddress {
   std::uint16_t port = 0;
   friend auto operator<=>(const SocketAddress&, const SocketAddress&) = default;
 };
-
-inline constexpr std::uint32_t hosts_per_subnet = 250;
-inline constexpr std::uint32_t host_count_max = 256 * hosts_per_subnet;
-
-// Host 0 is 127.1.0.1. A program that runs outside a sandbox by mistake thus stays on its machine.
-constexpr std::uint32_t ip_of_host(std::uint32_t host) {
-  return 0x7f01'0001 + (host / hosts_per_subnet << 8) + host % hosts_per_subnet;
-}
-
-inline std::string ip_text(std::uint32_t ip) {
-  std::string text = std::to_string(ip >> 24);
-  for (const int shift : {16, 8, 0}) text += '.' + std::to_string(ip >> shift & 0xff);
-  return text;
-}
 
 struct WirePacket {
   enum class Kind : std::uint8_t {
@@ -61,7 +49,8 @@ struct Transit {
 
 // The first two functions are asked only about packets between different hosts.
 struct NetworkOptions {
-  std::vector<std::string> names;  // of the hosts; at most host_count_max
+  std::vector<std::string> names;  // of the hosts
+  Subnet subnet;                   // It has room for all of them.
   // How long a packet with so many bytes takes that is sent now.
   std::function<Transit(std::uint32_t from, std::uint32_t to, std::size_t)> delay;
   std::function<Passage(std::uint32_t from, std::uint32_t to)> passage;

@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <CLI/Error.hpp>
+#include <stdexcept>
 
-#include "bruit/platform/virtual_network.h"
+#include "bruit/platform/subnet.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/has_fault.h"
@@ -15,6 +16,14 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
   const auto check_command = [](const std::string& command) -> std::string {
     return workbench::trim(command).empty() ? "is empty; expected a shell command" : "";
   };
+  const auto check_subnet = [](const std::string& text) -> std::string {
+    try {
+      static_cast<void>(platform::Subnet(text));
+      return "";
+    } catch (const std::invalid_argument& error) {
+      return fmt::format("\"{}\" {}", text, error.what());
+    }
+  };
   for (CLI::Option* const option :
        {app.add_flag("--sockets", sockets_,
                      "Give the nodes a virtual TCP and UDP network instead of the real one. "
@@ -24,6 +33,11 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
                        "to. Implies --sockets; see docs/workbench/servers.md")
             ->type_name("COMMAND")
             ->check(check_command, ""),
+        app.add_option("--subnet", subnet_,
+                       "Take the addresses of the virtual network from this subnet instead of "
+                       "127.1.0.0/16. Implies --sockets")
+            ->type_name("ADDRESS/LENGTH")
+            ->check(check_subnet, ""),
         app.add_flag("--check-repeat", check_repeat_,
                      "Run each test twice, and show the first packet, message or log line that "
                      "differs. Implies --virtual-time")}) {
@@ -40,17 +54,20 @@ std::vector<std::string> SocketFlags::words() const {
   std::vector<std::string> given;
   if (has_server()) given = {"--server", server_};
   if (sockets_) given.emplace_back("--sockets");
+  if (!subnet_.empty()) given.insert(given.end(), {"--subnet", subnet_});
   if (check_repeat_) given.emplace_back("--check-repeat");
   return given;
 }
 
 void SocketFlags::apply_to(workbench::TestOptions& options) const {
-  if (has_sockets() && options.nodes.size() > platform::host_count_max) {
+  const platform::Subnet subnet = subnet_.empty() ? platform::Subnet() : platform::Subnet(subnet_);
+  if (has_sockets() && options.nodes.size() > subnet.host_count_max()) {
     throw CLI::ValidationError(
-        *flag_given(),
-        fmt::format("the virtual network has only {} addresses", platform::host_count_max));
+        subnet_.empty() ? *flag_given() : "--subnet",
+        fmt::format("the virtual network has only {} addresses", subnet.host_count_max()));
   }
   options.sockets = has_sockets();
+  options.subnet = subnet_;
   options.server = server_;
   options.check_repeat = check_repeat_;
   options.virtual_time = options.virtual_time || flag_given().has_value();

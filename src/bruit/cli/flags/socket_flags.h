@@ -1,4 +1,4 @@
-// --sockets, --server and --check-repeat, which `bruit test` and `bruit hunt` share.
+// --sockets, --server, --subnet and --check-repeat, which `bruit test` and `bruit hunt` share.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -17,7 +17,7 @@ class SocketFlags {
   void add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags);
 
   bool has_server() const { return !server_.empty(); }
-  bool has_sockets() const { return sockets_ || has_server(); }
+  bool has_sockets() const { return sockets_ || has_server() || !subnet_.empty(); }
   // One of those that were given. Each implies virtual time.
   std::optional<std::string> flag_given() const;
   // What was given, for `bruit test`.
@@ -31,6 +31,7 @@ class SocketFlags {
  private:
   bool sockets_ = false;
   std::string server_;
+  std::string subnet_;
   bool check_repeat_ = false;
 };
 

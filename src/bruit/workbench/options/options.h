@@ -214,6 +214,8 @@ struct TestOptions {
   bool check_repeat = false;
   // Programs have a virtual IPv4 network instead of the real one (platform/virtual_network.h).
   bool sockets = false;
+  // The addresses of that network, such as "10.0.0.0/24"; empty for the default.
+  std::string subnet{};
   // A shell command that runs beside each node; empty if there is none. It needs `sockets`.
   std::string server{};
   // One successful operation is enough for Maelstrom's :stats, instead of one of each kind.

@@ -27,10 +27,6 @@ std::optional<std::string> obstacle_to_fixed_paths(const Program& program,
   return platform::namespace_obstacle();
 }
 
-std::string address_of_node(std::uint32_t node) {
-  return platform::ip_text(platform::ip_of_host(node));
-}
-
 }  // namespace
 
 SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
@@ -38,12 +34,14 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
     : options_(options),
       context_(context),
       now_(now),
+      subnet_(options.subnet.empty() ? platform::Subnet() : platform::Subnet(options.subnet)),
       random_(options.seed, socket_stream),
       traffic_(options, folder),
       why_paths_vary_(obstacle_to_fixed_paths(program, options)) {}
 
 platform::NetworkOptions SocketHosts::network_options() {
   return {.names = options_.nodes,
+          .subnet = subnet_,
           .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
           .passage = [this](auto from, auto to) { return passage(from, to); },
           .on_packet = [this](const auto& packet) { traffic_.on_packet(packet, now_); }};
@@ -59,7 +57,7 @@ void SocketHosts::place(std::uint32_t node, const std::string& directory,
   sandbox.directory = why_paths_vary_ ? directory : sandbox.host->mount_point;
   std::vector<std::string> addresses(options_.nodes.size());
   for (std::uint32_t each = 0; each < addresses.size(); ++each) {
-    addresses[each] = address_of_node(each);
+    addresses[each] = platform::ip_text(subnet_.ip_of_host(each));
   }
   sandbox.environment = {"BRUIT_NODE=" + name, "BRUIT_ADDRESS=" + addresses[node],
                          "BRUIT_DIR=" + sandbox.directory,

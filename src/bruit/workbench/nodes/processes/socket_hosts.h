@@ -48,6 +48,7 @@ class SocketHosts {
   const TestOptions& options_;
   HostContext& context_;
   const Time& now_;
+  platform::Subnet subnet_;
   Random random_;
   TrafficLog traffic_;
   std::optional<std::string> why_paths_vary_;

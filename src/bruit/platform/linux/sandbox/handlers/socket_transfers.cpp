@@ -41,7 +41,7 @@ Next send_datagram(const SocketCall& call, const Transfer& transfer) {
   if (!bytes || bytes->size() > datagram_size_max) return call.finish(bytes ? -EMSGSIZE : -EFAULT);
   const auto size = static_cast<long>(bytes->size());
   if (socket.protocol == Protocol::netlink) {
-    call.network.enqueue(socket, {.bytes = answer_netlink(*bytes, socket.host)});
+    call.network.enqueue(socket, {.bytes = answer_netlink(*bytes, call.network, socket.host)});
     return finish_transfer(call, size);
   }
   if (socket.error != 0) return call.fail();

@@ -15,7 +15,7 @@ namespace {
 std::string hosts_file(const Network& network) {
   std::string text = "127.0.0.1 localhost\n";
   for (std::uint32_t host = 0; host < network.names().size(); ++host) {
-    text += ip_text(ip_of_host(host)) + " " + network.names()[host] + "\n";
+    text += ip_text(network.subnet().ip_of_host(host)) + " " + network.names()[host] + "\n";
   }
   return text;
 }

@@ -71,7 +71,7 @@ std::string describe_address(const Interface& interface) {
 
 }  // namespace
 
-std::string answer_netlink(std::string_view request, std::uint32_t host) {
+std::string answer_netlink(std::string_view request, const Network& network, std::uint32_t host) {
   nlmsghdr header{};
   std::memcpy(&header, request.data(), std::min(request.size(), sizeof header));
   const bool lists_links = header.nlmsg_type == RTM_GETLINK;
@@ -80,8 +80,10 @@ std::string answer_netlink(std::string_view request, std::uint32_t host) {
     return netlink_message(header, NLMSG_ERROR, bytes_of(nlmsgerr{-EOPNOTSUPP, header}));
   }
   std::string reply;
-  for (const Interface& interface : {Interface{1, "lo", loopback_ip, 16, true},
-                                     Interface{2, "eth0", ip_of_host(host), 16, false}}) {
+  for (const Interface& interface :
+       {Interface{1, "lo", loopback_ip, std::uint8_t(network.loopback_prefix_length()), true},
+        Interface{2, "eth0", network.subnet().ip_of_host(host),
+                  std::uint8_t(network.subnet().prefix_length()), false}}) {
     reply += lists_links ? netlink_message(header, RTM_NEWLINK, describe_link(interface))
                          : netlink_message(header, RTM_NEWADDR, describe_address(interface));
   }

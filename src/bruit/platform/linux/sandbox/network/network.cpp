@@ -13,8 +13,6 @@ constexpr Nanos loopback_delay = std::chrono::microseconds(25);
 constexpr std::uint32_t first_ephemeral_port = 32768;
 constexpr std::uint32_t ephemeral_port_count = 28232;
 
-bool is_loopback(std::uint32_t ip) { return ip >> 16 == loopback_ip >> 16; }
-
 bool may_share_port(const Socket& one, const Socket& other) {
   const auto both_have = [&](int name) {
     return one.option<int>(SOL_SOCKET, name) != 0 && other.option<int>(SOL_SOCKET, name) != 0;
@@ -51,11 +49,14 @@ SocketId Network::id_of(ino_t inode) const {
   return found == by_inode_.end() ? 0 : found->second;
 }
 
+bool Network::is_loopback(std::uint32_t ip) const {
+  return ((ip ^ loopback_ip) & netmask_of(loopback_prefix_length())) == 0;
+}
+
 std::optional<std::uint32_t> Network::route(std::uint32_t from, std::uint32_t ip) const {
   if (ip == 0 || is_loopback(ip)) return from;
-  const std::uint32_t host = (ip >> 8 & 0xff) * hosts_per_subnet + (ip & 0xff) - 1;
-  if (host >= hosts_.size() || ip_of_host(host) != ip) return std::nullopt;
-  return host;
+  const std::optional<std::uint32_t> host = subnet().host_of_ip(ip);
+  return host && *host < hosts_.size() ? host : std::nullopt;
 }
 
 // Sockets with a specific address come first, as Linux prefers them.
@@ -111,7 +112,8 @@ int Network::prepare_route(Socket& socket, SocketAddress& source, SocketAddress&
   if (host != socket.host && is_loopback(socket.local.ip)) return -EINVAL;
   if (socket.local.port == 0 && bind(socket, socket.local) != 0) return -EADDRNOTAVAIL;
   source = socket.local;
-  if (source.ip == 0) source.ip = is_loopback(to.ip) ? loopback_ip : ip_of_host(socket.host);
+  if (source.ip == 0)
+    source.ip = is_loopback(to.ip) ? loopback_ip : subnet().ip_of_host(socket.host);
   return 0;
 }
 

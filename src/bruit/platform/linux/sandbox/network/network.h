@@ -22,6 +22,10 @@ class Network {
   explicit Network(NetworkOptions options);
 
   const std::vector<std::string>& names() const { return options_.names; }
+  const Subnet& subnet() const { return options_.subnet; }
+  // Of 127.0.0.1. Every address with this prefix leads to the host that uses it.
+  int loopback_prefix_length() const { return subnet().is_in_loopback_range() ? 16 : 8; }
+  bool is_loopback(std::uint32_t ip) const;
   const Door& door() const { return door_; }
 
   Socket& create(std::uint32_t host, Protocol protocol);
