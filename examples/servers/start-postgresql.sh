@@ -1,0 +1,24 @@
+#!/bin/sh
+# Starts PostgreSQL on the first node. The others run only their adapters. Arguments are passed on to postgres.
+# If POSTGRESQL_TEMPLATE names a result of init-postgresql.sh, it is copied, which is much faster than initdb.
+set -eu
+[ "$BRUIT_NODE" = "${BRUIT_NODES%% *}" ] || exec sleep infinity
+
+data=$BRUIT_DIR/postgresql
+if [ ! -e "$data" ]; then
+  rm -rf "$data.new"
+  if [ -n "${POSTGRESQL_TEMPLATE:-}" ]; then
+    cp -a "$POSTGRESQL_TEMPLATE" "$data.new"
+  else
+    "$(dirname "$0")/init-postgresql.sh" "$data.new"
+  fi
+  sync
+  mv "$data.new" "$data"
+fi
+
+set -- postgres -D "$data" -h "$BRUIT_ADDRESS" -k '' -c shared_buffers=16MB "$@"
+if [ "$(id -u)" = 0 ]; then  # PostgreSQL refuses to run as root.
+  set -- setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups "$@"
+fi
+cd "$data"
+exec "$@"
