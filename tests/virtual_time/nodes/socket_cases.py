@@ -1,7 +1,6 @@
 """Prints how sockets on 127.0.0.1 behave. It must print the same on Linux and in the virtual network."""
 import array
 import ctypes
-import errno
 import fcntl
 import os
 import select
@@ -14,43 +13,7 @@ import threading
 import time
 from socket import IPPROTO_TCP, SOL_SOCKET
 
-ANY_PORT = ("127.0.0.1", 0)
-CASES = []
-
-
-def case(function):
-    CASES.append(function)
-    return function
-
-
-def outcome(function, *arguments):
-    try:
-        return function(*arguments)
-    except OSError as error:
-        return errno.errorcode.get(error.errno, type(error).__name__)
-
-
-def settle():
-    time.sleep(0.05)
-
-
-def pair():
-    listener = socket.create_server(ANY_PORT)
-    return socket.create_connection(listener.getsockname()), listener.accept()[0]
-
-
-def bound(kind=socket.SOCK_STREAM):
-    made = socket.socket(type=kind)
-    made.bind(ANY_PORT)
-    return made
-
-
-def udp():
-    return bound(socket.SOCK_DGRAM)
-
-
-def readiness(each, wait=0.0):
-    return [bool(ready) for ready in select.select([each], [each], [], wait)[:2]]
+from differential import ANY_PORT, bound, case, outcome, pair, print_cases, readiness, settle, udp
 
 
 def set_timeout(each, option):
@@ -151,6 +114,42 @@ def peek_and_count():
     a, b = pair()
     a.sendmsg([b"x", b"yz"])
     return b.recv(9, socket.MSG_PEEK), fcntl.ioctl(b, termios.FIONREAD, bytes(4)), b.recvfrom(1), b.recvmsg(9)
+
+
+@case
+def discard():
+    a, b = pair()
+    a.send(bytes(5000) + b"rest")
+    settle()
+    buffer = bytearray(b"." * 5000)
+    sizes = b.recv_into(buffer, 3, socket.MSG_TRUNC | socket.MSG_PEEK), b.recv_into(buffer, 5000, socket.MSG_TRUNC)
+    return sizes, set(buffer), b.recv(2), b.recv_into(buffer, 9, socket.MSG_TRUNC)
+
+
+@case
+def unsent_bytes():
+    def queued(each, request):
+        return struct.unpack("i", fcntl.ioctl(each, request, bytes(4)))[0]
+    a, b = pair()
+    a.setblocking(False)
+    sent = 0
+    while select.select([], [a], [], 0.2)[1]:
+        sent += a.send(bytes(50_000))
+    is_complete = queued(a, termios.TIOCOUTQ) + queued(b, termios.FIONREAD) == sent
+    b.recv(sent, socket.MSG_WAITALL)
+    time.sleep(0.5)  # Linux may delay its acknowledgement.
+    listener = socket.create_server(ANY_PORT)
+    return is_complete, queued(a, termios.TIOCOUTQ), outcome(queued, listener, termios.FIONREAD)
+
+
+@case
+def bytes_after_the_end_of_reading():
+    a, b = pair()
+    b.shutdown(socket.SHUT_RD)
+    before = b.recv(9)
+    a.send(b"x")
+    settle()
+    return before, b.recv(9), b.recv(9), b.recv(9, socket.MSG_DONTWAIT)
 
 
 @case
@@ -302,5 +301,4 @@ def interfaces():
     return socket.gethostbyname("localhost"), socket.if_nameindex()[0]
 
 
-for each_case in CASES:
-    print(each_case.__name__, outcome(each_case), flush=True)
+print_cases()

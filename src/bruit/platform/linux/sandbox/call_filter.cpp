@@ -120,8 +120,11 @@ std::vector<sock_filter> make_call_filter(bool has_disk, bool has_network) {
   FilterBuilder filter;
   if (has_disk) {
     for (const HostRule& rule : host_rules(has_network)) {
-      rule.number == SYS_ioctl ? filter.stop_at_ioctl(FIONREAD) : filter.stop_at(rule.number);
+      if (rule.number != SYS_ioctl) filter.stop_at(rule.number);
     }
+  }
+  if (has_network) {
+    for (const std::uint32_t request : socket_ioctl_requests()) filter.stop_at_ioctl(request);
   }
   allow_harmless_arguments(filter);  // the first rule for a call decides
   for (std::size_t end = 1; end <= actions.size(); ++end) {

@@ -50,8 +50,9 @@ std::span<const HostRule> host_rules(bool has_network) {
   static const std::vector<HostRule> of_disk = disk_rules();
   static const std::vector<HostRule> all = [] {
     std::vector<HostRule> rules;
-    for (const auto& group : {socket_rules(), socket_transfer_rules(), socket_option_rules(),
-                              isolation_rules(), disk_rules()}) {
+    for (const auto& group :
+         {socket_rules(), socket_transfer_rules(), socket_option_rules(), socket_poll_rules(),
+          socket_ioctl_rules(), isolation_rules(), disk_rules()}) {
       rules.insert(rules.end(), group.begin(), group.end());
     }
     return rules;

@@ -44,8 +44,13 @@ struct HostRule {
 std::vector<HostRule> socket_rules();
 std::vector<HostRule> socket_transfer_rules();
 std::vector<HostRule> socket_option_rules();
+std::vector<HostRule> socket_poll_rules();
+std::vector<HostRule> socket_ioctl_rules();
 std::vector<HostRule> isolation_rules();
 std::vector<HostRule> disk_rules();
+
+// The only requests for which the rules of socket_ioctl_rules() need to see a call.
+std::vector<std::uint32_t> socket_ioctl_requests();
 
 // Without a network, a host has only the last group.
 std::span<const HostRule> host_rules(bool has_network);

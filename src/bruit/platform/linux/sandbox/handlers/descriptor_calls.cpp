@@ -11,6 +11,7 @@
 
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/option_names.h"
 #include "bruit/platform/linux/sandbox/instructions.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
 
@@ -135,7 +136,7 @@ Next on_setsockopt(Machine& machine, Thread& thread) {
   if (name == SO_RCVTIMEO || name == SO_SNDTIMEO) {
     forget_open_files(machine);
   } else if (std::find(harmless.begin(), harmless.end(), name) == harmless.end()) {
-    return report(machine, thread, "option " + std::to_string(name));
+    return report(machine, thread, name_of_option(SOL_SOCKET, name));
   }
   return on_change(machine, thread);
 }

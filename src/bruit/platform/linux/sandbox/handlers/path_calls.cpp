@@ -5,12 +5,15 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <filesystem>
 #include <string_view>
 
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/transfer.h"
+#include "bruit/platform/linux/sandbox/network/socket_table.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
 
 namespace bruit::platform::sandbox {
@@ -55,11 +58,32 @@ Next on_path(Machine& machine, Thread& thread) {
   return run_with_real_path(machine, thread, Index, tracee.read_path(tracee.arg(Index)));
 }
 
+// Replaces the target of a link in /proc/PID/fd that leads to a virtual socket, and returns its
+// size.
+long hide_socket_inode(const Network& network, const Tracee& tracee, Buffer buffer, long size) {
+  constexpr std::string_view prefix = "socket:[";
+  const std::string target = gather(tracee, {buffer}, std::max(size, 0L)).value_or("");
+  if (!target.starts_with(prefix)) return size;
+  const SocketId id = network.id_of(std::strtoull(&target[prefix.size()], nullptr, 10));
+  if (id == 0) return size;
+  const std::string shown =
+      (std::string(prefix) + std::to_string(virtual_inode(id)) + "]").substr(0, buffer.size);
+  tracee.write(buffer.address, shown.data(), shown.size());
+  return std::ssize(shown);
+}
+
 template <int Index>
 Next on_readlink(Machine& machine, Thread& thread) {
-  const Tracee& tracee = thread.tracee;
+  Tracee& tracee = thread.tracee;
   const std::string path = tracee.read_path(tracee.arg(Index));
   const int room = tracee.int_arg(Index + 2);
+  if (machine.network() != nullptr && room > 0 && !path.empty() &&
+      std::isdigit(static_cast<unsigned char>(path.back())) != 0) {
+    const long size = tracee.substitute(
+        call_with_real_path(machine, thread, Index, path).value_or(tracee.call()));
+    const Buffer buffer{tracee.arg(Index + 1), static_cast<Word>(room)};
+    return finish(thread, hide_socket_inode(*machine.network(), tracee, buffer, size));
+  }
   if ((path != "/proc/self" && path != "/proc/thread-self") || room <= 0) {
     return run_with_real_path(machine, thread, Index, path);
   }

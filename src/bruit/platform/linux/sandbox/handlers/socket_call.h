@@ -17,8 +17,13 @@ struct SocketCall {
   bool blocks;     // The descriptor lacks O_NONBLOCK.
 
   Next finish(long result) const { return sandbox::finish(thread, result); }
-  // Returns the socket's pending error, and clears it.
-  Next fail() const { return finish(-std::exchange(socket.error, 0)); }
+  // Returns the socket's pending error, and clears it. It may take the place of the call.
+  int take_error() const;
+  Next fail() const { return finish(-take_error()); }
+  // Reads one of the bytes of FarEnd::signal(), in place of the call.
+  void take_signal_byte() const;
+  // Notes a difference from Linux that is the same in every run. `what` follows the node's name.
+  void remark(std::string what) const { machine.note(Incident::Kind::remark, std::move(what)); }
   // Parks the thread. `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
   Next wait(int timeout) const;
   // Makes the socket unwritable (far_end.h). It takes the place of the call, so finish() follows.

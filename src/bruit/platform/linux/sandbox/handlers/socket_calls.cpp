@@ -8,7 +8,7 @@
 
 #include "bruit/platform/linux/sandbox/handlers/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
-#include "bruit/platform/linux/sandbox/network/interfaces.h"
+#include "bruit/platform/linux/sandbox/network/netlink.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -30,11 +30,13 @@ void attach_descriptor(Machine& machine, Thread& thread, long descriptor, Socket
                             {Word(descriptor), lend(machine, thread, door.address), door.size});
   struct stat status {};
   ::stat(thread.tracee.proc_path("fd/" + std::to_string(descriptor)).c_str(), &status);
-  network.attach(socket, thread.process->pid, status.st_ino);
+  network.attach(socket, thread.process->pid, status.st_ino, status.st_uid);
 }
 
 std::optional<Protocol> protocol_of(int family, int type, int number) {
-  if (family == AF_NETLINK && number == NETLINK_ROUTE) return Protocol::netlink;
+  if (family == AF_NETLINK && (number == NETLINK_ROUTE || number == NETLINK_SOCK_DIAG)) {
+    return Protocol::netlink;
+  }
   if (family != AF_INET) return std::nullopt;
   if (type == SOCK_STREAM && (number == 0 || number == IPPROTO_TCP)) return Protocol::tcp;
   if (type == SOCK_DGRAM && (number == 0 || number == IPPROTO_UDP)) return Protocol::udp;
@@ -51,8 +53,9 @@ std::optional<Next> on_socket(Machine& machine, Thread& thread) {
   if (!protocol) return finish(thread, family == AF_INET ? -EPROTONOSUPPORT : -EAFNOSUPPORT);
   const long descriptor = open_unix_socket(thread, type);
   if (descriptor >= 0) {
-    attach_descriptor(machine, thread, descriptor,
-                      machine.network()->create(machine.host->index, *protocol));
+    Socket& socket = machine.network()->create(machine.host->index, *protocol);
+    if (protocol == Protocol::netlink) socket.netlink_family = thread.tracee.int_arg(2);
+    attach_descriptor(machine, thread, descriptor, socket);
   }
   return finish(thread, descriptor);
 }
@@ -121,7 +124,10 @@ Next connect_socket(const SocketCall& call) {
     call.thread.timeout_result = -EINPROGRESS;
     return next;
   }
-  if (socket.error != 0) return call.fail();
+  if (socket.error != 0) {
+    socket.is_disconnected = socket.connection.peer == 0;
+    return call.fail();
+  }
   if (socket.state == SocketState::broken && socket.connection.peer == 0) return renew_socket(call);
   const bool is_news =
       socket.state == SocketState::open && !std::exchange(socket.connection.is_reported, true);
@@ -155,9 +161,30 @@ Next return_own_name(const SocketCall& call) {
 }
 
 Next return_peer_name(const SocketCall& call) {
-  if (call.socket.state != SocketState::open) return call.finish(-ENOTCONN);
+  if (call.socket.state != SocketState::open || call.socket.connection.is_finished()) {
+    return call.finish(-ENOTCONN);
+  }
   call.write_address(call.tracee.arg(1), call.tracee.arg(2), call.socket.remote);
   return call.finish(0);
+}
+
+int shut_down_connection(const SocketCall& call, int how) {
+  Socket& socket = call.socket;
+  if (socket.state == SocketState::open && !socket.connection.is_finished()) {
+    if (how != SHUT_RD && !socket.connection.has_sent_fin) {
+      call.network.send(socket, WirePacket::Kind::close);
+    }
+    if (how != SHUT_RD) socket.far.unplug();
+    socket.is_read_shut = socket.is_read_shut || how != SHUT_WR;
+    return 0;
+  }
+  const bool is_connecting = socket.state == SocketState::connecting;
+  if (!is_connecting && socket.state != SocketState::listening) return -ENOTCONN;
+  if (is_connecting || how != SHUT_WR) {
+    call.network.fail(socket, is_connecting ? ECONNRESET : 0);
+    socket.is_disconnected = true;
+  }
+  return 0;
 }
 
 // Programs also shut down listeners and UDP sockets, to wake the thread that waits for them.
@@ -166,21 +193,24 @@ Next shut_down_socket(const SocketCall& call) {
   const int how = call.tracee.int_arg(1);
   if (how < SHUT_RD || how > SHUT_RDWR) return call.finish(-EINVAL);
   ++call.machine.changes;
-  const SocketState state = socket.state;
-  if (socket.protocol == Protocol::tcp && state == SocketState::open) {
-    if (how != SHUT_RD && !socket.connection.has_sent_fin) {
-      call.network.send(socket, WirePacket::Kind::close);
-    }
-    if (how != SHUT_RD) socket.far.unplug();
-    if (how != SHUT_WR) socket.far.end_input();
-    return call.finish(0);
-  }
-  const bool is_unused = socket.protocol == Protocol::tcp && state == SocketState::fresh;
-  if (how != SHUT_WR && !is_unused) call.network.fail(socket, socket.error);
-  return call.finish(state == SocketState::fresh || state == SocketState::broken ? -ENOTCONN : 0);
+  call.network.note_unusual(socket);
+  if (socket.protocol == Protocol::tcp) return call.finish(shut_down_connection(call, how));
+  socket.is_read_shut = socket.is_read_shut || how != SHUT_WR;
+  socket.is_write_shut = socket.is_write_shut || how != SHUT_RD;
+  return call.finish(socket.state == SocketState::open ? 0 : -ENOTCONN);
 }
 
 }  // namespace
+
+int SocketCall::take_error() const {
+  if (std::exchange(socket.has_error_signal, false)) take_signal_byte();
+  return std::exchange(socket.error, 0);
+}
+
+void SocketCall::take_signal_byte() const {
+  tracee.substitute(SYS_recvfrom,
+                    {tracee.arg(0), lend(machine, thread, '\0'), 1, MSG_DONTWAIT, 0, 0});
+}
 
 Next SocketCall::wait(int timeout) const {
   return await_transfer(machine, thread,

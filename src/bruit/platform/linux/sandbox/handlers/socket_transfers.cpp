@@ -1,21 +1,20 @@
 // System calls that send or receive on the sockets of the virtual network.
 #include <fcntl.h>
-#include <sys/ioctl.h>
+#include <netinet/in.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
 
+#include "bruit/platform/linux/sandbox/handlers/control_messages.h"
 #include "bruit/platform/linux/sandbox/handlers/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
-#include "bruit/platform/linux/sandbox/network/interfaces.h"
+#include "bruit/platform/linux/sandbox/network/netlink.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
 constexpr Word datagram_size_max = 65'507;
-// The largest segment of Linux's loopback device. A receiver may see a longer write in parts.
-constexpr std::size_t segment_size_max = 65'483;
 
 bool has_many_messages(const Tracee& tracee) {
   return tracee.number() == SYS_sendmmsg || tracee.number() == SYS_recvmmsg;
@@ -41,22 +40,30 @@ Next send_datagram(const SocketCall& call, const Transfer& transfer) {
   if (!bytes || bytes->size() > datagram_size_max) return call.finish(bytes ? -EMSGSIZE : -EFAULT);
   const auto size = static_cast<long>(bytes->size());
   if (socket.protocol == Protocol::netlink) {
-    call.network.enqueue(socket, {.bytes = answer_netlink(*bytes, call.network, socket.host)});
+    if (!answer_netlink(call.network, socket, *bytes)) {
+      call.remark("sent a netlink request that the virtual network does not support");
+    }
+    ++call.machine.changes;
     return finish_transfer(call, size);
   }
   if (socket.error != 0) return call.fail();
-  if (socket.state == Socket::State::broken) return call.finish(-EPIPE);
+  if (socket.is_write_shut) return call.finish(-EPIPE);
+  if ((transfer.flags & MSG_MORE) != 0)
+    call.remark("used MSG_MORE, which joins no datagrams in the virtual network");
+  Datagram datagram{.bytes = *std::move(bytes),
+                    .time_to_live = socket.option(IPPROTO_IP, IP_TTL, default_time_to_live),
+                    .type_of_service = socket.option<int>(IPPROTO_IP, IP_TOS)};
   Buffer name;
   if (tracee.number() == SYS_sendto) name = {tracee.arg(4), static_cast<socklen_t>(tracee.arg(5))};
   if (header_of(tracee) != 0) {
     const auto header = tracee.get<MessageHeader>(header_of(tracee));
     name = {header.name, header.name_size};
-    if (header.control_size != 0) report(call.machine, call.thread, "a control message");
+    if (!read_control_messages(call, header, datagram)) return call.finish(-EINVAL);
   }
   if (name.address == 0 && socket.state != Socket::State::open) return call.finish(-EDESTADDRREQ);
   const auto to = name.address == 0 ? socket.remote : call.read_address(name.address, name.size);
   if (!to || to->port == 0) return call.finish(-EINVAL);
-  const int error = call.network.send_datagram(socket, *to, *std::move(bytes));
+  const int error = call.network.send_datagram(socket, *to, std::move(datagram));
   if (error == 0) call.machine.spin_detector.note_output(call.thread.effort);
   return finish_transfer(call, error != 0 ? error : size);
 }
@@ -94,7 +101,8 @@ Next send_on_socket(const SocketCall& call) {
   const Transfer transfer = transfer_of(call.tracee);
   if (call.socket.protocol != Protocol::tcp) return send_datagram(call, transfer);
   if ((transfer.flags & MSG_FASTOPEN) != 0) return call.finish(-EOPNOTSUPP);
-  if ((transfer.flags & MSG_OOB) != 0) report(call.machine, call.thread, "urgent data");
+  if ((transfer.flags & MSG_OOB) != 0)
+    call.remark("sent urgent data, which the virtual network delivers as ordinary data");
   const bool may_wait = call.blocks && !transfer.never_waits;
   if (const auto next = obstacle_to_sending(call, may_wait, transfer.flags)) return *next;
   long& sent = call.thread.transferred;
@@ -133,45 +141,46 @@ Next send_file(const SocketCall& call) {
   return call.finish(size);
 }
 
-// Fills in what a receiving call returns beside the bytes. A connection has no source.
-void describe_message(const SocketCall& call, std::optional<SocketAddress> source, int flags) {
+// Fills in what a receiving call returns beside the bytes. A connection has no datagram.
+void describe_message(const SocketCall& call, const Datagram* datagram, int flags) {
   const Tracee& tracee = call.tracee;
   Word name = tracee.number() == SYS_recvfrom ? tracee.arg(4) : 0;
   Word name_size = tracee.arg(5);
   if (const Word header = header_of(tracee)) {
     name = tracee.get<MessageHeader>(header).name;
     name_size = header + offsetof(MessageHeader, name_size);
-    tracee.put(header + offsetof(MessageHeader, control_size), Word{0});
+    flags |= write_control_messages(call, header, datagram);
     tracee.put(header + offsetof(MessageHeader, flags), flags);
   }
-  if (source) return call.write_address(name, name_size, *source);
+  if (datagram != nullptr) return call.write_address(name, name_size, datagram->source);
   if (name != 0) tracee.put(name_size, socklen_t{0});
 }
 
 Datagram take_datagram(const SocketCall& call) {
   Datagram datagram = std::move(call.socket.datagrams.front());
   call.socket.datagrams.pop_front();
-  call.tracee.substitute(SYS_recvfrom, {call.tracee.arg(0), lend(call.machine, call.thread, '\0'),
-                                        1, MSG_DONTWAIT, 0, 0});
+  call.take_signal_byte();
   return datagram;
 }
 
 Next receive_datagram(const SocketCall& call, const Transfer& transfer, bool may_wait) {
   Socket& socket = call.socket;
+  if (socket.error != 0) return call.fail();
   if (socket.datagrams.empty()) {
-    if (socket.state == Socket::State::broken) return finish_transfer(call, 0);
-    return may_wait ? call.wait(SO_RCVTIMEO) : call.finish(-EAGAIN);
+    if (!may_wait) return call.finish(-EAGAIN);
+    if (!socket.is_read_shut) return call.wait(SO_RCVTIMEO);
+    describe_message(call, nullptr, 0);
+    return finish_transfer(call, 0);
   }
-  const bool stays = (transfer.flags & MSG_PEEK) != 0 && !socket.datagrams.front().is_refusal;
+  const bool stays = (transfer.flags & MSG_PEEK) != 0;
   const Datagram datagram = stays ? socket.datagrams.front() : take_datagram(call);
-  if (datagram.is_refusal) return socket.error != 0 ? call.fail() : repeat(call.thread);
   std::string_view rest = datagram.bytes;
   for (const Buffer& buffer : buffers_of(call.tracee, transfer)) {
     const std::string_view part = rest.substr(0, buffer.size);
     if (!call.tracee.write(buffer.address, part.data(), part.size())) return call.finish(-EFAULT);
     rest.remove_prefix(part.size());
   }
-  describe_message(call, datagram.source, rest.empty() ? 0 : MSG_TRUNC);
+  describe_message(call, &datagram, rest.empty() ? 0 : MSG_TRUNC);
   const std::size_t left_out = (transfer.flags & MSG_TRUNC) != 0 ? 0 : rest.size();
   return finish_transfer(call, static_cast<long>(datagram.bytes.size() - left_out));
 }
@@ -193,56 +202,70 @@ long read_buffered(const SocketCall& call, const Transfer& transfer) {
                                  Word((transfer.flags & MSG_PEEK) | MSG_DONTWAIT)});
 }
 
+// MSG_TRUNC discards the bytes of a connection. They are read into the scratch buffer, as far as
+// they fit.
+long discard_buffered(const SocketCall& call, const Transfer& transfer) {
+  Word size = 0;
+  for (const Buffer& buffer : buffers_of(call.tracee, transfer, call.thread.transferred)) {
+    size += buffer.size;
+  }
+  return call.tracee.substitute(SYS_recvfrom,
+                                {call.tracee.arg(0), lend(call.machine, call.thread, '\0'),
+                                 std::min<Word>(size, ClockPages::scratch_size),
+                                 Word((transfer.flags & MSG_PEEK) | MSG_DONTWAIT), 0, 0});
+}
+
+// Whether a call that has just received some bytes goes on.
+bool wants_more(const SocketCall& call, const Transfer& transfer, bool may_wait) {
+  const bool waits_for_all = may_wait && (transfer.flags & MSG_WAITALL) != 0;
+  return (transfer.flags & MSG_PEEK) == 0 && (waits_for_all || (transfer.flags & MSG_TRUNC) != 0) &&
+         !buffers_of(call.tracee, transfer, call.thread.transferred).empty();
+}
+
 Next receive_bytes(const SocketCall& call, const Transfer& transfer, bool may_wait) {
   Socket& socket = call.socket;
-  if (socket.state == Socket::State::fresh || socket.state == Socket::State::listening) {
+  if (socket.state == Socket::State::fresh || socket.state == Socket::State::listening ||
+      (socket.is_disconnected && socket.error == 0)) {
     return call.finish(-ENOTCONN);
   }
-  if ((transfer.flags & (MSG_OOB | MSG_TRUNC)) != 0) return call.finish(-EINVAL);
+  if ((transfer.flags & MSG_OOB) != 0) return call.finish(-EINVAL);
+  const bool discards = (transfer.flags & MSG_TRUNC) != 0;
   const bool is_plain = transfer.flags_index == 0 ||
                         (call.tracee.number() == SYS_recvfrom && call.tracee.arg(4) == 0);
-  if (is_plain && !may_wait && socket.error == 0) return Next::run;
-  const long result = read_buffered(call, transfer);
-  if (result == -EAGAIN && may_wait) return call.wait(SO_RCVTIMEO);
+  if (is_plain && !may_wait && !discards && socket.error == 0 && !socket.is_read_shut) {
+    return Next::run;
+  }
+  long result = discards ? discard_buffered(call, transfer) : read_buffered(call, transfer);
+  if (result == -EAGAIN && socket.is_read_shut) result = 0;
   long& received = call.thread.transferred;
+  const bool needs_bytes = received == 0 || (transfer.flags & MSG_WAITALL) != 0;
+  if (result == -EAGAIN && may_wait && needs_bytes) return call.wait(SO_RCVTIMEO);
   if (result < 0 && received == 0) return call.finish(result);
   received += std::max(result, 0L);
   // EPIPE follows the peer's FIN, after which reads return the end of the file.
   if (received == 0 && socket.error != 0 && socket.error != EPIPE) return call.fail();
-  const bool waits_for_all = may_wait && (transfer.flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
-  if (result > 0 && waits_for_all && !buffers_of(call.tracee, transfer, received).empty()) {
-    return repeat(call.thread);
-  }
-  describe_message(call, std::nullopt, 0);
+  if (result > 0 && wants_more(call, transfer, may_wait)) return repeat(call.thread);
+  describe_message(call, nullptr, 0);
   return finish_transfer(call, received);
 }
 
 Next receive_on_socket(const SocketCall& call) {
   const Transfer transfer = transfer_of(call.tracee);
-  if ((transfer.flags & MSG_ERRQUEUE) != 0) return call.finish(-EAGAIN);
+  if ((transfer.flags & MSG_ERRQUEUE) != 0) {
+    if (call.socket.option<int>(IPPROTO_IP, IP_RECVERR) != 0) {
+      call.remark("read the error queue of a socket, which is always empty in the virtual network");
+    }
+    return call.finish(-EAGAIN);
+  }
   const bool may_wait = call.blocks && !transfer.never_waits;
   return call.socket.protocol == Protocol::tcp ? receive_bytes(call, transfer, may_wait)
                                                : receive_datagram(call, transfer, may_wait);
 }
 
-Next count_readable_bytes(const SocketCall& call) {
-  if (call.socket.protocol == Protocol::tcp) return Next::run;
-  const auto& datagrams = call.socket.datagrams;
-  call.tracee.put(call.tracee.arg(2),
-                  static_cast<int>(datagrams.empty() ? 0 : datagrams.front().bytes.size()));
-  return call.finish(0);
-}
-
-std::optional<Next> on_readable_count(Machine& machine, Thread& thread) {
-  if (thread.tracee.int_arg(1) != FIONREAD) return std::nullopt;
-  return on_virtual_socket<count_readable_bytes>(machine, thread).value_or(Next::run);
-}
-
 }  // namespace
 
 std::vector<HostRule> socket_transfer_rules() {
-  std::vector<HostRule> rules{{SYS_sendfile, on_virtual_socket<send_file>},
-                              {SYS_ioctl, on_readable_count}};
+  std::vector<HostRule> rules{{SYS_sendfile, on_virtual_socket<send_file>}};
   for (const long number :
        {SYS_write, SYS_writev, SYS_pwritev2, SYS_sendto, SYS_sendmsg, SYS_sendmmsg}) {
     rules.push_back({number, on_virtual_socket<send_on_socket>});

@@ -10,6 +10,7 @@
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
 #include "bruit/platform/linux/sandbox/futexes.h"
+#include "bruit/platform/linux/sandbox/handlers/socket_polls.h"
 #include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {
@@ -26,6 +27,7 @@ struct Attempt {
   const char* outside = nullptr;
   // Turns any other result into what the program sees.
   long (*convert)(Machine&, Thread&, long result) = nullptr;
+  Amendment amend{};
 };
 
 bool is_empty(const Machine& machine, const Tracee& tracee, const Attempt& how, long result) {
@@ -36,18 +38,19 @@ bool is_empty(const Machine& machine, const Tracee& tracee, const Attempt& how, 
 
 Next attempt(Machine& machine, Thread& thread, const Attempt& how) {
   const bool only_polls = how.timeout == Nanos::zero();
-  if (only_polls && how.convert == nullptr && thread.empty_polls < unexamined_polls) {
-    ++thread.empty_polls;
-    return Next::run;
-  }
+  const bool is_unexamined =
+      only_polls && how.convert == nullptr && thread.empty_polls < unexamined_polls;
+  if (is_unexamined) ++thread.empty_polls;
+  if (is_unexamined && !how.amend) return Next::run;
   Tracee& tracee = thread.tracee;
-  const long result = tracee.substitute(how.call);
+  long result = tracee.substitute(how.call);
   if (result <= restart_if_asked && result >= restart_last) {
     write_time_left(machine, thread);
     tracee.interrupt(result == restart_last ? restart_if_unhandled : result);
     thread.is_repeating = true;
     return Next::run;
   }
+  if (how.amend) result = how.amend(result);
   const bool has_nothing = is_empty(machine, tracee, how, result);
   if (has_nothing && !only_polls) {
     const Nanos end = std::min(thread.deadline.time, machine.clock.after(how.timeout));
@@ -55,15 +58,20 @@ Next attempt(Machine& machine, Thread& thread, const Attempt& how) {
   }
   write_time_left(machine, thread);
   finish(thread, how.convert == nullptr ? result : how.convert(machine, thread, result));
-  return has_nothing ? machine.yield(thread) : Next::run;
+  return has_nothing && !is_unexamined ? machine.yield(thread) : Next::run;
 }
 
+using Amend = Amendment (*)(Machine&, Thread&);
+
 // For a call whose timeout is a number of milliseconds.
-template <int Index>
+template <int Index, Amend AmendmentOf>
 Next on_poll(Machine& machine, Thread& thread) {
   const int count = thread.tracee.int_arg(Index);
   const Nanos timeout = count < 0 ? never : Nanos(std::chrono::milliseconds(count));
-  return attempt(machine, thread, {.call = thread.tracee.call_with(Index, 0), .timeout = timeout});
+  return attempt(machine, thread,
+                 {.call = thread.tracee.call_with(Index, 0),
+                  .timeout = timeout,
+                  .amend = AmendmentOf(machine, thread)});
 }
 
 // For a call whose timeout is a structure. The kernel gets to see an invalid one, and refuses it.
@@ -74,9 +82,11 @@ Attempt without_timeout(const Thread& thread, int index, Nanos unit = Nanos(1)) 
           .timeout = read_time(tracee, tracee.arg(index), unit)};
 }
 
-template <int Index>
+template <int Index, Amend AmendmentOf>
 Next on_precise_poll(Machine& machine, Thread& thread) {
-  return attempt(machine, thread, without_timeout(thread, Index));
+  Attempt how = without_timeout(thread, Index);
+  how.amend = AmendmentOf(machine, thread);
+  return attempt(machine, thread, how);
 }
 
 // Without a timeout, epoll ignores a signal that only its mask unblocks. sigsuspend() delivers it.
@@ -101,7 +111,9 @@ Next on_select(Machine& machine, Thread& thread) {
     sets.emplace_back(tracee.arg(index), std::move(bits));
   }
   const Nanos unit = tracee.number() == SYS_select ? std::chrono::microseconds(1) : Nanos(1);
-  const Next next = attempt(machine, thread, without_timeout(thread, 4, unit));
+  Attempt how = without_timeout(thread, 4, unit);
+  how.amend = amendment_of_select(machine, thread);
+  const Next next = attempt(machine, thread, how);
   if (thread.wait == Wait::change) thread.saved_fd_sets = std::move(sets);
   return next;
 }
@@ -174,11 +186,11 @@ Next await_lock(Machine& machine, Thread& thread, Word command) {
 
 std::vector<CallRule> wait_rules() {
   return {{SYS_futex, on_futex},
-          {SYS_epoll_wait, on_poll<3>},
-          {SYS_epoll_pwait, on_epoll_with_mask<on_poll<3>>},
-          {epoll_pwait2_number, on_epoll_with_mask<on_precise_poll<3>>},
-          {SYS_poll, on_poll<2>},
-          {SYS_ppoll, on_precise_poll<2>},
+          {SYS_epoll_wait, on_poll<3, amendment_of_epoll>},
+          {SYS_epoll_pwait, on_epoll_with_mask<on_poll<3, amendment_of_epoll>>},
+          {epoll_pwait2_number, on_epoll_with_mask<on_precise_poll<3, amendment_of_epoll>>},
+          {SYS_poll, on_poll<2, amendment_of_poll>},
+          {SYS_ppoll, on_precise_poll<2, amendment_of_poll>},
           {SYS_select, on_select},
           {SYS_pselect6, on_select},
           {SYS_wait4, on_wait4},

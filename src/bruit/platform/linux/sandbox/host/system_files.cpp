@@ -8,6 +8,8 @@
 #include <string_view>
 
 #include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/network/interfaces.h"
+#include "bruit/platform/linux/sandbox/network/socket_table.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -55,6 +57,13 @@ bool is_statistic(const std::filesystem::path& path) {
   return !path.string().starts_with("/proc/sys/") &&
          (directory == "net" || directory == "pressure" ||
           std::ranges::find(names, path.filename()) != names.end());
+}
+
+// `path` is /proc/net/NAME, or the same file of a process.
+std::optional<std::string> network_file(const Machine& machine, const std::filesystem::path& path) {
+  if (path.parent_path().filename() != "net") return std::nullopt;
+  if (path.filename() == "route") return route_file(machine.network()->subnet());
+  return socket_file(*machine.network(), machine.host->index, path.filename().string());
 }
 
 // Every process has used no CPU time, and has 16 MiB in memory (proc(5)).
@@ -107,7 +116,7 @@ std::optional<std::string> system_file(Machine& machine, const Thread& thread,
   if (path == "/etc/mtab") return mount_file("mounts");
   if (!path.starts_with("/proc/") || path.ends_with('/')) return std::nullopt;
   if (auto mounts = mount_file(path.substr(path.rfind('/') + 1))) return mounts;
-  if (is_statistic(path)) return "";
+  if (is_statistic(path)) return network_file(machine, path).value_or("");
   if (path == "/proc/meminfo") return memory_file();
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/sys/kernel/random/uuid") return random_uuid(machine);

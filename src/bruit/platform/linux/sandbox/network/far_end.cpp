@@ -19,12 +19,6 @@ bool FarEnd::signal() const { return ::send(socket_.get(), "", 1, MSG_NOSIGNAL) 
 
 void FarEnd::end_input() const { ::shutdown(socket_.get(), SHUT_WR); }
 
-void FarEnd::hang_up() {
-  unplug();
-  ::shutdown(socket_.get(), SHUT_RDWR);
-  socket_.close();
-}
-
 void FarEnd::unplug() {
   if (!std::exchange(is_plugged_, false)) return;
   std::array<char, 4096> junk;

@@ -28,8 +28,6 @@ class FarEnd {
   bool signal() const;
   // The program reads the end of the file after the bytes so far.
   void end_input() const;
-  // The same, and the program's polls report a hang-up. Closes this end.
-  void hang_up();
 
   // The tracer copies what a program sends, so the other direction is unused. A socket is made
   // unwritable by filling that direction with junk, the plug.

@@ -1,6 +1,7 @@
-// The network interfaces of a host, as rtnetlink(7) lists them: lo, and eth0 with its address.
+// The network interfaces of a host: lo, and eth0 with its address.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -9,10 +10,25 @@
 
 namespace bruit::platform::sandbox {
 
-// The port id of every netlink socket.
-inline constexpr std::uint32_t netlink_port = 1;
+inline constexpr int loopback_index = 1;
+inline constexpr int ethernet_index = 2;
+inline constexpr int interface_mtu = 65536;
 
-// The reply to a message. Every request but those for the lists of links and addresses is refused.
-std::string answer_netlink(std::string_view request, const Network& network, std::uint32_t host);
+struct Interface {
+  int index;
+  std::string_view name;
+  std::uint32_t ip;
+  int prefix_length;
+
+  bool is_loopback() const { return index == loopback_index; }
+  unsigned flags() const;               // IFF_*
+  std::uint16_t hardware_type() const;  // ARPHRD_*
+  std::string hardware_address() const;
+};
+
+std::array<Interface, 2> interfaces_of(const Network& network, std::uint32_t host);
+
+// /proc/net/route, which has only the route to the subnet.
+std::string route_file(const Subnet& subnet);
 
 }  // namespace bruit::platform::sandbox

@@ -1,8 +1,12 @@
 // The hosts, their addresses and ports, and the lifetimes of sockets.
 #include "bruit/platform/linux/sandbox/network/network.h"
 
+#include <netinet/in.h>
+
 #include <algorithm>
 #include <cerrno>
+
+#include "bruit/platform/linux/sandbox/network/readiness.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -31,12 +35,14 @@ Socket& Network::create(std::uint32_t host, Protocol protocol) {
   return sockets_[id] = {.id = id, .host = host, .protocol = protocol};
 }
 
-void Network::attach(Socket& socket, pid_t process, ino_t inode) {
+void Network::attach(Socket& socket, pid_t process, ino_t inode, uid_t owner) {
   socket.far = close_watcher_.watch(door_.admit(process), socket.id);
   socket.inode = inode;
+  socket.owner = owner;
   by_inode_[inode] = socket.id;
   flush(socket);
-  if (socket.state == Socket::State::broken) socket.far.hang_up();
+  if (socket.state == Socket::State::broken) socket.far.end_input();
+  note_unusual(socket);
 }
 
 Socket* Network::find(SocketId id) {
@@ -47,6 +53,23 @@ Socket* Network::find(SocketId id) {
 SocketId Network::id_of(ino_t inode) const {
   const auto found = by_inode_.find(inode);
   return found == by_inode_.end() ? 0 : found->second;
+}
+
+std::vector<const Socket*> Network::sockets_of(std::uint32_t host) {
+  settle();
+  std::vector<const Socket*> found;
+  for (const auto& [id, socket] : sockets_) {
+    if (socket.host == host) found.push_back(&socket);
+  }
+  return found;
+}
+
+bool Network::has_unusual_sockets(std::uint32_t host) {
+  std::erase_if(hosts_[host].unusual, [this](SocketId id) {
+    const Socket* const socket = find(id);
+    return socket == nullptr || !is_unusual(*socket);
+  });
+  return !hosts_[host].unusual.empty();
 }
 
 bool Network::is_loopback(std::uint32_t ip) const {
@@ -83,7 +106,8 @@ bool Network::is_taken(const Socket& socket, SocketAddress address) {
 
 int Network::bind(Socket& socket, SocketAddress address) {
   if (socket.local.port != 0) return -EINVAL;
-  if (route(socket.host, address.ip) != socket.host) return -EADDRNOTAVAIL;
+  const bool may_be_foreign = socket.option<int>(IPPROTO_IP, IP_FREEBIND) != 0;
+  if (!may_be_foreign && route(socket.host, address.ip) != socket.host) return -EADDRNOTAVAIL;
   if (address.port != 0 && is_taken(socket, address)) return -EADDRINUSE;
   Host& host = hosts_[socket.host];
   for (std::uint32_t tries = 0; address.port == 0; ++tries) {
@@ -108,7 +132,7 @@ void Network::unbind(const Socket& socket) {
 int Network::prepare_route(Socket& socket, SocketAddress& source, SocketAddress& to) {
   if (to.ip == 0) to.ip = socket.local.ip == 0 ? loopback_ip : socket.local.ip;
   const std::optional<std::uint32_t> host = route(socket.host, to.ip);
-  if (!host) return -ENETUNREACH;
+  if (!host || route(socket.host, socket.local.ip) != socket.host) return -ENETUNREACH;
   if (host != socket.host && is_loopback(socket.local.ip)) return -EINVAL;
   if (socket.local.port == 0 && bind(socket, socket.local) != 0) return -EADDRNOTAVAIL;
   source = socket.local;
@@ -131,7 +155,9 @@ void Network::fail(Socket& socket, int error) {
   socket.state = Socket::State::broken;
   socket.error = error;
   socket.connection.outbox.clear();
-  socket.far.hang_up();
+  socket.far.unplug();
+  socket.far.end_input();
+  note_unusual(socket);
   backed_up_.erase(socket.id);
   touch(socket);
 }

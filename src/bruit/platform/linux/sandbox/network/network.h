@@ -30,10 +30,16 @@ class Network {
 
   Socket& create(std::uint32_t host, Protocol protocol);
   // The process has connected the Unix socket with this inode to the door.
-  void attach(Socket& socket, pid_t process, ino_t inode);
+  void attach(Socket& socket, pid_t process, ino_t inode, uid_t owner);
   Socket* find(SocketId id);
   // 0 if the inode is not that of a virtual socket.
   SocketId id_of(ino_t inode) const;
+  // In the order of their creation.
+  std::vector<const Socket*> sockets_of(std::uint32_t host);
+
+  // Call this when polls of the socket may have begun to need a correction (readiness.h).
+  void note_unusual(const Socket& socket) { hosts_[socket.host].unusual.insert(socket.id); }
+  bool has_unusual_sockets(std::uint32_t host);
 
   int bind(Socket& socket, SocketAddress address);
   int connect(Socket& socket, SocketAddress remote);
@@ -47,12 +53,14 @@ class Network {
   void set_timer(Socket& socket);
 
   // UDP (udp.cpp).
-  int send_datagram(Socket& socket, SocketAddress to, std::string bytes);
+  // The datagram's source is only an address that the program has asked for, or 0.
+  int send_datagram(Socket& socket, SocketAddress to, Datagram datagram);
   // Drops the datagram if the socket's buffer is full.
   void enqueue(Socket& socket, Datagram datagram);
 
   // Delivers what is due, and returns the hosts on which a socket has changed.
   std::vector<std::uint32_t> advance(Nanos now);
+  Nanos now() const { return now_; }
   Nanos next_event() const;
   // Whether a socket of the host has changed since the previous call.
   bool take_change(std::uint32_t host) { return std::exchange(hosts_[host].has_changed, false); }
@@ -69,10 +77,11 @@ class Network {
     bool has_changed = false;
     std::uint32_t ports_chosen = 0;
     std::multimap<Port, SocketId> bound;
+    std::set<SocketId> unusual;  // It may also have other sockets, and former ones.
   };
   struct Flight {
     WirePacket packet;  // without its bytes
-    std::string bytes;
+    Datagram datagram;
     Nanos leaves{};  // as in a Segment
   };
   struct Journey {

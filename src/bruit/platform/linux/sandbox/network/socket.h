@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <cstring>
 #include <deque>
 #include <map>
 #include <string>
 #include <utility>
 
 #include "bruit/platform/linux/sandbox/clock_pages.h"
+#include "bruit/platform/linux/sandbox/network/bytes.h"
 #include "bruit/platform/linux/sandbox/network/far_end.h"
 #include "bruit/platform/virtual_network.h"
 
@@ -19,10 +19,15 @@ namespace bruit::platform::sandbox {
 
 enum class Protocol : std::uint8_t { tcp, udp, netlink };
 
-// Linux's defaults of TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_KEEPCNT.
+// Linux's defaults of TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_SYNCNT and IP_TTL.
 inline constexpr int keepalive_idle_seconds = 7200;
 inline constexpr int keepalive_interval_seconds = 75;
 inline constexpr int keepalive_probes = 9;
+inline constexpr int connect_retries = 6;
+inline constexpr int default_time_to_live = 64;
+
+// The largest segment of Linux's loopback device. A receiver may see a longer write in parts.
+inline constexpr int segment_size_max = 65'483;
 
 struct Segment {
   WirePacket::Kind kind{};
@@ -34,7 +39,10 @@ struct Segment {
 struct Datagram {
   SocketAddress source{};
   std::string bytes{};
-  bool is_refusal = false;  // It only makes the socket readable, to report Socket::error.
+  std::uint32_t destination_ip = 0;
+  int time_to_live = default_time_to_live;
+  int type_of_service = 0;
+  Nanos arrived{};
 };
 
 // One end of a TCP connection.
@@ -56,6 +64,14 @@ struct Connection {
   Nanos timer = never;  // its entry in Network::timers_
 
   bool is_full() const { return unacknowledged >= window; }
+  // Both ends have sent everything, so Linux would have closed the connection.
+  bool is_finished() const { return has_sent_fin && has_received_fin && outbox.empty(); }
+};
+
+// What an epoll instance has last returned for a socket, beyond the kernel's events (readiness.h).
+struct EpollReport {
+  unsigned added = 0;
+  bool is_disarmed = false;  // by EPOLLONESHOT, of which the kernel does not know
 };
 
 struct Socket {
@@ -65,10 +81,7 @@ struct Socket {
   template <typename Value>
   Value option(int level, int name, Value otherwise = {}) const {
     const auto found = options.find({level, name});
-    if (found == options.end()) return otherwise;
-    Value value{};
-    std::memcpy(&value, found->second.data(), std::min(sizeof value, found->second.size()));
-    return value;
+    return found == options.end() ? otherwise : value_of<Value>(found->second);
   }
 
   SocketId id = 0;
@@ -77,19 +90,28 @@ struct Socket {
   State state = State::fresh;
   bool is_closed = false;  // by the program; the socket lingers until its outbox is empty
   int error = 0;           // that the next call reports
+  bool is_read_shut = false;
+  bool is_write_shut = false;    // of UDP; TCP has Connection::has_sent_fin
+  bool is_disconnected = false;  // It is broken, but looks as if it had never been connected.
+  int netlink_family = 0;
   SocketAddress local{};
   SocketAddress remote{};
   std::map<std::pair<int, int>, std::string> options{};  // by level and name
 
-  // Both are unset until the program has accepted the connection.
+  // These are unset until the program has accepted the connection.
   FarEnd far{};
   ino_t inode = 0;
+  uid_t owner = 0;
 
   Connection connection{};
   // The far end has signalled once for each element of these two.
   std::deque<SocketId> unaccepted{};
   std::deque<Datagram> datagrams{};
+  bool has_error_signal = false;  // It has signalled once more, for the error of a UDP socket.
   std::size_t backlog = 0;
+
+  std::map<int, EpollReport> epoll_reports{};  // by the descriptor of the instance
+  bool is_watched_for_band = false;            // An epoll instance waits for EPOLLWRBAND.
 };
 
 }  // namespace bruit::platform::sandbox

@@ -18,13 +18,19 @@ using PacketKind = WirePacket::Kind;
 constexpr Nanos first_retransmission = std::chrono::milliseconds(200);
 constexpr Nanos first_connect_retry = std::chrono::seconds(1);
 constexpr Nanos retransmission_max = std::chrono::seconds(120);
-constexpr Nanos connect_timeout = std::chrono::seconds(127);
 constexpr Nanos data_timeout = std::chrono::seconds(924);
+constexpr std::size_t backlog_max = 4096;
 
 Nanos give_up_time(const Socket& socket) {
   const std::chrono::milliseconds chosen(socket.option<unsigned>(IPPROTO_TCP, TCP_USER_TIMEOUT));
   if (chosen.count() > 0) return chosen;
-  return socket.state == Socket::State::connecting ? connect_timeout : data_timeout;
+  if (socket.state != Socket::State::connecting) return data_timeout;
+  Nanos total{};
+  Nanos delay = first_connect_retry;
+  for (int left = socket.option(IPPROTO_TCP, TCP_SYNCNT, connect_retries); left >= 0; --left) {
+    total += std::exchange(delay, std::min(2 * delay, retransmission_max));
+  }
+  return total;
 }
 
 // A sender whose window is full probes too, and so learns of a receiver that has lost its power.
@@ -48,7 +54,7 @@ int Network::listen(Socket& socket, std::size_t backlog) {
     }
     socket.state = Socket::State::listening;
   }
-  socket.backlog = backlog;
+  socket.backlog = std::min(backlog, backlog_max);
   return socket.state == Socket::State::listening ? 0 : -EINVAL;
 }
 
@@ -169,6 +175,10 @@ void Network::arrive(Socket& sender, Segment segment) {
     set_timer(*receiver);
     return touch(*receiver);
   }
+  if (segment.kind == PacketKind::data && receiver->is_read_shut && connection.has_sent_fin) {
+    refuse(sender);
+    return fail(*receiver, ECONNRESET);
+  }
   connection.inbox += segment.bytes;
   connection.has_received_fin = segment.kind == PacketKind::close;
   flush(*receiver);
@@ -229,13 +239,15 @@ void Network::flush(Socket& socket) {
   backed_up_.erase(socket.id);
   if (!connection.has_received_fin) return;
   socket.far.end_input();
+  note_unusual(socket);
   touch(socket);
 }
 
 void Network::close_connection(Socket& socket, bool has_unread) {
   const auto lingering = socket.option<linger>(SOL_SOCKET, SO_LINGER);
   const bool aborts = lingering.l_onoff != 0 && lingering.l_linger == 0;
-  if (aborts || has_unread || !socket.connection.inbox.empty()) {
+  const bool resets = aborts || has_unread || !socket.connection.inbox.empty();
+  if (resets && !socket.connection.is_finished()) {
     send(socket, PacketKind::reset);
   } else if (!socket.connection.has_sent_fin) {
     send(socket, PacketKind::close);
