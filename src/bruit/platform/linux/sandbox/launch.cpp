@@ -6,6 +6,7 @@
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -158,6 +159,10 @@ Launched launch(LaunchOptions options) {
   ChildSetup setup{.options = options,
                    .arguments = pointers_to(command),
                    .environment = pointers_to(environment)};
+  // A program may open /dev/stdout or /dev/stderr after it has changed its user.
+  for (const PipeEnds* const pipe : {&setup.output, &setup.errors}) {
+    ::fchmod(pipe->write.get(), S_IRUSR | S_IWUSR | S_IWGRP | S_IWOTH);
+  }
   const pid_t child = ::fork();
   if (child < 0) throw_error("cannot start a process");
   LaunchFailure failure;

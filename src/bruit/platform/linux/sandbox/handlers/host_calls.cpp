@@ -107,6 +107,16 @@ std::optional<Next> on_shared_memory(Machine& machine, Thread&) {
   return machine.namespaces ? std::optional(Next::run) : std::nullopt;
 }
 
+// The keyrings are the real machine's. They are absent, as in a container, so that `runuser` and
+// `su` do without them.
+std::optional<Next> on_keyring(Machine&, Thread& thread) { return finish(thread, -ENOSYS); }
+
+// `chroot --userspec=USER /` is a way to change the user. Any other root is reported.
+std::optional<Next> on_change_of_root(Machine&, Thread& thread) {
+  const bool stays = thread.tracee.read_path(thread.tracee.arg(0)) == "/";
+  return stays ? std::optional(Next::run) : std::nullopt;
+}
+
 }  // namespace
 
 std::vector<HostRule> isolation_rules() {
@@ -120,6 +130,10 @@ std::vector<HostRule> isolation_rules() {
           {SYS_sendto, on_unix_address<4>},
           {SYS_sendmsg, on_unix_message},
           {SYS_sendmmsg, on_unix_message},
+          {SYS_keyctl, on_keyring},
+          {SYS_add_key, on_keyring},
+          {SYS_request_key, on_keyring},
+          {SYS_chroot, on_change_of_root},
           {SYS_shmget, on_shared_memory},
           {SYS_shmat, on_shared_memory},
           {SYS_shmctl, on_shared_memory},

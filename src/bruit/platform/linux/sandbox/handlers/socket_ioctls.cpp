@@ -17,9 +17,10 @@ namespace {
 constexpr auto queue_requests =
     std::to_array<std::uint32_t>({FIONREAD, SIOCOUTQ, SIOCOUTQNSD, SIOCATMARK});
 // They work on any socket, as netdevice(7) says.
-constexpr auto interface_requests = std::to_array<std::uint32_t>(
-    {SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFADDR, SIOCGIFBRDADDR,
-     SIOCGIFDSTADDR, SIOCGIFNETMASK, SIOCGIFHWADDR, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN});
+constexpr auto interface_requests =
+    std::to_array<std::uint32_t>({SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFADDR,
+                                  SIOCGIFBRDADDR, SIOCGIFDSTADDR, SIOCGIFNETMASK, SIOCGIFHWADDR,
+                                  SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN, SIOCGIFMAP});
 
 Next measure_queue(const SocketCall& call) {
   const Socket& socket = call.socket;
@@ -110,9 +111,17 @@ std::optional<Next> on_socket_ioctl(Machine& machine, Thread& thread) {
   if (std::ranges::count(queue_requests, request) > 0) {
     return on_virtual_socket<measure_queue>(machine, thread).value_or(Next::run);
   }
-  if (std::ranges::count(interface_requests, request) == 0) return std::nullopt;
+  // Linux would apply any other request of this range, such as SIOCETHTOOL, to the real interfaces.
+  constexpr std::uint32_t last_device_request = 0x89ff;
+  if (request < SIOCADDRT || request > last_device_request) return std::nullopt;
   const FileKind kind = open_file_of(machine, thread, thread.tracee.int_arg(0)).kind;
   if (kind != FileKind::socket) return Next::run;
+  if (std::ranges::count(interface_requests, request) == 0) {
+    const std::string name = request == SIOCETHTOOL ? "SIOCETHTOOL" : std::to_string(request);
+    machine.note(Incident::Kind::remark, "could not use ioctl() with request " + name +
+                                             ", which the virtual interfaces lack");
+    return finish(thread, -EOPNOTSUPP);
+  }
   return finish(thread, answer_for_interface(machine, thread.tracee, request));
 }
 

@@ -1,5 +1,5 @@
-// The netlink requests that a host answers: those for the lists of its links, addresses and routes,
-// as in rtnetlink(7), and of its sockets, as in sock_diag(7).
+// The netlink requests that a host answers: those that read its links, addresses and routes, as in
+// rtnetlink(7), and that list its sockets, as in sock_diag(7).
 #pragma once
 
 #include <cstdint>
