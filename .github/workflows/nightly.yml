@@ -99,7 +99,8 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined
+      # PostgreSQL changes its user, which bruit can follow only with this capability.
+      options: --security-opt seccomp=unconfined --cap-add SYS_PTRACE
     strategy:
       fail-fast: false
       matrix:

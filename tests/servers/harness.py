@@ -1,6 +1,7 @@
 """Runs the examples of examples/servers with the programs that BRUIT and BRUIT_AGENT name.
 
 A test is skipped if virtual time is unavailable or its server is not on the PATH, unless BRUIT_NEVER_SKIP is set.
+Servers that Debian lacks may be missing even then.
 """
 import json
 import os
@@ -23,6 +24,7 @@ class Example(NamedTuple):
     workload: str
     script: str
     adapter: str
+    is_in_debian: bool = True
 
     def flags(self, server_flags=""):
         command = f"{shlex.quote(str(EXAMPLES / self.script))} {server_flags}".strip()
@@ -35,6 +37,11 @@ REDIS = Example("redis-server", "g-set", "start-redis.sh", "redis_set.py")
 ETCD = Example("etcd", "lin-kv", "start-etcd.sh", "etcd_kv.py")
 JETSTREAM = Example("nats-server", "g-set", "start-jetstream.sh", "jetstream_set.py")
 SERF = Example("serf", "g-set", "start-serf.sh", "serf_tags.py")
+POSTGRESQL = Example("postgres", "txn-list-append", "start-postgresql.sh", "postgresql_txn.py")
+ZOOKEEPER = Example("java", "lin-kv", "start-zookeeper.sh", "zookeeper_kv.py")
+CONSUL = Example("consul", "lin-kv", "start-consul.sh", "consul_kv.py", is_in_debian=False)
+MONGODB = Example("mongod", "g-set", "start-mongodb.sh", "mongodb_set.py", is_in_debian=False)
+RABBITMQ = Example("rabbitmq-server", "g-set", "start-rabbitmq.sh", "rabbitmq_set.py", is_in_debian=False)
 
 
 class Case(unittest.TestCase):
@@ -49,6 +56,8 @@ class Case(unittest.TestCase):
         if redis := shutil.which("redis-server") or shutil.which("redis-check-rdb"):
             (programs / "redis-server").symlink_to(redis)
         self.path = f"{programs}:{os.environ['PATH']}"
+        self.environment = {**os.environ, "PATH": self.path}
+        self.wrapper = []  # The command that runs bruit.
 
     def skip(self, reason):
         if "BRUIT_NEVER_SKIP" in os.environ:
@@ -57,8 +66,8 @@ class Case(unittest.TestCase):
 
     def bruit(self, command, *arguments, status=0):
         """Returns the results, and keeps the text for people in `self.output`."""
-        ended = subprocess.run([os.environ["BRUIT"], command, "--json", "-", *map(str, arguments)], cwd=self.directory,
-                               env={**os.environ, "PATH": self.path}, capture_output=True, text=True, timeout=1800)
+        ended = subprocess.run([*self.wrapper, os.environ["BRUIT"], command, "--json", "-", *map(str, arguments)],
+                               cwd=self.directory, env=self.environment, capture_output=True, text=True, timeout=1800)
         self.output = ended.stderr
         if "virtual time is unavailable" in self.output:
             self.skip(self.output)
@@ -67,7 +76,7 @@ class Case(unittest.TestCase):
 
     def run_example(self, command, example, *flags, server_flags="", seed=1, status=0):
         if not shutil.which(example.program, path=self.path):
-            self.skip(f"{example.program} is missing")
+            (self.skip if example.is_in_debian else self.skipTest)(f"{example.program} is missing")
         return self.bruit(command, *example.flags(server_flags), "--seed", seed, *flags, status=status)
 
     def run_test(self, example, *flags, nodes=3, seconds=10, rate=10, **options):
@@ -82,6 +91,13 @@ class Case(unittest.TestCase):
     def assert_loses_values(self, example, *flags, **options):
         results = self.run_test(example, *flags, status=1, **options)
         self.assertGreater(results["workload"]["lost-count"], 0, self.output)
+
+    def assert_second_run_is_the_same(self, example, *flags, **options):
+        results = self.run_test(example, "--check-repeat", *flags, **options)
+        if ASLR in results["not-repeatable-because"]:
+            self.skipTest(ASLR)
+        self.assertIn("repeatable, and a second run was the same", self.output)
+        self.assertGreater(results["stats"]["ok-count"], 10)
 
     def assert_repeats(self, example, runs, interval=2, **options):
         """One seed has one hash of all bytes and times under partitions and kills, and another seed has another."""

@@ -1,5 +1,8 @@
-"""The tests that only scripts/check-servers runs, because they take minutes or need etcd, NATS or serf."""
-from harness import ALL_KINDS, BLACKOUT, ETCD, JETSTREAM, KEYS, REDIS, SERF, TOPICS, Case
+"""The tests that only scripts/check-servers runs, because they take minutes or need further servers."""
+import subprocess
+
+from harness import (ALL_KINDS, BLACKOUT, CONSUL, ETCD, EXAMPLES, JETSTREAM, KEYS, MONGODB, POSTGRESQL, RABBITMQ, REDIS,
+                     SERF, TOPICS, ZOOKEEPER, Case)
 
 
 class Repeats(Case):
@@ -18,6 +21,44 @@ class Repeats(Case):
     def test_serf(self):
         self.assert_repeats(SERF, runs=5, rate=2)
 
+    def test_zookeeper(self):
+        self.assert_second_run_is_the_same(ZOOKEEPER, "--nemesis", "partition,kill", "--nemesis-interval", 3, rate=30)
+
+    def test_consul(self):
+        """Its adapter waits for a reply of the DNS server."""
+        self.assert_second_run_is_the_same(CONSUL, "--nemesis", "partition,kill", "--nemesis-interval", 3, rate=30)
+
+    def test_mongodb(self):
+        self.wrapper = ["unshare", "--net", "--map-root-user"]  # No route leads to the real subnet.
+        if subprocess.run([*self.wrapper, "true"], capture_output=True).returncode != 0:
+            self.skipTest("this system refuses network namespaces")
+        self.assert_second_run_is_the_same(MONGODB, "--subnet", "192.0.2.0/24", seconds=3)
+
+    def test_rabbitmq(self):
+        self.assert_second_run_is_the_same(RABBITMQ, nodes=1, seconds=3)
+
+
+class Postgresql(Case):
+    def use_template(self):
+        self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
+        template = self.directory / "template"
+        subprocess.run([EXAMPLES / "init-postgresql.sh", template], check=True, capture_output=True)
+        self.environment["POSTGRESQL_TEMPLATE"] = str(template)
+
+    def test_postgresql_repeats_and_survives_a_blackout(self):
+        self.assert_second_run_is_the_same(POSTGRESQL, *BLACKOUT, rate=30)
+
+    def test_postgresql_is_busy_under_many_transactions(self):
+        self.use_template()
+        results = self.run_test(POSTGRESQL, "--concurrency", 8, nodes=1, seconds=2, rate=3000)
+        self.assertGreater(results["stats"]["ok-count"], 3000)
+
+    def test_postgresql_has_write_skew_at_repeatable_read(self):
+        self.use_template()
+        results = self.run_test(POSTGRESQL, "--concurrency", 8, "--", "repeatable-read", nodes=1, seconds=0.5,
+                                rate=3000, status=1)
+        self.assertRegex(str(results["workload"]["anomaly-types"]), "G2-item")
+
 
 class Findings(Case):
     def test_redis_loses_a_write_at_a_failover(self):
@@ -27,6 +68,19 @@ class Findings(Case):
     def test_etcd_has_stale_serializable_reads(self):
         results = self.assert_hunt_finds(ETCD, "--kinds", "cut", "--", "serializable")
         self.assertRegex(results["why"], "not linearizable|missed a write")
+
+    def test_zookeeper_has_stale_local_reads(self):
+        self.assert_has_stale_reads(ZOOKEEPER, "local")
+
+    def test_consul_has_stale_reads_if_asked(self):
+        self.assert_has_stale_reads(CONSUL, "stale")
+
+    def assert_has_stale_reads(self, example, argument):
+        """A node that is cut off misses a write."""
+        schedule = self.schedule("0s client 0 write 0 1", "0.1s client 0 cas 0 1 2", "1s cut n0 <-> n1,n2",
+                                 "1.01s client 1 write 0 3", "1.3s client 0 read 0")
+        results = self.run_test(example, *schedule, "--", argument, seconds=3, status=1)
+        self.assertIs(results["workload"]["valid"], False)
 
     def test_jetstream_loses_values_in_a_blackout(self):
         self.assert_loses_values(JETSTREAM, *BLACKOUT, "--recovery", 30, seconds=6)
