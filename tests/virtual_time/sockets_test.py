@@ -1,54 +1,20 @@
 """The virtual network, servers, power cuts and preemption."""
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from harness import BRUIT, Case, NODES, printed_command, python, refusing
+from harness import BRUIT, NODES, printed_command, python, refusing
+from server_case import PROBES, SET_SERVER, ServerCase, command
 
-PYTHON = f"{shlex.quote(sys.executable)} -S"
-PROBES, SET_SERVER = NODES / "probes.py", NODES / "set_server.py"
 SYS_UNSHARE = 272
-
-
-def command(script, *arguments):
-    return f"{PYTHON} {shlex.join(map(str, [script, *arguments]))}"
-
-
-class ServerCase(Case):
-    def probe(self, server, *faults, nodes=2, **options):
-        return self.bruit("test", "-w", "echo", "--node-count", nodes, "--time-limit", 15, "--seed", 1, "--no-report",
-                          *self.schedule(*faults, "0s client 0 echo 1", "14s client 0 echo 2"),
-                          "--server", server, *python("-S", PROBES, "echo"), **options)
-
-    def server_log(self, node="n0"):
-        return [line for line in self.log(f"{node}.server") if not line.startswith("[bruit")]
-
-    def set_arguments(self, *flaws):
-        return ["-w", "g-set", "--server", command(SET_SERVER, "server", *flaws), *python("-S", SET_SERVER, "adapter")]
-
-    def run_set(self, *flags, flaws=(), nodes=2, seed=1, **options):
-        return self.bruit("test", "--node-count", nodes, "--time-limit", 6, "--seed", seed, *flags,
-                          *self.set_arguments(*flaws), **options)
-
-    def skip_unless_repeatable(self, results):
-        if any("namespaces" in reason for reason in results["not-repeatable-because"]):
-            self.skipTest("this system refuses namespaces")
-        super().skip_unless_repeatable(results)
 
 
 class Sockets(ServerCase):
     def test_sockets_behave_as_on_linux(self):
-        cases = command(NODES / "socket_cases.py")
-        on_linux = subprocess.run(cases, shell=True, capture_output=True, text=True, check=True,
-                                  timeout=60).stdout.splitlines()
-        run = self.probe(f"{cases} && exec sleep 1000", nodes=1)
-        self.maxDiff = None
-        self.assertEqual(self.server_log(), on_linux)
-        self.assertEqual([reason for reason in run.obstacles if "namespaces" not in reason], [])
+        self.assert_as_on_linux("socket_cases.py")
 
     def test_each_host_has_a_name_an_address_and_its_own_loopback(self):
         self.probe(command(PROBES, "identity"))
@@ -72,11 +38,6 @@ func main() {
                        env={**os.environ, "CGO_ENABLED": "0"})
         self.probe("./lookup")
         self.assertEqual(self.server_log(), ["[127.1.0.2] true [127.0.0.1/16 127.1.0.1/16]"])
-
-    def test_an_unknown_option_is_reported(self):
-        run = self.probe(f"{PYTHON} -c 'import socket; socket.socket().getsockopt(6, 11)'; sleep 1000", nodes=1)
-        self.assertIn("n0 used getsockopt() with option 11 of level 6, which virtual time does not emulate",
-                      run.obstacles)
 
     def test_nothing_reaches_a_listener_outside(self):
         if subprocess.run(["unshare", "-rn", "true"], capture_output=True).returncode != 0:

@@ -156,6 +156,16 @@ USE(setuid_reaches_all_threads) {
   SHOW(setuid(getuid()));
 }
 
+USE(a_process_keeps_its_user_and_group) {
+  const uid_t user = getuid();
+  const gid_t group = getgid();
+  SHOW(SYS(setuid, user) | SYS(setreuid, user, -1) | SYS(setresuid, user, -1, user));
+  SHOW(SYS(setgid, group) | SYS(setregid, group, -1) | SYS(setresgid, group, -1, group));
+  CHECK(SYS(setfsuid, user) == user && SYS(setfsgid, group) == group);
+  SHOW(SYS(setuid, -1));
+  SHOW(SYS(prctl, PR_SET_DUMPABLE, 1));
+}
+
 USE(pidfd_signals_and_polls) {
   for (int way = 0; way < 2; ++way) {
     const pid_t child = child_that_pauses();
