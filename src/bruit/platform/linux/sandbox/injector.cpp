@@ -37,14 +37,18 @@ Injector::~Injector() {
   tracee_.block_signals(blocked_signals_);
 }
 
-Word Injector::call(long number, std::initializer_list<Word> arguments) {
+long Injector::try_call(long number, std::initializer_list<Word> arguments) {
   Registers registers = registers_;
   registers.rip = code_;
   registers.rax = number;
   set_arguments(registers, arguments);
   tracee_.set_registers(registers);
   run_to_breakpoint(tracee_);
-  const auto result = static_cast<long>(tracee_.registers().rax);
+  return static_cast<long>(tracee_.registers().rax);
+}
+
+Word Injector::call(long number, std::initializer_list<Word> arguments) {
+  const long result = try_call(number, arguments);
   if (result < 0) throw_error("cannot prepare a traced process", static_cast<int>(-result));
   return static_cast<Word>(result);
 }

@@ -18,6 +18,8 @@ class Injector {
   Injector(const Injector&) = delete;
   Injector& operator=(const Injector&) = delete;
 
+  // Returns the result, or a negative error.
+  long try_call(long number, std::initializer_list<Word> arguments);
   // Throws std::runtime_error if the call fails.
   Word call(long number, std::initializer_list<Word> arguments);
 

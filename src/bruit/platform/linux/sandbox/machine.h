@@ -164,7 +164,7 @@ struct Neighbourhood {
   bool uses_tmp = false;  // A program has read a file directly in /tmp, or created anything there.
   // File offsets of hardware random instructions, by device and inode (instructions.h).
   std::map<std::pair<dev_t, ino_t>, std::vector<Word>> random_instructions;
-  Door door;  // by which the programs receive their clock
+  Door door;  // by which a program receives its clock if it cannot open it
   std::optional<Network> network;
   std::map<std::uint32_t, Disk> disks;  // by host
 };

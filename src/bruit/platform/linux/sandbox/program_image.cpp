@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "bruit/platform/linux/proc_file.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/injector.h"
 #include "bruit/platform/linux/sandbox/instructions.h"
@@ -48,25 +49,35 @@ void send_descriptor(const Descriptor& socket, const Descriptor& file) {
   }
 }
 
-// Returns the program's descriptor of the clock. The program could not open it by a path once it
-// has changed its user or its root directory. The free stack serves as a buffer.
+// Returns the program's descriptor of the clock. `buffer` is free memory of the program.
 Word receive_clock_file(const Machine& machine, const Tracee& tracee, Injector& injector,
-                        Word stack_pointer) {
+                        Word buffer) {
   const Door& door = machine.neighbourhood.door;
-  const std::string zeros(std::max(sizeof(sockaddr_un), sizeof(DescriptorMessage)), '\0');
-  const Word buffer = stack_pointer - zeros.size();
-  if (!tracee.write(buffer, &door.name().address, sizeof(sockaddr_un))) {
-    throw_error("cannot write to the memory of a traced process");
-  }
+  tracee.put(buffer, door.name().address);
   const Word socket = injector.call(SYS_socket, {AF_UNIX, SOCK_STREAM, 0});
   injector.call(SYS_connect, {socket, buffer, door.name().size});
   send_descriptor(door.admit(tracee.tid()), machine.clock.file());
   tracee.put(buffer, DescriptorMessage(buffer));
   injector.call(SYS_recvmsg, {socket, buffer, MSG_DONTWAIT});
   injector.call(SYS_close, {socket});
-  const auto file = tracee.get<int>(buffer + offsetof(DescriptorMessage, descriptor));
-  tracee.write(buffer, zeros.data(), zeros.size());  // the name of the door differs between runs
-  return static_cast<Word>(file);
+  return static_cast<Word>(tracee.get<int>(buffer + offsetof(DescriptorMessage, descriptor)));
+}
+
+// The tracer's descriptors in /proc are out of reach once the program has another user, user
+// namespace or root directory. The door is out of reach from another network namespace.
+Word open_clock_file(const Machine& machine, const Tracee& tracee, Injector& injector,
+                     Word stack_pointer) {
+  const std::string path =
+      proc_directory(::getpid()) + "/fd/" + std::to_string(machine.clock.file().get());
+  const std::string zeros(std::max(sizeof(sockaddr_un), sizeof(DescriptorMessage)), '\0');
+  const Word buffer = stack_pointer - zeros.size();
+  if (!tracee.write(buffer, path.c_str(), path.size() + 1)) {
+    throw_error("cannot write to the memory of a traced process");
+  }
+  const long opened = injector.try_call(SYS_openat, {Word(AT_FDCWD), buffer, O_RDWR});
+  const Word file = opened >= 0 ? opened : receive_clock_file(machine, tracee, injector, buffer);
+  tracee.write(buffer, zeros.data(), zeros.size());  // Both names differ between runs.
+  return file;
 }
 
 Word map_clock_pages(const Machine& machine, const Tracee& tracee) {
@@ -74,7 +85,7 @@ Word map_clock_pages(const Machine& machine, const Tracee& tracee) {
   const Word entry = start.rip;
   const Word code = tracee.patch(entry, syscall_then_breakpoint);
   Injector injector(tracee, entry);
-  const Word file = receive_clock_file(machine, tracee, injector, start.rsp);
+  const Word file = open_clock_file(machine, tracee, injector, start.rsp);
   const Word address =
       injector.call(SYS_mmap, {0, ClockPages::size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0});
   injector.call(SYS_mprotect, {address, ClockPages::page_size, PROT_READ | PROT_EXEC});

@@ -265,9 +265,9 @@ void Scheduler::note_output(Thread& thread) {
 void Scheduler::note_rest() {
   const std::uint64_t size = machine_.streams->drained_stdout_size();
   if (std::exchange(seen_output_, size) != size) machine_.spin_detector.note_output();
-  if (std::ranges::none_of(machine_.threads, &Thread::is_computing)) {
-    machine_.spin_detector.note_rest();
-  }
+  if (std::ranges::any_of(machine_.threads, &Thread::is_computing)) return;
+  machine_.spin_detector.note_rest(std::ranges::any_of(
+      machine_.threads, [](const Thread& thread) { return thread.wait == Wait::poll; }));
 }
 
 }  // namespace bruit::platform::sandbox

@@ -13,6 +13,7 @@ namespace {
 // A program may use the CPU for three times the virtual time.
 constexpr int allowance_per_virtual_time = 3;
 constexpr Nanos debt_max = std::chrono::seconds(10);
+constexpr Nanos reprieve_max = std::chrono::seconds(50);
 constexpr std::uint32_t interruptions_max = 30;
 constexpr Nanos suspicious_debt = std::chrono::seconds(1);
 
@@ -40,7 +41,10 @@ void SpinDetector::note_interruption(Effort& effort) {
 }
 
 void SpinDetector::note_virtual_time(Nanos passed) {
-  debt_ = std::max(Nanos::zero(), debt_ - allowance_per_virtual_time * passed);
+  const Nanos allowance = allowance_per_virtual_time * passed;
+  const Nanos repaid = std::min(debt_, allowance);
+  debt_ -= repaid;
+  reprieved_ -= std::min(reprieved_, allowance - repaid);
 }
 
 void SpinDetector::note_input() {
@@ -53,21 +57,34 @@ void SpinDetector::note_output(Effort& effort) {
   if (std::exchange(effort.seen_inputs, inputs_) != inputs_) cancel(effort);
 }
 
-void SpinDetector::note_file(const Tracee& tracee, const std::string& path) {
+void SpinDetector::note_read(const std::string& path, std::uint64_t offset) {
   struct stat file {};
-  if (!is_suspicious() || ::stat(tracee.proc_path("root" + path).c_str(), &file) != 0) return;
-  const bool is_old = std::pair(file.st_mtim.tv_sec, file.st_mtim.tv_nsec) <
-                      std::pair(started_.tv_sec, started_.tv_nsec);
-  if (is_old && read_files_.emplace(file.st_dev, file.st_ino).second) reset();
+  if (::stat(path.c_str(), &file) != 0 || std::cmp_greater(offset, file.st_size)) return;
+  const std::pair modified(file.st_mtim.tv_sec, file.st_mtim.tv_nsec);
+  if (modified >= std::pair(started_.tv_sec, started_.tv_nsec)) return;
+  const auto [furthest, is_first] = furthest_reads_.try_emplace({file.st_dev, file.st_ino}, offset);
+  if (!is_first && offset <= furthest->second) return;
+  furthest->second = offset;
+  reset();
 }
 
-void SpinDetector::note_rest() {
-  if (std::exchange(has_progressed_, false)) reset();
+void SpinDetector::note_rest(bool polls) {
+  if (std::exchange(has_progressed_, false)) return reset();
+  if (polls) return;
+  reprieve();
+  ++resets_;
+  interruptions_ = 0;
+}
+
+void SpinDetector::reprieve() {
+  const Nanos amount = std::min(debt_, reprieve_max - reprieved_);
+  debt_ -= amount;
+  reprieved_ += amount;
 }
 
 void SpinDetector::reset() {
   ++resets_;
-  debt_ = {};
+  debt_ = reprieved_ = {};
   interruptions_ = 0;
 }
 

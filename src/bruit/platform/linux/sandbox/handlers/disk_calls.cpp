@@ -35,6 +35,7 @@ std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
   if (is_standard && !thread.process->is_redirected) return Next::run;
   const OpenFile file = open_file_of(machine, thread, descriptor);
   if (file.disk_inode == 0) return std::nullopt;
+  machine.spin_detector.note_write();
   Disk& disk = machine.disk();
   const Word flags = flags_of_write(tracee, file);
   if ((flags & O_DSYNC) != 0) {

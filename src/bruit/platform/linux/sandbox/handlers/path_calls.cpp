@@ -170,7 +170,9 @@ Next on_open(Machine& machine, Thread& thread) {
   const int flags = tracee.number() == openat2_number ? tracee.get<int>(tracee.arg(2))
                                                       : tracee.int_arg(Index + 1);
   const std::string input = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0), path);
-  if ((flags & O_ACCMODE) == O_RDONLY) machine.spin_detector.note_file(tracee, input);
+  if ((flags & O_ACCMODE) == O_RDONLY && machine.spin_detector.is_suspicious()) {
+    machine.spin_detector.note_read(tracee.proc_path("root" + input));
+  }
   if (machine.namespaces && machine.is_private(input)) return Next::run;
   note_directory(machine.neighbourhood, input, flags);
   if ((flags & O_ACCMODE) != O_RDONLY) machine.neighbourhood.output_files.insert(input);

@@ -86,6 +86,7 @@ Next write_to_pipe(Machine& machine, Thread& thread, const Transfer& transfer) {
 Next on_write(Machine& machine, Thread& thread) {
   const OpenFile file = open_file_of(machine, thread, thread.tracee.int_arg(0));
   const Transfer transfer = transfer_of(thread.tracee);
+  if (file.kind == FileKind::plain) machine.spin_detector.note_write();
   const bool may_wait = file.blocks_writes && !transfer.never_waits;
   if (may_wait && file.kind == FileKind::pipe && transfer.flags_index == 0) {
     return write_to_pipe(machine, thread, transfer);
@@ -157,10 +158,20 @@ Next read_signals(Machine& machine, Thread& thread) {
   return finish(thread, size);
 }
 
+Next read_file(Machine& machine, const Tracee& tracee) {
+  if (!machine.spin_detector.is_suspicious()) return Next::run;
+  const std::string number = std::to_string(tracee.int_arg(0));
+  const bool has_offset = tracee.number() == SYS_pread64 || tracee.number() == SYS_preadv;
+  machine.spin_detector.note_read(
+      tracee.proc_path("fd/" + number),
+      has_offset ? tracee.arg(3) : tracee.proc_number("fdinfo/" + number, "pos:", 10));
+  return Next::run;
+}
+
 Next on_read(Machine& machine, Thread& thread) {
   const int descriptor = thread.tracee.int_arg(0);
   const OpenFile file = open_file_of(machine, thread, descriptor);
-  if (file.kind == FileKind::plain) return Next::run;
+  if (file.kind == FileKind::plain) return read_file(machine, thread.tracee);
   const Transfer transfer = transfer_of(thread.tracee);
   if (file.kind == FileKind::random) {
     return return_random_bytes(machine, thread, buffers_of(thread.tracee, transfer));
