@@ -35,7 +35,7 @@ class Repeats(Case):
         self.assert_second_run_is_the_same(MONGODB, "--subnet", "192.0.2.0/24", seconds=3)
 
     def test_rabbitmq(self):
-        self.assert_second_run_is_the_same(RABBITMQ, nodes=1, seconds=3)
+        self.assert_second_run_is_the_same(RABBITMQ, seconds=3)
 
 
 class Postgresql(Case):
@@ -50,8 +50,9 @@ class Postgresql(Case):
 
     def test_postgresql_is_busy_under_many_transactions(self):
         self.use_template()
-        results = self.run_test(POSTGRESQL, "--concurrency", 8, nodes=1, seconds=2, rate=3000)
-        self.assertGreater(results["stats"]["ok-count"], 3000)
+        results = self.run_test(POSTGRESQL, "--concurrency", 8, nodes=1, seconds=2, rate=3000,
+                                server_flags="-c deadlock_timeout=5ms")
+        self.assertGreater(results["stats"]["count"], 4000)
 
     def test_postgresql_has_write_skew_at_repeatable_read(self):
         self.use_template()
@@ -76,11 +77,12 @@ class Findings(Case):
         self.assert_has_stale_reads(CONSUL, "stale")
 
     def assert_has_stale_reads(self, example, argument):
-        """A node that is cut off misses a write."""
+        """A node that is cut off misses a write. Without the argument, it does not answer."""
         schedule = self.schedule("0s client 0 write 0 1", "0.1s client 0 cas 0 1 2", "1s cut n0 <-> n1,n2",
                                  "1.01s client 1 write 0 3", "1.3s client 0 read 0")
         results = self.run_test(example, *schedule, "--", argument, seconds=3, status=1)
         self.assertIs(results["workload"]["valid"], False)
+        self.run_test(example, *schedule, "--allow-failures", seconds=3)
 
     def test_jetstream_loses_values_in_a_blackout(self):
         self.assert_loses_values(JETSTREAM, *BLACKOUT, "--recovery", 30, seconds=6)
