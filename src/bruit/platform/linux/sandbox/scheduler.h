@@ -36,9 +36,9 @@ class Scheduler {
   Machine& machine_;
   Watchdog& watchdog_;
   double preemption_ = 0;
-  std::uint64_t seen_output_ = 0;          // Streams::stdout_size() when it was last considered
-  std::uint64_t signalled_changes_ = 0;    // Machine::changes when SIGIO was last considered
-  Nanos postponed_until_ = never;          // set if run() left threads that can run
+  std::uint64_t seen_output_ = 0;        // Streams::stdout_size() when it was last considered
+  std::uint64_t signalled_changes_ = 0;  // Machine::changes when SIGIO was last considered
+  Nanos postponed_until_ = never;        // set if run() left threads that can run
 };
 
 }  // namespace bruit::platform::sandbox
