@@ -2,7 +2,8 @@
 # Starts a member of a ZooKeeper ensemble. Arguments are passed on to java. CLASSPATH defaults to Debian's files.
 set -eu
 cd "$BRUIT_DIR"
-printf '%s\n' tickTime=500 initLimit=10 syncLimit=5 "dataDir=$BRUIT_DIR" clientPort=2181 admin.enableServer=false > zoo.cfg
+printf '%s\n' tickTime=500 initLimit=10 syncLimit=5 "dataDir=$BRUIT_DIR" clientPort=2181 \
+  admin.enableServer=false > zoo.cfg
 id=0
 for node in $BRUIT_NODES; do
   id=$((id + 1))
