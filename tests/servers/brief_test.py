@@ -1,5 +1,5 @@
 """The tests of ./check --all, which need only the agent and Redis."""
-from harness import ALL_KINDS, BLACKOUT, EXAMPLES, KEYS, REDIS, TOPICS, Case
+from harness import BLACKOUT, EXAMPLES, KEYS, REDIS, TOPICS, Case
 
 
 class Agent(Case):
@@ -26,7 +26,7 @@ class Agent(Case):
     def test_agent_passes_a_brief_hunt(self):
         for example in TOPICS, KEYS:
             with self.subTest(example.adapter):
-                self.run_example("hunt", example, "--kinds", ALL_KINDS, "--for", "8s", "--jobs", 1)
+                self.run_example("hunt", example, "--tests", 12)
 
 
 class Redis(Case):

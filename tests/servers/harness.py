@@ -64,6 +64,14 @@ class Case(unittest.TestCase):
             self.fail(reason)
         self.skipTest(reason)
 
+    def use_template(self):
+        """Spares each test of PostgreSQL its initdb."""
+        self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
+        template = self.directory / "template"
+        subprocess.run([EXAMPLES / "init-postgresql.sh", template], env=self.environment, check=True,
+                       capture_output=True)
+        self.environment["POSTGRESQL_TEMPLATE"] = str(template)
+
     def bruit(self, command, *arguments, status=0):
         """Returns the results, and keeps the text for people in `self.output`."""
         ended = subprocess.run([*self.wrapper, os.environ["BRUIT"], command, "--json", "-", *map(str, arguments)],

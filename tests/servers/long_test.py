@@ -1,8 +1,10 @@
 """The tests that only scripts/check-servers runs, because they take minutes or need further servers."""
+import os
 import subprocess
+from pathlib import Path
 
-from harness import (ALL_KINDS, BLACKOUT, CONSUL, ETCD, EXAMPLES, JETSTREAM, KEYS, MONGODB, POSTGRESQL, RABBITMQ, REDIS,
-                     SERF, TOPICS, ZOOKEEPER, Case)
+from harness import (ALL_KINDS, BLACKOUT, CONSUL, ETCD, JETSTREAM, KEYS, MONGODB, POSTGRESQL, RABBITMQ, REDIS, SERF,
+                     TOPICS, ZOOKEEPER, Case)
 
 
 class Repeats(Case):
@@ -39,12 +41,6 @@ class Repeats(Case):
 
 
 class Postgresql(Case):
-    def use_template(self):
-        self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
-        template = self.directory / "template"
-        subprocess.run([EXAMPLES / "init-postgresql.sh", template], check=True, capture_output=True)
-        self.environment["POSTGRESQL_TEMPLATE"] = str(template)
-
     def test_postgresql_repeats_and_survives_a_blackout(self):
         self.assert_second_run_is_the_same(POSTGRESQL, *BLACKOUT, rate=30)
 
@@ -88,14 +84,42 @@ class Findings(Case):
         self.assert_loses_values(JETSTREAM, *BLACKOUT, "--recovery", 30, seconds=6)
 
 
+class KnownBugs(Case):
+    """Published bugs of old releases, which a search with the default times must find and shrink."""
+
+    def use_release(self, name):
+        programs = Path(os.environ.get("BRUIT_OLD_SERVERS", "/nonexistent")) / name / "bin"
+        if not programs.exists():
+            self.skipTest(f"{name} is missing")
+        self.path = self.environment["PATH"] = f"{programs}:{self.path}"
+
+    def test_etcd_3_4_9_acknowledges_a_write_before_its_sync(self):
+        """This is its issue 14370."""
+        self.use_release("etcd-3.4.9")
+        results = self.run_example("hunt", ETCD, "--kinds", "power-cut", "--exact-node-count", 1, status=1)
+        self.assertIn("missed a write that was acknowledged", results["why"])
+        self.assertLessEqual(results["operations"], 6)
+
+    def test_postgresql_12_3_has_write_skew_at_serializable(self):
+        self.use_release("postgresql-12.3")
+        self.use_template()
+        results = self.run_example("hunt", POSTGRESQL, "--kinds", "none", "--exact-node-count", 2, status=1)
+        self.assertIn("Kind of violation: G2-item", self.output)
+        self.assertLessEqual(results["operations"], 6)
+
+
 class NoFalseAlarm(Case):
+    def test_postgresql_passes_a_hunt(self):
+        self.use_template()
+        self.run_example("hunt", POSTGRESQL, "--kinds", "none", "--exact-node-count", 2, "--tests", 20)
+
     def test_etcd_survives_a_blackout(self):
         self.run_test(ETCD, *BLACKOUT, rate=20)
 
     def test_etcd_passes_a_hunt(self):
-        self.run_example("hunt", ETCD, "--kinds", ALL_KINDS, "--for", "2min")
+        self.run_example("hunt", ETCD, "--kinds", ALL_KINDS, "--tests", 100)
 
     def test_agent_passes_a_hunt(self):
         for example in TOPICS, KEYS:
             with self.subTest(example.adapter):
-                self.run_example("hunt", example, "--kinds", ALL_KINDS, "--for", "1min", seed=2)
+                self.run_example("hunt", example, "--kinds", ALL_KINDS, "--tests", 100, seed=2)

@@ -147,3 +147,5 @@ class Subnets(HostCase):
             with self.subTest(subnet):
                 run = self.bruit("test", "--node-count", 3, "--subnet", subnet, *python(PROBES, "echo"), status=254)
                 self.assertIn(why, run.said)
+        run = self.bruit("hunt", "--node-count", 3, "--subnet", "192.0.2.0/30", *python(PROBES, "echo"), status=254)
+        self.assertIn("only 2 addresses, for 3 nodes", run.said)

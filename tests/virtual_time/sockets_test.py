@@ -229,6 +229,6 @@ class Hunts(ServerCase):
         self.bruit(*printed_command(run), status=1)
 
     def test_a_hunt_of_a_correct_server_finds_nothing(self):
-        run = self.bruit("hunt", "--seed", 1, "--for", "8s", *self.set_arguments())
+        run = self.bruit("hunt", "--seed", 1, "--tests", 12, *self.set_arguments())
         self.assertEqual(run.results["in_virtual_time"], run.results["runs"])
         self.assertNotIn("message", run.said)

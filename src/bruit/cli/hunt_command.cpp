@@ -289,6 +289,8 @@ struct HuntCommand {
   workbench::HuntPlan make_plan() const {
     workbench::HuntPlan plan = plan_of_cluster();
     plan.sockets = sockets.has_sockets();
+    sockets.expect_room_for(
+        std::max(plan.nodes_most, plan.long_test_nodes(workbench::long_test_sizes.back())));
     plan.has_real_threads = !bounds.is_counted();
     plan.syncs_first = !skips_initial_sync;
     plan.has_directories =

@@ -59,13 +59,16 @@ std::vector<std::string> SocketFlags::words() const {
   return given;
 }
 
-void SocketFlags::apply_to(workbench::TestOptions& options) const {
+void SocketFlags::expect_room_for(std::size_t nodes) const {
   const platform::Subnet subnet = subnet_.empty() ? platform::Subnet() : platform::Subnet(subnet_);
-  if (has_sockets() && options.nodes.size() > subnet.host_count_max()) {
-    throw CLI::ValidationError(
-        subnet_.empty() ? *flag_given() : "--subnet",
-        fmt::format("the virtual network has only {} addresses", subnet.host_count_max()));
-  }
+  if (!has_sockets() || nodes <= subnet.host_count_max()) return;
+  throw CLI::ValidationError(subnet_.empty() ? *flag_given() : "--subnet",
+                             fmt::format("the virtual network has only {} addresses, for {} nodes",
+                                         subnet.host_count_max(), nodes));
+}
+
+void SocketFlags::apply_to(workbench::TestOptions& options) const {
+  expect_room_for(options.nodes.size());
   options.sockets = has_sockets();
   options.subnet = subnet_;
   options.server = server_;

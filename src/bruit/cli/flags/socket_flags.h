@@ -2,6 +2,7 @@
 #pragma once
 
 #include <CLI/App.hpp>
+#include <cstddef>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -27,6 +28,8 @@ class SocketFlags {
   void apply_to(workbench::TestOptions& options) const;
   // For a command without --bin.
   void expect_none() const;
+  // Throws CLI::ValidationError if the virtual network has too few addresses.
+  void expect_room_for(std::size_t nodes) const;
 
  private:
   bool sockets_ = false;

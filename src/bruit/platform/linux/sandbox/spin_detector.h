@@ -30,8 +30,8 @@ struct Effort {
   Nanos work{};
   std::uint32_t interruptions = 0;
   std::uint64_t seen_inputs = 0;  // when the share was last cancelled
-  std::uint64_t seen_resets =
-      0;  // The share is obsolete if the program has rested or read more since.
+  // The share is obsolete if the program has rested or read more since.
+  std::uint64_t seen_resets = 0;
 };
 
 class SpinDetector {
