@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/make_strategy.h"
@@ -204,6 +205,27 @@ TEST_F(RoundsNode, ReportsLateValuesForOneBudget) {
   EXPECT_FALSE(node->budget_met());
   node->tick(start + 600ms, outbox);
   EXPECT_TRUE(node->budget_met());
+}
+
+// The peer was a root for a moment, and its messages of that time arrive over a slower connection.
+TEST_F(RoundsNode, ServesAFollowerAgainAfterSeveralOfItsMessagesWereOvertaken) {
+  create();
+  const auto header = [](NodeId hub, Duration at) { return rounds::Header{hub, start + at}; };
+  node->receive(peer, rounds::Gather{header(NodeId{0}, 3ms)}, start + 10ms, outbox);
+  node->receive(peer, rounds::Gather{header(NodeId{0}, 1ms)}, start + 10ms, outbox);
+  node->receive(peer, rounds::Gather{header(peer, 2ms)}, start + 10ms, outbox);
+  for (const Send& send : std::exchange(outbox.sends, {})) {
+    const auto* const request = std::get_if<rounds::Exchange>(&send.message);
+    if (request == nullptr || !request->body.requested_at) continue;
+    const rounds::Exchange reply{
+        header(NodeId{0}, 15ms),
+        {.reply_to = request->body.requested_at, .versions = Shared(anti_entropy::Versions())}};
+    node->receive(peer, reply, start + 20ms, outbox);
+  }
+  outbox.clear();
+  node->publish(Value("a"), start + 1s, outbox);
+  ASSERT_FALSE(outbox.sends.empty());
+  EXPECT_EQ(std::get<rounds::Scatter>(outbox.sends[0].message).entries->size(), 1U);
 }
 
 TEST_F(RoundsNode, IgnoresAndCountsInvalidMessages) {

@@ -65,6 +65,7 @@ inline void scramble(rounds::Rounds& node, std::uint32_t count, Time now, Dice& 
             duration(),
             time(),
             now - duration(),
+            time(),
             id(),
             static_cast<rounds::Peer::Role>(dice.below(3)),
             timer(),

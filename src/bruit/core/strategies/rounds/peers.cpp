@@ -110,11 +110,15 @@ void Peers::on_message(NodeId from, const Header& header, Time now) {
   // A message that was overtaken must not make the node stop serving its sender.
   const bool follows = header.hub == self();
   if ((follows || header.sent_at >= peer.stamp) && peer.hub != header.hub) {
+    // This may be one of several overtaken messages, or the peer may have restarted with an earlier
+    // clock. Without a request, an idle follower would stay unserved until the next sweep.
+    if (!follows && peer.follows() && header.sent_at < peer.highest_stamp) request(from);
     peer.hub = header.hub;
     peer.role = follows ? Peer::Role::follower : Peer::Role::independent;
     state_.is_changed = true;
   }
   peer.stamp = header.sent_at;
+  peer.highest_stamp = std::max(peer.highest_stamp, peer.stamp);
   peer.stamp_arrived = now;
   if (peer.is_suspected()) check(from, now);
 }

@@ -43,6 +43,7 @@ struct Peer {
   Duration sample{};            // the RTT that its latest message measured
   std::optional<Time> stamp{};  // `sent_at` of its latest message, to be echoed
   Time stamp_arrived{};
+  std::optional<Time> highest_stamp{};
   std::optional<NodeId> hub{};  // as it last reported
   Role role = Role::independent;
 
