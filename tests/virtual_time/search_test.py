@@ -77,6 +77,11 @@ class Crashes(Search):
                          status=2)
         self.assertEqual(run.results["undecided"], run.results["ignored"]["node-failure"])
 
+    def test_the_raft_survives_power_cuts_only_if_it_syncs(self):
+        flags = ["--exact-node-count", 3, "--kinds", "power-cut", *RAFT, "--data", "{node}"]
+        self.hunt(*flags, status=1)
+        self.assertGreater(self.hunt(*flags, "--sync", tests=12).results["checked_recovery"], 0)
+
 
 class Counts(Search):
     def test_a_search_and_its_shrinking_do_not_depend_on_the_number_of_jobs(self):

@@ -1,10 +1,11 @@
 // A small Raft node for Maelstrom's lin-kv workload, with classic bugs that a flag switches on.
 //
 //     c++ -std=c++20 -O2 -o raft raft.cpp
-//     raft [--timeout MS] [--data DIR] [--bug NAME] [--list-bugs]
+//     raft [--timeout MS] [--data DIR] [--sync] [--bug NAME] [--list-bugs]
 //
 // The election timeout is drawn from MS to twice MS. Followers forward requests to the leader, and
-// reads go through the log. Without --data the node is correct only as long as it is not killed.
+// reads go through the log. Without --data the node is correct only as long as it is not killed,
+// and without --sync only as long as its power is not cut.
 // Keys and values are integers. The node has no assertions, so only clients can observe a bug.
 // Each bug is a line that calls has(); the node is correct without these lines.
 #include <fcntl.h>
@@ -46,6 +47,7 @@ const std::map<string, string> bugs = {
     {"duplicate-votes", "counts the same voter twice"},
 };
 string bug;
+bool syncs = false;
 bool has(std::string_view name) { return bug == name; }
 
 struct Json {
@@ -177,7 +179,7 @@ class Node {
   }
 
   // The journal has lines ["state",term,vote] and ["entry",index,entry]. A kill keeps what was
-  // written, so there is no fsync.
+  // written, so only a power cut needs the sync.
   void save() {
     if (journal_ < 0) return;
     string text;
@@ -186,6 +188,7 @@ class Node {
     for (; saved_ < last(); ++saved_)
       text += "[\"entry\"," + to_string(saved_ + 1) + "," + log_[saved_ + 1].json() + "]\n";
     write_all(journal_, text);
+    if (syncs && !text.empty() && fsync(journal_) != 0) std::exit(1);
   }
   void load() {
     journal_ = open((directory_ + "/journal").c_str(), O_RDWR | O_CREAT | O_APPEND, 0644);
@@ -447,6 +450,10 @@ int main(int count, char** arguments) {
       for (const auto& [name, what] : bugs) std::printf("%-20s%s\n", name.c_str(), what.c_str());
       return 0;
     }
+    if (flag == "--sync") {
+      syncs = true;
+      continue;
+    }
     const string value = ++i < count ? arguments[i] : "";
     if (flag == "--timeout" && std::atol(value.c_str()) >= 10) {
       timeout = std::atol(value.c_str());
@@ -455,7 +462,8 @@ int main(int count, char** arguments) {
     } else if (flag == "--bug" && (value == "none" || bugs.contains(value))) {
       bug = value;
     } else {
-      std::fprintf(stderr, "usage: raft [--timeout MS] [--data DIR] [--bug NAME] [--list-bugs]\n");
+      std::fprintf(stderr,
+                   "usage: raft [--timeout MS] [--data DIR] [--sync] [--bug NAME] [--list-bugs]\n");
       return 2;
     }
   }
