@@ -52,6 +52,11 @@ class Crashes(Search):
                 self.assertEqual(run.results["aimed_crashes"], 1)
                 self.bruit(*printed_command(run)[:-1], "right")
 
+    def test_a_reply_before_its_sync_is_found_for_each_type_of_change(self):
+        for change in ("write", "cas"):
+            with self.subTest(change):
+                self.crash("lin-kv", 0, f"late-{change}", tests=32, status=1)
+
     def test_a_group_that_is_acknowledged_too_early_is_found(self):
         for arguments in (0.7, "late"), (0, "overlap"):
             with self.subTest(arguments):
@@ -119,6 +124,12 @@ class Recovery(Search):
                         *python(WRONG_NODES / "right_node.py", "shared"), tests=60)
         self.assertGreater(run.results["checked_recovery"], 0)
 
+    def test_nodes_that_all_send_beats_have_no_leader(self):
+        run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "cut", *node("stops-for-good", 0.25),
+                        tests=100, status=1)
+        self.assertIn("Outline of one failing run", run.said)
+        self.assertNotIn("leads until", run.said)
+
     def recover(self, *arguments, wait, serving=3, status=0):
         return self.virtual("-w", "unique-ids", "--node-count", 3, "--time-limit", 3, "--seed", 1,
                             *self.schedule("1s cut n0 <-> n1,n2"), "--expect-recovery", wait, "--serving-nodes", serving,
@@ -147,6 +158,13 @@ class Budget(Search):
         run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none", *node("leaks-timers", 0.01),
                         tests=6, status=2)
         self.assertGreater(run.results["runaways"], 0)
+
+    def test_a_node_whose_timers_keep_it_from_its_input_is_stopped_and_named(self):
+        run = self.hunt("-w", "unique-ids", "--exact-node-count", 1, "--kinds", "none", *node("leaks-quietly"),
+                        tests=6, status=2)
+        explanation = "n0 ran in a busy loop and did not read its stdin"
+        self.assertIn(explanation, run.said)
+        self.assertIn(explanation, self.bruit(*printed_command(run), status=2).said)
 
     def test_the_budget_is_one_of_ten_seconds_and_steady_messages_are_no_runaway(self):
         flags = ["-w", "unique-ids", "--node-count", 2, "--rate", 1, "--time-limit", 25, "--seed", 1]

@@ -187,8 +187,9 @@ class Node {
     if (state != saved_state_) text = saved_state_ = state;
     for (; saved_ < last(); ++saved_)
       text += "[\"entry\"," + to_string(saved_ + 1) + "," + log_[saved_ + 1].json() + "]\n";
+    if (text.empty()) return;
     write_all(journal_, text);
-    if (syncs && !text.empty() && fsync(journal_) != 0) std::exit(1);
+    if (syncs && fsync(journal_) != 0) std::exit(1);
   }
   void load() {
     journal_ = open((directory_ + "/journal").c_str(), O_RDWR | O_CREAT | O_APPEND, 0644);

@@ -224,7 +224,9 @@ void add_test_command(CLI::App& app, int& exit_code) {
       ->type_name("FILE");
   command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
-  command->add_option("arguments", state->arguments, "Pass these arguments to the node program");
+  command->add_option(
+      "arguments", state->arguments,
+      "Pass these arguments to the node program. {node} becomes a new directory for each node");
   command->footer(
       "Results are written to store/<workload>/<time>/. See docs/workbench/results.md, and "
       "docs/workbench/faults.md for faults.\n"

@@ -52,6 +52,18 @@ def leaks_timers(request):
     reply(request, id=unique_id(request))
 
 
+def multiply():
+    after(0.05, lambda: multiply())
+    after(0.06, lambda: multiply())
+
+
+def leaks_quietly(request):
+    """Its first request starts timers that multiply and send nothing. Timers that are due come before input."""
+    if not timers:
+        multiply()
+    reply(request, id=unique_id(request))
+
+
 def chatters(request):
     """A correct node with one repeating timer."""
     if request["body"]["type"] != "beat":
@@ -105,7 +117,7 @@ def commit_group():
     group, waiting[:] = waiting[:], []
     journal.writelines(json.dumps(request["body"]) + "\n" for request in group)
     journal.flush()
-    if "late" not in ARGUMENTS:
+    if "late" not in ARGUMENTS and not all(f"late-{request['body']['type']}" in ARGUMENTS for request in group):
         os.fdatasync(journal)
     while "overlap" in ARGUMENTS and select.select([0], [], [], 0)[0]:
         receive()
@@ -119,7 +131,8 @@ def commit_group():
 
 def commits_groups(request):
     """Its arguments are a directory, the seconds for which it collects a group, and `late` (it syncs after its
-    replies), `overlap` (it also acknowledges what arrived during the sync) or `right`."""
+    replies), `late-cas` (it does so only for that type), `overlap` (it also acknowledges what arrived during the sync)
+    or `right`."""
     waiting.append(request)
     if len(waiting) == 1:
         after(float(ARGUMENTS[1]), lambda: commit_group())
@@ -182,7 +195,9 @@ handle = globals()[KIND.replace("-", "_")]
 state, waiting = {}, []
 journal = open_journal() if handle is commits_groups else None
 while True:
-    if select.select([0], [], [], max(0, timers[0][0] - time.monotonic()) if timers else None)[0]:
+    if handle is leaks_quietly and timers and timers[0][0] <= time.monotonic():
+        heapq.heappop(timers)[2]()
+    elif select.select([0], [], [], max(0, timers[0][0] - time.monotonic()) if timers else None)[0]:
         receive()
     else:
         heapq.heappop(timers)[2]()

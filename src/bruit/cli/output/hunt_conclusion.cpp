@@ -114,6 +114,8 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   if (hunt.result.progress.is_shrinking_cut_short && hunt.was_shrinking_wanted) {
     say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
            hunt.was_interrupted ? "" : " To let it go on, raise --shrink-for or --shrink-tests.");
+  } else if (!hunt.was_shrinking_wanted) {
+    say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
   say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n",
          describe_conditions(find.test, find.is_minimal), in_words(workbench::size_of(find.test)),

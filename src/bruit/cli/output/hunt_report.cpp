@@ -217,15 +217,15 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     return fmt::format("Every test ended before any operation completed. For example: {}\n",
                        progress.why_undecided);
   }
-  std::string text =
-      describe_faults_tried(progress, plan) + (plan.sockets ? "" : describe_time(progress));
+  std::string text = describe_ignored(progress) + describe_faults_tried(progress, plan) +
+                     (plan.sockets ? "" : describe_time(progress));
   if (progress.time_scale) {
-    text += fmt::format("The cluster's time scale is {}; {} long, in multiples of it.\n",
+    text += fmt::format("The cluster's time scale is {}, and {} long.\n",
                         core::format_duration(progress.time_scale->unit),
                         workbench::count_of(progress.long_tests, "test") +
                             (progress.long_tests == 1 ? " was" : " were"));
   }
-  text += describe_aims(progress) + what_faults_met(progress, plan) + describe_ignored(progress);
+  text += describe_aims(progress) + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);

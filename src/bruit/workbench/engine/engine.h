@@ -57,7 +57,8 @@ std::string_view to_string(Phase phase);
 // Why a test ended before its last read, for people.
 struct EarlyEnd {
   // `abandoned`: the host cannot run a node that may be correct, so the test is inconclusive.
-  // `over_budget`: the test exceeded TestOptions::event_limit, and is inconclusive too.
+  // `over_budget`: the test exceeded TestOptions::event_limit, or the `node` is stuck in a loop.
+  // It is inconclusive too.
   enum class Kind : std::uint8_t { failure, interrupt, abandoned, over_budget };
   Kind kind{};
   std::string reason;

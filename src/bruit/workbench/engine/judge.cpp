@@ -312,7 +312,7 @@ class Judge {
       finding.kind = finding_kinds::needs_real_time;
       finding.severity = Severity::doubt;
     } else if (end.kind == EarlyEnd::Kind::over_budget) {
-      finding.kind = finding_kinds::event_limit;
+      finding.kind = end.node ? finding_kinds::runaway : finding_kinds::event_limit;
       finding.severity = Severity::doubt;
     } else if (end.is_timeout && evidence_.history.ops.empty()) {
       // On a busy machine, a correct node may be slow to start.

@@ -20,6 +20,7 @@ using std::chrono::milliseconds;
 constexpr std::uint64_t first_aimed_stream = std::uint64_t{1} << 40U;
 constexpr std::uint64_t aimed_seeds = 1'000'000;
 
+constexpr std::int32_t burst_count = 2;
 constexpr std::uint32_t burst_changes = 16;
 constexpr microseconds burst_length(4000);
 // From the crash to the reads. A server needs some seconds to start, even if it is quick otherwise.
@@ -36,6 +37,14 @@ constexpr milliseconds third_transaction_delay(2);
 
 microseconds draw_below(Random& random, microseconds bound) {
   return microseconds(random.below(static_cast<std::uint64_t>(bound.count())));
+}
+
+// A node may store a `cas` in another way than a write.
+Invocation change_in_burst(Workload workload, std::int32_t burst, std::int32_t key) {
+  Invocation change = change_of(workload, key);
+  if (workload != Workload::lin_kv || burst == 0) return change;
+  const std::int32_t written = change.arguments[1];
+  return {Verb::cas, {key, written + burst - 1, written + burst}};
 }
 
 // The operation that shows whether `change` was lost. The other workloads have final reads.
@@ -100,17 +109,20 @@ HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number) {
   test.warm_up = 2 * time_unit(plan);
   test.request_timeout = client_patience(plan);
   auto& operations = test.scenario.operations.emplace();
-  for (std::uint32_t key = 0; key < burst_changes; ++key) {
-    operations.push_back({.at = draw_below(random, burst_length),
-                          .client = static_cast<std::uint32_t>(random.below(test.nodes)),
-                          .what = change_of(plan.workload, static_cast<std::int32_t>(key)),
-                          .is_for_node = true});
+  Duration begin{};
+  for (std::int32_t burst = 0; burst < burst_count; ++burst, begin += *test.request_timeout) {
+    for (std::int32_t key = 0; key < std::int32_t{burst_changes}; ++key) {
+      operations.push_back({.at = begin + draw_below(random, burst_length),
+                            .client = static_cast<std::uint32_t>(random.below(test.nodes)),
+                            .what = change_in_burst(plan.workload, burst, key),
+                            .is_for_node = true});
+    }
   }
   sort_by(operations, &TimedOperation::at);
   // A power cut loses all that a kill loses.
   const bool cuts_power =
       plan.allows(HuntFault::power_cut) && (!plan.allows(HuntFault::kill) || random.chance(0.75));
-  crash_at(plan, test, *test.request_timeout, all_nodes_of(test), cuts_power);
+  crash_at(plan, test, begin, all_nodes_of(test), cuts_power);
   return test;
 }
 

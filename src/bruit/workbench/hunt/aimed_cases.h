@@ -1,9 +1,10 @@
 // Tests that aim at a moment which random tests hardly ever hit. They need virtual time.
 //
 // A node that acknowledges a change before it is durable loses it only if it crashes within a
-// fraction of a millisecond. So a pilot test sends a burst of changes, and later tests repeat that
-// run exactly, up to a crash 1 µs after one of its replies. The burst matters, because a node may
-// acknowledge too early only the changes that arrive during a sync.
+// fraction of a millisecond. So a pilot test sends bursts of changes, and later tests repeat that
+// run exactly, up to a crash 1 µs after one of its replies. A burst matters, because a node may
+// acknowledge too early only the changes that arrive during a sync. The first burst creates the
+// keys, and the second changes them.
 //
 // An anomaly of transactions may need three of them to overlap in one way. So a test has many
 // rounds on two new keys each, in which a transaction crosses its mirror image.

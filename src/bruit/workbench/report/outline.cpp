@@ -60,13 +60,15 @@ void add_leaders(const RunRecord& record, Duration time_scale, Duration until,
       terms.push_back({message, message.sent});
     }
   }
-  if (terms.empty()) return;
-  // Nodes that gossip all send the type all the time.
+  // Nodes that gossip all send the type all the time, or at intervals above the time scale.
+  const auto is_instant = [](const Term& term) { return term.end == term.first.sent; };
+  if (2 * std::ranges::count_if(terms, is_instant) >= std::ssize(terms)) return;
   Duration total{};
   for (const Term& term : terms) total += term.end - term.first.sent;
   const Duration whole = std::min(until, record.messages.back().sent) - terms.front().first.sent;
   if (4 * total > 3 * record.node_count() * whole) return;
   for (const auto& [first, end] : terms) {
+    if (end < Duration::zero()) continue;
     lines.push_back({first.sent, fmt::format("{} leads until {} ms: it keeps sending {}",
                                              record.nodes[first.from], whole_milliseconds(end),
                                              excerpt(record.types[first.type].name))});

@@ -47,6 +47,7 @@ class SandboxedRun {
 
  private:
   static constexpr auto watch_interval = std::chrono::milliseconds(100);
+  static constexpr Duration stuck_time = std::chrono::seconds(3);
 
   bool is_interrupted() const { return stop_ != nullptr && *stop_; }
 
@@ -65,7 +66,7 @@ class SandboxedRun {
       return engine_.end_early(
           {EarlyEnd::Kind::failure, "no event is scheduled, but the test has not ended"});
     }
-    if (is_over_budget(*due)) return;
+    if (is_over_budget(*due) || has_stuck_node()) return;
     engine_.run_next(host_.waits_for_outside() ? sleep_towards(*due) : *due);
     if (!timing_.first_operation && engine_.phase() >= Phase::load) {
       timing_.first_operation = std::chrono::system_clock::now();
@@ -91,6 +92,20 @@ class SandboxedRun {
          fmt::format("The test was stopped, because it had more than {} events, such as messages "
                      "and timers, within {}. If that is intended, raise --event-limit.",
                      *limit, core::format_duration(event_window))});
+    return true;
+  }
+
+  // Timers that are always due wake nobody, so they are no events. They keep a node from its input.
+  bool has_stuck_node() {
+    if (!engine_.options().event_limit) return false;
+    const std::optional<std::uint32_t> node = host_.stuck_node(stuck_time);
+    if (!node) return false;
+    engine_.end_early(
+        {EarlyEnd::Kind::over_budget,
+         fmt::format("The test was stopped, because {} ran in a busy loop and did not read its "
+                     "stdin for {}. Check for an infinite loop, or for timers that multiply.",
+                     engine_.options().nodes[*node], core::format_duration(stuck_time)),
+         *node});
     return true;
   }
 

@@ -38,7 +38,7 @@ std::vector<Success> successes_in(const History& history, const HuntCase& test) 
   const std::string_view change = to_string(change_of(test.workload, 0).verb);
   std::vector<Success> successes;
   for (const Op& op : history.ops) {
-    if (op.type != OpType::ok || op.f != change) continue;
+    if (op.type != OpType::ok || (op.f != change && op.f != to_string(Verb::cas))) continue;
     successes.push_back({cluster.node_of(op.process), op.time});
   }
   return successes;
@@ -54,7 +54,7 @@ std::string describe_timeouts(const History& history) {
     last = &op;
   }
   if (last == nullptr) return {};
-  return fmt::format("\n{} timed out without a reply; the last was a `{}` {}",
+  return fmt::format("\n{} timed out without a reply; the last was the `{}` {}",
                      count_of(count, "operation"), last->f, at_time(last->time));
 }
 

@@ -199,6 +199,8 @@ void SandboxHost::run(std::uint32_t index) {
   }
   advance_network();
   collect_incidents(index);
+  node.unread_since =
+      process.unread_bytes() > 0 ? std::optional(node.unread_since.value_or(now_)) : std::nullopt;
   if (const auto status = process.sandbox().status()) {
     process.end_stdout_line();
     failure_ = failure_.empty() ? early_end_text(describe_end(*status)) +
@@ -247,6 +249,20 @@ void SandboxHost::collect_incidents(std::uint32_t index) {
     if (std::find(incidents_.begin(), incidents_.end(), seen) != incidents_.end()) continue;
     incidents_.push_back(std::move(seen));
   }
+}
+
+std::optional<std::uint32_t> SandboxHost::stuck_node(Duration length) const {
+  if (sockets_) return std::nullopt;
+  for (const auto& [index, incident] : incidents_) {
+    const Node& node = nodes_[index];
+    if (incident.kind != platform::Incident::Kind::polls || !node.process || node.is_paused ||
+        !node.unread_since) {
+      continue;
+    }
+    // The time of its last run counts, since it reads what waited for the end of a pause.
+    if (node.busy_until - *node.unread_since >= length) return index;
+  }
+  return std::nullopt;
 }
 
 void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {

@@ -77,6 +77,9 @@ class SandboxHost final : public Host {
   platform::Tracer::ChangedInputs changed_files() const;
   // Of all incarnations, in the order in which they were seen.
   const std::vector<NodeIncident>& incidents() const { return incidents_; }
+  // A node that has run in a busy loop, and has left input unread for at least `length`. With
+  // sockets there is none, because the loop may be that of a server.
+  std::optional<std::uint32_t> stuck_node(Duration length) const;
   // Null without TestOptions::sockets.
   const SocketHosts* sockets() const { return sockets_ ? &*sockets_ : nullptr; }
   // The end of the log of the node's server, in the form of last_words().
@@ -97,6 +100,7 @@ class SandboxHost final : public Host {
     bool is_paused = false;
     bool has_input = false;  // since it last ran
     Time busy_until{};
+    std::optional<Time> unread_since{};       // while it leaves input on its stdin
     Time requested_tick = Time::max();        // the earliest one that is still to come
     std::unique_ptr<ServerLog> server_log{};  // null without a server
   };
