@@ -121,7 +121,7 @@ class Recovery(Search):
 
     def test_a_node_may_rely_on_its_services_in_a_workload_with_final_reads(self):
         run = self.hunt("-w", "g-counter", "--exact-node-count", 2, "--kinds", "loss",
-                        *python(WRONG_NODES / "right_node.py", "shared"), tests=60)
+                        *python(WRONG_NODES / "right_node.py", "shared"), tests=60, seed=2)
         self.assertGreater(run.results["checked_recovery"], 0)
 
     def test_nodes_that_all_send_beats_have_no_leader(self):
