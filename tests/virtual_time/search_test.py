@@ -32,7 +32,8 @@ class Kinds(Search):
     def test_a_fault_that_no_test_can_have_makes_the_search_inconclusive(self):
         flags = ["-w", "unique-ids", "--node-count", 1]
         run = self.hunt(*flags, "--kinds", "cut,pause", *node("chatters", 1), tests=20, status=2)
-        self.assertEqual(run.results["gaps"], ["No test with a verdict had the fault cut. It needs at least two nodes."])
+        self.assertEqual(run.results["gaps"],
+                         ["No test with a verdict had the fault cut. It needs at least two nodes."])
         self.assertRegex(self.hunt(*flags, *node("chatters", 1), tests=20).said, "No test had loss, duplicate, hold")
 
     def test_a_few_tests_are_not_enough(self):
@@ -132,8 +133,8 @@ class Recovery(Search):
 
     def recover(self, *arguments, wait, serving=3, status=0):
         return self.virtual("-w", "unique-ids", "--node-count", 3, "--time-limit", 3, "--seed", 1,
-                            *self.schedule("1s cut n0 <-> n1,n2"), "--expect-recovery", wait, "--serving-nodes", serving,
-                            *node("stops-for-good", 0.1, *arguments), status=status)
+                            *self.schedule("1s cut n0 <-> n1,n2"), "--expect-recovery", wait,
+                            "--serving-nodes", serving, *node("stops-for-good", 0.1, *arguments), status=status)
 
     def test_the_flags_say_how_many_nodes_must_serve_and_when(self):
         run = self.recover(wait="30s", status=1)
