@@ -135,7 +135,7 @@ std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t
   std::vector<Event> events;
   events.reserve(record.faults.size());
   for (const Note& fault : record.faults) events.push_back({fault.at, fault.text});
-  // In a cluster that is down for good, the nodes that keep sending are candidates.
+  // In a cluster that stays down, the nodes that keep sending are candidates.
   const std::optional<Duration> heal = failed_heal(record);
   add_leaders(record, time_scale, heal ? last_success(record.history) : Duration::max(), events);
   add_operations(record, failure ? failure->operations : std::span<const NamedOperation>(), events);

@@ -301,10 +301,6 @@ bool has_blind_final_polls(const MessageHistory& messages, const History& histor
   return is_blind;
 }
 
-}  // namespace
-
-namespace {
-
 // Calls `visit(cases, name)` for each type of error that is not a cycle.
 template <typename Visit>
 void visit_errors(const KafkaResult& result, const Visit& visit) {

@@ -254,13 +254,9 @@ void SandboxHost::collect_incidents(std::uint32_t index) {
 std::optional<std::uint32_t> SandboxHost::stuck_node(Duration length) const {
   if (sockets_) return std::nullopt;
   for (const auto& [index, incident] : incidents_) {
-    const Node& node = nodes_[index];
-    if (incident.kind != platform::Incident::Kind::polls || !node.process || node.is_paused ||
-        !node.unread_since) {
-      continue;
-    }
-    // The time of its last run counts, since it reads what waited for the end of a pause.
-    if (node.busy_until - *node.unread_since >= length) return index;
+    const std::optional<Time> since = nodes_[index].unread_since;
+    const bool polls = incident.kind == platform::Incident::Kind::polls;
+    if (polls && since && now_ - *since >= length) return index;
   }
   return std::nullopt;
 }
@@ -271,6 +267,7 @@ void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
   advance_network();
   node.process->drain_stderr();
   node.process.reset();
+  node.unread_since.reset();
   if (node.server_log) node.server_log->note("the server was killed");
   advance_network();
 }
@@ -310,7 +307,10 @@ void SandboxHost::restart(std::uint32_t index, Time now) {
   }
 }
 
-void SandboxHost::pause(std::uint32_t index, Time) { nodes_[index].is_paused = true; }
+void SandboxHost::pause(std::uint32_t index, Time) {
+  nodes_[index].is_paused = true;
+  nodes_[index].unread_since.reset();
+}
 
 void SandboxHost::resume(std::uint32_t index, Time now) {
   now_ = now;

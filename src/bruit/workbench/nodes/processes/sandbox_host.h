@@ -100,7 +100,7 @@ class SandboxHost final : public Host {
     bool is_paused = false;
     bool has_input = false;  // since it last ran
     Time busy_until{};
-    std::optional<Time> unread_since{};       // while it leaves input on its stdin
+    std::optional<Time> unread_since{};       // while it runs and leaves input on its stdin
     Time requested_tick = Time::max();        // the earliest one that is still to come
     std::unique_ptr<ServerLog> server_log{};  // null without a server
   };
