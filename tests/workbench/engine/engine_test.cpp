@@ -459,11 +459,11 @@ TEST_F(PartitionedEngineTest, HealsWhenTheLoadIsOver) {
 
 TEST(Phases, HaveNamesForPeople) {
   std::set<std::string_view> names;
-  for (const auto phase : {Phase::init, Phase::topology, Phase::load, Phase::drain,
+  for (const auto phase : {Phase::init, Phase::topology, Phase::warm_up, Phase::load, Phase::drain,
                            Phase::recovery_check, Phase::quiet, Phase::final_reads, Phase::done}) {
     names.insert(to_string(phase));
   }
-  EXPECT_EQ(names.size(), 7U);
+  EXPECT_EQ(names.size(), 9U);
 }
 
 }  // namespace
