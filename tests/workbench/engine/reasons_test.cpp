@@ -331,6 +331,22 @@ TEST(Reasons, OnlyNodesAreToldToTellEachOtherWhatWasWritten) {
               Not(Contains(HasSubstr("Check that writes are replicated"))));
 }
 
+TEST(Reasons, AWriteThatIsLostAfterACrashPointsToTheDisk) {
+  const auto pair = [](int value) { return Edn(EdnVector{{0, value}}); };
+  for (const std::string fault : {"power-cut n0", "kill n0", "pause n0"}) {
+    HistoryBuilder builder;
+    for (const int value : {1, 2}) {
+      builder.append(OpType::invoke, {0}, "write", pair(value));
+      builder.append(OpType::ok, {0}, "write", pair(value));
+    }
+    builder.append(OpType::info, Process::nemesis(), "fault", Edn(fault));
+    builder.append(OpType::invoke, {0}, "read", pair(1)).append(OpType::ok, {0}, "read", pair(1));
+    EXPECT_THAT(reasons(Workload::lin_kv, builder),
+                Contains(HasSubstr(fault == "pause n0" ? ". Check that each operation"
+                                                       : "Check that a write is synced")));
+  }
+}
+
 // That there is no key yet is no reason why all others failed.
 TEST(Reasons, AnErrorThatRightNodesGiveTooIsNoExample) {
   HistoryBuilder builder;

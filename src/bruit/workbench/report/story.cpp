@@ -296,14 +296,9 @@ std::string marked_text(const NamedOperation& operation) {
 std::string title_of_story(const RunRecord& record) {
   const std::optional<Failure> failure = find_failure(record);
   if (!failure) return "Messages of one failing run:";
-  const auto milliseconds = [](Duration time) {
-    return std::chrono::floor<std::chrono::milliseconds>(time).count();
-  };
-  return fmt::format("Messages of one failing run, {} {} ms. >> marks what the verdict names:",
-                     failure->from < Duration::zero()
-                         ? "until"
-                         : fmt::format("from {} to", milliseconds(failure->from)),
-                     std::max<std::int64_t>(0, milliseconds(failure->to)));
+  const auto end = std::chrono::floor<std::chrono::milliseconds>(failure->to).count();
+  return fmt::format("Messages of one failing run, until {} ms. >> marks what the verdict names:",
+                     std::max<std::int64_t>(0, end));
 }
 
 std::string story_of(const RunRecord& record, std::size_t lines_most) {

@@ -10,8 +10,8 @@
 
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/check/set/mistaken_kind.h"
-#include "bruit/workbench/warnings/refused_reads.h"
 #include "bruit/workbench/check/set/set_full.h"
+#include "bruit/workbench/warnings/refused_reads.h"
 
 namespace bruit::workbench {
 namespace {
@@ -203,7 +203,7 @@ constexpr std::array<Wording, 37> wordings{{
     {"poll-below", "returned", "message(s) below the requested offset; the first: "},
     {"unread-tail", "did not return the end of",
      "log(s) within ten seconds of final polls; the first: "},
-    {"mostly-refused", "failed", "operation(s) without a fault, so the verdict covers little: "},
+    {"mostly-refused", "failed", "operation(s) without a fault, so few results could be checked: "},
     {"final-read-refused", "failed", "final read(s), so the final state was not checked: "},
     {"own-write-ignored", "ignored an earlier write on the same node in", "read(s); the first: "},
     {"not-replicated", "showed no replication in",

@@ -35,6 +35,14 @@ std::string blame_failed_write(const KeyResult& key, const History& history,
           : "Record an operation that may have taken effect as :info, not as :fail.");
 }
 
+bool has_crash_before(const Op& reply, const History& history) {
+  return std::ranges::any_of(history.ops, [&](const Op& op) {
+    if (!op.process.is_nemesis() || op.index > reply.index) return false;
+    const auto* const fault = op.edn().get_if<std::string>();
+    return fault != nullptr && (fault->starts_with("kill ") || fault->starts_with("power-cut "));
+  });
+}
+
 // The source and the time of the reply that does not fit, and its likely cause.
 std::string witness_of(const KeyResult& key, const History& history, const Speakers& speakers,
                        bool needs_advice) {
@@ -54,7 +62,10 @@ std::string witness_of(const KeyResult& key, const History& history, const Speak
           "answers a read from outdated state.";
     }
   } else if (needs_advice && speakers.gives_advice()) {
-    text += " Check that each operation acts atomically on the latest value.";
+    text += has_crash_before(reply, history)
+                ? " A node had crashed before. Check that a write is synced before it is "
+                  "acknowledged, and that each operation acts atomically on the latest value."
+                : " Check that each operation acts atomically on the latest value.";
   }
   return text;
 }
