@@ -193,7 +193,12 @@ class Availability(Case):
         if Path("/proc/sys/kernel/randomize_va_space").read_text() == "0\n":
             self.skipTest("this system never randomises addresses")
         run = self.awkward("show_randomness", preexec_fn=refusing(SYS_PERSONALITY))
-        self.assertEqual((run.results["repeatable"], run.results["not-repeatable-because"]), (False, [ASLR]))
+        self.assertEqual((run.results["repeatable"], run.obstacles), (False, []))
+        self.assertIn(ASLR, run.results["not-repeatable-because"])
+        hunt = self.bruit("hunt", "-w", "echo", "--tests", 1, *python(NODES / "awkward.py", "show_randomness"),
+                          status=2, preexec_fn=refusing(SYS_PERSONALITY))
+        for text in run.said, hunt.said:
+            self.assertRegex(" ".join(text.split()), f"note: .*{ASLR}. .* --security-opt seccomp=unconfined")
 
     def test_a_run_in_real_time_says_so(self):
         run = self.bruit("test", "-w", "echo", "--time-limit", 0.2, "--rate", 50, "--node-count", 1,

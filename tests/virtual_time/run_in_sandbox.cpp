@@ -5,6 +5,7 @@
 #include <array>
 #include <csignal>
 #include <iostream>
+#include <set>
 #include <string>
 
 #include "bruit/platform/linux/sandbox/call_classes.h"
@@ -18,9 +19,18 @@ namespace sandbox = bruit::platform::sandbox;
 
 void print_classes() {
   constexpr std::array names{"emulated", "absent", "harmless", "reported"};
+  std::set<long> classified;
   for (const auto& [number, call_class] : sandbox::classified_calls()) {
     std::cout << number << ' ' << sandbox::name_of_call(number) << ' '
               << names.at(static_cast<std::size_t>(call_class)) << '\n';
+    classified.insert(number);
+  }
+  constexpr long number_max = 1000;
+  for (long number = 0; number <= number_max; ++number) {
+    const std::string name = sandbox::name_of_call(number);
+    if (name.ends_with("()") && !classified.contains(number)) {
+      std::cout << number << ' ' << name << " none\n";
+    }
   }
 }
 

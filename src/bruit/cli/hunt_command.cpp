@@ -44,6 +44,7 @@
 #include "bruit/workbench/runs/process_jobs.h"
 #include "bruit/workbench/runs/shims.h"
 #include "bruit/workbench/runs/strategy_jobs.h"
+#include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 
 namespace bruit::cli {
@@ -190,6 +191,10 @@ struct HuntCommand {
       say("note: virtual time is unavailable here ({}). Tests skip only the time in which no node "
           "has a timer, and a failure may not repeat\n",
           *obstacle);
+    } else if (!hunts_strategy() && plan.virtual_time) {
+      for (const auto& [cause, remedy] : workbench::system_obstacles()) {
+        say("note: a failure may not repeat: {}. {}\n", cause, remedy);
+      }
     }
     if (app->count("--for") > 0 &&
         workbench::is_bare_number(app->get_option("--for")->results().back())) {

@@ -1,6 +1,6 @@
 // Runs unmodified programs in virtual time: one thread at a time, on a clock that the caller owns.
 //
-// Only Linux on x86-64 has an implementation (linux/sandbox/README.md). Elsewhere
+// Only Linux on x86-64 and arm64 has an implementation (linux/sandbox/README.md). Elsewhere
 // sandbox_obstacle() says so, and the constructor of Tracer throws. A sandbox is no security
 // boundary: the program keeps its access to files, and to the real network unless there is a
 // virtual one.
@@ -26,6 +26,10 @@ namespace bruit::platform {
 
 // Runs a self-test, which takes milliseconds. Returns why sandboxes do not work here, or nothing.
 std::optional<std::string> sandbox_obstacle();
+// False if the system enforces address randomisation, which some runtimes use as a seed.
+bool can_fix_addresses();
+// False if programs in a sandbox can read the CPU's real counter, as on arm64 before Linux 6.12.
+bool can_hide_counter();
 
 // A host with namespaces sees these directories empty, and its own directory below the next one.
 inline constexpr std::array host_private_directories{"/run", "/dev/shm"};
@@ -64,8 +68,6 @@ class Tracer {
   Tracer(const Tracer&) = delete;
   Tracer& operator=(const Tracer&) = delete;
 
-  // False if the system enforces address randomisation, which some runtimes use as a seed.
-  bool has_fixed_addresses() const;
   // The files that a program has opened for reading, and that were written since this was created.
   struct ChangedInputs {
     // The programs have opened these for writing, or created files next to them. It also has the

@@ -242,6 +242,25 @@ def timeouts():
 
 
 @case
+def signals_during_waits():
+    """The C library's calls, because Python would repeat an interrupted one."""
+    library, results = ctypes.CDLL(None, use_errno=True), []
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    signal.setitimer(signal.ITIMER_REAL, 0.01, 0.01)
+    for interrupts in True, False:
+        signal.siginterrupt(signal.SIGALRM, interrupts)
+        (a, b), listener, client = pair(), socket.create_server(ANY_PORT), socket.socket()
+        for call, arguments, end in ((library.read, (a.fileno(), ctypes.create_string_buffer(1), 1), (b.send, [b"x"])),
+                                     (library.accept, (listener.fileno(), None, None),
+                                      (client.connect, [listener.getsockname()]))):
+            if not interrupts:
+                threading.Timer(0.1, *end).start()
+            results.append("done" if call(*arguments) > 0 else os.strerror(ctypes.get_errno()))
+    signal.setitimer(signal.ITIMER_REAL, 0)
+    return results
+
+
+@case
 def options():
     a = socket.socket()
     a.setsockopt(IPPROTO_TCP, socket.TCP_NODELAY, 1)

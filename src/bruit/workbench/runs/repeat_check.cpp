@@ -112,7 +112,7 @@ std::optional<std::string> RepeatCheck::run_again(
   if (stop != nullptr && *stop) return "The second run was interrupted, so nothing was compared.";
   const std::string differences = describe_differences(options, folder_, folder);
   if (differences.empty() && first.trace_hash == second.trace_hash) {
-    first.was_repeated = true;
+    first.note_same_second_run();
     std::filesystem::remove_all(folder);
     return std::nullopt;
   }

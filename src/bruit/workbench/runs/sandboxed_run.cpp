@@ -10,6 +10,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
+#include "bruit/workbench/runs/system_obstacles.h"
 
 namespace bruit::workbench {
 namespace {
@@ -124,9 +125,7 @@ class SandboxedRun {
                              .environment_hash = hash_of_environment(),
                              .shared_files = std::move(shared_files),
                              .foreign_files = std::move(foreign_files)};
-    if (!host_.has_fixed_addresses()) {
-      result.obstacles.emplace_back("this system enforces address randomisation");
-    }
+    for (const SystemObstacle& each : system_obstacles()) result.obstacles.emplace_back(each.cause);
     if (const SocketHosts* const sockets = host_.sockets()) {
       result.traffic = sockets->traffic().totals();
       if (const auto& why = sockets->why_paths_vary()) {

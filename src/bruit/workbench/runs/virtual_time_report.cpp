@@ -9,11 +9,26 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/runs/system_obstacles.h"
 #include "bruit/workbench/trace/trace_hash.h"
 
 extern char** environ;  // POSIX declares it in no header
 
 namespace bruit::workbench {
+namespace {
+
+const char* promise_of(const VirtualTimeReport& report) {
+  if (report.obstacles.size() == 1 && report.obstacles.front() == real_counter.cause) {
+    return "not known to repeat (--check-repeat verifies it)";
+  }
+  if (!report.obstacles.empty()) return "not repeatable";
+  if (report.was_repeated) return "repeatable, and a second run was the same";
+  // A server has many more ways to observe the real machine than a node has.
+  return report.traffic ? "repeatable as far as bruit knows (--check-repeat verifies it)"
+                        : "repeatable";
+}
+
+}  // namespace
 
 void VirtualTimeReport::add(std::span<const SandboxHost::NodeIncident> incidents,
                             std::span<const std::string> node_names) {
@@ -36,26 +51,29 @@ void VirtualTimeReport::set_trace_hash(std::uint64_t of_messages) {
   trace_hash = traffic ? joint_hash(std::array{of_messages, traffic->hash}) : of_messages;
 }
 
+void VirtualTimeReport::note_same_second_run() {
+  was_repeated = true;
+  std::erase(obstacles, real_counter.cause);
+}
+
 std::string VirtualTimeReport::describe() const {
   const std::string in_real_time =
       waited >= std::chrono::milliseconds(100)
           ? fmt::format(", {:.1f} s of it in real time", seconds_of(waited))
           : "";
-  // A server has many more ways to observe the real machine than a node has.
-  const char* const promise = !obstacles.empty() ? "not repeatable"
-                              : was_repeated     ? "repeatable, and a second run was the same"
-                              : traffic
-                                  ? "repeatable as far as bruit knows (--check-repeat verifies it)"
-                                  : "repeatable";
   return fmt::format("virtual time: {:.1f} s{}; {}; trace hash {:016x}, environment {:016x}",
-                     seconds_of(simulated), in_real_time, promise, trace_hash, environment_hash);
+                     seconds_of(simulated), in_real_time, promise_of(*this), trace_hash,
+                     environment_hash);
 }
 
 std::vector<std::string> VirtualTimeReport::notes() const {
   std::vector<std::string> all;
   all.reserve(obstacles.size() + remarks.size());
   for (const std::string& obstacle : obstacles) {
-    all.push_back(fmt::format("The run is not repeatable: {}.", obstacle));
+    const std::string_view remedy = remedy_for(obstacle);
+    all.push_back(remedy.empty()
+                      ? fmt::format("The run is not repeatable: {}.", obstacle)
+                      : fmt::format("The run may not repeat: {}. {}.", obstacle, remedy));
   }
   for (const std::string& remark : remarks) {
     all.push_back(fmt::format("Virtual time was slow: {}.", remark));

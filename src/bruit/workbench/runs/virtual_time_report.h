@@ -35,6 +35,8 @@ struct VirtualTimeReport {
   // Joins the hash of the messages with that of the traffic.
   void set_trace_hash(std::uint64_t of_messages);
 
+  void note_same_second_run();
+
   // One line, without a line break.
   std::string describe() const;
   // For the verdict.

@@ -77,7 +77,9 @@ Value take_back(const Machine& machine) {
   return value;
 }
 
-// For further calls after a substitute.
+// For further calls after a substitute. The handler must then finish or repeat the call, and must
+// not park the thread. On arm64, the injector cannot restore x7, and the kernel no longer knows how
+// to restart the original call after a signal.
 inline Injector injector_for(const Thread& thread) {
   return {thread.tracee, thread.process->clock_pages + ClockPages::injected_call()};
 }

@@ -21,6 +21,7 @@
 #include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
+#include "bruit/workbench/nodes/processes/foreign_program.h"
 #include "bruit/workbench/nodes/processes/interpreter.h"
 
 namespace bruit::workbench {
@@ -155,6 +156,10 @@ Program::Program(const std::filesystem::path& path, std::vector<std::string> arg
         fmt::format("--bin {}: source code; expected a program. {}", path.string(), advice));
   }
   if (::access(canonical.c_str(), X_OK) != 0) {
+    if (const std::string foreign = describe_foreign_program(canonical); !foreign.empty()) {
+      throw std::invalid_argument(
+          fmt::format("--bin {}: not executable. {}", path.string(), foreign));
+    }
     throw std::invalid_argument(fmt::format("--bin {}: not executable ({}); try chmod +x",
                                             path.string(), std::strerror(errno)));
   }
@@ -189,6 +194,9 @@ bool start_program(const Program& program,
     error = execute(std::move(words));
   }
   if (error != 0) {
+    if (const std::string foreign = describe_foreign_program(program.path()); !foreign.empty()) {
+      throw std::runtime_error(fmt::format("cannot execute {}. {}", program.path(), foreign));
+    }
     throw std::system_error(
         error, std::generic_category(),
         fmt::format("cannot execute {}{}", program.path(), hint(program.path(), error)));

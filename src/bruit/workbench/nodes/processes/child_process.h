@@ -43,7 +43,7 @@ inline constexpr const char* node_directory = "/tmp";
 
 // Calls `execute` with the program's command, and again with /bin/sh in front if the program is a
 // script without a #! line. `execute` returns 0 or the error of execv(). Returns whether sh runs
-// the program. Throws std::system_error with a message for people.
+// the program. Throws std::runtime_error with a message for people.
 bool start_program(const Program& program,
                    const std::function<int(std::vector<std::string>)>& execute);
 
@@ -56,7 +56,7 @@ void allow_files_for_nodes(std::size_t count);
 class ChildProcess {
  public:
   // Starts the program by default in the folder for temporary files, as Maelstrom does, with the
-  // environment of this process. Throws std::system_error.
+  // environment of this process. Throws std::runtime_error.
   explicit ChildProcess(const Program& program, const std::string& directory = node_directory);
   ChildProcess(ChildProcess&& other) noexcept;
   ChildProcess& operator=(ChildProcess&&) = delete;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "bruit/platform/processes.h"
+#include "bruit/workbench/nodes/processes/foreign_program.h"
 #include "bruit/workbench/nodes/processes/node_diagnosis.h"
 #include "bruit/workbench/nodes/processes/process_reports.h"
 
@@ -272,7 +273,8 @@ void ProcessHost::report_end(Node& node) {
 }
 
 std::string ProcessHost::last_words(std::uint32_t index) const {
-  return lines_.describe_swap(index) + workbench::last_words(nodes_[index]->process);
+  return lines_.describe_swap(index) + workbench::last_words(nodes_[index]->process) +
+         foreign_program_words(files_.program().path());
 }
 
 std::string ProcessHost::explain_silence(std::uint32_t index) {

@@ -9,6 +9,7 @@
 
 #include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/nodes/processes/foreign_program.h"
 #include "bruit/workbench/nodes/processes/node_diagnosis.h"
 #include "bruit/workbench/nodes/processes/process_reports.h"
 
@@ -341,7 +342,8 @@ void SandboxHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(in
 std::string SandboxHost::last_words(std::uint32_t index) const {
   const auto& process = nodes_[index].process;
   if (!process) return {};
-  return lines_.describe_swap(index) + workbench::last_words(*process) + server_words(index);
+  return lines_.describe_swap(index) + workbench::last_words(*process) +
+         foreign_program_words(files_.program().path()) + server_words(index);
 }
 
 std::string SandboxHost::server_words(std::uint32_t index) const {

@@ -72,7 +72,6 @@ class SandboxHost final : public Host {
 
   // Whether a node waits for something outside the test, which needs real time to pass.
   bool waits_for_outside() const;
-  bool has_fixed_addresses() const { return tracer_.has_fixed_addresses(); }
   // The files outside the nodes' own directories that nodes have read, and that the test changed.
   platform::Tracer::ChangedInputs changed_files() const;
   // Of all incarnations, in the order in which they were seen.
