@@ -196,6 +196,17 @@ apt_get() {
     apt-get --quiet --yes --option DPkg::Lock::Timeout=300 "$@"
 }
 
+# Where this machine's apt gets Debian's packages from.
+debian_mirror() {
+  # shellcheck disable=SC2016  # apt's own placeholders
+  apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Label: Debian' | head -n 1
+}
+
+proxy_settings() {
+  apt-config dump Acquire::http::Proxy
+  apt-config dump Acquire::https::Proxy
+}
+
 package_lists_are_fresh() {
   local lists=/var/lib/apt/lists
   compgen -G "$lists/*_Packages*" > /dev/null &&

@@ -104,9 +104,39 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [check-servers, check-model]
+        script: [check-servers, check-model, check-arm64]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
+
+  # Podman cannot run within the unprivileged container of the job above.
+  containers:
+    name: check-containers
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: scripts/check-containers
+
+  # All tests of virtual time on a real processor. check-arm64 runs a part of them under emulation.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined --cap-add SYS_PTRACE
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: bash -c 'root=$PWD; source scripts/setup.bash; install_packages build test long node'
+      - run: cmake --preset release -DBRUIT_BENCH=OFF
+      - run: cmake --build build/release
+      # Without virtual time, this fails, whereas the tests would be skipped.
+      - run: build/release/bin/bruit challenge 1 --virtual-time
+      - run: ctest --test-dir build/release --output-on-failure --tests-regex '^(virtual_time|verdicts|servers)\.'

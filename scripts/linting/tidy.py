@@ -22,6 +22,9 @@ HEADER_SUFFIXES = (".h", ".hpp")
 # A unit of this many files spends about as long on the library headers as on its own code.
 FEW_FILES = 5
 ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
+# The folders of the sandbox whose code compiles for only one processor.
+PROCESSORS = {"x86_64": "x86_64-linux-gnu", "arm64": "aarch64-linux-gnu"}
+FOR_PROCESSOR = "--target="
 
 
 @dataclass(frozen=True)
@@ -56,6 +59,8 @@ def unit_of(path: str, commands: dict[str, list[str]], limit_complexity: bool) -
     flags += [f"-I{ROOT / directory}" for directory in ("src", "tests", ".")]
     joins_target = path in commands or path.endswith(HEADER_SUFFIXES)
     target = arguments[arguments.index("-o") + 1].partition(".dir/")[0] if joins_target else path
+    if (triplet := PROCESSORS.get(Path(path).parent.name)) and not triplet.startswith(os.uname().machine):
+        target, flags = triplet, [f"{FOR_PROCESSOR}{triplet}", "-std=c++20", f"-I{ROOT / 'src'}"]
     configured = next(directory for directory in Path(path).parents if (ROOT / directory / ".clang-tidy").exists())
     return Unit(target, compiler, tuple(flags), configured, limit_complexity)
 
@@ -65,7 +70,8 @@ def pooled(units: dict[Unit, list[str]], commands: dict[str, list[str]]) -> dict
     result: dict[Unit, list[str]] = {}
     pools: dict[Unit, list[Unit]] = defaultdict(list)
     for unit, paths in units.items():
-        if len(paths) >= FEW_FILES or any(ENTRY_POINT.search((ROOT / path).read_text()) for path in paths):
+        if (len(paths) >= FEW_FILES or unit.target in PROCESSORS.values()
+                or any(ENTRY_POINT.search((ROOT / path).read_text()) for path in paths)):
             result[unit] = paths
         else:
             # The sources for another platform define the same functions as those in the build.
@@ -95,7 +101,8 @@ def configurations(unit: Unit) -> list[Path]:
 
 def cache_entry(unit: Unit, file: Path, command: list[str]) -> Path | None:
     """Names the marker of a clean result, which depends on every file that the unit includes."""
-    result = subprocess.run([unit.compiler, *unit.flags, "-M", str(file)], capture_output=True, text=True)
+    flags = [flag for flag in unit.flags if not flag.startswith(FOR_PROCESSOR)]  # Only clang has that flag.
+    result = subprocess.run([unit.compiler, *flags, "-M", str(file)], capture_output=True, text=True)
     if result.returncode != 0:
         return None
     inputs = shlex.split(result.stdout.replace("\\\n", " "))[1:] + [str(ROOT / path) for path in configurations(unit)]

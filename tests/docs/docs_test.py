@@ -24,6 +24,9 @@ A comment before a block says more, with commas between:
     <!-- test: not here, WHY --> is not run
     <!-- test: needs virtual time -->  is not run where that is unavailable. Other blocks run without --virtual-time there
     <!-- test: needs program go -->    is not run where that program is missing
+    <!-- test: needs containers -->    is run only by scripts/check-containers, whose files are then in the folder
+
+A block that is the file .bashrc is read before each later command.
 
 The commands of a page run in a folder of its own, one after the other, with BIN in the PATH and as build/release/bin, and with
 examples/ and tests/. Some pages run at once: most of what takes long is waiting.
@@ -121,7 +124,7 @@ class Tester:
         self.source, self.slow = source, slow
         # A version manager's wrapper of python3 starts so slowly that `hunt` could stop shrinking early.
         path = f"{binaries}:{Path(sys.executable).parent}:{os.environ['PATH']}"
-        self.environment = dict(os.environ, PATH=path, COLUMNS="120", TERM="dumb", SOURCE=str(source))
+        self.environment = dict(os.environ, PATH=path, COLUMNS="120", TERM="dumb", SOURCE=str(source), BASH_ENV=".bashrc")
         with tempfile.TemporaryDirectory() as store:
             probe = subprocess.run([binaries / "bruit", "challenge", "1", "--virtual-time", "--store", store], capture_output=True, text=True, check=False)
         self.has_virtual_time = "virtual time is unavailable" not in probe.stderr
@@ -177,6 +180,8 @@ class Tester:
             (folder / name).chmod(0o755)
             return
         if block.marked("not here") is not None:
+            return
+        if block.marked("needs containers") is not None and "BRUIT_CONTAINERS" not in os.environ:
             return
         if block.marked("needs virtual time") is not None and not self.has_virtual_time:
             print(f"{block.page}:{block.line}: skipped, because virtual time is unavailable", flush=True)
@@ -281,6 +286,8 @@ def main():
             (Path(folder) / "build/release/bin").symlink_to(binaries)
             for directory in "examples", "tests":
                 (Path(folder) / directory).symlink_to(source / directory)
+            if "BRUIT_CONTAINERS" in os.environ:
+                shutil.copytree(os.environ["BRUIT_CONTAINERS"], folder, dirs_exist_ok=True)
             for block in blocks_of(source / name, name):
                 tester.run(block, Path(folder))
 
