@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-"""Upgrades three agents with data directories one after the other, while all three publish and write keys.
+"""Upgrades three agents one after the other, while all three publish and write keys.
 
-    bench/agent_upgrade.py OLD_AGENT NEW_AGENT
+    bench/agent_upgrade.py OLD_AGENT NEW_AGENT [--in-memory]
 
-Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. Members of different wire versions
-refuse each other, so the cluster is partitioned until the last upgrade. The script exits with status 1 unless every
-subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also
+Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. The script exits with status 1 unless
+every subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also
 end with the same keys, as the acknowledged writes, deletes and times to live have left them. An old agent without keys
-gets only values until it is upgraded. The script needs redis-py.
+gets only values until it is upgraded.
+
+No agent may refuse a peer, and a key and a value must reach the agents of the other release within 2 s. Releases before
+0.5 have other wire versions, so they need --partitioned, which waives both. The script needs redis-py.
 """
 
 import argparse
@@ -23,13 +25,15 @@ import tempfile
 import threading
 import time
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import redis  # type: ignore
 
 from agent_waiting import PATIENCE, wait_for
 
 BATCH = 10
+CROSSING_MAX = 2  # Seconds.
+REFUSALS = ["peer_wrong_key_total", "peer_foreign_cluster_total", "peer_unknown_version_total", "peer_malformed_total"]
 TTL_SLACK = 2  # Seconds by which a deadline may move in transit and in a restart.
 
 
@@ -50,15 +54,17 @@ class Entry(NamedTuple):
 
 
 class Host:
-    """One data directory and one cursor, with the agent and the subscriber that use them."""
+    """One cursor and perhaps a data directory, with the agent and the subscriber that use them."""
 
-    def __init__(self, directory: Path, name: str, address: str, seeds: list[str]) -> None:
-        self.directory, self.name = directory, name
+    def __init__(self, directory: Path, name: str, address: str, seeds: list[str], is_in_memory: bool) -> None:
+        self.directory, self.name, self.is_in_memory = directory, name, is_in_memory
         self.socket = directory / f"{name}.sock"
-        self.flags = ["--name", name, "--listen", address, "--key-file", "key", "--data-dir", name]
+        self.flags = ["--name", name, "--listen", address, "--key-file", "key"]
+        self.flags += [] if is_in_memory else ["--data-dir", name]
         self.flags += [word for seed in seeds for word in ("--join", seed)]
         self.client = redis.Redis(unix_socket_path=str(self.socket), socket_timeout=PATIENCE, decode_responses=True)
         self.program = ""
+        self.refusals = 0
         self.processes: list[subprocess.Popen[bytes]] = []  # The agent, then the subscriber.
 
     def spawn(self, command: str, *words: str) -> None:
@@ -69,12 +75,17 @@ class Host:
 
     def start(self, program: str) -> None:
         self.program = program
+        if self.is_in_memory:  # The agent is a new member, whose subscriber must get the whole log again.
+            for suffix in "cursor", "values":
+                (self.directory / f"{self.name}.{suffix}").unlink(missing_ok=True)
         self.spawn("run", *self.flags)
         if not wait_for(lambda: self.members() or self.has_failed()) or self.has_failed():
             raise RuntimeError(f"Agent {self.name} did not start:\n{self.log()}")
         self.spawn("subscribe", "t", "--cursor", f"{self.name}.cursor", "--on-gap", f"echo >> {self.name}.gaps")
 
     def stop(self, kills_agent: bool) -> None:
+        status = self.status() if self.processes else {}
+        self.refusals += sum(status.get(counter, 0) for counter in REFUSALS)
         for index, process in enumerate(self.processes):
             if kills_agent and index == 0:
                 process.kill()
@@ -86,10 +97,16 @@ class Host:
     def has_failed(self) -> bool:
         return any(process.poll() is not None for process in self.processes)
 
-    def members(self) -> int:
+    def status(self) -> dict[str, Any]:
         status = subprocess.run([self.program, "status", "--json", "--socket", self.socket], capture_output=True,
                                 timeout=PATIENCE, check=False)
-        return json.loads(status.stdout)["members"] if status.returncode == 0 else 0
+        return dict(json.loads(status.stdout)) if status.returncode == 0 else {}
+
+    def members(self) -> int:
+        return int(self.status().get("members", 0))
+
+    def is_ready(self) -> bool:
+        return bool(self.status().get("ready"))
 
     def log(self) -> str:
         return (self.directory / f"{self.name}.log").read_text()
@@ -225,6 +242,32 @@ def check(host: Host, acknowledged: set[str], allows_repeats: bool) -> bool:
     return is_correct
 
 
+def time_crossing(writer: Host, reader: Host) -> float:
+    """Returns the seconds until the reader has a new key and the value that follows it."""
+    began, token = time.monotonic(), str(time.time_ns())
+    writer.client.set("crossing", token, px=60_000)
+    writer.client.xadd("crossings", {"value": token})
+    while time.monotonic() < began + 5 * CROSSING_MAX:
+        latest = reader.client.xrevrange("crossings", count=1)
+        if latest and latest[0][1].get("value") == token and reader.client.get("crossing") == token:
+            break
+        time.sleep(0.002)
+    return time.monotonic() - began
+
+
+def time_crossings(hosts: list[Host], seconds: float) -> list[float]:
+    """Keeps writing from each release to the other for that long."""
+    pairs = [pair for pair in itertools.permutations(hosts, 2) if pair[0].program != pair[1].program]
+    times: list[float] = []
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        times += [time_crossing(*pair) for pair in pairs]
+        time.sleep(0.1)
+    if pairs:
+        pairs[-1][1].client.delete("crossing")
+    return times
+
+
 def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
     for host in hosts:
         host.start(arguments.old_agent)
@@ -235,15 +278,19 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
     publishers = [Publisher(host, arguments.rate) for host in hosts]
     writers = [Writer(host, arguments.key_rate) for host in hosts]
     clients: list[Publisher | Writer] = [*publishers, *writers]
+    wait_for(lambda: all(host.is_ready() for host in hosts))
     for client in clients:
         client.start()
     time.sleep(arguments.seconds)
     is_loaded = True
+    crossings: list[float] = []
     for host, publisher, writer in zip(hosts, publishers, writers):
         host.stop(arguments.kill)
         before, writes_before = len(publisher.acknowledged), writer.acknowledged
         host.start(arguments.new_agent)
-        time.sleep(arguments.seconds)
+        if not wait_for(host.is_ready):
+            raise RuntimeError(f"Agent {host.name} did not become ready:\n{host.log()}")
+        crossings += time_crossings([] if arguments.partitioned else hosts, arguments.seconds)
         after, writes_after = len(publisher.acknowledged) - before, writer.acknowledged - writes_before
         print(f"{host.name}: upgraded after {before} acknowledged values and {writes_before} changes of keys, "
               f"and acknowledged {after} and {writes_after} more")
@@ -255,7 +302,15 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
     wait_for(lambda: all(acknowledged <= set(host.values()) for host in hosts))
     print(f"{len(acknowledged)} values were acknowledged")
     outcomes = {key: entries for writer in writers for key, entries in writer.outcomes.items()}
-    return all([is_loaded, *(check(host, acknowledged, arguments.kill) for host in hosts), check_keys(hosts, outcomes)])
+    results = [is_loaded, *(check(host, acknowledged, arguments.kill) for host in hosts), check_keys(hosts, outcomes)]
+    for host in hosts:
+        host.stop(kills_agent=True)
+    if not arguments.partitioned:
+        refusals = sum(host.refusals for host in hosts)
+        print(f"{refusals} peers were refused, and the slowest of {len(crossings)} writes reached the other release "
+              f"after {max(crossings):.3f} s")
+        results += [refusals == 0, max(crossings) <= CROSSING_MAX]
+    return all(results)
 
 
 def main() -> int:
@@ -266,13 +321,18 @@ def main() -> int:
     parser.add_argument("--rate", type=int, default=500, help="the most values per second and agent (default: 500)")
     parser.add_argument("--key-rate", type=int, default=200, help="the same for changes of keys (default: 200)")
     parser.add_argument("--kill", action="store_true", help="stop the old agents with SIGKILL; values may then repeat")
+    parser.add_argument("--in-memory", action="store_true", help="run the agents without data directories")
+    parser.add_argument("--partitioned", action="store_true", help="the releases have no common wire version")
     arguments = parser.parse_args()
+    if arguments.in_memory and (arguments.kill or arguments.partitioned):
+        parser.error("an agent in memory must hand over, which --kill and --partitioned prevent")
     with tempfile.TemporaryDirectory(prefix="bruit-upgrade-") as name:
         directory = Path(name)
         (directory / "key").touch(0o600)
         (directory / "key").write_bytes(subprocess.check_output([arguments.old_agent, "keygen"]))
         addresses = free_addresses(3)
-        hosts = [Host(directory, name, address, addresses) for name, address in zip("abc", addresses)]
+        hosts = [Host(directory, name, address, addresses, arguments.in_memory)
+                 for name, address in zip("abc", addresses)]
         try:
             is_correct = upgrade(hosts, arguments)
         finally:

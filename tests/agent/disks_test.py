@@ -50,6 +50,18 @@ class Disks(AgentTest):
         a.start()
         self.assert_delivers(a, [*values, "after", *a.publish(["last"])])
 
+    def test_a_nearly_full_disk_fails_readiness_until_the_failed_write_would_fit(self):
+        host = Host(self)
+        a = self.agent("a", "--metrics-listen", "127.0.0.1:0", environment=host.environment)
+        a.call("SET", "first", 1)
+        host.set("disk_bytes", sum(file.stat().st_size for file in (self.directory / "a").iterdir()) + 300_000)
+        wait_for(lambda: a.call("SET", os.urandom(8).hex(), "x" * 200_000) != "+OK", "the disk to fill")
+        for _ in range(30):  # The agent's own retries are small writes, which succeed.
+            self.assertEqual(readiness(a), 503)
+            time.sleep(0.1)
+        host.set("disk_bytes", 0)
+        wait_for(lambda: readiness(a) == 200, "the recovery without any client")
+
 
 class DamagedLog(AgentTest):
     def setUp(self):

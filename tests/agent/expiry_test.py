@@ -111,5 +111,6 @@ class Deadlines(AgentTest):
             self.assertEqual(set(replies), {"+OK"})
         a.wait_for_status(keys=0, key_bytes=0)
         status = a.status()
-        self.assertTrue(100 * 1024 - 1000 < status["expired_key_bytes"] <= 100 * 1024, status)
-        self.assertEqual(status["keys_dropped_early_total"], 4000 - 102)
+        self.assertTrue(1600 * 1024 - 1000 < status["expired_key_bytes"] <= 1600 * 1024, status)
+        wait_for(lambda: "more than twice their limit" in a.log.read_text(), "the warning")
+        self.assertAlmostEqual(status["keys_dropped_early_total"], 4000 - 1600 * 1024 // 996, delta=3)

@@ -1,9 +1,12 @@
 """When an agent is ready, what it says until then, and what a rollout that waits for it keeps."""
 import json
+import signal
 import socket
+import time
 
 from harness import PATIENCE, AgentTest, numbered, wait_for
 from host import Host
+from slow_link import SlowLink
 
 
 def status(agent):
@@ -91,3 +94,44 @@ class Readiness(AgentTest):
         a.stop()
         self.assertNotIn("warning left", b.log.read_text())
         self.assertRegex(a.log.read_text(), "warning left the cluster as its last member.* 1 keys")
+
+    def test_max_isolation_fails_readiness_only_while_no_peer_is_heard(self):
+        a, b = self.cluster("ab", "--max-isolation", "2s")
+        when_ready(a)
+        time.sleep(5)  # An idle cluster is not isolated.
+        self.assertTrue(status(a)["ready"])
+        b.process.send_signal(signal.SIGSTOP)
+        wait_for(lambda: "--max-isolation" in status(a).get("problem", ""), "the isolation")
+        self.assertFalse(status(a)["ready"])
+        b.process.send_signal(signal.SIGCONT)
+        when_ready(a)
+
+
+class Replacement(AgentTest):
+    """An agent in memory is replaced through a link on which its values take five seconds."""
+
+    def start_both(self, *flags):
+        link = SlowLink(self, bytes_per_second=400_000)
+        old = self.agent("old", "--advertise", link.address, *flags, durable=False)
+        link.forward_to(old.port)
+        self.values = old.publish([value.ljust(2000) for value in numbered("order", 1000)])
+        # No process listens at the advertised address, so all traffic takes the link.
+        new = self.agent("new", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address,
+                         durable=False)
+        old.wait_for_status(members=2)
+        return old, new
+
+    def test_the_replacement_is_ready_only_with_all_values(self):
+        _, new = self.start_both()
+        self.assertEqual(when_ready(new)["retained_values"], len(self.values))
+
+    def test_a_stop_waits_for_a_handover_that_makes_progress(self):
+        old, new = self.start_both()
+        old.stop()
+        self.assert_delivers(new, self.values)
+
+    def test_a_handover_that_was_asked_for_fails_and_names_what_is_left(self):
+        old, _ = self.start_both("--handover-timeout", "200ms")
+        old.process.terminate()
+        self.assertEqual(old.process.wait(PATIENCE), 1)
+        self.assertRegex(old.log.read_text(), "handover of its values .*retained: 1000.*--handover-timeout")

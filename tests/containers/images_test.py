@@ -14,7 +14,7 @@ def docker(*arguments):
 
 def setUpModule():
     for image in Path(os.environ["BRUIT_CONTAINERS"]).glob("*-image-*.tar.gz"):
-        docker("load", "--input", image).check_returncode()
+        subprocess.run(["sh", "-c", 'gunzip -c "$1" | docker load', "sh", image], check=True, timeout=600)
 
 
 class Images(unittest.TestCase):

@@ -1,4 +1,4 @@
-// Journals that releases 0.2 to 0.4 wrote open whole, and the first write migrates them
+// Journals that releases 0.2 to 0.5 wrote open whole, and the first write migrates them
 // atomically.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -37,6 +37,8 @@ const Released clean_0_3{"0.3.0/agent/clean/member.journal", 2, 308};
 const Released killed_0_3{"0.3.0/agent/killed/member.journal", 2, 309};
 const Released clean_0_4{"0.4.0/agent/clean/member.journal", 3, 45};
 const Released killed_0_4{"0.4.0/agent/killed/member.journal", 3, 45};
+const Released clean_0_5{"0.5.0/agent/clean/member.journal", 4, 12};
+const Released killed_0_5{"0.5.0/agent/killed/member.journal", 4, 12};
 
 auto keys_of(const core::keys::Stored& stored) {
   std::vector<std::tuple<std::uint64_t, std::string, std::string, core::Duration>> rows;
@@ -98,7 +100,7 @@ TEST_P(ReleasedFiles, ReadingChangesNothingAndWritingMigrates) {
   const auto contents = read(GetParam().format);
   EXPECT_TRUE(bytes() == before);
   open(GetParam()).commit({});
-  EXPECT_EQ(read(4), contents);
+  EXPECT_EQ(read(5), contents);
 }
 
 TEST_P(ReleasedFiles, APowerCutLeavesTheOldFormatOrTheWholeFirstWrite) {
@@ -126,10 +128,10 @@ TEST_P(ReleasedFiles, APowerCutLeavesTheOldFormatOrTheWholeFirstWrite) {
     ASSERT_EQ(keys_of(journal.take_stored().keys), keys);
     // The tables of format 1 are replaced in a transaction of their own.
     if (has_write || GetParam().format > 1) {
-      ASSERT_EQ(journal.format(), has_write ? 4 : GetParam().format);
+      ASSERT_EQ(journal.format(), has_write ? 5 : GetParam().format);
     }
     journal.commit({});
-    ASSERT_EQ(journal.format(), 4);
+    ASSERT_EQ(journal.format(), 5);
   }
 }
 
@@ -144,7 +146,7 @@ TEST_P(ReleasedFiles, AreReadableOnAFullDiskAndWritableAfterIt) {
   EXPECT_EQ(contents_of(journal), contents);
   disk.limit(10'000'000);
   journal.commit({});
-  EXPECT_EQ(journal.format(), 4);
+  EXPECT_EQ(journal.format(), 5);
   EXPECT_EQ(contents_of(journal), contents);
 }
 
@@ -152,7 +154,7 @@ INSTANTIATE_TEST_SUITE_P(
     Journal, ReleasedFiles,
     testing::Values(Released{"0.2.0/journal/clean/n0.journal", 1, 4, Owner{{"n0"}, {0}}},
                     Released{"0.2.0/journal/killed/n1.journal", 1, 5, Owner{{"n0", "n1"}, {1}}},
-                    clean_0_3, killed_0_3, clean_0_4, killed_0_4));
+                    clean_0_3, killed_0_3, clean_0_4, killed_0_4, clean_0_5, killed_0_5));
 
 using ReleasedDirectory = ReleasedFiles;
 
@@ -172,7 +174,7 @@ TEST_F(ReleasedDirectory, KeepsItsContactsUntilTheFirstCheckpoint) {
   }
 
   JournalFile journal = open(killed_0_3);
-  EXPECT_EQ(journal.format(), 4);
+  EXPECT_EQ(journal.format(), 5);
   journal.commit({.checkpoint = core::Checkpoint{.logs = {}, .contacts = {}, .is_partial = true}});
   EXPECT_EQ(journal.read().size(), killed_0_3.entries);
   EXPECT_THAT(journal.take_stored().state.checkpoint.contacts, testing::IsEmpty());
@@ -183,7 +185,7 @@ TEST_F(ReleasedDirectory, ReportsItsMigrationOnce) {
   const auto warnings = [&] {
     return DataDirectory({.path = folder, .cluster = "bruit"}, {}).take_restored().warnings;
   };
-  EXPECT_THAT(warnings(), testing::ElementsAre(testing::HasSubstr("from format 2 to format 4")));
+  EXPECT_THAT(warnings(), testing::ElementsAre(testing::HasSubstr("from format 2 to format 5")));
   EXPECT_THAT(warnings(), testing::IsEmpty());
 }
 

@@ -19,7 +19,7 @@ class ForeignPrograms(Case):
         node.chmod(mode)
         ended = subprocess.run([*wrapper, BRUIT, *command, "-w", "echo", "--bin", node], cwd=self.directory,
                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-        self.assertIn(ended.returncode, (254, 255), ended.stdout)
+        self.assertIn(ended.returncode, (2, 254, 255), ended.stdout)  # never a verdict on the node
         return " ".join(ended.stdout.split())
 
     def assert_names(self, target, error):

@@ -6,8 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/core/described.h"
 #include "bruit/broadcast_node/broadcast_codec.h"
+#include "bruit/core/described.h"
+#include "bruit/core/member/fences.h"
 #include "bruit/maelstrom/errors.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/maelstrom/message.h"
@@ -17,7 +18,7 @@ namespace {
 
 // Whether the fields of a part lie beside those of the message that has it.
 template <typename T>
-inline constexpr bool lies_beside = 
+inline constexpr bool lies_beside =
     std::same_as<T, core::rounds::Header> || std::same_as<T, core::anti_entropy::Exchange> ||
     std::same_as<T, core::keys::Sender>;
 
@@ -114,7 +115,8 @@ class FieldWriter {
       write(first->entry.sequence);
       for (auto aged = first; aged != last; ++aged) {
         out_ += aged == first ? ",[" : ",";
-        out_ += aged->entry.value.bytes();
+        // Only the trace of a simulation has fences, whose bytes are not JSON.
+        out_ += core::is_fence(aged->entry.value) ? R"("fence")" : aged->entry.value.bytes();
       }
       for (auto aged = first; aged != last; ++aged) {
         out_ += aged == first ? "],[" : ",";

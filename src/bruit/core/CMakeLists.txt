@@ -28,6 +28,7 @@ bruit_library(bruit_core INSTALLED
   core/wire/binary_codec.h
   core/wire/pieces.h)
 
-# Tests replace this unit (tests/planted).
+# Tests replace the first two units (tests/planted).
 bruit_unite(bruit_core rounds anti_entropy strategies/rounds)
+bruit_unite(bruit_core member member)
 bruit_unite(bruit_core keys keys)

@@ -83,6 +83,11 @@ class Contents::Loader {
     }
     stored_.feed.runs = get<std::vector<core::Feed::Run>>(part::runs);
     stored_.feed.first = stored_.feed.spans_first = contents_.head_.feed_first;
+    const auto waiting = contents_.rows_.find(Table::parts, part::waiting);
+    for (const GapRow& range : decode<std::vector<GapRow>>(waiting.value_or(""))) {
+      const auto origin = contents_.origin_of(range.key);
+      if (origin) stored_.feed.waiting.push_back({*origin, range.first, range.end});
+    }
     auto roster = get<RosterRow>(part::roster);
     stored_.roster_age = roster.bytes.empty() ? core::Duration::zero() : age_of(roster.stored);
     stored_.roster = std::move(roster.bytes);

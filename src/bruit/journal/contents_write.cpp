@@ -195,6 +195,7 @@ class Contents::Stager {
     change_.head.feed_first = feed.first;
     const std::string runs = encode(feed.runs);
     if (runs != rows_.get(Table::parts, part::runs)) rows_.put(Table::parts, part::runs, runs);
+    put_waiting(feed.waiting);
     if (feed.spans.empty()) return;
     Encoder chunk;
     chunk.number(chunk_of_feed).number(feed.spans_first);
@@ -207,6 +208,15 @@ class Contents::Stager {
     }
     change_.pieces.push_back({feed_stream, feed.spans_first, end, change_.next_chunk});
     rows_.put(Table::chunks, change_.next_chunk++, chunk.bytes());
+  }
+
+  void put_waiting(std::span<const core::Gap> ranges) {
+    if (ranges.empty()) return rows_.erase(Table::parts, part::waiting);
+    std::vector<GapRow> rows;
+    for (const core::Gap& range : ranges) {
+      rows.push_back({contents_.key_of(range.origin), range.first, range.end});
+    }
+    rows_.put(Table::parts, part::waiting, encode(rows));
   }
 
   void put_gaps(std::span<const core::Gap> gaps) {

@@ -67,10 +67,10 @@ class RestoredEntries {
   std::map<core::Origin, std::vector<std::size_t>> by_origin_;
 };
 
-// If the log has dropped an entry of the feed, the feed starts after that entry.
 core::Feed::Stored restore_feed(const FeedOrder& order, const RestoredEntries& entries,
                                 core::Time now) {
-  core::Feed::Stored feed{.runs = order.runs, .first = order.first, .items = {}};
+  core::Feed::Stored feed{
+      .runs = order.runs, .first = order.first, .items = {}, .waiting = order.waiting};
   std::uint64_t position = order.spans_first;
   for (const FeedOrder::Span& span : order.spans) {
     for (std::uint64_t i = 0; i < span.items(); ++i) {
@@ -80,8 +80,7 @@ core::Feed::Stored restore_feed(const FeedOrder& order, const RestoredEntries& e
       } else if (auto item = entries.find(span.origin, span.first + i)) {
         feed.items.push_back(std::move(*item));
       } else {
-        feed.items.clear();
-        feed.first = position;
+        feed.append_dropped(span.origin, span.first + i);
       }
     }
   }
@@ -93,7 +92,8 @@ FeedOrder order_of(const core::Feed& feed, std::uint64_t from, core::Time now) {
   FeedOrder order{.runs = feed.runs(),
                   .first = feed.first(),
                   .spans_first = std::max(from, feed.first()),
-                  .spans = {}};
+                  .spans = {},
+                  .waiting = feed.waiting()};
   for (std::uint64_t position = order.spans_first; position < feed.end(); ++position) {
     const core::Feed::Item& item = feed.at(position);
     if (const core::Gap* gap = item.gap()) {

@@ -26,8 +26,8 @@ namespace {
 constexpr std::int64_t application_id = 0x62727574;  // "brut"
 
 constexpr const char* mark_as_current =
-    "PRAGMA application_id = 1651668340; PRAGMA user_version = 4";
-static_assert(application_id == 1651668340 && JournalFile::current_format == 4);
+    "PRAGMA application_id = 1651668340; PRAGMA user_version = 5";
+static_assert(application_id == 1651668340 && JournalFile::current_format == 5);
 
 std::string list(const std::vector<std::string>& names) {
   constexpr std::size_t shown = 5;
@@ -72,16 +72,17 @@ class DiskFull : public JournalError {
   using JournalError::JournalError;
 };
 
+constexpr std::int64_t key_reserve = 4 * log_bytes_min;
+
 // Returns the space that a transaction must leave in a journal with keys. A delete is an item of
 // their log, so it needs space before it frees any. The deletes of a member that has fallen behind
 // share their transaction with other writes, which may therefore use half of the reserve.
 std::int64_t reserve_after(const Transaction& transaction) {
-  constexpr std::int64_t reserve = 4 * log_bytes_min;
   const core::keys::Transaction* keys = transaction.keys;
   const std::size_t added = transaction.records.size() + transaction.borrowed.size() +
                             (keys != nullptr ? keys->added.size() : 0);
   if (added == 0) return 0;
-  return keys != nullptr && keys->dropped.size() > added ? reserve / 2 : reserve;
+  return keys != nullptr && keys->dropped.size() > added ? key_reserve / 2 : key_reserve;
 }
 
 }  // namespace
@@ -430,6 +431,19 @@ void JournalFile::commit(const Transaction& transaction) {
   }
 }
 
+void JournalFile::check_room(std::size_t bytes) {
+  for (bool is_first = true;; is_first = false) {
+    try {
+      const bool has_keys = sql_->contents && sql_->contents->key_log().has_rows();
+      return allocate_transaction(sql_->database, static_cast<std::int64_t>(bytes),
+                                  has_keys ? key_reserve : 0);
+    } catch (const SqliteError& error) {
+      // It also releases what the attempt has taken, which a delete may need.
+      if (!make_room() && !is_first) throw explain(error);
+    }
+  }
+}
+
 // Shrinks the write-ahead log, and sweeps a part of the keys' log. Returns whether it has swept.
 bool JournalFile::make_room() {
   constexpr int steps_max = 32;
@@ -456,7 +470,7 @@ void JournalFile::write(const Transaction& transaction, schema::Sweep sweep) {
     begin_use();
     if (format_ == 1) migrate_format1(now);
     database.execute("BEGIN IMMEDIATE");
-    // The rows of formats 2 and 3 are valid as they are.
+    // The rows of formats 2 to 4 are valid as they are.
     if (format_ != current_format) database.execute(mark_as_current);
     schema::Contents::Change change = sql_->contents->stage(transaction, starts_, now, sweep);
     if (sql_->contents->key_log().has_rows()) reserve_space(database, reserve_after(transaction));

@@ -8,7 +8,7 @@
 //     damaged, the journal opens without its latest transactions, and Stored::warnings says so.
 //     docs/library/journal.md describes the damage that cannot be detected.
 //
-// The first write to a journal of an older format migrates it to format 4, atomically. Reading
+// The first write to a journal of an older format migrates it to format 5, atomically. Reading
 // changes nothing.
 #pragma once
 
@@ -117,6 +117,10 @@ class JournalFile {
   // if the file was moved or removed. Nothing of it is then stored, except as is_there_perhaps()
   // says, and it may be tried again. On a full disk it first reclaims the space of dropped keys.
   void commit(const Transaction& transaction);
+  // Finds out whether there is room for a transaction of `bytes`, and changes nothing that is
+  // stored. Throws the JournalError that such a transaction would cause. It follows a successful
+  // commit().
+  void check_room(std::size_t bytes);
   // Commits records without a checkpoint, so it drops nothing.
   void append(std::span<const Record> records);
 
@@ -125,7 +129,7 @@ class JournalFile {
   // Returns the name of the open cluster, or nothing for a fixed list.
   std::optional<std::string> cluster() const;
   // The format that this release writes.
-  static constexpr int current_format = 4;
+  static constexpr int current_format = 5;
   int format() const { return format_; }
   const std::filesystem::path& file() const { return file_; }
   std::uint64_t size() const { return size_; }  // retained entries

@@ -2,6 +2,7 @@
 // a slow disk holds up nobody but those who wait for it.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <functional>
 #include <mutex>
@@ -36,13 +37,21 @@ class JournalWriter {
   struct Written {
     std::string error;
     bool is_there_perhaps = false;
+    // After a success: why a transaction like the last failed one would still fail, or empty.
+    std::string shortage{};
   };
   std::optional<Written> take_written(core::Duration timeout = {});
 
  private:
   void run();
+  Written attempt(const Transaction& transaction);
 
-  JournalFile file_;  // of the other thread
+  // These four belong to the other thread.
+  JournalFile file_;
+  std::size_t failed_bytes_ = 0;  // of the largest failed transaction, until there is room for it
+  std::string shortage_;
+  std::chrono::steady_clock::time_point check_room_at_{};
+
   std::function<void()> on_written_;
 
   std::mutex mutex_;

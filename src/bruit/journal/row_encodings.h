@@ -29,6 +29,8 @@ inline constexpr std::uint64_t runs = 4;
 inline constexpr std::uint64_t roster = 5;
 inline constexpr std::uint64_t latest = 6;
 inline constexpr std::uint64_t keys = 7;  // see key_rows.h
+// GapRows: the entries that the feed has yet to get. The row is absent if there are none.
+inline constexpr std::uint64_t waiting = 8;
 }  // namespace part
 
 // The first number of a row of Table::chunks. A chunk of entries continues with ChunkEntries, and

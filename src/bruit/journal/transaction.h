@@ -45,9 +45,10 @@ struct FeedOrder {
   };
 
   std::vector<core::Feed::Run> runs;
-  std::uint64_t first = 1;        // the feed has dropped the items below this position
-  std::uint64_t spans_first = 1;  // the position at which `spans` start
-  std::vector<Span> spans;        // in a transaction, only those that are not stored yet
+  std::uint64_t first = 1;           // the feed has dropped the items below this position
+  std::uint64_t spans_first = 1;     // the position at which `spans` start
+  std::vector<Span> spans;           // in a transaction, only those that are not stored yet
+  std::vector<core::Gap> waiting{};  // see core::Feed::waiting()
 };
 
 struct Transaction {

@@ -35,6 +35,12 @@ core::RoundsOptions rounds_options_of(const Options& options) {
       .message_allowance = options.message_allowance};
 }
 
+core::Member::WriteResult result_of(const journal::JournalWriter::Written& written) {
+  using Result = core::Member::WriteResult;
+  if (!written.error.empty()) return written.is_there_perhaps ? Result::unknown : Result::failed;
+  return written.shortage.empty() ? Result::durable : Result::durable_without_room;
+}
+
 }  // namespace
 
 Engine::Engine(boost::asio::io_context& context, Options options)
@@ -88,7 +94,9 @@ core::Member::Options Engine::member_options(
           .keys = {.bytes_max = options_.key_bytes_max,
                    .accepts_incomplete = options_.accept_incomplete_keys,
                    .message_bytes = limits::message_bytes},
-          .wall = clocks_.wall};
+          .wall = clocks_.wall,
+          .key_wait_max = options_.key_wait_max,
+          .contact_interval = options_.isolation_max / limits::contacts_per_isolation};
 }
 
 void Engine::start() {
@@ -160,7 +168,7 @@ void Engine::pass(Input&& input) {
 void Engine::on_message(core::NodeId from, const core::Message& message) {
   pass([&](core::Time now) {
     member_->receive(from, message, now, output_);
-    reporter_->count_latencies(from, output_.outbox.delivered_ages, now);
+    reporter_->count_latencies(from, output_.outbox, now);
   });
 }
 
@@ -181,6 +189,10 @@ void Engine::on_receiving(core::NodeId peer) { member_->receiving(peer, member_n
 void Engine::on_new_address() {
   options_.log(LogLevel::info, "This member advertises the address " + address() + ".");
   pass([&](core::Time now) { member_->set_address(transport_->advertised(), now, output_); });
+}
+
+void Engine::on_lost_address() {
+  pass([&](core::Time now) { member_->contact_all(now, output_); });
 }
 
 void Engine::carry_out(core::Time now) {
@@ -224,11 +236,10 @@ void Engine::settle_member(Duration write_wait) {
   const auto written = is_writing_ ? directory_->take_written(write_wait) : std::nullopt;
   const core::Time now = read_clocks();
   if (written) {
-    using Result = core::Member::WriteResult;
-    const Result failure = written->is_there_perhaps ? Result::unknown : Result::failed;
     is_writing_ = false;
-    if (!written->error.empty()) reporter_->note_failed_write(written->error);
-    member_->end_write(written->error.empty() ? Result::durable : failure, now, output_);
+    const std::string& trouble = written->error.empty() ? written->shortage : written->error;
+    if (!trouble.empty()) reporter_->note_failed_write(trouble);
+    member_->end_write(result_of(*written), now, output_);
   }
   member_->settle(now, output_);
   carry_out(now);
@@ -373,19 +384,20 @@ void Engine::count_subscribers(Space space, const std::vector<std::string>& topi
 void Engine::await_copies(const CopyOptions& options, OnCopies done) {
   if (!done) return;
   if (is_stopped_) {
-    boost::asio::post(context_, [done = std::move(done)] { done(0); });
+    boost::asio::post(context_, [done = std::move(done)] { done({}); });
     return;
   }
   const Duration timeout = std::clamp(options.timeout, Duration(), core::Retention::longest);
   pass([&](core::Time now) {
-    const core::Copies::Wanted wanted{options.members, options.is_durable, now + timeout};
+    const core::Copies::Wanted wanted{options.members, options.is_durable, now + timeout,
+                                      options.is_local && directory_ != nullptr};
     awaiting_copies_.emplace(member_->await_copies(wanted, output_), std::move(done));
   });
 }
 
 void Engine::complete_counts() {
-  for (const auto& [number, members] : std::exchange(copied_, {})) {
-    awaiting_copies_.extract(number).mapped()(members);
+  for (const auto& [number, members, is_stored] : std::exchange(copied_, {})) {
+    awaiting_copies_.extract(number).mapped()({members, is_stored});
   }
   for (core::Census::Result& result : std::exchange(counted_, {})) {
     const OnCounted done = std::move(counting_.extract(result.number).mapped());

@@ -28,7 +28,7 @@
 namespace bruit::mesh::detail {
 
 using OnCounted = std::function<void(const SubscriberCounts&)>;
-using OnCopies = std::function<void(std::size_t)>;
+using OnCopies = std::function<void(Confirmation)>;
 
 // Throws std::out_of_range.
 void require_key_space(Space space);
@@ -77,6 +77,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void on_reconnected(core::NodeId peer) override;
   void on_receiving(core::NodeId peer) override;
   void on_new_address() override;
+  void on_lost_address() override;
 
   journal::DataDirectory::Restored restore(core::Time now);
   core::Member::Options member_options(const journal::DataDirectory::Restored& restored) const;

@@ -55,6 +55,9 @@ void check_ranges(const Options& options) {
   require_option(options.publish_queue_bytes_max > 0, "publish_queue_bytes_max", "above zero");
   require_option(within(options.remove_after, 1s, 24h * 365), "remove_after",
                  "from 1 second to 1 year");
+  require_option(within(options.key_wait_max, 0s, 1h), "key_wait_max", "from 0 to 1 hour");
+  require_option(options.isolation_max == 0s || within(options.isolation_max, 1s, 24h),
+                 "isolation_max", "from 1 second to 1 day, or 0");
   require_option(options.handshakes_max > 0, "handshakes_max", "above zero");
   require_option(within(options.handshake_timeout, 10ms, 1min), "handshake_timeout",
                  "from 10 ms to 1 minute");

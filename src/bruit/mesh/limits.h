@@ -32,6 +32,10 @@ inline constexpr Duration write_timeout = std::chrono::seconds(10);
 inline constexpr Duration write_poll = std::chrono::seconds(1);  // while the member stops
 // How long a member dials the address of a removed one, at least. After that only seeds reunite.
 inline constexpr Duration forget_after = std::chrono::hours(24 * 7);
+// An idle member probes the others this often within Options::isolation_max.
+inline constexpr int contacts_per_isolation = 4;
+// A member that has learned its address checks this often whether the host still has it.
+inline constexpr Duration address_check_interval = std::chrono::seconds(5);
 // The timer is not set again to gain less than this.
 inline constexpr Duration timer_slack = std::chrono::microseconds(50);
 // A lane of a connection drops messages while this much waits for the socket. A larger queue

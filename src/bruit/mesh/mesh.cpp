@@ -338,6 +338,13 @@ std::size_t Mesh::await_copies(const CopyOptions& options) {
 }
 
 void Mesh::async_await_copies(const CopyOptions& options, std::function<void(std::size_t)> done) {
+  if (!done) return;
+  async_confirm_copies(options,
+                       [done = std::move(done)](Confirmation result) { done(result.members); });
+}
+
+void Mesh::async_confirm_copies(const CopyOptions& options,
+                                std::function<void(Confirmation)> done) {
   driver_->call([&](Engine& engine) { engine.await_copies(options, std::move(done)); });
 }
 

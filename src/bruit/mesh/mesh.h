@@ -146,6 +146,15 @@ struct CopyOptions {
   std::size_t members = 1;  // other than this one
   bool is_durable = false;  // only copies on disk count, so a member in memory never does
   Duration timeout = std::chrono::seconds(10);
+  // It also waits for this member's own disk. That matters after a delete that found nothing,
+  // because the member may have learned the earlier delete and not stored it yet.
+  bool is_local = false;
+};
+
+// The result of Mesh::async_confirm_copies().
+struct Confirmation {
+  std::size_t members = 0;  // other than this one
+  bool is_stored = false;   // on this member's disk
 };
 
 namespace detail {
@@ -199,12 +208,15 @@ class Mesh {
   [[nodiscard]] PublishResult commit(const Batch& batch);
   void async_commit(const Batch& batch, std::function<void(const PublishResult&)> done);
 
-  // Waits until other members hold all values and writes of keys that have completed on this Mesh.
-  // Returns how many have confirmed that, which is fewer than was asked for after the timeout. The
-  // writes stay in either case. Throws std::logic_error on the member's thread.
+  // Waits until other members hold all values and writes of keys that have completed on this
+  // member, also before a restart. Returns how many have confirmed that, which is fewer than was
+  // asked for after the timeout. The writes stay in either case. Throws std::logic_error on the
+  // member's thread.
   [[nodiscard]] std::size_t await_copies(const CopyOptions& options = {});
   // Like await_copies(), but calls `done` on the member's thread, never within this call.
   void async_await_copies(const CopyOptions& options, std::function<void(std::size_t)> done);
+  // The same, with the state of this member's own disk.
+  void async_confirm_copies(const CopyOptions& options, std::function<void(Confirmation)> done);
 
   // Calls `on_value` for each value of `topic` after `cursor`, in order per publisher, and `on_gap`
   // where values may be missing. The callbacks may call the Mesh.

@@ -46,7 +46,8 @@ struct Options {
   // access for other users. Empty: the member runs in memory and has a new id at each start.
   std::filesystem::path data_dir{};
   // The address that other members dial; port 0 stands for the listening port. Empty: `listen`, or
-  // if that is a wildcard, the local address of the first connection with a peer.
+  // if that is a wildcard, the local address of the first connection with a peer, and that of
+  // another connection once the host no longer has the address.
   std::string advertise{};
   // Members with different cluster names refuse each other, even if they share a key.
   std::string cluster = "bruit";
@@ -92,12 +93,18 @@ struct Options {
   // / message_allowance seconds, have passed since its last send. With 0, members batch values for
   // as long as `max_latency` allows, which needs the fewest messages.
   std::uint32_t message_allowance = 4000;
-  // A write that would make the keys larger than this is refused. Each key counts with its value
-  // and 200 more bytes. Deletes and the writes of other members are always accepted, and nothing is
-  // evicted. At least 64 KiB.
+  // A write that would make the live keys larger than this is refused. Each key counts with its
+  // value and 200 more bytes. Deletes and the writes of other members are always accepted, and no
+  // live key is evicted. With the expired keys, all can take twice as much. At least 64 KiB.
   std::size_t key_bytes_max = 256 << 20;
   // Reads keys without waiting for the whole state, as after a cold start with a dead seed.
   bool accept_incomplete_keys = false;
+  // A value of another member waits at most this long for the keys that its publisher wrote before
+  // it. With zero, no value waits here, and no value of this member waits anywhere. Up to 1 hour.
+  Duration key_wait_max = std::chrono::seconds(15);
+  // Status::is_isolated is set when no other member was heard for this long. An idle member then
+  // probes the others four times as often. From 1 second to 1 day, or zero for no limit.
+  Duration isolation_max{};
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

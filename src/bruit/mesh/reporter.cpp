@@ -30,7 +30,7 @@ std::chrono::system_clock::time_point join_time(const Record& record) {
   using std::chrono::milliseconds;
   constexpr auto latest = std::chrono::floor<milliseconds>(Duration::max()).count();
   return std::chrono::system_clock::time_point(
-      milliseconds(std::min<std::uint64_t>(record.joined, latest)));
+      milliseconds(std::min<std::uint64_t>(record.joined & ~core::roster::impaired_bit, latest)));
 }
 
 }  // namespace
@@ -48,18 +48,23 @@ Reporter::Reporter(const Options& options, const core::Member& member, Counters&
 }
 
 void Reporter::report(const core::Member::Output& output, core::Time now) {
-  counters_.delivered += output.outbox.delivered.size();
+  for (const core::Entry& entry : output.outbox.delivered) {
+    if (!core::is_fence(entry.value)) ++counters_.delivered;
+  }
+  report_keys(now);
+  for (const core::Stall& stall : output.stalls) report_stall(stall);
   for (const core::Member::Event event : output.events) report_event(event);
   if (!output.outbox.gaps.empty()) report_gaps(output.outbox.gaps, now);
   if (member_.node().revision() != reported_revision_) report_roster(now);
+  if (member_.node().address_sharers() != reported_sharers_) report_shared_address();
   report_journal();
 }
 
-void Reporter::count_latencies(core::NodeId from, const std::vector<Duration>& ages,
-                               core::Time now) {
+void Reporter::count_latencies(core::NodeId from, const core::Outbox& outbox, core::Time now) {
   const Duration transit = member_.node().round_trip(from).value_or(Duration::zero()) / 2;
-  for (const Duration age : ages) {
-    if (now - age < started_) continue;
+  for (std::size_t i = 0; i < outbox.delivered_ages.size(); ++i) {
+    const Duration age = outbox.delivered_ages[i];
+    if (now - age < started_ || core::is_fence(outbox.delivered[i].value)) continue;
     const Duration latency = age + transit;
     const auto* bound = std::lower_bound(latency_bounds.data(),
                                          latency_bounds.data() + latency_bounds.size(), latency);
@@ -122,8 +127,65 @@ void Reporter::report_roster(core::Time now) {
   }
 }
 
+void Reporter::report_shared_address() {
+  const core::roster::Node& node = member_.node();
+  const auto before = std::exchange(reported_sharers_, node.address_sharers());
+  for (const core::NodeId id : reported_sharers_) {
+    const Record* record = node.roster().find(id);
+    if (before.contains(id) || record == nullptr) continue;
+    options_.log(LogLevel::warning,
+                 describe_member(*record) + " advertises the same address as this member, " +
+                     record->address +
+                     ", so other members cannot dial both. Give each the address at which the "
+                     "others reach it, with --advertise.");
+  }
+}
+
+void Reporter::report_stall(const core::Stall& stall) {
+  const Record* record = member_.node().roster().find(stall.peer);
+  if (record == nullptr) return;
+  const std::string what = stall.kind == core::Stall::Kind::keys ? "keys" : "values";
+  const bool is_impaired = (record->joined & core::roster::impaired_bit) != 0;
+  options_.log(LogLevel::warning,
+               describe_member(*record) + " replies, but has received none of the " + what +
+                   " that it lacks for a minute. " +
+                   (is_impaired ? "Its journal does not work. Check its disk."
+                                : "Check that the path to " + record->address +
+                                      " carries large packets, which a tunnel with a lower MTU "
+                                      "may drop."));
+}
+
+std::uint64_t Reporter::LoggedCount::take_rise(std::uint64_t latest, core::Time now) {
+  if (latest == count || now < logged_at + std::chrono::seconds(10)) return 0;
+  logged_at = now;
+  return latest - std::exchange(count, latest);
+}
+
+std::uint64_t Reporter::abandoned_fences() const {
+  const core::Fences::Figures& fences = member_.fences().figures();
+  return fences.abandoned + fences.shortened;
+}
+
+void Reporter::report_keys(core::Time now) {
+  if (abandoned_.take_rise(abandoned_fences(), now) > 0) {
+    // While the member is loading, its subscribers read no keys at all.
+    options_.log(member_.keys().is_readable() ? LogLevel::warning : LogLevel::info,
+                 "Values were delivered without waiting for all keys that their publisher had "
+                 "written before them, so subscribers may have read old keys.");
+  }
+  if (const auto count = dropped_early_.take_rise(member_.keys().state().dropped_early(), now)) {
+    options_.log(LogLevel::warning,
+                 "The keys take more than twice their limit, so expired ones were dropped before "
+                 "every member had synced (count: " +
+                     std::to_string(count) +
+                     "). If another member has extended one of them, that key is lost. Bring back "
+                     "or remove the absent members, or raise the limit.");
+  }
+}
+
 std::string Reporter::journal_error() const {
-  const bool is_working = member_.journal_health() == core::Member::JournalHealth::working;
+  const bool is_working =
+      member_.journal_health() == core::Member::JournalHealth::working && !member_.lacks_room();
   return is_working ? "" : latest_journal_error();
 }
 
@@ -136,8 +198,6 @@ std::string Reporter::latest_journal_error() const {
 }
 
 void Reporter::report_journal() {
-  const bool was_working = reported_journal_error_.empty();
-  if (was_working && member_.journal_health() == core::Member::JournalHealth::working) return;
   const std::string error = journal_error();
   if (std::exchange(reported_journal_error_, error) == error) return;
   if (error.empty()) {
@@ -180,6 +240,13 @@ PublishResult Reporter::result_of(const core::Completion& completion) const {
                          " bytes, and this write would exceed the limit of " +
                          std::to_string(options_.key_bytes_max) +
                          ". Delete keys, or raise the limit.");
+    case Outcome::expired_keys_full:
+      return refused(RefusalCause::keys_full,
+                     "With those that have expired and cannot be dropped yet, the keys have " +
+                         std::to_string(member_.keys().state().table().lives().all_bytes()) +
+                         " bytes, and this write would exceed twice the limit of " +
+                         std::to_string(options_.key_bytes_max) +
+                         ". Raise the limit, or retry later.");
     case Outcome::unknown:
       break;
   }
@@ -243,11 +310,22 @@ Status Reporter::status(core::Time now) const {
     status.keys += keys.state().table().keys(space);
   }
   status.key_bytes = keys.state().table().bytes();
-  status.expired_key_bytes = keys.state().table().lives().expired_bytes();
+  status.expired_key_bytes = keys.state().table().lives().all_bytes() - status.key_bytes;
   status.keys_dropped_early = keys.state().dropped_early();
   if (!keys.is_complete() || (keys.state().digest() != 0 && !node.is_sole())) {
     status.key_sync_age = now - member_.keys_synced_at().value_or(started_);
   }
+  const core::Fences::Figures& fences = member_.fences().figures();
+  status.waiting_entries = fences.waiting;
+  status.key_waits = fences.waits;
+  status.key_waits_abandoned = abandoned_fences();
+  status.key_wait_time = fences.waited;
+  status.awaited_values = member_.awaited_values();
+  if (!node.is_sole()) status.silence = now - member_.heard_at();
+  status.is_isolated =
+      options_.isolation_max > Duration::zero() && status.silence > options_.isolation_max;
+  status.has_handed_over_values = node.rounds().replica().has_handed_over();
+  status.has_handed_over_keys = node.is_leaving() && keys.has_handed_over();
   status.is_settled = keys.is_settled();
   if (!keys.is_ready()) list_awaited(status, now);
   return status;

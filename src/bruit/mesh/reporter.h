@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,7 @@ class Reporter {
 
   void report(const core::Member::Output& output, core::Time now);
   // Counts the latencies of values that one message of `from` has brought.
-  void count_latencies(core::NodeId from, const std::vector<Duration>& ages, core::Time now);
+  void count_latencies(core::NodeId from, const core::Outbox& outbox, core::Time now);
   void note_failed_write(std::string error) { write_error_ = std::move(error); }
   PublishResult result_of(const core::Completion& completion) const;
 
@@ -34,6 +35,10 @@ class Reporter {
   void report_gaps(const std::vector<core::Gap>& gaps, core::Time now);
   void report_roster(core::Time now);
   void report_journal();
+  void report_stall(const core::Stall& stall);
+  void report_shared_address();
+  void report_keys(core::Time now);
+  std::uint64_t abandoned_fences() const;
   void list_awaited(Status& status, core::Time now) const;
 
   const Options& options_;
@@ -47,6 +52,16 @@ class Reporter {
   std::uint64_t reported_revision_ = 0;
   std::map<core::NodeId, bool> reported_members_;  // whether each is gone
   core::Time gap_logged_at_ = core::Time::min();
+  std::set<core::NodeId> reported_sharers_;
+
+  // A counter whose rise is logged, but not more often than every ten seconds.
+  struct LoggedCount {
+    std::uint64_t count = 0;
+    core::Time logged_at = core::Time::min();
+    // Returns the rise to log now, or zero.
+    std::uint64_t take_rise(std::uint64_t latest, core::Time now);
+  };
+  LoggedCount abandoned_, dropped_early_;
 };
 
 }  // namespace bruit::mesh::detail

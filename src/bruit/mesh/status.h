@@ -52,7 +52,7 @@ struct Counters {
   std::uint64_t publishes_failed = 0;
   std::uint64_t delivered = 0;      // values of all members, including this one
   std::uint64_t gaps = 0;           // adjacent ones that one message causes count as one
-  std::uint64_t values_missed = 0;  // in gaps of known size
+  std::uint64_t values_missed = 0;  // in gaps of known size; the fences there count too
 
   // The latency of values from peers, without fetched history. It is an estimate that needs no
   // common clock: the time that members held the value, plus half the measured RTT of its last hop.
@@ -88,7 +88,8 @@ struct Status {
   bool has_joined = false;
   bool is_leaving = false;  // also true after it has left
   bool budget_met = true;
-  std::string journal_error{};  // why the latest write failed or hangs; empty if it succeeded
+  // Why a write hangs or has failed. It is empty again when such a write would succeed.
+  std::string journal_error{};
 
   std::size_t members = 0;  // including this one, without those that are gone
   std::size_t suspected = 0;
@@ -110,17 +111,34 @@ struct Status {
   // member.
   Duration key_sync_age{};
   // Expired keys stay until the member knows that no other has extended them. They do not count as
-  // `key_bytes`. Beyond an eighth of Options::key_bytes_max the oldest are dropped early.
+  // `key_bytes`. The oldest are dropped early if both exceed twice Options::key_bytes_max.
   std::size_t expired_key_bytes = 0;
   std::uint64_t keys_dropped_early = 0;
 
-  // Since its start, the member has synced with a ready one, or with all that answer within 15 s.
-  // It is ready when it also `has_all_keys`. Only then should a rollout stop the next member.
+  // Since its start, the member has synced keys and values with a ready one, or with all that
+  // answer within 15 s. It is ready when it also `has_all_keys`. Only then should a rollout stop
+  // the next member.
   bool is_settled = false;
   // While it is not ready: the addresses of seeds at which no member has answered, and the names of
   // the members whose keys it lacks. Without either, it waits to be dialled.
   std::vector<std::string> awaited_addresses{};
   std::vector<std::string> awaited_members{};
+
+  // A value waits for the keys that its publisher wrote before it.
+  std::size_t waiting_entries = 0;  // values and their fences
+  std::uint64_t key_waits = 0;
+  std::uint64_t key_waits_abandoned = 0;  // subscribers may then have read old keys
+  Duration key_wait_time{};
+
+  // While it is not settled: about how many values of its peers it has yet to fetch.
+  std::uint64_t awaited_values = 0;
+  // Since the member last heard another, or since its start. It is zero if there is no other.
+  Duration silence{};
+  bool is_isolated = false;  // `silence` exceeds Options::isolation_max
+  // While it is leaving: whether another member has confirmed that it holds all values, and all
+  // keys.
+  bool has_handed_over_values = false;
+  bool has_handed_over_keys = false;
 };
 
 }  // namespace bruit::mesh

@@ -90,7 +90,8 @@ Cursor TopicFeed::cursor_at(std::uint64_t position) const {
 
 std::size_t TopicFeed::length(Space space, std::string_view topic) const {
   if (topic == all_topics) {
-    return space == all_spaces ? topic_of_.size() - gaps_.size() : space_lengths_[space];
+    if (space != all_spaces) return space_lengths_[space];
+    return topic_of_.size() - gaps_.size() - space_lengths_[all_spaces];  // without the fences
   }
   const auto found = topics_.find(label_of(space, topic));
   return found == topics_.end() ? 0 : found->second.positions.size();
@@ -130,6 +131,7 @@ std::uint64_t TopicFeed::end_of(const Place& place) const {
 bool TopicFeed::selects(const Place& place, std::uint64_t position) const {
   const Topics::value_type* topic = topic_of_[static_cast<std::size_t>(position - first_)];
   if (topic == nullptr) return true;
+  if (topic->second.space == all_spaces) return false;  // a fence
   if (!place.label.empty()) return topic->first == place.label;
   return place.space == all_spaces || topic->second.space == place.space;
 }

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include <algorithm>
+#include <boost/asio/ip/udp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/system/system_error.hpp>
@@ -24,6 +25,20 @@ boost::asio::ip::address plain_address(const Tcp::endpoint& endpoint) {
   boost::asio::ip::address ip = endpoint.address();
   if (!ip.is_v6() || !ip.to_v6().is_v4_mapped()) return ip;
   return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
+}
+
+// It sends no packet. Binding alone would succeed on a host that allows foreign addresses, and
+// listing the interfaces needs a kind of socket that the systemd unit forbids.
+bool has_host_lost(const boost::asio::ip::address& ip, boost::asio::io_context& context) {
+  namespace errc = boost::system::errc;
+  const boost::asio::ip::udp::endpoint any_port(ip, 0);
+  boost::asio::ip::udp::socket socket(context);
+  boost::system::error_code error;
+  socket.open(any_port.protocol(), error);
+  if (error) return false;
+  socket.bind(any_port, error);
+  if (!error) socket.connect(socket.local_endpoint(error), error);
+  return error == errc::address_not_available || error == errc::network_unreachable;
 }
 
 // Keeps the time that a message waited for a connection out of the RTT that it measures.
@@ -404,11 +419,29 @@ void Transport::follow(Link& link, core::NodeId peer) {
 // A loopback address serves only until a peer on another host is met.
 void Transport::learn_address(const Link& link) {
   const boost::asio::ip::address ip = plain_address(link.connection->local());
+  if (learned_address_ && *learned_address_ != ip && has_host_lost(*learned_address_, context_)) {
+    learns_address_ = true;
+  }
   if (!learns_address_ || (ip.is_v6() && bound_.address().is_v4())) return;
   learns_address_ = ip.is_loopback();
   if (learns_address_ && !advertised_.empty()) return;
-  advertised_ = to_string({ip.to_string(), bound_.port()});
-  observer_->on_new_address();
+  if (!ip.is_loopback()) learned_address_ = ip;
+  const std::string address = to_string({ip.to_string(), bound_.port()});
+  if (std::exchange(advertised_, address) != address) observer_->on_new_address();
+}
+
+// No peer can dial a member whose address has changed, so an idle one must notice that by itself.
+void Transport::check_address(core::Time now) {
+  if (!learned_address_ || now < check_address_at_) return;
+  check_address_at_ = now + limits::address_check_interval;
+  const boost::asio::ip::address learned = *learned_address_;
+  if (!has_host_lost(learned, context_)) return;
+  for (const auto& link : std::vector(links_.begin(), links_.end())) {
+    if (link->is_greeted && plain_address(link->connection->local()) == learned) {
+      lose(*link, "the host has lost its address");
+    }
+  }
+  observer_->on_lost_address();
 }
 
 void Transport::report_reconnection(core::NodeId peer) {
@@ -491,6 +524,8 @@ void Transport::watch() {
   bool is_busy = false;
   for (const auto& link : std::vector(links_.begin(), links_.end())) is_busy |= watch(*link, now);
   watch_within(is_busy ? limits::watch_interval : limits::watch_interval_idle);
+  check_address(now);
+  if (learned_address_) watch_within(check_address_at_ - now);
 }
 
 // Returns whether one of the link's short timers is running.

@@ -38,6 +38,9 @@ class Transport : public std::enable_shared_from_this<Transport> {
     virtual void on_receiving(core::NodeId peer) = 0;
     // advertised() has changed.
     virtual void on_new_address() = 0;
+    // The host no longer has the learned address. The next connection with a peer shows the new
+    // one.
+    virtual void on_lost_address() = 0;
   };
 
   // Listens at once. `options` are checked; all references stay valid until stop(). Throws Error.
@@ -100,6 +103,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
   void receive(Link& link, std::string_view frame);
   void follow(Link& link, core::NodeId peer);
   void learn_address(const Link& link);
+  void check_address(core::Time now);
   void report_reconnection(core::NodeId peer);
   void refuse(Link& link, const Refusal& refusal);
   void lose(Link& link, const std::string& cause);
@@ -122,6 +126,8 @@ class Transport : public std::enable_shared_from_this<Transport> {
   Tcp::endpoint bound_;
   std::string advertised_;
   bool learns_address_ = false;
+  std::optional<boost::asio::ip::address> learned_address_;  // unless it is one of loopback
+  core::Time check_address_at_{};
   bool is_accepting_ = false;
 
   std::list<std::shared_ptr<Link>> links_;  // oldest first

@@ -23,6 +23,7 @@ struct Disk {
   JournalState state{};
   std::vector<roster::Record> roster{};
   workbench::KeyDisk keys{};
+  std::vector<Gap> waiting{};  // the only part of the feed that it stores
 };
 
 struct Process {
@@ -31,11 +32,14 @@ struct Process {
   // Writes end with this result after 2 ms. Without one they hang.
   std::optional<Member::WriteResult> disk_result = Member::WriteResult::durable;
   std::optional<Member::Write> write{};
+  std::vector<Gap> written_waiting{};
   Time write_ends{};
   std::size_t writes = 0;
   std::map<NodeId, std::string> routes{};  // the address from which each id was last heard
 
-  std::vector<std::string> delivered{};
+  std::vector<std::string> delivered{};  // without the fences
+  std::size_t fences = 0;
+  std::vector<Stall> stalls{};
   std::vector<Gap> gaps{};
   std::vector<Completion> completions{};
   std::vector<Member::Event> events{};
@@ -51,6 +55,20 @@ struct Process {
   }
 };
 
+// For MemberCluster::loses.
+inline bool carries_keys(const std::string& /*from*/, const Send& send) {
+  return std::holds_alternative<keys::Updates>(send.message) ||
+         std::holds_alternative<keys::Page>(send.message);
+}
+inline bool carries_values(const std::string& /*from*/, const Send& send) {
+  const auto* exchange = std::get_if<rounds::Exchange>(&send.message);
+  if (exchange != nullptr) return !exchange->body.entries.empty();
+  return std::holds_alternative<rounds::Gather>(send.message) ||
+         std::holds_alternative<rounds::Scatter>(send.message) ||
+         std::holds_alternative<rounds::Push>(send.message);
+}
+inline bool loses_nothing(const std::string& /*from*/, const Send& /*send*/) { return false; }
+
 class MemberCluster {
  public:
   Member::Options options{.roster = {.self = {}, .remove_after = 1min, .forget_after = 1h},
@@ -59,9 +77,7 @@ class MemberCluster {
     return false;
   };
   // Sees every message that is sent, and returns whether it is lost.
-  std::function<bool(const std::string& from, const Send&)> loses = [](auto&, auto&) {
-    return false;
-  };
+  std::function<bool(const std::string& from, const Send&)> loses = loses_nothing;
   std::map<std::string, std::vector<std::string>> names;  // with their addresses
   Time now{1000h};
   bool has_wall_clocks = true;  // otherwise a member starts in 1970
@@ -89,12 +105,15 @@ class MemberCluster {
     if (has_wall_clocks) own.wall = now.time_since_epoch();
     std::optional<Member::Stored> stored;
     keys::Stored keys;
+    Feed::Stored feed;
     if (disk) {
+      feed.waiting = disk->waiting;
       keys = disk->keys.read();
       own.roster.stored = disk->roster;
       stored = {disk->entries, &disk->state, &keys};
     }
-    auto member = std::make_unique<Member>(own, stored, Feed({}, starts_, now), now);
+    auto member =
+        std::make_unique<Member>(own, stored, Feed({}, starts_, now, std::move(feed)), now);
     processes_[address] = {.member = std::move(member), .disk = std::move(disk)};
   }
   void start_durable(const std::string& address, std::vector<std::string> seeds = {}) {
@@ -127,6 +146,24 @@ class MemberCluster {
     bool is_queued = false;
     call(address, [&](Member& at, auto&) { is_queued = at.publish(Value(value), now); });
     return is_queued;
+  }
+  // Without a value, it deletes the key.
+  std::optional<Completion::Outcome> set(const std::string& address, const std::string& key,
+                                         const std::optional<std::string>& value,
+                                         Duration ttl = {}) {
+    std::optional<Completion::Outcome> refusal;
+    call(address, [&](Member& at, auto& output) {
+      refusal = at.commit({{0, key, value, ttl}}, {}, now.time_since_epoch(), now, output);
+    });
+    return refusal;
+  }
+  // Returns "-" if the key is absent.
+  std::string get(const std::string& address, const std::string& key) {
+    const keys::Row* row = member(address).view_keys(false, now).find(0, key);
+    return row != nullptr ? row->value : "-";
+  }
+  void restart(const std::string& address, std::vector<std::string> seeds = {"a"}) {
+    start(address, std::move(seeds), Disk(processes_.at(address).disk.value()));
   }
   void leave(const std::string& address) {
     call(address, [&](Member& at, auto& output) { at.leave(now, output); });
@@ -166,7 +203,11 @@ class MemberCluster {
 
   void end_write(Process& process, Member::Output& output) const {
     if (!process.write || !process.disk_result || now < process.write_ends) return;
-    if (process.disk_result == Member::WriteResult::durable) store(*process.write, *process.disk);
+    if (process.disk_result == Member::WriteResult::durable ||
+        process.disk_result == Member::WriteResult::durable_without_room) {
+      store(*process.write, *process.disk);
+      process.disk->waiting = process.written_waiting;
+    }
     process.write.reset();
     process.member->end_write(*process.disk_result, now, output);
   }
@@ -187,11 +228,16 @@ class MemberCluster {
 
   void carry_out(const std::string& address, Process& process, const Member::Output& output) {
     for (const Entry& entry : output.outbox.delivered) {
-      process.delivered.emplace_back(entry.value.bytes());
+      if (is_fence(entry.value)) {
+        ++process.fences;
+      } else {
+        process.delivered.emplace_back(entry.value.bytes());
+      }
     }
     const auto append = [](auto& to, const auto& from) {
       to.insert(to.end(), from.begin(), from.end());
     };
+    append(process.stalls, output.stalls);
     append(process.gaps, output.outbox.gaps);
     append(process.completions, output.completions);
     append(process.events, output.events);
@@ -201,6 +247,7 @@ class MemberCluster {
     if (output.write) {
       ASSERT_FALSE(process.write) << "one write at a time";
       process.write = output.write;
+      process.written_waiting = process.member->feed().waiting();
       process.write_ends = now + 2ms;
       ++process.writes;
     }

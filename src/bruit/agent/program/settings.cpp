@@ -72,6 +72,14 @@ void set_client_timeout(Config& config, Text text) {
   }
 }
 
+void set_handover_timeout(Config& config, Text text) {
+  config.handover_timeout = duration_value(text);
+  if (config.handover_timeout < std::chrono::milliseconds(100) ||
+      config.handover_timeout > std::chrono::hours(24)) {
+    throw std::invalid_argument("expected a duration from 100ms to 24h");
+  }
+}
+
 constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
@@ -99,6 +107,15 @@ constexpr auto settings = std::to_array<Setting>({
     {"leave-on-stop", "Cluster", "", "",
      "Hand over and leave the cluster on SIGTERM, if the data directory will be discarded",
      [](Config& config, Text text) { config.leaves_on_stop = switch_value(text); }},
+    {"handover-timeout", "Cluster", "DURATION", "",
+     "On SIGTERM, wait this long for a handover, and fail without one (default: up to 25s)",
+     set_handover_timeout},
+    {"max-isolation", "Cluster", "DURATION", "",
+     "Fail /ready when no other agent was heard for this long (default: no limit)",
+     [](Config& config, Text text) { config.mesh.isolation_max = duration_value(text); }},
+    {"max-key-wait", "Cluster", "DURATION", "15s",
+     "Delay a message by up to this long, until the keys written before it arrive; 0 turns it off",
+     [](Config& config, Text text) { config.mesh.key_wait_max = duration_value(text); }},
     {"data-dir", "Storage", "DIR", "", "Keep values in this directory (default: in memory only)",
      [](Config& config, Text text) { config.mesh.data_dir = text; }},
     {"retain-for", "Storage", "DURATION", "24h", "Drop values that are older than this",
@@ -111,7 +128,7 @@ constexpr auto settings = std::to_array<Setting>({
      "Refuse larger values (default and limit: 1MiB, or half of --retain-bytes)",
      [](Config& config, Text text) { config.mesh.value_size_max = size_value(text); }},
     {"map-bytes", "Storage", "SIZE", "256MiB",
-     "Refuse writes that make the keys larger than this; nothing is evicted",
+     "Refuse writes that make the live keys larger than this; none of them is evicted",
      [](Config& config, Text text) { config.mesh.key_bytes_max = size_value(text); }, "key-bytes"},
     {"map-accept-incomplete", "Storage", "", "",
      "Answer reads of keys without the whole state, if an address of --join will not return",

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "bruit/mesh/options.h"
@@ -18,6 +19,7 @@ struct Config {
   std::size_t clients_max = 0;
   std::chrono::nanoseconds client_timeout{};
   bool leaves_on_stop = false;
+  std::optional<std::chrono::nanoseconds> handover_timeout;
 };
 
 }  // namespace bruit::agent

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "bruit/agent/protocol/text.h"
-#include "bruit/agent/server/administration.h"
+#include "bruit/agent/server/handover.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/monitoring/metrics_endpoint.h"
 #include "bruit/agent/server/monitoring/supervisor.h"
@@ -24,10 +24,6 @@
 
 namespace bruit::agent {
 namespace {
-
-constexpr std::chrono::seconds handover_timeout{3};
-// With --leave-on-stop. Kubernetes kills a pod after 30 s by default.
-constexpr std::chrono::seconds requested_handover_timeout{25};
 
 void warn_if_public(const std::filesystem::path& file) {
   using std::filesystem::perms;
@@ -104,7 +100,7 @@ class Daemon {
     StartReporter start(context_, *mesh_);
     context_.run();
     notify_supervisor(context_, "STOPPING=1");
-    if (config_.leaves_on_stop && has_failed_to_leave_) {
+    if (handover_ && handover_->has_failed()) {
       throw std::runtime_error(
           "stopped without a handover. Keep the data directory, if it has one");
     }
@@ -162,20 +158,9 @@ class Daemon {
 
   // An agent in memory returns as another member, so its latest values would be lost with it.
   void stop() {
-    const bool returns = !config_.mesh.data_dir.empty() && !config_.leaves_on_stop;
-    if (returns || std::exchange(is_stopping_, true)) return context_.stop();
-    const auto timeout = config_.leaves_on_stop ? requested_handover_timeout : handover_timeout;
-    mesh_->async_leave(timeout, [this](bool has_left) {
-      if (has_left) {
-        log_departure(*mesh_, true);
-      } else {
-        has_failed_to_leave_ = true;
-        log_event(LogLevel::warning,
-                  "no other member has confirmed the handover, so the values and keys that only "
-                  "this agent holds may be lost");
-      }
-      context_.stop();
-    });
+    if (!config_.mesh.data_dir.empty() && !config_.leaves_on_stop) return context_.stop();
+    if (handover_) return handover_->give_up();
+    handover_.emplace(context_, *mesh_, config_);
   }
 
   void reload_secrets() {
@@ -206,8 +191,7 @@ class Daemon {
   std::optional<mesh::Mesh> mesh_;
   std::optional<Server> server_;
   std::optional<MetricsEndpoint> metrics_;
-  bool is_stopping_ = false;
-  bool has_failed_to_leave_ = false;
+  std::optional<Handover> handover_;
 };
 
 }  // namespace

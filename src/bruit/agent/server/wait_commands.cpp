@@ -18,7 +18,8 @@ constexpr std::chrono::milliseconds wait_slice = std::chrono::minutes(1);
 struct Wait {
   std::size_t members;
   std::optional<std::chrono::milliseconds> timeout;
-  std::optional<bool> is_local_durable;  // for WAITAOF
+  bool is_durable = false;  // WAITAOF
+  bool is_local = false;    // its `numlocal`
 };
 
 Wait parse_wait(std::string_view members, std::string_view timeout) {
@@ -26,41 +27,46 @@ Wait parse_wait(std::string_view members, std::string_view timeout) {
   const std::int64_t limit = strict_integer_argument(timeout);
   if (limit < 0) throw CommandError("ERR timeout is negative");
   return {static_cast<std::size_t>(std::max<std::int64_t>(count, 0)),
-          limit > 0 ? std::optional(std::chrono::milliseconds(limit)) : std::nullopt, std::nullopt};
+          limit > 0 ? std::optional(std::chrono::milliseconds(limit)) : std::nullopt};
 }
 
-void reply_to_wait(Session& session, const Wait& wait, std::size_t members) {
+void reply_to_wait(Session& session, const Wait& wait, mesh::Confirmation confirmed) {
   Writer reply = session.reply();
-  if (wait.is_local_durable) {
+  if (wait.is_durable) {
     reply.array(2);
-    reply.integer(*wait.is_local_durable ? 1 : 0);
+    reply.integer(confirmed.is_stored ? 1 : 0);
   }
-  reply.integer(members);
+  reply.integer(confirmed.members);
 }
 
 void begin_wait(Server& server, Session& session, Wait wait) {
   const auto slice = std::min(wait.timeout.value_or(wait_slice), wait_slice);
   if (wait.timeout) *wait.timeout -= slice;
-  const auto end = [&server, wait, client = session.weak_from_this()](std::size_t members) {
+  const auto end = [&server, wait,
+                    client = session.weak_from_this()](mesh::Confirmation confirmed) {
     const std::shared_ptr<Session> waiting = client.lock();
     if (!waiting || waiting->is_closed()) return;
     const bool has_time = !wait.timeout || wait.timeout->count() > 0;
-    if (members < wait.members && has_time && !server.context().stopped()) {
+    const bool is_met =
+        confirmed.members >= wait.members && (confirmed.is_stored || !wait.is_local);
+    if (!is_met && has_time && !server.context().stopped()) {
       return begin_wait(server, *waiting, wait);
     }
-    reply_to_wait(*waiting, wait, members);
+    reply_to_wait(*waiting, wait, confirmed);
     waiting->state().awaits_cluster = false;
     waiting->schedule_turn();
   };
   session.state().awaits_cluster = true;
-  server.mesh().async_await_copies(
-      {.members = wait.members, .is_durable = wait.is_local_durable.has_value(), .timeout = slice},
-      end);
+  server.mesh().async_confirm_copies({.members = wait.members,
+                                      .is_durable = wait.is_durable,
+                                      .timeout = slice,
+                                      .is_local = wait.is_local},
+                                     end);
 }
 
-// As in Redis, no command of a transaction blocks.
+// As in Redis, no command of a transaction blocks. It then confirms nothing.
 void wait_or_reply(Server& server, Session& session, const Wait& wait) {
-  session.state().is_executing ? reply_to_wait(session, wait, 0)
+  session.state().is_executing ? reply_to_wait(session, wait, {})
                                : begin_wait(server, session, wait);
 }
 
@@ -70,7 +76,6 @@ void run_wait(Server& server, Session& session, Arguments arguments) {
   wait_or_reply(server, session, parse_wait(arguments[1], arguments[2]));
 }
 
-// The client's earlier writes have completed, so they are on this agent's disk if it has one.
 void run_waitaof(Server& server, Session& session, Arguments arguments) {
   const std::int64_t local = strict_integer_argument(arguments[1]);
   if (local < 0 || local > 1) {
@@ -80,7 +85,8 @@ void run_waitaof(Server& server, Session& session, Arguments arguments) {
     throw CommandError("ERR value is out of range, must be positive");
   }
   Wait wait = parse_wait(arguments[2], arguments[3]);
-  wait.is_local_durable = server.is_durable();
+  wait.is_durable = true;
+  wait.is_local = local == 1;
   if (local == 1 && !server.is_durable()) {
     throw CommandError(
         "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled. This agent "

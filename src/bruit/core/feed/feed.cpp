@@ -22,6 +22,17 @@ Gap merged(const Gap& one, const Gap& other) {
 
 }  // namespace
 
+// The log drops its entries in the order of their arrival, so a value that has waited for its keys
+// goes before those that overtook it. A gap in its place keeps them.
+void Feed::Stored::append_dropped(const Origin& origin, std::uint64_t sequence) {
+  if (std::ranges::any_of(items, &Item::entry)) {
+    items.push_back({Gap{origin, sequence, sequence + 1}, items.back().born});
+    return;
+  }
+  first += items.size() + 1;
+  items.clear();
+}
+
 Feed::Feed(const Retention& retention, std::uint64_t run, Time now)
     : Feed(retention, run, now, Stored{}) {}
 
@@ -31,7 +42,8 @@ Feed::Feed(const Retention& retention, std::uint64_t run, Time now, Stored store
       runs_(std::move(stored.runs)),
       first_(stored.first),
       items_(std::move(stored.items)),
-      only_history_from_(first_) {
+      only_history_from_(first_),
+      waiting_(std::move(stored.waiting)) {
   BRUIT_CHECK(first_ > 0 && run > (runs_.empty() ? 0 : runs_.back().number));
   for (const Item& item : items_) {
     bytes_ += feed_bytes(item);

@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -57,6 +58,10 @@ class Feed {
     std::vector<Run> runs;
     std::uint64_t first = 1;  // the position of items[0]
     std::deque<Item> items;
+    std::vector<Gap> waiting{};  // see Feed::waiting()
+
+    // Accounts for the next position, whose entry the log has dropped.
+    void append_dropped(const Origin& origin, std::uint64_t sequence);
   };
 
   // The state of one subscriber. It is valid for the Feed object that returned it.
@@ -110,6 +115,9 @@ class Feed {
 
   std::size_t bytes() const { return bytes_; }            // counted as in Retention::bytes_max
   const std::vector<Run>& runs() const { return runs_; }  // ascending; the last is this run
+  // Ranges of entries that the log holds and the feed will get later. A journal stores them.
+  const std::vector<Gap>& waiting() const { return waiting_; }
+  void set_waiting(std::vector<Gap> ranges) { waiting_ = std::move(ranges); }
 
  private:
   std::uint64_t end_of(std::vector<Run>::const_iterator run) const;
@@ -125,6 +133,7 @@ class Feed {
   std::size_t bytes_ = 0;
   std::size_t entries_ = 0;          // the items that are not gaps
   std::uint64_t only_history_from_;  // all dropped items from this position on were history
+  std::vector<Gap> waiting_;
 };
 
 }  // namespace bruit::core

@@ -55,14 +55,22 @@ const Row* Lives::shown(KeyRows rows, Time now) const {
   return best;
 }
 
-std::size_t Lives::bytes_of(KeyRows rows) const {
-  std::size_t largest = 0;
+std::size_t Lives::largest(KeyRows rows, Time Life::*end) const {
+  std::size_t bytes = 0;
   for (const Slot& slot : rows) {
     const Row& row = *slot.row;
-    if (row.is_touch() || life_of(row, rows).expires_at <= time_) continue;
-    largest = std::max(largest, row.bytes());
+    if (!row.is_touch() && life_of(row, rows).*end > time_) bytes = std::max(bytes, row.bytes());
   }
-  return largest;
+  return bytes;
+}
+
+std::size_t Lives::all_bytes_of(KeyRows rows) const {
+  std::size_t bytes = largest(rows, &Life::expires_at);
+  for (const Slot& slot : rows) {
+    if (slot.row->is_touch()) continue;
+    if (const Life life = life_of(*slot.row, rows); life.expires_at <= time_) bytes += life.bytes;
+  }
+  return bytes;
 }
 
 bool Lives::tally(KeyRows rows, Direction direction) {
@@ -74,7 +82,8 @@ bool Lives::tally(KeyRows rows, Direction direction) {
     if (direction == Direction::in) index.emplace(std::pair(time, row.serial), &row);
     if (direction == Direction::out) index.erase({time, row.serial});
   };
-  bool shows = false;
+  std::size_t shown_bytes = 0;
+  std::size_t unexpired_bytes = 0;
   for (const Slot& slot : rows) {
     const Row& row = *slot.row;
     if (row.is_touch()) continue;
@@ -84,10 +93,13 @@ bool Lives::tally(KeyRows rows, Direction direction) {
       count(expired_bytes_, life.bytes);
     } else {
       list(changes_, life.hides_at > time_ ? life.hides_at : life.expires_at, row);
-      shows = shows || life.hides_at > time_;
+      unexpired_bytes = std::max(unexpired_bytes, row.bytes());
+      if (life.hides_at > time_) shown_bytes = std::max(shown_bytes, row.bytes());
     }
   }
-  count(bytes_, bytes_of(rows));
+  count(bytes_, shown_bytes);
+  count(unexpired_bytes_, unexpired_bytes);
+  const bool shows = shown_bytes > 0;
   if (shows) count(keys_[rows.front().row->space], 1);
   return shows;
 }

@@ -65,10 +65,13 @@ class Lives {
   // The keys that have a value that shows.
   std::size_t keys(std::uint32_t space) const { return keys_[space]; }
   bool counts(KeyRows rows) const { return shown(rows, time_) != nullptr; }
-  // The sum over the largest value of each key, of those that have not expired. Hosts that wrote
+  // The sum over the largest value of each key, of those that show. Hosts that wrote
   // the same keys before they met would otherwise fill the limit with rows that no client can see.
   std::size_t bytes() const { return bytes_; }
-  std::size_t bytes_of(KeyRows rows) const;
+  std::size_t bytes_of(KeyRows rows) const { return largest(rows, &Life::hides_at); }
+  // The same of the values that have not expired, plus expired_bytes().
+  std::size_t all_bytes() const { return unexpired_bytes_ + expired_bytes_; }
+  std::size_t all_bytes_of(KeyRows rows) const;
   // Of the expired values and their touches.
   std::size_t expired_bytes() const { return expired_bytes_; }
 
@@ -89,6 +92,8 @@ class Lives {
     return index.empty() ? Time::max() : index.begin()->first.first;
   }
   Life life_of(const Row& value, KeyRows rows) const;
+  // The size of the largest value whose `end` lies ahead.
+  std::size_t largest(KeyRows rows, Time Life::*end) const;
   bool tally(KeyRows rows, Direction direction);
   std::size_t recount(Time until, Time time, Duration wall_offset, const FindRows& find_rows,
                       const OnChange& on_change);
@@ -98,7 +103,7 @@ class Lives {
   Index changes_;         // the values that will be hidden or will expire, by the first of these
   Index expired_;
   std::array<std::size_t, spaces> keys_{};
-  std::size_t bytes_ = 0, expired_bytes_ = 0;
+  std::size_t bytes_ = 0, unexpired_bytes_ = 0, expired_bytes_ = 0;
 };
 
 }  // namespace bruit::core::keys

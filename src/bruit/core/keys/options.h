@@ -1,6 +1,7 @@
 // The options of the keys. Members may differ in all of them.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -10,11 +11,12 @@
 namespace bruit::core::keys {
 
 struct Options {
-  // A client's write is refused if it makes the keys larger than this. Each key counts with its
-  // largest row. Rows of peers always enter.
+  // A client's write is refused if it makes the live keys larger than this. Each key counts with
+  // its largest row that shows. Rows of peers always enter.
   std::size_t bytes_max = std::size_t{256} << 20;
-  // Expired rows wait for the touches of other members (M6), and do not count for `bytes_max`. The
-  // oldest are dropped all the same when they exceed one part in this many of it.
+  // Hidden rows wait beside those for the touches of other members (M6). When all rows exceed twice
+  // `bytes_max`, a member drops the oldest expired ones for as long as these exceed one part in
+  // this many of it. Otherwise it refuses writes.
   std::size_t expired_share = 8;
   // An incomplete member answers reads all the same, and tells no peer that it is complete.
   bool accepts_incomplete = false;
@@ -38,6 +40,9 @@ struct Options {
   // fast link would otherwise put the whole state into one transaction, which needs twice its size
   // on the disk.
   std::size_t unstored_bytes_max = std::size_t{1} << 20;
+
+  std::size_t all_bytes_max() const { return std::max(bytes_max, 2 * bytes_max); }  // may overflow
+  std::size_t expired_bytes_max() const { return bytes_max / expired_share; }
 };
 
 }  // namespace bruit::core::keys

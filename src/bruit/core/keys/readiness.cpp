@@ -29,9 +29,12 @@ void Readiness::on_heard(NodeId peer, Time now) {
   }
 }
 
-void Readiness::on_covered(NodeId peer, const Sender& sender) {
-  is_settled_ = is_settled_ || sender.is_ready;
+void Readiness::on_caught_up(NodeId peer, bool was_ready) {
+  is_settled_ = is_settled_ || was_ready;
   if (!is_settled_) covered_.insert(peer);
+}
+
+void Readiness::on_covered(NodeId peer, const Sender& sender) {
   is_complete_ = is_complete_ || sender.is_complete;
   if (is_complete_) {
     seeds_of_.clear();

@@ -34,8 +34,10 @@ class Readiness {
   // A member is silent only from the first probe on.
   void on_probed(NodeId peer, Time now);
   void on_heard(NodeId peer, Time now);
-  // This member has all that the peer had when it described itself.
+  // This member has all keys that the peer had when it described itself.
   void on_covered(NodeId peer, const Sender& sender);
+  // It also has the values that the peer had afterwards.
+  void on_caught_up(NodeId peer, bool was_ready);
 
   // Settles and ends a cold start, if that is due. Returns when it may be due without a message.
   Time conclude(NodeId self, std::span<const NodeId> others, Time now);

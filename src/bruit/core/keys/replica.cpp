@@ -43,6 +43,11 @@ Replica::Replica(const Options& options, const Timing& timing, std::optional<Sto
 
 // --- Clients ---
 
+bool Replica::has_room_beside_expired(std::span<const Write> writes) const {
+  return state_.table().lives().expired_bytes() > options_.expired_bytes_max() ||
+         writer_.has_room_in_all(writes, options_.all_bytes_max());
+}
+
 void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
   state_.set_wall(wall, now);
   writer_.observe_clock(wall, now);
@@ -133,6 +138,11 @@ bool Replica::compare_digests(NodeId peer, const Sender& sender, Time now) {
 
 void Replica::note_covered(NodeId peer, const Sender& sender, Time now) {
   synced_at_ = now;
+  if (!requires_log_) {
+    readiness_.on_caught_up(peer, sender.is_ready);
+  } else if (!is_settled()) {
+    effects_.covered.emplace_back(peer, sender.is_ready);
+  }
   readiness_.on_covered(peer, sender);
   if (sender.is_leaving) inheritances_.insert({peer, {sender.revision, journal_revision()}});
 }
@@ -246,12 +256,13 @@ void Replica::answer_leaving_members() {
 
 Time Replica::tick(Time now) {
   const Time expire_at =
-      state_.expire(now, horizon_.at(now), options_.bytes_max / options_.expired_share);
+      state_.expire(now, horizon_.at(now), options_.expired_bytes_max(), options_.all_bytes_max());
   report_changes(now);
   const Time sync_at = laps_.tick(others_, now, effects_.sends);
+  is_syncing_ = !laps_.is_idle(now);
   const Time seek_at = seek(now);
   // A member that has left or was removed lists no others, which does not mean that it is alone.
-  const bool may_conclude = laps_.is_idle(now) && !is_leaving_;
+  const bool may_conclude = !is_syncing_ && !is_leaving_;
   const Time settle_at = may_conclude ? readiness_.conclude(self_, others_, now) : Time::max();
   answer_leaving_members();
   Time write_at = Time::max();

@@ -27,7 +27,7 @@
 //              had at the first page. (laps.h)
 // M6 Expire    A value is hidden when the running clock or the wall clock has passed its deadline.
 //              A member drops it only when it has all that each other member had after the deadline
-//              in running time, or when the expired rows are too many. (lives.h, horizon.h)
+//              in running time, or when all rows exceed twice the limit. (lives.h, horizon.h)
 // M7 Complete  A new member is complete when it has all that a complete member has. It also is when
 //              it is settled and has all that its seeds have, and their seeds, and so on.
 // M8 Renew     A member starts a new origin in each process, when its wall clock has stepped, and
@@ -41,7 +41,8 @@
 // M11 Settle   After each start, a member is *settled* when it has all that a ready member has, or
 //              when it has all of each member and seed that has not been silent for 15 s. It waits
 //              that long if a member is missing, or if it is alone with itself as its seed. It is
-//              *ready* when it is settled, and complete or told to accept less. (readiness.h)
+//              *ready* when it is settled, and complete or told to accept less. "All" includes
+//              the values of the log. (readiness.h, member/log_targets.h)
 //
 // All times here are on the *running clock*, which stands still while the host is suspended.
 //
@@ -56,6 +57,7 @@
 #include <optional>
 #include <set>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "bruit/core/keys/horizon.h"
@@ -72,6 +74,9 @@ struct Effects {
   std::vector<Send> sends;
   std::vector<Changed> changed;
   std::vector<NodeId> silent;  // neighbours that have left a probe unanswered
+  // With Replica::require_log(): the peers whose keys a member that is not settled has, and whether
+  // each was ready.
+  std::vector<std::pair<NodeId, bool>> covered;
 };
 
 class Replica {
@@ -98,6 +103,8 @@ class Replica {
   bool has_room(std::span<const Write> writes) const {
     return writer_.has_room(writes, options_.bytes_max);
   }
+  // Whether all rows, with the hidden ones, stay within twice that, or an early drop makes room.
+  bool has_room_beside_expired(std::span<const Write> writes) const;
   void stage(std::vector<Write> writes, Duration wall, Time now);
   const Writer& writer() const { return writer_; }
   View view(bool with_staged, Time now) const {
@@ -117,6 +124,9 @@ class Replica {
   }
   void set_neighbours(std::span<const NodeId> neighbours) { links_.assign(neighbours); }
   void set_seeds(Readiness::Seeds seeds) { readiness_.set_seeds(std::move(seeds)); }
+  // From then on, a peer counts for M11 only after on_caught_up(), which follows Effects::covered.
+  void require_log() { requires_log_ = true; }
+  void on_caught_up(NodeId peer, bool was_ready) { readiness_.on_caught_up(peer, was_ready); }
   // A part of a message of `peer` has arrived.
   void receiving(NodeId peer, Time now) { readiness_.on_heard(peer, now); }
   // Returns false if the message is not one of the keys.
@@ -149,6 +159,8 @@ class Replica {
   bool is_readable() const { return readiness_.is_readable(); }
   bool is_settled() const { return readiness_.is_settled(); }
   bool is_ready() const { return readiness_.is_ready(); }
+  // Whether a lap was running at the latest tick().
+  bool is_syncing() const { return is_syncing_; }
   // See Readiness::awaited().
   std::set<NodeId> awaited() const { return readiness_.awaited(self_, others_); }
   // The counts that include exactly the changes that this process has committed.
@@ -207,6 +219,7 @@ class Replica {
   std::optional<Time> synced_at_;
   std::uint64_t merged_digest_ = 0;  // of the state that the latest lap covered; it needs no other
   bool is_leaving_ = false, has_heir_ = false, has_sought_ = false;
+  bool requires_log_ = false, is_syncing_ = false;
   std::map<NodeId, Inheritance> inheritances_;  // by leaving member
 
   Time epoch_;  // when the running time was zero

@@ -110,12 +110,15 @@ bool State::advance(const WriteId& id, Journalled journalled) {
 
 bool State::set_wall(Duration wall, Time now) { return table_.set_wall(wall, now, note_expiry()); }
 
-Time State::expire(Time now, Time horizon, std::size_t expired_bytes_max) {
+Time State::expire(Time now, Time horizon, std::size_t expired_bytes_max,
+                   std::size_t all_bytes_max) {
   table_.advance(now, note_expiry());
   const Lives& lives = table_.lives();
   for (std::size_t done = 0; lives.first_expired() != nullptr; ++done) {
     const bool is_early = lives.first_expired_at() > horizon;
-    if (is_early && lives.expired_bytes() <= expired_bytes_max) break;
+    const bool needs_room =
+        lives.expired_bytes() > expired_bytes_max && lives.all_bytes() > all_bytes_max;
+    if (is_early && !needs_room) break;
     if (done == drops_per_call) return now;
     if (is_early) {
       BRUIT_MARK("keys.M6.drops-a-value-early");

@@ -53,8 +53,9 @@ class State {
   bool set_wall(Duration wall, Time now);
   Duration wall(Time now) const { return table_.lives().wall(now); }
   // Hides values, and drops those that had expired at `horizon`. It drops further ones while they
-  // exceed `expired_bytes_max`. Returns when it must be called next with the same horizon.
-  Time expire(Time now, Time horizon, std::size_t expired_bytes_max);
+  // exceed `expired_bytes_max` and all rows exceed `all_bytes_max`. Returns when it must be called
+  // next with the same horizon.
+  Time expire(Time now, Time horizon, std::size_t expired_bytes_max, std::size_t all_bytes_max = 0);
   // The values that it has dropped before the horizon.
   std::uint64_t dropped_early() const { return dropped_early_; }
 

@@ -16,6 +16,11 @@ std::uint64_t stamp_of(Duration wall) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(wall / std::chrono::microseconds(1), 1));
 }
 
+// A limit may be the largest size_t.
+std::int64_t signed_bytes(std::size_t bytes) {
+  return static_cast<std::int64_t>(std::min(std::uint64_t{bytes}, std::uint64_t{1} << 62));
+}
+
 std::int64_t bytes_after(const Write& write) {
   if (!write.value) return 0;
   return static_cast<std::int64_t>(write.key.size() + write.value->size() + row_overhead);
@@ -51,26 +56,34 @@ void Writer::renew(std::uint64_t entropy) {
   next_number_ = 0;
 }
 
-std::int64_t Writer::bytes_of(const Name& name) const {
-  const auto latest = latest_.find(name);
-  if (latest != latest_.end()) return bytes_after(*latest->second);
-  const Table& table = state_.table();
-  return static_cast<std::int64_t>(table.lives().bytes_of(table.rows_of(name)));
+bool Writer::has_room(std::span<const Write> writes, std::size_t bytes_max) const {
+  return fits(writes, signed_bytes(bytes_max) - bytes(), &Lives::bytes_of);
 }
 
-bool Writer::has_room(std::span<const Write> writes, std::size_t bytes_max) const {
+bool Writer::has_room_in_all(std::span<const Write> writes, std::size_t bytes_max) const {
+  const std::int64_t used = signed_bytes(state_.table().lives().all_bytes()) + growth_;
+  return fits(writes, signed_bytes(bytes_max) - used, &Lives::all_bytes_of);
+}
+
+bool Writer::fits(std::span<const Write> writes, std::int64_t room, BytesOf bytes_of) const {
   // Far from the limit it does not matter what the writes replace, which saves their lookups.
   std::int64_t growth = 0;
   for (const Write& write : writes) growth += bytes_after(write);
-  if (std::cmp_less_equal(bytes() + growth, bytes_max)) return true;
+  if (growth <= room) return true;
 
   std::map<Name, std::int64_t> sizes;
   for (const Write& write : writes) {
     if (!write.is_touch) sizes[Name::of(write.space, write.key)] = bytes_after(write);
   }
+  const Table& table = state_.table();
   growth = 0;
-  for (const auto& [name, size] : sizes) growth += size - bytes_of(name);
-  return growth <= 0 || std::cmp_less_equal(bytes() + growth, bytes_max);
+  for (const auto& [name, size] : sizes) {
+    const auto latest = latest_.find(name);
+    growth += size - (latest != latest_.end()
+                          ? bytes_after(*latest->second)
+                          : signed_bytes((table.lives().*bytes_of)(table.rows_of(name))));
+  }
+  return growth <= std::max<std::int64_t>(room, 0);
 }
 
 void Writer::stage(Write write, Duration wall, Time now) {

@@ -41,6 +41,8 @@ class Writer {
 
   // Whether bytes() would stay within the limit after the writes, or at least would not rise.
   bool has_room(std::span<const Write> writes, std::size_t bytes_max) const;
+  // The same for Lives::all_bytes().
+  bool has_room_in_all(std::span<const Write> writes, std::size_t bytes_max) const;
   void stage(Write write, Duration wall, Time now);
   // Adds all staged changes to a transaction that has the state's unstored changes, and to the
   // counts that it will store.
@@ -57,6 +59,7 @@ class Writer {
   // The latest staged touch of each name, unless a write or a delete follows it.
   const Latest& touches() const { return touches_; }
   std::uint64_t origin() const { return origin_; }
+  std::uint64_t next_number() const { return next_number_; }
   std::size_t staged() const { return staged_.size(); }
   std::size_t staged_bytes() const { return staged_bytes_; }
   // Table::bytes() once the staged changes are durable.
@@ -69,7 +72,8 @@ class Writer {
     std::int64_t growth;
   };
 
-  std::int64_t bytes_of(const Name& name) const;
+  using BytesOf = std::size_t (Lives::*)(KeyRows) const;
+  bool fits(std::span<const Write> writes, std::int64_t room, BytesOf bytes_of) const;
   void stage_value(Write write, Duration wall, Time now);
   void stage_touch(Write write, Duration wall, Time now);
   Record number(Write write, std::uint64_t stamp, Duration wall, Time now);

@@ -44,13 +44,16 @@ void Copies::receive(NodeId from, const roster::Update& update, Time now) {
   }
   if (update.answer <= first_number_ || update.answer > question_.question) return;
   Answered& answered = answered_[from];
+  if (update.answer <= answered.obsolete) return;
   answered.held = std::max(answered.held, update.answer);
   if (update.is_durable) answered.durable = std::max(answered.durable, update.answer);
   deadline_ = now;
 }
 
 void Copies::settle(Time now, Outbox& outbox, std::vector<Result>& results) {
-  if (now >= deadline_) end_due(now, results);
+  const std::uint64_t durable = keys_.durable_revision();
+  const bool has_stored = std::exchange(seen_durable_revision_, durable) != durable;
+  if (now >= deadline_ || (has_stored && !open_.empty())) end_due(now, results);
   if (!open_.empty() && (question_.question != last_number_ || now >= repeat_at_)) ask(now, outbox);
   // What a leaving member holds may go with it.
   if (node_.is_leaving()) owed_.clear();
@@ -65,25 +68,36 @@ void Copies::settle(Time now, Outbox& outbox, std::vector<Result>& results) {
 // --- Asking ---
 
 std::uint64_t Copies::begin(const Wanted& wanted) {
-  open_.emplace(++last_number_, wanted);
+  ++last_number_;
+  if (std::exchange(idle_writes_, keys_.idle_writes()) != keys_.idle_writes()) {
+    whole_ = {};  // The next question fixes it.
+    whole_from_ = last_number_;
+    whole_revision_ = keys_.journal_revision();
+  }
+  open_.emplace(last_number_, Call{wanted, whole_revision_});
   deadline_ = Time::min();
   return last_number_;
 }
 
+void Copies::on_reconnected(NodeId peer) {
+  if (last_number_ == first_number_) return;
+  answered_[peer] = {.obsolete = last_number_++};
+}
+
 void Copies::ask(Time now, Outbox& outbox) {
   if (question_.question != last_number_) {
-    const auto wants_disk = [](const auto& call) { return call.second.is_durable; };
+    const auto wants_disk = [](const auto& call) { return call.second.wanted.is_durable; };
+    if (question_.question < whole_from_) whole_ = whole_position(log(), keys_.state().counts());
     question_ = {.question = last_number_,
                  .is_of_copies = true,
                  .is_durable = std::ranges::any_of(open_, wants_disk)};
     for (const Origin& origin : origins_) {
-      const anti_entropy::Row& row = node_.rounds().replica().store().find(origin)->second;
+      const anti_entropy::Row& row = log().find(origin)->second;
       question_.values.push_back({origin, row.count, row.checksum});
     }
     for (const auto& [origin, count] : keys_.committed()) {
       question_.key_writes.push_back({origin, count});
     }
-    if (idle_writes_ != keys_.idle_writes()) note_all_counts();
   }
   repeat_at_ = now + question_interval;
   for (const NodeId member : node_.roster().by_rank()) {
@@ -91,25 +105,29 @@ void Copies::ask(Time now, Outbox& outbox) {
   }
 }
 
-void Copies::note_all_counts() {
-  idle_writes_ = keys_.idle_writes();
-  all_counts_from_ = last_number_;
-  all_counts_.clear();
-  for (const auto& [origin, steps] : keys_.state().counts().all()) {
-    all_counts_.push_back({origin, steps.min()});
+// The resolution of a fork changes a checksum. A sync whose peer has failed leaves some hashes with
+// a higher count than the others, and no member may ever reach that count at all hashes. With
+// either in the position, no peer could confirm it.
+void Copies::add_whole_position(roster::Update& question) const {
+  for (roster::Prefix prefix : whole_.values) {
+    const anti_entropy::Row& row = log().find(prefix.origin)->second;
+    prefix.checksum = row.checksum_at(prefix.count).value_or(anti_entropy::unknown_checksum);
+    question.values.push_back(prefix);
+  }
+  for (keys::Count writes : whole_.key_writes) {
+    const std::uint64_t everywhere = keys_.state().counts().of(writes.origin).min();
+    if (!keys_.is_syncing()) writes.count = std::min(writes.count, everywhere);
+    question.key_writes.push_back(writes);
   }
 }
 
 void Copies::repeat(NodeId peer, Outbox& outbox) const {
-  if (open_.empty() || question_.question != last_number_) return;
   const auto found = answered_.find(peer);
   const Answered answered = found != answered_.end() ? found->second : Answered{};
   const std::uint64_t latest = question_.is_durable ? answered.durable : answered.held;
   if (latest >= question_.question) return;
   roster::Update question = question_;
-  if (latest < all_counts_from_) {
-    question.key_writes.insert(question.key_writes.end(), all_counts_.begin(), all_counts_.end());
-  }
+  if (latest < whole_from_) add_whole_position(question);
   outbox.send(peer, std::move(question));
 }
 
@@ -122,16 +140,23 @@ std::size_t Copies::count(std::uint64_t number, bool is_durable) const {
   return static_cast<std::size_t>(std::ranges::count_if(answered_, has_answered));
 }
 
+// The revision falls if a failed transaction has withdrawn writes that it included.
+bool Copies::is_stored(const Call& call) const {
+  return has_journal_ &&
+         keys_.durable_revision() >= std::min(call.keys_revision, keys_.journal_revision());
+}
+
 void Copies::end_due(Time now, std::vector<Result>& results) {
   deadline_ = Time::max();
   std::erase_if(open_, [&](const auto& call) {
-    const auto& [number, wanted] = call;
-    const std::size_t members = count(number, wanted.is_durable);
-    if (members < wanted.members && now < wanted.deadline) {
+    const Wanted& wanted = call.second.wanted;
+    const Result result{call.first, count(call.first, wanted.is_durable), is_stored(call.second)};
+    const bool is_met = result.members >= wanted.members && (result.is_stored || !wanted.is_local);
+    if (!is_met && now < wanted.deadline) {
       deadline_ = std::min(deadline_, wanted.deadline);
       return false;
     }
-    results.push_back({number, members});
+    results.push_back(result);
     return true;
   });
   if (!open_.empty()) return;
@@ -146,7 +171,10 @@ void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
   std::uint64_t held = 0;
   for (Owed& each : owed) {
     if (!each.keys_revision) {
-      if (!holds(each.question)) break;
+      if (!holds_values(log(), each.question.values) ||
+          !holds_key_writes(keys_.state().counts(), each.question.key_writes)) {
+        break;
+      }
       each.keys_revision = keys_.journal_revision();
     }
     if (!std::exchange(each.is_answered, true)) held = std::max(held, each.question.question);
@@ -155,7 +183,10 @@ void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
   std::erase_if(owed, [&](const Owed& each) {
     if (!each.keys_revision) return false;
     if (!has_journal_ || !each.question.is_durable) return true;
-    if (!has_stored(each)) return false;
+    if (each.keys_revision > keys_.durable_revision() ||
+        !has_stored_values(log(), each.question.values)) {
+      return false;
+    }
     durable = std::max(durable, each.question.question);
     return true;
   });
@@ -167,33 +198,15 @@ void Copies::answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const {
   }
 }
 
-// Equal counts with different checksums are a fork, whose values this member may never get.
-bool Copies::holds(const roster::Update& question) const {
-  const auto has_values = [this](const roster::Prefix& prefix) {
-    const auto* slot = node_.rounds().replica().store().find(prefix.origin);
-    if (slot == nullptr || slot->second.count < prefix.count) return false;
-    constexpr std::uint64_t unknown = anti_entropy::unknown_checksum;
-    const std::uint64_t own = slot->second.checksum_at(prefix.count).value_or(unknown);
-    return own == prefix.checksum || own == unknown || prefix.checksum == unknown;
-  };
-  const auto has_writes = [this](const keys::Count& writes) {
-    return keys_.state().counts().of(writes.origin).covers(keys::Steps(writes.count));
-  };
-  return std::ranges::all_of(question.values, has_values) &&
-         std::ranges::all_of(question.key_writes, has_writes);
-}
-
-bool Copies::has_stored(const Owed& owed) const {
-  const auto is_stored = [this](const roster::Prefix& prefix) {
-    return node_.rounds().replica().store().find(prefix.origin)->second.durable >= prefix.count;
-  };
-  return owed.keys_revision <= keys_.durable_revision() &&
-         std::ranges::all_of(owed.question.values, is_stored);
-}
-
 bool Copies::awaits_journal() const {
-  return std::ranges::any_of(
-      owed_, [](const auto& each) { return each.second.front().keys_revision.has_value(); });
+  const auto is_held = [](const auto& each) {
+    return each.second.front().keys_revision.has_value();
+  };
+  const auto lacks_disk = [this](const auto& each) {
+    return each.second.wanted.is_durable && !is_stored(each.second);
+  };
+  return std::ranges::any_of(owed_, is_held) ||
+         (whole_revision_ > keys_.durable_revision() && std::ranges::any_of(open_, lacks_disk));
 }
 
 }  // namespace bruit::core

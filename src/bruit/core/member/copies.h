@@ -5,8 +5,10 @@
 // ones, so the calls of a batch share one, and an answer counts for all calls before it. A census
 // only confirms: it neither sends the writes nor undoes them.
 //
-// A delete that finds nothing writes nothing, and rests on the delete of an earlier process or of
-// another member. After one, and after a start, each peer must once confirm all counts of the keys.
+// A wait also covers the earlier processes of this member. A delete that finds nothing writes
+// nothing, and rests on the delete of an earlier process or of another member. After a start and
+// after such a delete, each peer must therefore once confirm the member's whole position, and the
+// member's own journal must store it.
 #pragma once
 
 #include <chrono>
@@ -19,6 +21,7 @@
 #include <vector>
 
 #include "bruit/core/keys/replica.h"
+#include "bruit/core/member/position.h"
 #include "bruit/core/roster/node.h"
 
 namespace bruit::core {
@@ -29,10 +32,12 @@ class Copies {
     std::size_t members = 1;  // other than this one
     bool is_durable = false;
     Time deadline{};
+    bool is_local = false;  // It also waits for this member's journal.
   };
   struct Result {
     std::uint64_t number = 0;  // as begin() returned it
     std::size_t members = 0;
+    bool is_stored = false;  // in this member's journal
   };
 
   // `node` and `keys` outlive it. `random` keeps the answers to an earlier run from being counted.
@@ -44,20 +49,25 @@ class Copies {
   // Returns the number of the call. It ends when enough members have answered, or at its deadline.
   std::uint64_t begin(const Wanted& wanted);
   void receive(NodeId from, const roster::Update& update, Time now);
-  // Asks again if `peer` owes an answer.
-  void repeat(NodeId peer, Outbox& outbox) const;
+  // The peer may have restarted, and lost what it has confirmed. The next settle() asks again.
+  void on_reconnected(NodeId peer);
   // Asks, answers and ends calls. It follows every batch of inputs.
   void settle(Time now, Outbox& outbox, std::vector<Result>& results);
   // Ends the calls that have enough answers, or whose deadline is at most `now`.
   void end_due(Time now, std::vector<Result>& results);
   Time next_settle() const { return std::min(deadline_, repeat_at_); }
-  // Whether an answer waits for the next write of the journal.
+  // Whether an answer or a call waits for the next write of the journal.
   bool awaits_journal() const;
 
  private:
   // The latest questions that a peer has answered.
   struct Answered {
     std::uint64_t held = 0, durable = 0;
+    std::uint64_t obsolete = 0;  // Answers up to this number do not count.
+  };
+  struct Call {
+    Wanted wanted;
+    std::uint64_t keys_revision;  // that this member's journal needs
   };
   struct Owed {
     roster::Update question;
@@ -67,11 +77,12 @@ class Copies {
   };
 
   void ask(Time now, Outbox& outbox);
-  void note_all_counts();
+  void repeat(NodeId peer, Outbox& outbox) const;
+  void add_whole_position(roster::Update& question) const;
+  bool is_stored(const Call& call) const;
   std::size_t count(std::uint64_t number, bool is_durable) const;
   void answer(NodeId peer, std::deque<Owed>& owed, Outbox& outbox) const;
-  bool holds(const roster::Update& question) const;
-  bool has_stored(const Owed& owed) const;
+  const anti_entropy::Store& log() const { return node_.rounds().replica().store(); }
 
   const roster::Node& node_;
   const keys::Replica& keys_;
@@ -79,13 +90,15 @@ class Copies {
 
   std::set<Origin> origins_;
   std::uint64_t first_number_, last_number_;
-  std::map<std::uint64_t, Wanted> open_;  // by number
-  roster::Update question_;               // the latest
+  std::map<std::uint64_t, Call> open_;  // by number
+  roster::Update question_;             // the latest
   std::map<NodeId, Answered> answered_;
-  // These counts belong to every question from this number on.
-  std::vector<keys::Count> all_counts_;
-  std::uint64_t all_counts_from_ = 0;
+  // This position belongs to every question from this number on.
+  Position whole_;
+  std::uint64_t whole_from_ = 0;
+  std::uint64_t whole_revision_ = 0;          // of the keys' journal, which includes that position
   std::optional<std::uint64_t> idle_writes_;  // of the keys, at that time
+  std::uint64_t seen_durable_revision_ = 0;
   Time deadline_ = Time::max(), repeat_at_ = Time::max();
 
   std::map<NodeId, std::deque<Owed>> owed_;  // by asker, oldest first

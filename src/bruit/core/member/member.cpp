@@ -89,6 +89,7 @@ void Member::Output::clear() {
   key_completions.clear();
   changed_keys.clear();
   events.clear();
+  stalls.clear();
   write.reset();
 }
 
@@ -97,11 +98,14 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       write_timeout_(options.write_timeout),
       census_timeout_(options.census_timeout),
       age_max_(options.rounds.retention.age_limit()),
+      contact_interval_(options.contact_interval),
       pending_bytes_max_(options.pending_bytes_max),
       unsynced_bytes_max_(options.unsynced_bytes_max),
       is_durable_(stored.has_value()),
       node_(roster_of(options, is_durable_), strategy_of(options, stored), now),
       reported_self_(self()),
+      heard_at_(now),
+      contacted_at_(now),
       feed_(std::move(feed)),
       census_(mix(options.random)),
       wall_offset_(options.wall - now.time_since_epoch()),
@@ -109,11 +113,35 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       keys_(options.keys, key_timing(options.rounds, node_.rounds().sweep_interval()),
             take_keys(stored), options.random, now, options.wall, key_effects_),
       copies_(node_, keys_, is_durable_, mix(options.random + 6)),
+      fences_(node_, keys_, options.key_wait_max,
+              std::min(options.rounds.message_size_max, options.rounds.retention.bytes_max / 16)),
+      log_targets_(node_),
       keys_at_(now),
       stored_{.member = self()} {
+  keys_.require_log();
+  if (stored) restore_waiting(*stored, now);
   describe_cluster_to_keys(now);
   // The first write shows whether the journal works.
   if (is_durable_) queue_.request_write(now);
+}
+
+// O4. They wait as if they had just arrived.
+void Member::restore_waiting(const Stored& stored, Time now) {
+  if (feed_.waiting().empty()) return;
+  const std::vector<Duration>& ages = stored.state->ages;
+  for (std::size_t i = 0; i < stored.entries.size(); ++i) {
+    const Entry& entry = stored.entries[i];
+    const auto has_entry = [&](const Gap& range) {
+      return range.origin == entry.origin && range.first <= entry.sequence &&
+             entry.sequence < range.end;
+    };
+    if (std::ranges::none_of(feed_.waiting(), has_entry)) continue;
+    outbox_.delivered.push_back(entry);
+    outbox_.delivered_ages.push_back(i < ages.size() ? ages[i] : Duration());
+  }
+  fences_.filter(outbox_, true, now);
+  append_to_feed(now);
+  outbox_.clear();
 }
 
 // --- Inputs ---
@@ -180,22 +208,21 @@ void Member::stop(Time now, Output& output) {
 void Member::receive(NodeId from, const Message& message, Time now, Output& output) {
   // The node sees every message, because each one shows that this process is connected.
   node_.receive(from, message, now, outbox_);
+  if (from != self()) heard_at_ = now;
+  if (const auto stall = stalls_.observe(from, message, node_.rounds().replica().store(), now)) {
+    output.stalls.push_back(*stall);
+  }
   const auto* update = std::get_if<roster::Update>(&message);
   if (update != nullptr && update->is_of_census()) {
     if (validate(*update, from, Members::open(self()))) return;  // the node has counted it
     if (update->is_of_copies) return copies_.receive(from, *update, now);
     return census_.receive(from, *update, output.outbox, output.censuses);
   }
-  if (receive_keys(from, message, now)) return;
+  if (receive_keys(from, message, now) && !fences_.is_waiting()) return;
   absorb(now, output);
-  // A member whose link to the hub is broken chooses another hub only when it has something to
-  // send. An indirect probe (P6) brings it values, and must bring it keys too, or those would wait
-  // for the sweep.
   const auto* exchange = std::get_if<rounds::Exchange>(&message);
-  if (exchange != nullptr && exchange->body.reply_to &&
-      std::ranges::count(neighbours_, from) == 0 &&
-      std::ranges::count(node_.rounds().status(now).suspected, from) > 0) {
-    keys_.reconnected(from, running_clock(now));
+  if (exchange != nullptr && !validate(*exchange, from, Members::open(self()))) {
+    observe_exchange(from, exchange->body, now);
   }
 }
 
@@ -215,11 +242,13 @@ void Member::reconnected(NodeId peer, Time now, Output& output) {
   node_.synchronize(peer, now, outbox_);
   absorb(now, output);
   census_.repeat(peer, output.outbox);
-  copies_.repeat(peer, output.outbox);
+  copies_.on_reconnected(peer);
+  log_targets_.on_reconnected(peer);
   if (node_.roster().is_present(peer)) keys_.reconnected(peer, running_clock(now));
 }
 
 void Member::receiving(NodeId peer, Time now) {
+  heard_at_ = now;
   node_.on_progress(peer, now);
   keys_.receiving(peer, running_clock(now));
 }
@@ -229,15 +258,29 @@ void Member::set_address(std::string address, Time now, Output& output) {
   absorb(now, output);
 }
 
+void Member::contact_all(Time now, Output& output) {
+  contacted_at_ = now;
+  for (const NodeId peer : node_.roster().by_rank()) node_.synchronize(peer, now, outbox_);
+  absorb(now, output);
+}
+
+Time Member::contact_at() const {
+  if (contact_interval_ == Duration::zero()) return Time::max();
+  return std::max(heard_at_, contacted_at_) + contact_interval_;
+}
+
 void Member::settle(Time now, Output& output) {
   if (node_.next_tick().value_or(Time::max()) <= now) {
     node_.tick(now, outbox_);
     absorb(now, output);
   }
   census_.end_due(now, output.censuses);
+  if (now >= contact_at()) contact_all(now, output);
   watch_write(now, output);
+  if (is_durable_) update_rank(now, output);
   submit_values(now, output);
   settle_keys(now, output);
+  if (fences_.is_waiting()) absorb(now, output);
   copies_.settle(now, output.outbox, output.copies);
   if (held_back_ && (!node_.is_catching_up() || now >= held_back_->until)) held_back_.reset();
   if (is_durable_) begin_write(now, output);
@@ -247,13 +290,16 @@ Time Member::next_settle() const {
   const bool may_hang = writing_ && health_ != JournalHealth::hanging;
   return std::min({node_.next_tick().value_or(Time::max()), submit_at_, feed_trim_at_, keys_at_,
                    held_back_ ? held_back_->until : Time::max(), census_.next_deadline(),
-                   copies_.next_settle(), queue_.next().value_or(Time::max()),
+                   copies_.next_settle(), fences_.next_deadline(), log_targets_.next_settle(),
+                   contact_at(), impaired_until_.value_or(holds_up_keys_at()),
+                   queue_.next().value_or(Time::max()),
                    may_hang ? writing_->since + write_timeout_ : Time::max()});
 }
 
 void Member::check_invariants() const {
   node_.check_invariants();
   keys_.check_invariants();
+  fences_.check_invariants();
   BRUIT_CHECK(std::ranges::is_sorted(key_calls_));
   BRUIT_CHECK(key_calls_.empty() || key_calls_.back() <= decided_keys_ + keys_.writer().staged());
   BRUIT_CHECK(writing_.has_value() == queue_.is_writing());
@@ -263,6 +309,9 @@ void Member::check_invariants() const {
 
 void Member::absorb(Time now, Output& output) {
   if (std::exchange(reported_self_, self()) != self()) output.events.push_back(Event::took_new_id);
+  // A member that is loading shows no keys, and one whose disk is full fetches none.
+  const bool is_stuck = keys_.awaits_journal() && health_ != JournalHealth::working;
+  fences_.filter(outbox_, keys_.is_readable() && !is_stuck, now);
   append_to_feed(now);
   if (is_durable_) {
     note_returned_values(output);
@@ -306,9 +355,11 @@ std::uint64_t Member::readable_end() const {
   return held_back_ ? std::max(held_back_->position, feed_.first()) : feed_.end();
 }
 
-// The log and the feed have the same values in the same order, so the feed needs no limits.
+// The log has the values of the feed and those that wait, so the feed needs no limits.
 void Member::trim_feed(Time now) {
-  feed_trim_at_ = feed_.trim_to(node_.retained_entries(), age_max_, now);
+  const std::size_t retained = node_.retained_entries();
+  feed_trim_at_ =
+      feed_.trim_to(retained - std::min(retained, fences_.figures().waiting), age_max_, now);
 }
 
 // --- Publishing ---
@@ -329,11 +380,20 @@ std::optional<Outcome> Member::try_to_submit(Time now) {
   // After a restart, the journal's id tells which of its uncounted entries are own ones.
   if (awaits_new_id()) return Outcome::slow_journal;
   publishes_.copy_waiting(submitting_);
-  const PublishResult result = node_.publish_all(submitting_, now, outbox_);
+  const bool is_admitted = node_.admit_all(submitting_, now, outbox_);
+  if (is_admitted) submit_admitted(submitting_);
   submitting_.clear();
-  if (result != PublishResult::accepted) return Outcome::unconfirmed;
+  return is_admitted ? std::nullopt : std::optional(Outcome::unconfirmed);
+}
+
+// `values` are the oldest waiting batch.
+void Member::submit_admitted(std::span<const Value> values) {
+  if (const std::optional<Value> fence = fences_.take_fence()) {
+    node_.publish_admitted({&*fence, 1}, outbox_);
+    publishes_.submit_fence(outbox_.own.back());
+  }
+  node_.publish_admitted(values, outbox_);
   publishes_.submit(outbox_.own);
-  return std::nullopt;
 }
 
 void Member::submit_values(Time now, Output& output) {
@@ -377,74 +437,6 @@ void Member::confirm_values(std::size_t count, Time now, Output& output) {
   // A member that has left delivers nothing more.
   BRUIT_CHECK(count == 0 || node_.has_left());
   for (; count > 0; --count) publishes_.decide({Outcome::unknown});
-}
-
-// --- The journal ---
-
-Member::Progress Member::progress() const {
-  return {feed_.end(), node_.revision(), node_.unreplicated_bytes(), self(),
-          keys_.journal_revision()};
-}
-
-bool Member::is_flushed() const {
-  if (!is_durable_) return true;
-  if (writing_) return false;
-  return health_ != JournalHealth::working || (queue_.size() == 0 && stored_ == progress());
-}
-
-void Member::begin_write(Time now, Output& output) {
-  if (writing_) return;
-  Progress next = progress();
-  const bool has_new_id = next.member != stored_.member;
-  if (next != stored_ || queue_.size() > 0) {
-    const bool is_urgent = is_stopping_ || has_new_id || keys_.writer().staged() > 0 ||
-                           keys_.awaits_journal() || copies_.awaits_journal();
-    queue_.request_write(is_urgent ? now : now + JournalQueue::learned_wait);
-  }
-  const JournalQueue::Batch* batch = queue_.begin_partial(now, node_);
-  if (batch == nullptr) return;
-  // Values of the former id are written under that id, and the roster goes with the new one.
-  if (has_new_id && batch->own > 0) {
-    next.member = stored_.member;
-    next.roster_revision = stored_.roster_revision;
-  }
-  if (keys_.awaits_journal()) keys_at_ = now;
-  Write& write =
-      output.write.emplace(Write{.batch = batch, .keys = keys_.begin_write(running_clock(now))});
-  if (keys_synced_at_) write.keys.synced_wall = keys_synced_at_->time_since_epoch() + wall_offset_;
-  if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
-  if (next.member != stored_.member) write.member = next.member;
-  writing_ = {next, batch->own, now};
-}
-
-// A call that waited for a hanging write would hold up all later ones, which complete in order.
-void Member::watch_write(Time now, Output& output) {
-  if (!writing_ || now < writing_->since + write_timeout_) return;
-  health_ = JournalHealth::hanging;
-  publishes_.abandon();
-  publishes_.complete(output.completions);
-  complete_key_calls(decided_keys_ + keys_.writer().staged(), Outcome::unknown, output);
-}
-
-void Member::end_write(WriteResult result, Time now, Output& output) {
-  BRUIT_CHECK(writing_.has_value());
-  const Writing ended = *std::exchange(writing_, std::nullopt);
-  if (result == WriteResult::durable) {
-    health_ = JournalHealth::working;
-    stored_ = ended.progress;
-    node_.confirm_checkpoint();
-    confirm_values(queue_.written(), now, output);
-  } else {
-    health_ = JournalHealth::failing;
-    queue_.failed(now);
-    node_.withdraw();
-    for (std::size_t i = 0; publishes_.submitted() > 0; ++i) {
-      const bool may_be_durable = i < ended.own && result == WriteResult::unknown;
-      publishes_.decide({may_be_durable ? Outcome::unknown : Outcome::broken_journal});
-    }
-  }
-  publishes_.complete(output.completions);
-  end_key_write(result, now, output);
 }
 
 }  // namespace bruit::core

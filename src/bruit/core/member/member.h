@@ -34,7 +34,10 @@
 #include "bruit/core/keys/replica.h"
 #include "bruit/core/member/census.h"
 #include "bruit/core/member/copies.h"
+#include "bruit/core/member/fences.h"
+#include "bruit/core/member/log_targets.h"
 #include "bruit/core/member/publishes.h"
+#include "bruit/core/member/stalls.h"
 #include "bruit/core/roster/node.h"
 
 namespace bruit::core {
@@ -57,6 +60,11 @@ class Member {
     Duration census_timeout = std::chrono::milliseconds(500);
     keys::Options keys{};
     Duration wall{};  // the wall clock at the start, since 1970
+    // A value waits at most this long for the keys that its publisher wrote before it. Zero
+    // turns fences off.
+    Duration key_wait_max = std::chrono::seconds(15);
+    // After this much silence, the member sends a request to every other. Zero: it never does.
+    Duration contact_interval{};
   };
 
   // What a journal holds. It is read during the construction only.
@@ -77,8 +85,9 @@ class Member {
   };
   enum class WriteResult : std::uint8_t {
     durable,
-    failed,   // nothing of it is stored
-    unknown,  // it failed, but a restart may find it
+    failed,                // nothing of it is stored
+    unknown,               // it failed, but a restart may find it
+    durable_without_room,  // it is stored, but a write like the last failed one would fail again
   };
 
   enum class JournalHealth : std::uint8_t { working, failing, hanging };
@@ -105,6 +114,7 @@ class Member {
     std::vector<Completion::Outcome> key_completions;
     std::vector<keys::Changed> changed_keys;  // set by settle() only
     std::vector<Event> events;
+    std::vector<Stall> stalls;
     std::optional<Write> write;  // set by settle() only
 
     void clear();
@@ -161,6 +171,8 @@ class Member {
   // per second keeps a catch-up on a slow link from asking another peer for the same values.
   void receiving(NodeId peer, Time now);
   void set_address(std::string address, Time now, Output& output);
+  // Sends a request to every other member, as a driver needs to learn its new address.
+  void contact_all(Time now, Output& output);
   void end_write(WriteResult result, Time now, Output& output);
 
   // --- Time ---
@@ -194,10 +206,17 @@ class Member {
   // See keys::Replica::synced_at(). This one is on the member's clock, and may precede its start.
   std::optional<Time> keys_synced_at() const { return keys_synced_at_; }
   const Feed& feed() const { return feed_; }
+  const Fences& fences() const { return fences_; }
+  // The values that it must still fetch before it is ready, as far as it knows them.
+  std::uint64_t awaited_values() const { return log_targets_.lacking(); }
+  // When it last received anything from another member, or else when it started.
+  Time heard_at() const { return heard_at_; }
   // Subscribers read the feed up to this position. During a catch-up it stays before the gaps at
   // the end for a moment, so that they reach a subscriber as one.
   std::uint64_t readable_end() const;
   JournalHealth journal_health() const { return health_; }
+  // Whether a write has failed, and the journal has not had room for a like one since.
+  bool lacks_room() const { return lacks_room_; }
   std::size_t pending_bytes() const { return publishes_.bytes(); }
   // Whether the journal holds everything, or cannot be written.
   bool is_flushed() const;
@@ -221,23 +240,30 @@ class Member {
   void append_to_feed(Time now);
   std::optional<Completion::Outcome> reason_to_refuse(Time now, bool only_deletes = false) const;
   std::optional<Completion::Outcome> try_to_submit(Time now);
+  void submit_admitted(std::span<const Value> values);
+  void restore_waiting(const Stored& stored, Time now);
   bool awaits_new_id() const { return is_durable_ && stored_.member != self(); }
   void submit_values(Time now, Output& output);
   void confirm_values(std::size_t count, Time now, Output& output);
   Progress progress() const;
   void begin_write(Time now, Output& output);
   void watch_write(Time now, Output& output);
+  Time holds_up_keys_at() const;
+  void update_rank(Time now, Output& output);
+  Time contact_at() const;
 
   // member_keys.cpp
-  std::optional<Completion::Outcome> submit_at_once(std::span<const Value> values, Time now);
+  std::optional<Completion::Outcome> admit_at_once(std::span<const Value> values, Time now);
   bool receive_keys(NodeId from, const Message& message, Time now);
   void settle_keys(Time now, Output& output);
+  void observe_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now);
+  void settle_log_targets(Time now, Output& output);
   void describe_cluster_to_keys(Time now);
   void describe_keys_to_node(Time now, Output& output);
   void end_key_write(WriteResult result, Time now, Output& output);
   void complete_key_calls(std::uint64_t end, Completion::Outcome outcome, Output& output);
 
-  Duration publish_timeout_, write_timeout_, census_timeout_, age_max_;
+  Duration publish_timeout_, write_timeout_, census_timeout_, age_max_, contact_interval_;
   std::size_t pending_bytes_max_, unsynced_bytes_max_;
   bool is_durable_;
   bool is_stopping_ = false;
@@ -246,6 +272,8 @@ class Member {
   Outbox outbox_;  // empty between calls
   NodeId reported_self_;
   bool has_reported_returned_values_ = false;
+  Time heard_at_, contacted_at_;
+  Stalls stalls_;
 
   Feed feed_;
   Time feed_trim_at_ = Time::max();
@@ -267,6 +295,8 @@ class Member {
   std::optional<Time> keys_synced_at_;
   keys::Replica keys_;
   Copies copies_;
+  Fences fences_;
+  LogTargets log_targets_;
   Duration suspended_{};
   Time keys_at_;
   // What the keys last learned of the cluster: the roster's revision, and whether it is leaving.
@@ -279,6 +309,8 @@ class Member {
 
   JournalQueue queue_;
   JournalHealth health_ = JournalHealth::working;
+  bool lacks_room_ = false;
+  std::optional<Time> impaired_until_;  // It has the lowest rank meanwhile.
   Progress stored_;
   struct Writing {
     Progress progress;

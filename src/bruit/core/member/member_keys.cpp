@@ -14,12 +14,21 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
   if (const auto reason = reason_to_refuse(now, only_deletes)) return reason;
   if (keys_.writer().staged_bytes() >= pending_bytes_max_) return Completion::Outcome::slow_journal;
   if (!keys_.has_room(writes)) return Completion::Outcome::keys_full;
+  if (!keys_.has_room_beside_expired(writes)) return Completion::Outcome::expired_keys_full;
   if (!values.empty()) {
-    const auto obstacle = submit_at_once(values, now);
+    const auto obstacle = admit_at_once(values, now);
     absorb(now, output);
     if (obstacle) return obstacle;
   }
+  const std::size_t staged = keys_.writer().staged();
   keys_.stage(std::move(writes), wall, running_clock(now));
+  if (keys_.writer().staged() != staged) fences_.note_staged();
+  // The values follow the writes, so that their fence counts them.
+  if (!values.empty()) {
+    publishes_.add(values, now);
+    submit_admitted(values);
+    absorb(now, output);
+  }
   if (!queue_.accepts(now) && keys_.writer().staged() > 0) queue_.retry_at_once();
   key_calls_.push_back(decided_keys_ + keys_.writer().staged());
   keys_at_ = now;
@@ -28,7 +37,7 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
 
 // The caller has based its writes on what it has just read, so they cannot wait with the values.
 // The values that are waiting go first, even if they make the write large.
-std::optional<Completion::Outcome> Member::submit_at_once(std::span<const Value> values, Time now) {
+std::optional<Completion::Outcome> Member::admit_at_once(std::span<const Value> values, Time now) {
   if (awaits_new_id() || publishes_.bytes() >= pending_bytes_max_) {
     return Completion::Outcome::slow_journal;
   }
@@ -36,11 +45,7 @@ std::optional<Completion::Outcome> Member::submit_at_once(std::span<const Value>
   while (publishes_.has_waiting()) {
     if (const auto obstacle = try_to_submit(now)) return obstacle;
   }
-  if (node_.publish_all(values, now, outbox_) != PublishResult::accepted) {
-    return Completion::Outcome::unconfirmed;
-  }
-  publishes_.add(values, now);
-  publishes_.submit(outbox_.own);
+  if (!node_.admit_all(values, now, outbox_)) return Completion::Outcome::unconfirmed;
   return std::nullopt;
 }
 
@@ -60,12 +65,43 @@ bool Member::receive_keys(NodeId from, const Message& message, Time now) {
   return true;
 }
 
+void Member::observe_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now) {
+  // The member does not ask the peers of its targets while it fetches values from any peer, so they
+  // are not silent meanwhile.
+  const bool has_brought_values = !exchange.entries.empty() || !exchange.skips.empty();
+  for (const NodeId peer : log_targets_.peers()) {
+    if (peer == from || has_brought_values) keys_.receiving(peer, running_clock(now));
+  }
+  const bool has_lost_values = !log_targets_.on_exchange(from, exchange, now);
+  // A member whose link to the hub is broken chooses another hub only when it has something to
+  // send. An indirect probe (P6) brings it values, and must bring it keys too, or those would wait
+  // for the sweep.
+  const bool is_indirect = exchange.reply_to && std::ranges::count(neighbours_, from) == 0 &&
+                           std::ranges::count(node_.rounds().status(now).suspected, from) > 0;
+  if (has_lost_values || is_indirect) keys_.reconnected(from, running_clock(now));
+}
+
+void Member::settle_log_targets(Time now, Output& output) {
+  for (const auto& [peer, is_ready] : std::exchange(key_effects_.covered, {})) {
+    log_targets_.on_covered(peer, is_ready, now);
+  }
+  for (const auto& [peer, was_ready] : log_targets_.take_reached()) {
+    keys_.on_caught_up(peer, was_ready);
+  }
+  if (keys_.is_settled()) return log_targets_.clear();
+  for (const NodeId peer : log_targets_.take_due(now)) {
+    node_.synchronize(peer, now, outbox_);
+    absorb(now, output);
+  }
+}
+
 void Member::settle_keys(Time now, Output& output) {
   if (!is_durable_ && keys_.writer().staged() > 0) {
     keys_.begin_write(running_clock(now));
     end_key_write(WriteResult::durable, now, output);
   }
   complete_key_calls(decided_keys_, Completion::Outcome::published, output);
+  settle_log_targets(now, output);
   describe_cluster_to_keys(now);
   const Time tick_at = keys_.tick(running_clock(now));
   keys_at_ = tick_at == Time::max() ? tick_at : tick_at + suspended_;

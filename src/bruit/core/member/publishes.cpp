@@ -37,6 +37,11 @@ void Publishes::submit(std::span<const Entry> own) {
   batches_.pop_front();
 }
 
+void Publishes::submit_fence(const Entry& entry) {
+  submitted_.push_back({std::nullopt, log_bytes(entry.value), entry.origin, entry.sequence});
+  submitted_bytes_ += submitted_.back().bytes;
+}
+
 void Publishes::refuse(Completion::Outcome outcome) {
   for (std::size_t i = 0; i < batches_.front().size; ++i) end_waiting(Completion{outcome});
   batches_.pop_front();
@@ -51,7 +56,7 @@ void Publishes::decide(Completion completion) {
   const Submitted oldest = submitted_.front();
   submitted_.pop_front();
   submitted_bytes_ -= oldest.bytes;
-  if (oldest.call >= completed_) results_[oldest.call - completed_] = completion;
+  if (oldest.call >= completed_) results_[*oldest.call - completed_] = completion;
 }
 
 void Publishes::abandon() {

@@ -25,8 +25,9 @@ struct Completion {
     leaving,
     unconfirmed,  // too many earlier values are held by no other member
     slow_journal,
-    broken_journal,  // it fails or hangs
-    keys_full,       // the keys would exceed keys::Options::bytes_max
+    broken_journal,     // it fails or hangs
+    keys_full,          // the keys would exceed keys::Options::bytes_max
+    expired_keys_full,  // with the hidden ones, they would exceed twice that
   };
   Outcome outcome = Outcome::published;
   Cursor cursor{};  // of a published value
@@ -47,6 +48,8 @@ class Publishes {
   void submit(std::span<const Entry> own);
   void refuse(Completion::Outcome outcome);
 
+  // Submits an entry that belongs to no call. It is decided like a value.
+  void submit_fence(const Entry& entry);
   bool is_oldest_submitted(const Entry& entry) const;
   // Decides the oldest submitted value, whose write has ended.
   void decide(Completion completion);
@@ -65,7 +68,7 @@ class Publishes {
     Time deadline;
   };
   struct Submitted {
-    std::uint64_t call;  // its number; a call below `completed_` was abandoned
+    std::optional<std::uint64_t> call;  // its number; a call below `completed_` was abandoned
     std::size_t bytes;
     Origin origin;
     std::uint64_t sequence;

@@ -60,7 +60,8 @@ Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
       renewed_(start),
       renew_at_(start),
       expire_at_(start),
-      dial_at_(start) {
+      dial_at_(start),
+      address_since_(start) {
   BRUIT_CHECK(own_.member != Roster::forgotten && !validate(own_));
   rounds_.set_standing(standing_);
   for (const Record& record : options.stored) {
@@ -72,7 +73,7 @@ Node::Node(const Options& options, const StrategyOptions& strategy, Time start)
     if (record.address != own_.address) rival_address_ = record.address;
     rival_dials_left_ = rival_dials;
     own_.version = record.version;
-    if (record.state != State::left) own_.joined = record.joined;
+    if (record.state != State::left) own_.joined = record.joined & ~impaired_bit;
   }
   ++own_.version;
   roster_.merge(own_, start);
@@ -94,11 +95,15 @@ PublishResult Node::publish(Value value, Time now, Outbox& outbox) {
 }
 
 PublishResult Node::publish_all(std::span<const Value> values, Time now, Outbox& outbox) {
-  if (is_leaving()) return PublishResult::refused;
+  if (!admit_all(values, now, outbox)) return PublishResult::refused;
+  publish_admitted(values, outbox);
+  return PublishResult::accepted;
+}
+
+bool Node::admit_all(std::span<const Value> values, Time now, Outbox& outbox) {
+  if (is_leaving()) return false;
   apply_roster(now, outbox);
-  PublishResult result = PublishResult::refused;
-  call_rounds(outbox, [&] { result = rounds_.publish_all(values, now, outbox); });
-  return result;
+  return !own_.is_gone() && rounds_.admit_all(values, now);
 }
 
 void Node::confirm(std::size_t count, Time now, Outbox& outbox) {
@@ -136,6 +141,7 @@ void Node::receive(NodeId from, const Message& message, Time now, Outbox& outbox
 void Node::tick(Time now, Outbox& outbox) {
   if (has_left_) return;
   if (now >= expire_at_) expire_at_ = roster_.expire(own_.member, now);
+  if (now >= check_address_at_) check_address(now, outbox);
   if (now >= renew_at_) renew(now, outbox);
   apply_roster(now, outbox);
   if (now >= dial_at_) dial(now);
@@ -146,7 +152,7 @@ void Node::tick(Time now, Outbox& outbox) {
 
 std::optional<Time> Node::next_tick() const {
   if (has_left_) return std::nullopt;
-  const Time next = std::min({expire_at_, renew_at_, dial_at_, poll_at_});
+  const Time next = std::min({expire_at_, renew_at_, dial_at_, poll_at_, check_address_at_});
   return own_.is_gone() ? next : std::min(next, rounds_.next_tick().value_or(next));
 }
 
@@ -218,12 +224,12 @@ void Node::renew(Time now, Outbox& outbox) {
   if (const auto former = std::exchange(former_id_, std::nullopt)) announce(*former, now, outbox);
 }
 
-void Node::set_address(std::string address, Time now, Outbox& outbox) {
-  BRUIT_CHECK(address.size() <= text_size_max);
-  if (address == own_.address || has_left_) return;
-  own_.address = std::move(address);
+bool Node::set_impaired(bool is_impaired, Time now, Outbox& outbox) {
+  if (own_.is_gone() || is_impaired == ((own_.joined & impaired_bit) != 0)) return false;
+  own_.joined ^= impaired_bit;
   renew(now, outbox);
   apply_roster(now, outbox);
+  return true;
 }
 
 bool Node::remove(NodeId member, Time now, Outbox& outbox) {
@@ -240,13 +246,7 @@ bool Node::remove(NodeId member, Time now, Outbox& outbox) {
 // Applies the changed records, if there are any.
 void Node::apply_roster(Time now, Outbox& outbox) {
   if (applied_revision_ == roster_.revision()) return;
-  for (Record& record : roster_.records(now)) {
-    if (record.member == own_.member || record.is_gone() || own_.address.empty()) continue;
-    if (record.address != own_.address || record.age <= now - started_) continue;
-    record.state = State::removed;
-    roster_.merge(record, now);
-    announce(record.member, now, outbox);
-  }
+  check_address(now, outbox);
   expire_at_ = roster_.expire(own_.member, now);
   applied_revision_ = roster_.revision();
   std::vector<NodeId> members = roster_.by_rank();

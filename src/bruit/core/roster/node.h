@@ -6,8 +6,7 @@
 //              records that it changes, and announces itself to members that it learns of from a
 //              third node.
 // V4 Join      A node dials its seeds and the last addresses of removed members, for as long as it
-//              runs, and exchanges rosters with the member that it reaches there. It removes other
-//              members whose record has its own address and is older than its start. (seeds.h)
+//              runs, and exchanges rosters with the member that it reaches there. (seeds.h)
 // V5 Leave     A leaving node refuses values and waits for an heir (R8), unless it is sole. It then
 //              marks itself as left, and waits for one confirmation. If all members are leaving,
 //              the one of the highest rank is the heir of the others. A node with a journal needs
@@ -22,6 +21,11 @@
 //              connected within two seconds, either may. A third node that sees one run replace
 //              another at a different address sends both records to that id, and the run that gets
 //              them dials the other.
+// V10 Address  A node removes another member whose record has its own address and is older than its
+//              use of that address, unless that member renews within three seconds. Members on
+//              different hosts can advertise one address, so a third node that sees this sends the
+//              new record to the older member, which then renews.
+// V11 Impaired A node whose journal does not work takes the lowest rank, so no other depends on it.
 //
 // Besides the duties of strategy.h, a driver does this after every call: it dials the addresses of
 // take_dials() and reports each success with reached(). It sends a message over a connection that
@@ -56,6 +60,8 @@ inline constexpr Duration repeat_interval = std::chrono::milliseconds(500);
 // How often a node dials the address of a possible rival. If it has no answer, the two find each
 // other through the rosters of other members, within about a sweep interval.
 inline constexpr int rival_dials = 4;
+// V10. It allows for a dial and several round trips.
+inline constexpr Duration predecessor_wait = std::chrono::seconds(3);
 
 struct Options {
   NodeId self;               // not Roster::forgotten
@@ -93,6 +99,10 @@ class Node final : public Strategy {
   std::string_view address_of(NodeId member) const;
   void on_progress(NodeId peer, Time now) { rounds_.on_progress(peer, now); }
   void set_address(std::string address, Time now, Outbox& outbox);
+  // V10: the other members that have been running with this node's address since it has had that.
+  const std::set<NodeId>& address_sharers() const { return address_sharers_; }
+  // V11. Returns whether that is a change.
+  bool set_impaired(bool is_impaired, Time now, Outbox& outbox);
 
   // Dismisses a member that is present or missing. Returns false for any other, and for this node.
   bool remove(NodeId member, Time now, Outbox& outbox);
@@ -132,6 +142,10 @@ class Node final : public Strategy {
   PublishResult publish(Value value, Time now, Outbox& outbox) override;
   // See Rounds::publish_all().
   PublishResult publish_all(std::span<const Value> values, Time now, Outbox& outbox);
+  bool admit_all(std::span<const Value> values, Time now, Outbox& outbox);
+  void publish_admitted(std::span<const Value> values, Outbox& outbox) {
+    rounds_.publish_admitted(values, outbox);
+  }
   void receive(NodeId from, const Message& message, Time now, Outbox& outbox) override;
   void tick(Time now, Outbox& outbox) override;
   std::optional<Time> next_tick() const override;
@@ -166,6 +180,10 @@ class Node final : public Strategy {
   void renew(Time now, Outbox& outbox);
   void apply_roster(Time now, Outbox& outbox);
   void dial(Time now);
+
+  // node_addresses.cpp
+  void check_address(Time now, Outbox& outbox);
+  void report_shared_address(const Record& record, Outbox& outbox);
 
   // node_leaving.cpp
   anti_entropy::Standing standing() const;
@@ -208,6 +226,11 @@ class Node final : public Strategy {
   anti_entropy::Standing standing_ = anti_entropy::Standing::staying;  // as `rounds` knows it
   bool has_joined_ = false, has_left_ = false;
   bool has_staged_keys_ = false, has_handed_keys_over_ = true;
+
+  Time address_since_;
+  Time check_address_at_ = Time::max();
+  std::map<NodeId, Time> predecessors_;  // at this node's address, with the time of their removal
+  std::set<NodeId> address_sharers_;
 
   std::optional<Time> connected_at_;  // of the first message from another member
   std::string rival_address_;         // at which a process with this id may be running

@@ -36,7 +36,11 @@ void Node::merge_other(const Record& record, Time now, Outbox& outbox) {
       known->address != record.address) {
     displaced = roster_.record_of(record.member, now);
   }
-  if (!roster_.merge(record, now) || !displaced || !roster_.is_present(record.member)) return;
+  const bool is_at_new_address = known == nullptr || known->is_gone() || known->run != record.run ||
+                                 known->address != record.address;
+  if (!roster_.merge(record, now) || !roster_.is_present(record.member)) return;
+  if (is_at_new_address) report_shared_address(record, outbox);
+  if (!displaced) return;
   BRUIT_MARK("roster.V9.reports-a-displaced-run");
   send(record.member, {.records = {*displaced, record}}, outbox);
 }

@@ -25,6 +25,10 @@ enum class State : std::uint32_t {
 
 inline constexpr std::size_t text_size_max = 300;  // bytes of a name or an address
 
+// Set in Record::joined while a member's journal does not work. Every release then ranks that
+// member below all others.
+inline constexpr std::uint64_t impaired_bit = std::uint64_t{1} << 62;
+
 struct Record {
   NodeId member;
   std::uint64_t version = 0;

@@ -69,6 +69,15 @@ void reserve_space(Database& database, std::int64_t bytes) {
   log.extend(std::max(log_bytes_min, bytes - bytes_of_pages(database, "PRAGMA freelist_count")));
 }
 
+void allocate_transaction(Database& database, std::int64_t bytes, std::int64_t reserve) {
+  const std::int64_t free = bytes_of_pages(database, "PRAGMA freelist_count");
+  OpenFile(database, SQLITE_FCNTL_FILE_POINTER)
+      .extend(bytes_of_pages(database, "PRAGMA page_count") - free + bytes);
+  OpenFile log(database, SQLITE_FCNTL_JOURNAL_POINTER);
+  if (log.size() > 0)
+    log.extend(std::max(bytes, reserve - std::max<std::int64_t>(free - bytes, 0)));
+}
+
 // SQLite applies the limit in the first commit after a complete checkpoint. Truncating the log any
 // earlier is unsafe: after a crash, its remaining frames would replace newer pages.
 void shrink_log(Database& database) {

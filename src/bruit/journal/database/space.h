@@ -21,6 +21,8 @@ void allocate_pages(Database& database);
 // Extends the log until it and the database's free pages have `bytes` together. The space that
 // shrink_log() releases later is then enough for the database to grow by the difference.
 void reserve_space(Database& database, std::int64_t bytes);
+// Takes the space that a transaction of `bytes` needs in both files, if it must leave `reserve`.
+void allocate_transaction(Database& database, std::int64_t bytes, std::int64_t reserve);
 // Releases all space that the committed transactions do not need, but for log_bytes_min. The next
 // transaction starts at the front of the log. To be called outside a transaction.
 void shrink_log(Database& database);

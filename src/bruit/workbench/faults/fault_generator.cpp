@@ -34,6 +34,7 @@ constexpr std::uint64_t revert_stream = 45;
 constexpr std::uint64_t clone_stream = 46;
 constexpr std::uint64_t lifetime_stream = 47;
 constexpr std::uint64_t clock_offset_stream = 61;
+constexpr std::uint64_t hanging_disk_stream = 64;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -354,6 +355,7 @@ class Generator {
 
   void disks() {
     Random random(options_.seed, disk_stream);
+    Random hanging(options_.seed, hanging_disk_stream);
     std::uint32_t node = 0;
     in_turn(
         random,
@@ -364,6 +366,9 @@ class Generator {
             state.slower_by = Duration(static_cast<Duration::rep>(
                 random.below(static_cast<std::uint64_t>(slowest_disk.count()))));
           }
+          // Only the members of an open cluster deal with a disk that hangs.
+          if (is_open_cluster(options_) && hanging.chance(0.3))
+            state = {.slower_by = longest_latency};
           add(at, SetDisk{node, state});
         },
         [&](Duration at) {

@@ -26,6 +26,8 @@ struct Started {
   bool has_other_seed = true;
   core::Retention retention{};
   bool has_seed_of_all = false;  // its seed is a name that lists every running process
+  std::size_t key_bytes_max = 0;
+  core::Duration key_wait_max{};
 };
 struct Stopped {};
 // The process has received its first message from another member.
@@ -56,6 +58,7 @@ struct Acknowledged {
 struct Refused {
   ElementId value = 0;
 };
+// The log has taken an entry. It may still have to wait for keys before it enters the feed.
 struct Delivered {
   enum class Source : std::uint8_t {
     unknown,  // a peer, or a client whose call has timed out
@@ -66,6 +69,17 @@ struct Delivered {
   core::Origin origin;
   std::uint64_t sequence = 0;
   Source source = Source::unknown;
+  std::size_t fence_bytes = 0;  // not zero if it is a fence, which no client has submitted
+};
+// The entry has entered the feed, where subscribers read it. It follows KeysHeld.
+struct Fed {
+  ElementId value = 0;
+  core::Origin origin;
+  std::uint64_t sequence = 0;
+  bool is_open_fence = false;   // a fence whose counts the process does not have
+  bool could_wait = true;       // the log holds the entry, and the journal works
+  std::uint64_t abandoned = 0;  // the fences that the process has counted as such
+  std::uint64_t shortened = 0;  // its own fences that list only its own writes
 };
 struct GapReported {
   core::Gap gap;
@@ -121,6 +135,7 @@ struct KeyIssued {
   std::uint64_t stamp = 0;
   bool is_touch = false;
   std::optional<KeyOperation> target{};  // of a touch that has an id
+  std::size_t bytes = 0;                 // of its row
 };
 // An operation may also have neither outcome.
 struct KeyCompleted {
@@ -154,6 +169,18 @@ struct KeysStored {
   KeyCopy copy{};
 };
 
+// --- Waits for copies ---
+
+struct WaitBegan {
+  std::uint64_t number = 0;
+  bool is_durable = false;
+};
+struct WaitEnded {
+  std::uint64_t number = 0;
+  std::size_t members = 0;  // that have confirmed
+  bool is_stored = false;   // on the disk of the member that waits
+};
+
 // --- The process and the disk ---
 
 struct SnapshotTaken {};
@@ -174,6 +201,7 @@ using MemberEvent =
                  member_event::BackupRestored, member_event::DiskCloned,
                  member_event::SnapshotTaken, member_event::Reverted, member_event::KeyIssued,
                  member_event::KeyCompleted, member_event::KeysHeld, member_event::KeysStored,
-                 member_event::KeyTravelled, member_event::WallClockStepped>;
+                 member_event::KeyTravelled, member_event::WallClockStepped, member_event::Fed,
+                 member_event::WaitBegan, member_event::WaitEnded>;
 
 }  // namespace bruit::workbench

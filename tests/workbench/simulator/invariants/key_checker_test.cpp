@@ -22,7 +22,10 @@ class Keys : public testing::Test {
   }
 
   void on(std::uint32_t node, std::initializer_list<MemberEvent> events) {
-    for (const MemberEvent& each : events) checker_.on_event(node, each, now);
+    for (const MemberEvent& each : events) {
+      checker_.on_event(node, each, now);
+      log_.on_event(node, each, now);
+    }
   }
   void start(std::uint32_t node) {
     on(node, {event::Started{{node}, true}, event::RosterChanged{1}});
@@ -43,7 +46,7 @@ class Keys : public testing::Test {
   }
   // Both members hold a write of 2 s. After `delay`, the first touches it for an hour.
   void touch_after(core::Duration delay) {
-    issue(0, {.ttl = 2s});
+    issue(0, {.ttl = 2s, .bytes = 300});
     for (const std::uint32_t node : {0, 1}) show(node, 1, {0}, 2s);
     now += delay;
     issue(1, {.ttl = 1h, .is_touch = true, .target = 0});
@@ -75,7 +78,8 @@ class Keys : public testing::Test {
   core::Time now{};
 
  private:
-  KeyChecker checker_{{"n0", "n1"}};
+  MemberChecker log_{{"n0", "n1"}};
+  KeyChecker checker_{{"n0", "n1"}, log_};
   MemberChecker::Report report_;
 };
 
@@ -161,6 +165,14 @@ TEST_F(Keys, AWriteMustStayForATouchThatIsCounted) {
   EXPECT_THAT(finish(), Contains(HasSubstr("nothing replaced it")));
 }
 
+TEST_F(Keys, AWriteMustNotBeDroppedForRoomWithinTwiceTheLimit) {
+  on(1, {event::Stopped{}, event::Started{.id = {1}, .has_journal = true, .key_bytes_max = 150}});
+  touch_after(1s);
+  now += 2s;
+  show(1, 1, {}, {}, 1);
+  EXPECT_THAT(finish(), Contains(HasSubstr("without waiting for touches")));
+}
+
 TEST_F(Keys, ATouchMayBeLostIfItsWriteIsDroppedForRoom) {
   touch_after(1s);
   now += 2s;
@@ -168,6 +180,78 @@ TEST_F(Keys, ATouchMayBeLostIfItsWriteIsDroppedForRoom) {
   for (const std::uint32_t node : {0, 1}) show(node, 2, {}, {}, node);
   EXPECT_THAT(finish(), IsEmpty());
   EXPECT_EQ(excused(Exception::key_touch_lost), 1U);
+}
+
+// The first member writes, and then publishes a fence and a value, which the second receives.
+class Order : public Keys {
+ protected:
+  static constexpr core::Origin origin{{0}, 1};
+
+  Order() {
+    on(1, {event::Stopped{}, event::Started{.id = {1}, .has_journal = true, .key_wait_max = 15s}});
+    on(1, {event::KeysHeld{.is_complete = true}});
+    write_first();
+    now += 1s;
+    on(0, {event::Submitted{1}});
+    for (const std::uint32_t node : {0, 1}) {
+      on(node, {event::Delivered{0, origin, 0}, event::Delivered{1, origin, 1}});
+    }
+    on(0, {event::Fed{0, origin, 0}, event::Fed{1, origin, 1}});
+  }
+  void give_up(std::uint64_t counted) {
+    on(1, {event::Fed{0, origin, 0, true, true, counted}, event::Fed{1, origin, 1}});
+    hold(1, 1, {0});
+  }
+};
+
+TEST_F(Order, AValueMayFollowItsWrite) {
+  hold(1, 1, {0});
+  on(1, {event::Fed{0, origin, 0}, event::Fed{1, origin, 1}});
+  EXPECT_THAT(finish(), IsEmpty());
+}
+
+TEST_F(Order, AValueMustNotOvertakeItsWrite) {
+  on(1, {event::Fed{0, origin, 0}, event::Fed{1, origin, 1}});
+  EXPECT_THAT(finish(), Contains(HasSubstr("published after it, but lacks it")));
+}
+
+TEST_F(Order, AFenceMayBeGivenUpAtTheLimit) {
+  now += 15s;
+  give_up(1);
+  EXPECT_THAT(finish(), IsEmpty());
+  EXPECT_EQ(excused(Exception::key_overtaken), 1U);
+}
+
+TEST_F(Order, AFenceMustNotBeGivenUpEarly) {
+  now += 14s;
+  give_up(1);
+  EXPECT_THAT(finish(), Contains(HasSubstr("without a cause")));
+}
+
+TEST_F(Order, AFenceMustNotBeGivenUpSilently) {
+  now += 15s;
+  give_up(0);
+  EXPECT_THAT(finish(), Contains(HasSubstr("did not count that")));
+}
+
+TEST_F(Order, AValueMustNotWaitForever) {
+  hold(1, 1, {0});
+  EXPECT_THAT(finish(), Contains(HasSubstr("has not entered its feed")));
+}
+
+TEST_F(Keys, AWaitMustNotCountAMemberThatLacksTheWrite) {
+  write_first();
+  on(0, {event::WaitBegan{1, true}, event::WaitEnded{1, 1, true}});
+  EXPECT_THAT(finish(), Contains(HasSubstr("confirmed copies on 1 other disks, but 0 held")));
+}
+
+TEST_F(Keys, AWaitMayCountAMemberThatHasStoppedSinceItAnswered) {
+  write_first();
+  on(0, {event::WaitBegan{1, true}});
+  hold(1, 1, {0});
+  on(1, {event::Stopped{}});
+  on(0, {event::WaitEnded{1, 1, true}});
+  EXPECT_THAT(finish(), IsEmpty());
 }
 
 TEST_F(Keys, ADeletedWriteMustNotBeHeldBesideItsDelete) {

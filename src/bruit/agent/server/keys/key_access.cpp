@@ -11,10 +11,11 @@ static_assert(database_count == mesh::key_spaces);
 
 // A write must replace what earlier writes of any client have staged. Its reply must wait for those
 // even if it turns out to write nothing, as EXPIRE of an absent key does. The reply could otherwise
-// show a write that a crash then undoes.
+// show a write that a crash then undoes. A later WAIT or PUBLISH must also learn of such a command,
+// because its result rests on the writes of other members.
 KeyAccess::KeyAccess(Stage& stage)
     : mesh_(stage.server.mesh()), options_{stage.database, stage.writes_keys}, stage_(&stage) {
-  if (options_.includes_pending && mesh_.has_pending_keys()) stage.batch.await_pending_keys();
+  if (options_.includes_pending) stage.batch.await_pending_keys();
 }
 
 const StagedKeys::mapped_type* KeyAccess::find_staged(std::string_view key) const {

@@ -35,6 +35,8 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
   const mesh::Counters& counters = status.counters;
   const auto oldest = std::chrono::floor<std::chrono::milliseconds>(status.oldest_age);
   const auto sync_age = std::chrono::floor<std::chrono::milliseconds>(status.key_sync_age);
+  const auto silence = std::chrono::floor<std::chrono::milliseconds>(status.silence);
+  const auto key_wait = std::chrono::floor<std::chrono::microseconds>(status.key_wait_time);
   return {
       {"members", status.members, "Members in the roster, including this one."},
       {"suspected_members", status.suspected, "Members that were unreachable at the last attempt."},
@@ -46,17 +48,22 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"backlog_bytes", status.unreplicated_bytes, "Own values that no other member holds yet."},
       {"publish_queue_bytes", status.publish_queue_bytes, "Publishes that await their reply."},
       {"keys", status.keys, "Keys of all databases."},
-      {"key_bytes", status.key_bytes, "Size of the keys, as --map-bytes counts it."},
+      {"key_bytes", status.key_bytes, "Size of the live keys, as --map-bytes counts it."},
       {"expired_key_bytes", status.expired_key_bytes,
        "Expired keys that a peer may have extended."},
       {"keys_dropped_early_total", status.keys_dropped_early, "Those that were dropped for room."},
       {"key_sync_age_seconds", in_seconds(sync_age), "Time since it last had all keys of a peer."},
+      {"waiting_entries", status.waiting_entries, "Entries of the log that wait for keys."},
+      {"key_waits_total", status.key_waits, "Times that values arrived before their keys."},
+      {"key_waits_abandoned_total", status.key_waits_abandoned, "Those that ended without them."},
+      {"key_wait_seconds_total", in_seconds(key_wait), "Time that those waits took."},
+      {"peer_silence_seconds", in_seconds(silence), "Time since it last heard another member."},
       {"published_total", counters.published, "Values published through this agent."},
       {"publishes_failed_total", counters.publishes_failed, "Publishes that got an error."},
       {"delivered_total", counters.delivered, "Values added to the log, from all members."},
       {"late_values_total", counters.late, "Values that arrived later than --max-latency."},
       {"gaps_total", counters.gaps, "Gaps in what this agent has received."},
-      {"missed_values_total", counters.values_missed, "Values in those gaps, where known."},
+      {"missed_values_total", counters.values_missed, "Values and fences in those gaps, if known."},
       {"reader_gaps_total", clients.reader_gaps, "Gaps reported to clients."},
       {"peer_sent_bytes_total", counters.bytes_sent, "Bytes sent to members, without TLS."},
       {"peer_received_bytes_total", counters.bytes_received, "Bytes received from members."},
@@ -151,7 +158,12 @@ std::string list_some(const std::vector<std::string>& names) {
 std::string reason_not_ready(const mesh::Status& status) {
   if (!status.journal_error.empty()) return status.journal_error;
   if (status.is_leaving) return "the agent is leaving the cluster";
-  if (status.is_settled && status.has_all_keys) return "";
+  if (status.is_settled && status.has_all_keys) {
+    return status.is_isolated ? "the agent has heard no other member within --max-isolation" : "";
+  }
+  if (status.awaited_values > 0 && status.has_all_keys) {
+    return "the agent is fetching the values that its peers retain";
+  }
   std::string reason = status.has_all_keys ? "the agent may lack recent changes of the keys"
                                            : "the agent does not have all keys yet";
   if (!status.has_joined) reason = "the agent has not reached any address of --join";

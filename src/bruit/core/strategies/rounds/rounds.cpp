@@ -41,12 +41,20 @@ bool Rounds::admit(std::size_t count, std::size_t bytes, Time now) {
 }
 
 PublishResult Rounds::publish_all(std::span<const Value> values, Time now, Outbox& outbox) {
+  if (!admit_all(values, now)) return PublishResult::refused;
+  publish_admitted(values, outbox);
+  return PublishResult::accepted;
+}
+
+bool Rounds::admit_all(std::span<const Value> values, Time now) {
   BRUIT_CHECK(has_journal_ && !options_.equal_values_are_one);
   std::size_t bytes = 0;
   for (const Value& value : values) bytes += log_bytes(value);
-  if (!admit(values.size(), bytes, now)) return PublishResult::refused;
+  return admit(values.size(), bytes, now);
+}
+
+void Rounds::publish_admitted(std::span<const Value> values, Outbox& outbox) {
   for (const Value& value : values) outbox.own.push_back(replica_.publisher().prepare(value));
-  return PublishResult::accepted;
 }
 
 PublishResult Rounds::publish(Value value, Time now, Outbox& outbox) {

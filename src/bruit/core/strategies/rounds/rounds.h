@@ -57,6 +57,9 @@ class Rounds final : public Strategy {
   // Accepts all of `values` or none, as if they were one value. It needs a journal, and equal
   // values must be separate ones. A value above message_size_max travels in a message of its own.
   PublishResult publish_all(std::span<const Value> values, Time now, Outbox& outbox);
+  // The two halves of publish_all(). The second may take a few more bytes than the first admitted.
+  bool admit_all(std::span<const Value> values, Time now);
+  void publish_admitted(std::span<const Value> values, Outbox& outbox);
   void receive(NodeId from, const Message& message, Time now, Outbox& outbox) override;
   void tick(Time now, Outbox& outbox) override { settle(Route::gather, now, outbox); }
   std::optional<Time> next_tick() const override { return next_tick_; }

@@ -52,7 +52,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
       expectations.component_progress || options.nodes.size() <= component_nodes_max;
   if (!scenario.faults.empty() && tracks_components) faults_.emplace(options);
   if (is_open_cluster(options)) members_.emplace(names_);
-  if (options.keys) keys_.emplace(names_);
+  if (members_ && options.keys) keys_.emplace(names_, *members_);
 }
 
 void Invariants::rely_on_clients() {
@@ -149,8 +149,8 @@ void Invariants::on_durable(std::uint32_t node, ElementId id, Time, Time) {
 }
 
 void Invariants::on_member(std::uint32_t node, const MemberEvent& event, Time now) {
-  if (members_) members_->on_event(node, event, now);
   if (keys_) keys_->on_event(node, event, now);
+  if (members_) members_->on_event(node, event, now);
   const bool reverts = std::holds_alternative<member_event::Reverted>(event);
   if (reverts || std::holds_alternative<member_event::Stopped>(event)) forget(node, false);
   if (reverts || std::holds_alternative<member_event::Started>(event)) {

@@ -86,6 +86,10 @@ ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOption
     if (test.keys) cluster.keys = draw_key_options(test);
     constexpr std::uint64_t seeds_stream = 59;
     cluster.shares_one_name = test.keys && Random(test.seed, seeds_stream).chance(0.4);
+    constexpr std::uint64_t patience_stream = 65;
+    Random patience(test.seed, patience_stream);
+    if (patience.chance(0.5)) cluster.key_wait_max = draw_milliseconds(patience, 100, 6);
+    if (patience.chance(0.5)) cluster.write_timeout = draw_milliseconds(patience, 500, 4);
     return cluster;
   }
   const ClusterOptions::Machine machine{.rounds = rounds, .journal_sync = test.journal_sync};

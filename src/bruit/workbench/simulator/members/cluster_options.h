@@ -24,12 +24,15 @@ struct ClusterOptions {
   std::size_t value_padding = 0;
   std::optional<core::keys::Options> keys{};  // set if clients write keys
   bool shares_one_name = false;               // as the only seed; it lists every running process
+  // Unless they are set, the members have the defaults of core::Member::Options.
+  std::optional<Duration> key_wait_max{}, write_timeout{};
 };
 
 // Returns the options that `test` and `rounds` give. With TestOptions::random_options the seed
 // determines the retention, the journals, `remove_after`, the sizes of values and messages, and the
-// number of origins that an exchange lists, the limits of the keys' messages, and the seeds. A
-// machine's options do not depend on later machines.
+// number of origins that an exchange lists, the limits of the keys' messages, the seeds, and how
+// long a member waits for keys and for its journal. A machine's options do not depend on later
+// machines.
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds);
 
 }  // namespace bruit::workbench

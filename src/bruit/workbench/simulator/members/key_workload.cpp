@@ -10,10 +10,12 @@ namespace bruit::workbench {
 namespace {
 
 constexpr std::uint64_t key_workload_stream = 51;
+constexpr std::uint64_t key_waits_stream = 63;
 
 }  // namespace
 
-KeyWorkload::KeyWorkload(std::uint64_t seed) : random_(seed, key_workload_stream) {}
+KeyWorkload::KeyWorkload(std::uint64_t seed)
+    : random_(seed, key_workload_stream), waits_(seed, key_waits_stream) {}
 
 std::vector<core::keys::Write> KeyWorkload::draw() {
   std::set<std::uint32_t> chosen;
@@ -34,6 +36,14 @@ std::vector<core::keys::Write> KeyWorkload::draw() {
     writes.push_back(std::move(write));
   }
   return writes;
+}
+
+std::optional<core::Copies::Wanted> KeyWorkload::draw_wait(core::Time now) {
+  if (!waits_.chance(0.2)) return std::nullopt;
+  return core::Copies::Wanted{.members = waits_.below(3),
+                              .is_durable = waits_.chance(0.5),
+                              .deadline = now + std::chrono::seconds(2),
+                              .is_local = waits_.chance(0.5)};
 }
 
 std::uint32_t KeyWorkload::number_in(std::string_view text) {

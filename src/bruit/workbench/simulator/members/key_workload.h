@@ -5,11 +5,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "bruit/core/keys/writer.h"
+#include "bruit/core/member/copies.h"
 #include "bruit/workbench/basics/random.h"
 
 namespace bruit::workbench {
@@ -24,6 +26,8 @@ class KeyWorkload {
   std::vector<core::keys::Write> draw();
   // Takes the next number, for each write that a member has accepted.
   std::uint32_t take_number() { return next_number_++; }
+  // Some calls are followed by a wait for copies. `now` is on the member's clock.
+  std::optional<core::Copies::Wanted> draw_wait(core::Time now);
   // Whether a revert of a machine is silent: it then takes the wall clock back too.
   bool reverts_wall_clock() { return random_.chance(0.5); }
 
@@ -36,7 +40,7 @@ class KeyWorkload {
   static std::uint32_t number_in(std::string_view text);
 
  private:
-  Random random_;
+  Random random_, waits_;
   std::uint32_t next_number_ = 0;
 };
 

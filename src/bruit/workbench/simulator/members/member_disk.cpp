@@ -40,9 +40,8 @@ MemberDisk::Contents MemberDisk::read(WallTime wall, core::Time now) const {
   return contents;
 }
 
-// If the log has dropped an entry of the feed, the feed starts after that entry.
 core::Feed::Stored MemberDisk::read_feed(WallTime wall, core::Time now) const {
-  core::Feed::Stored feed{.runs = runs_, .first = feed_first_, .items = {}};
+  core::Feed::Stored feed{.runs = runs_, .first = feed_first_, .items = {}, .waiting = waiting_};
   for (const FeedItem& item : feed_) {
     if (const auto* gap = std::get_if<core::Gap>(&item.content)) {
       feed.items.push_back({.content = *gap, .born = now - stored_age(item.born, wall)});
@@ -53,8 +52,7 @@ core::Feed::Stored MemberDisk::read_feed(WallTime wall, core::Time now) const {
       feed.items.push_back({.content = core::Entry{id.first, id.second, found->second.value},
                             .born = now - stored_age(found->second.born, wall)});
     } else {
-      feed.first += feed.items.size() + 1;
-      feed.items.clear();
+      feed.append_dropped(id.first, id.second);
     }
   }
   return feed;
@@ -76,7 +74,8 @@ MemberDisk::Transaction MemberDisk::prepare(const core::Member::Write& write,
                           .feed_first = feed.first(),
                           .items_first = std::max(feed.first(), feed_first_ + feed_.size()),
                           .items = {},
-                          .keys = write.keys};
+                          .keys = write.keys,
+                          .waiting = feed.waiting()};
   for (std::uint64_t position = transaction.items_first; position < feed.end(); ++position) {
     const core::Feed::Item& item = feed.at(position);
     const WallTime born = wall - (now - item.born);
@@ -109,6 +108,7 @@ std::vector<MemberDisk::EntryId> MemberDisk::commit(const Transaction& transacti
       record.seniority = 0;
     }
   }
+  waiting_ = transaction.waiting;
   drop_feed_before(transaction.feed_first);
   BRUIT_CHECK(transaction.items_first == feed_first_ + feed_.size());
   feed_.insert(feed_.end(), transaction.items.begin(), transaction.items.end());

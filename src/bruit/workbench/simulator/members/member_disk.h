@@ -38,6 +38,7 @@ class MemberDisk {
     std::uint64_t items_first = 0;
     std::vector<FeedItem> items;
     core::keys::Transaction keys;
+    std::vector<core::Gap> waiting{};
   };
 
   // What a process reads when it starts.
@@ -89,6 +90,7 @@ class MemberDisk {
   std::vector<core::Feed::Run> runs_;
   std::uint64_t feed_first_ = 1;  // the position of feed_[0]
   std::deque<FeedItem> feed_;
+  std::vector<core::Gap> waiting_;
   KeyDisk keys_;
 };
 

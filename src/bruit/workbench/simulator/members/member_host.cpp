@@ -1,8 +1,12 @@
 #include "bruit/workbench/simulator/members/member_host.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <chrono>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "bruit/core/check.h"
@@ -69,11 +73,14 @@ Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
       .remove_after = options_.remove_after};
   if (options_.shares_one_name) roster.seeds = {std::string(Connections::shared_name)};
   roster.forget_after = std::max(roster.forget_after, roster.remove_after);
-  return {.roster = std::move(roster),
-          .rounds = options_.machines[node].rounds,
-          .random = random_.next(),
-          .keys = options_.keys.value_or(core::keys::Options{}),
-          .wall = wall(node, now).time_since_epoch()};
+  Member::Options options{.roster = std::move(roster),
+                          .rounds = options_.machines[node].rounds,
+                          .random = random_.next(),
+                          .keys = options_.keys.value_or(core::keys::Options{}),
+                          .wall = wall(node, now).time_since_epoch()};
+  options.key_wait_max = options_.key_wait_max.value_or(options.key_wait_max);
+  options.write_timeout = options_.write_timeout.value_or(options.write_timeout);
+  return options;
 }
 
 void MemberHost::start(std::uint32_t node, Time now) {
@@ -81,16 +88,22 @@ void MemberHost::start(std::uint32_t node, Time now) {
   const bool has_journal = options_.machines[node].journal_sync.has_value();
   const Time time = shown(node, now);
   Member::Options options = member_options(node, now);
-  const core::NodeId id = options.roster.self;
-  const core::Retention retention = options.rounds.retention;
+  const member_event::Started started{.id = options.roster.self,
+                                      .has_journal = has_journal,
+                                      .has_other_seed = node > 0 && !options_.shares_one_name,
+                                      .retention = options.rounds.retention,
+                                      .has_seed_of_all = options_.shares_one_name,
+                                      .key_bytes_max = options.keys.bytes_max,
+                                      .key_wait_max = options.key_wait_max};
 
   MemberDisk::Contents stored = machine.disk.read(wall(node, now), time);
   options.roster.stored = std::move(stored.roster);
   const std::uint64_t run =
       core::new_run(unix_milliseconds(wall(node, now)), random_.next(),
                     stored.feed.runs.empty() ? 0 : stored.feed.runs.back().number);
-  core::Feed feed(retention, run, time, std::move(stored.feed));
-  if (has_journal) machine.disk.begin_run(id, feed);
+  core::Feed feed(started.retention, run, time, std::move(stored.feed));
+  if (has_journal) machine.disk.begin_run(started.id, feed);
+  const std::uint64_t stored_end = feed.end();
   for (const core::Feed::Item& item : stored.uncounted) feed.append(item);
 
   RecordedMember member({.options = std::move(options),
@@ -100,16 +113,21 @@ void MemberHost::start(std::uint32_t node, Time now) {
                          .feed = std::move(feed),
                          .now = time},
                         records_);
-  machine.process.emplace(Process{.member = std::move(member), .entries = stored.entries.size()});
+  machine.process.emplace(Process{.member = std::move(member),
+                                  .reported_feed_end = stored_end,
+                                  .entries = stored.entries.size()});
+  Process& process = *machine.process;
+  for (const auto& [entry, arrived] : process.member->fences().waiting()) {
+    process.waiting.emplace(entry.origin, entry.sequence);
+  }
   open_session(node);
-  context_.on_member(node,
-                     member_event::Started{id, has_journal, node > 0 && !options_.shares_one_name,
-                                           retention, options_.shares_one_name},
-                     now);
+  context_.on_member(node, started, now);
   for (const core::Feed::Item& item : stored.uncounted) {
     report_entry(node, *item.entry(), Source::journal, now);
   }
-  for (const core::Entry& entry : stored.entries) show(node, entry.value, now);
+  for (const core::Entry& entry : stored.entries) {
+    if (!process.waiting.contains({entry.origin, entry.sequence})) show(node, entry.value, now);
+  }
   report_roster(node, now);
   settle(node, now);
 }
@@ -266,13 +284,20 @@ void MemberHost::carry_out(std::uint32_t node, Member::Output output, Time now) 
     open_session(node);
     context_.on_member(node, member_event::TookNewId{process.member->self()}, now);
   }
+  if (options_.keys) {
+    report_keys(node, now);
+    report_feed(node, now);
+  }
   if (output.write) begin_write(node, *output.write, now);
   for (const core::Completion& completion : output.completions) {
     complete(node, process.calls.front(), completion.outcome, now);
     process.calls.pop_front();
   }
-  if (options_.keys) report_keys(node, now);
   for (const Outcome outcome : output.key_completions) complete_keys(node, outcome, now);
+  for (const auto& [number, members, is_stored] : output.copies) {
+    context_.on_member(node, member_event::WaitEnded{number, members, is_stored}, now);
+  }
+  if (!output.key_completions.empty()) await_copies(node, now);
   for (core::Send& message : output.outbox.sends) send(node, std::move(message), output.dials, now);
   for (const std::string& address : output.dials) dial(node, address, now);
 }
@@ -313,11 +338,12 @@ void MemberHost::report_roster(std::uint32_t node, Time now) {
 }
 
 void MemberHost::report_deliveries(std::uint32_t node, const Member::Output& output, Time now) {
+  Process& process = process_of(node);
   const core::Outbox& outbox = output.outbox;
   std::set<MemberDisk::EntryId> acknowledged;
   for (const auto& [outcome, cursor] : output.completions) {
     if (outcome != Outcome::published) continue;
-    const core::Entry& entry = *process_of(node).member->feed().at(cursor.position).entry();
+    const core::Entry& entry = *process.member->feed().at(cursor.position).entry();
     acknowledged.emplace(entry.origin, entry.sequence);
   }
   auto gap = outbox.gaps.begin();
@@ -329,21 +355,41 @@ void MemberHost::report_deliveries(std::uint32_t node, const Member::Output& out
     if (i == outbox.delivered.size()) break;
     const core::Entry& entry = outbox.delivered[i];
     const bool is_of_client = acknowledged.contains({entry.origin, entry.sequence});
-    report_entry(node, entry, is_of_client ? Source::client : Source::unknown, now);
+    if (process.waiting.erase({entry.origin, entry.sequence}) == 0) {
+      report_entry(node, entry, is_of_client ? Source::client : Source::unknown, now);
+      ++process.entries;
+    }
+    show(node, entry.value, now);
   }
-  process_of(node).entries += outbox.delivered.size();
+  if (process.member->fences().figures().waiting == process.waiting.size()) return;
+  for (const auto& [entry, arrived] : process.member->fences().waiting()) {
+    if (!process.waiting.emplace(entry.origin, entry.sequence).second) continue;
+    report_entry(node, entry, Source::unknown, now);
+    ++process.entries;
+  }
 }
 
 void MemberHost::report_entry(std::uint32_t node, const core::Entry& entry, Source source,
                               Time now) {
-  const ElementId value = context_.element_of(unpadded(entry.value));
-  context_.on_member(node, member_event::Delivered{value, entry.origin, entry.sequence, source},
-                     now);
-  show(node, entry.value, now);
+  const std::size_t fence_bytes = core::is_fence(entry.value) ? entry.value.bytes().size() : 0;
+  context_.on_member(
+      node,
+      member_event::Delivered{element_of(entry), entry.origin, entry.sequence, source, fence_bytes},
+      now);
+}
+
+// The values of clients all differ, but two fences may list the same counts.
+ElementId MemberHost::element_of(const core::Entry& entry) {
+  if (!core::is_fence(entry.value)) return context_.element_of(unpadded(entry.value));
+  const std::string_view bytes = entry.value.bytes();
+  return context_.element_of(fmt::format("\"fence {} of {:x}: {:02x}\"", entry.sequence,
+                                         entry.origin.incarnation,
+                                         fmt::join(std::as_bytes(std::span(bytes)), "")));
 }
 
 // Reads return a set. The checkers learn of duplicates from member_event::Delivered.
 void MemberHost::show(std::uint32_t node, const core::Value& value, Time now) {
+  if (core::is_fence(value)) return;
   Process& process = process_of(node);
   const ElementId element = context_.element_of(unpadded(value));
   if (element >= process.is_visible.size()) process.is_visible.resize(element + 1);
@@ -413,6 +459,11 @@ void MemberHost::note_contact(std::uint32_t node, core::NodeId peer, std::uint32
 
 // --- The disk ---
 
+Duration MemberHost::write_time(std::uint32_t node) const {
+  return options_.machines[node].journal_sync.value_or(Duration()) +
+         machines_[node].disk_state.slower_by;
+}
+
 void MemberHost::begin_write(std::uint32_t node, const Member::Write& write, Time now) {
   const Machine& machine = machines_[node];
   Process& process = process_of(node);
@@ -420,8 +471,7 @@ void MemberHost::begin_write(std::uint32_t node, const Member::Write& write, Tim
   if (machine.disk_state.full) {
     result = random_.chance(0.25) ? Member::WriteResult::unknown : Member::WriteResult::failed;
   }
-  const Time done_at = now + options_.machines[node].journal_sync.value_or(Duration()) +
-                       machine.disk_state.slower_by;
+  const Time done_at = now + write_time(node);
   process.write = Write{.transaction = machine.disk.prepare(write, process.member->feed(),
                                                             wall(node, now), shown(node, now)),
                         .began = now,
@@ -429,6 +479,15 @@ void MemberHost::begin_write(std::uint32_t node, const Member::Write& write, Tim
                         .result = result};
   context_.on_member(node, member_event::WriteBegan{}, now);
   context_.request_tick(node, done_at);
+}
+
+// A write that hangs ends when the disk recovers.
+void MemberHost::hasten_write(std::uint32_t node, Time now) {
+  Machine& machine = machines_[node];
+  if (!machine.process || !machine.process->write) return;
+  Time& done_at = machine.process->write->done_at;
+  done_at = std::min(done_at, now + write_time(node));
+  context_.request_tick(node, std::max(done_at, now));
 }
 
 void MemberHost::end_write(std::uint32_t node, Time now) {
@@ -455,7 +514,7 @@ void MemberHost::store(std::uint32_t node, const MemberDisk::Transaction& transa
   }
   if (options_.keys) report_stored_keys(node, now);
   for (const core::Entry& entry : transaction.batch.entries) {
-    context_.durable(node, unpadded(entry.value), since, now);
+    if (!core::is_fence(entry.value)) context_.durable(node, unpadded(entry.value), since, now);
   }
 }
 
@@ -489,8 +548,9 @@ void MemberHost::step_clock(std::uint32_t node, Duration by, Time now) {
   offset = std::clamp(offset + by, -wall_clock_start, wall_clock_start);
 }
 
-void MemberHost::set_disk(std::uint32_t node, DiskState state, Time /*now*/) {
+void MemberHost::set_disk(std::uint32_t node, DiskState state, Time now) {
   machines_[node].disk_state = state;
+  hasten_write(node, now);
 }
 
 void MemberHost::wipe_disk(std::uint32_t node, Time now) {
@@ -551,6 +611,7 @@ void MemberHost::revert_memory(std::uint32_t node, Time now) {
     step_clock(node, snapshot.wall - wall(node, now), now);
   }
   open_session(node);
+  hasten_write(node, now);
 
   member_event::Reverted reverted;
   for (Call& call : process.calls) {

@@ -14,6 +14,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -88,6 +89,8 @@ class MemberHost final : public SimulatedHost {
     std::optional<MemberDisk::Transaction> in_doubt{};
     ElementList visible{};  // shared with the replies to reads
     std::vector<bool> is_visible{};
+    std::set<MemberDisk::EntryId> waiting{};  // reported as delivered, and not in the feed yet
+    std::uint64_t reported_feed_end = 0;
     std::size_t entries = 0;  // that the log holds unless it has dropped some
     std::optional<std::uint64_t> roster_revision{};
     Duration suspended{};                   // in all, on its clock
@@ -151,6 +154,7 @@ class MemberHost final : public SimulatedHost {
   void report_deliveries(std::uint32_t node, const core::Member::Output& output, Time now);
   void report_entry(std::uint32_t node, const core::Entry& entry,
                     member_event::Delivered::Source source, Time now);
+  ElementId element_of(const core::Entry& entry);
   void show(std::uint32_t node, const core::Value& value, Time now);
   std::string_view unpadded(const core::Value& value) const;
 
@@ -158,6 +162,8 @@ class MemberHost final : public SimulatedHost {
   void write_keys(std::uint32_t node, Time now);
   void complete_keys(std::uint32_t node, core::Completion::Outcome outcome, Time now);
   void report_keys(std::uint32_t node, Time now);
+  void report_feed(std::uint32_t node, Time now);
+  void await_copies(std::uint32_t node, Time now);
   void report_stored_keys(std::uint32_t node, Time now);
   void report_travelled_keys(std::uint32_t node, const Packet& packet, Time now);
   member_event::KeyOperation number_of(const core::keys::Row& row) const;
@@ -168,7 +174,9 @@ class MemberHost final : public SimulatedHost {
   void dial(std::uint32_t node, const std::string& address, Time now);
   void note_contact(std::uint32_t node, core::NodeId peer, std::uint32_t peer_node, Time now);
 
+  Duration write_time(std::uint32_t node) const;
   void begin_write(std::uint32_t node, const core::Member::Write& write, Time now);
+  void hasten_write(std::uint32_t node, Time now);
   void end_write(std::uint32_t node, Time now);
   void store(std::uint32_t node, const MemberDisk::Transaction& transaction, Time since, Time now);
 

@@ -1,4 +1,4 @@
-// The part of member_host.h that writes keys, and reports them to the checker.
+// The part of member_host.h that writes keys, waits for copies, and reports both to the checker.
 #include <utility>
 #include <variant>
 
@@ -40,6 +40,7 @@ void MemberHost::write_keys(std::uint32_t node, Time now) {
     if (row && (!before[i] || row->id != before[i]->id)) {
       issued.id = {row->id.origin, row->id.number};
       issued.stamp = row->stamp;
+      issued.bytes = row->bytes();
     }
     if (issued.id && write.is_touch) {
       touches_.emplace(row->tag, number);
@@ -93,6 +94,40 @@ void MemberHost::report_keys(std::uint32_t node, Time now) {
   held.others = process.member->node().roster().by_rank();
   std::erase(held.others, process.member->self());
   context_.on_member(node, held, now);
+}
+
+void MemberHost::report_feed(std::uint32_t node, Time now) {
+  Process& process = process_of(node);
+  const core::Feed& feed = process.member->feed();
+  const core::Fences::Figures& figures = process.member->fences().figures();
+  for (auto& position = process.reported_feed_end; position < feed.end(); ++position) {
+    const core::Entry* entry = feed.at(position).entry();
+    if (entry == nullptr) continue;
+    member_event::Fed fed{.value = element_of(*entry),
+                          .origin = entry->origin,
+                          .sequence = entry->sequence,
+                          .abandoned = figures.abandoned,
+                          .shortened = figures.shortened};
+    if (core::is_fence(entry->value)) {
+      fed.is_open_fence = !core::keys::covers(process.member->keys().state().counts().all(),
+                                              core::decode_fence(entry->value.bytes()));
+      const auto& held =
+          process.member->node().rounds().replica().store().find(entry->origin)->second.held;
+      fed.could_wait = !held.empty() && held[0].sequence <= entry->sequence &&
+                       process.member->journal_health() == core::Member::JournalHealth::working;
+    }
+    context_.on_member(node, fed, now);
+  }
+}
+
+void MemberHost::await_copies(std::uint32_t node, Time now) {
+  const std::optional<core::Copies::Wanted> wanted = key_workload_.draw_wait(shown(node, now));
+  if (!wanted) return;
+  const std::uint64_t number =
+      input(node, now, [wanted = *wanted](core::Member& member, Time, auto& out) {
+        return member.await_copies(wanted, out);
+      });
+  context_.on_member(node, member_event::WaitBegan{number, wanted->is_durable}, now);
 }
 
 void MemberHost::report_stored_keys(std::uint32_t node, Time now) {

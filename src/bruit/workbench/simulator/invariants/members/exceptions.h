@@ -23,6 +23,7 @@ enum class Exception : std::uint8_t {
   key_hidden_by_clock,  // the wall clock of its writer or its reader had stepped, and hid it early
   key_touch_lost,       // its value was dropped by a member that could not know of the touch
   key_ready_without,    // a member became ready without it, after it had waited for silent ones
+  key_overtaken,        // a later value of its member was shown first, because a fence did not hold
 };
 
 struct ExceptionName {
@@ -30,7 +31,7 @@ struct ExceptionName {
   std::string_view text;  // in a summary
 };
 // In the order of the enumeration.
-inline constexpr std::array<ExceptionName, 13> exception_names{{
+inline constexpr std::array<ExceptionName, 14> exception_names{{
     {"fork_without_witness", "in a fork whose last witness vanished"},
     {"fork_hidden_by_skip", "in a fork that a skip hid"},
     {"redelivered", "delivered again after a loss of state"},
@@ -44,6 +45,7 @@ inline constexpr std::array<ExceptionName, 13> exception_names{{
     {"key_hidden_by_clock", "keys: hidden early after a step of a clock"},
     {"key_touch_lost", "keys: a touch came too late for its value"},
     {"key_ready_without", "keys: lacked by a member that gave up waiting"},
+    {"key_overtaken", "keys: overtaken by a later value"},
 }};
 
 // The number of values to which each exception applied, by its place in the enumeration.

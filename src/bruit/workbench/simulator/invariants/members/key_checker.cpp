@@ -15,8 +15,8 @@ constexpr core::Duration noticed_step = std::chrono::seconds(1);
 
 }  // namespace
 
-KeyChecker::KeyChecker(std::vector<std::string> names)
-    : names_(std::move(names)), machines_(names_.size()) {}
+KeyChecker::KeyChecker(std::vector<std::string> names, const MemberChecker& log)
+    : names_(std::move(names)), log_(log), machines_(names_.size()) {}
 
 void KeyChecker::on_event(std::uint32_t node, const MemberEvent& event, core::Time now) {
   now_ = now;
@@ -41,6 +41,10 @@ void KeyChecker::violated(Invariant invariant, std::uint32_t node, Number number
        fmt::format("{} {} of key {}: {} {}", kind, number, operation.key, names_[node], what)});
 }
 
+void KeyChecker::violated(Invariant invariant, std::uint32_t node, const std::string& what) {
+  findings_.push_back({invariant, now_, names_[node] + " " + what});
+}
+
 bool KeyChecker::counts(const Copy& copy, const Operation& operation) {
   if (!operation.id) return false;
   const auto [origin, number] = *operation.id;
@@ -55,15 +59,25 @@ bool KeyChecker::counts(const Copy& copy, const Operation& operation) {
 void KeyChecker::on(std::uint32_t node, const member_event::Started& event) {
   State& machine = machines_[node];
   machine = {.disk = machine.disk,
+             .stored_unfed = machine.stored_unfed,
+             .unfenced = machine.unfenced,
              .member = event.id,
              .is_running = true,
              .has_journal = event.has_journal,
-             .has_other_seed = event.has_other_seed};
+             .has_other_seed = event.has_other_seed,
+             .bytes_max = event.key_bytes_max,
+             .wait_max = event.key_wait_max,
+             .unfed = machine.stored_unfed};
+  for (const auto& [origin, count] : log_.memory_of(node).counts()) {
+    if (origin.node == event.id) machine.own_values[origin] = count;
+  }
   if (event.has_seed_of_all) begin_debt(node);
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::Stopped& /*event*/) {
   Machine& machine = machines_[node];
+  note_holder(node);
+  machine.waits.clear();
   if (!machine.has_journal) destroy_safe_copy(node, {});
   machine.is_running = false;
   machine.held = {};
@@ -90,16 +104,22 @@ void KeyChecker::on(std::uint32_t node, const member_event::Left& /*event*/) {
 void KeyChecker::on(std::uint32_t node, const member_event::DiskErased& /*event*/) {
   destroy_safe_copy(node, {});
   machines_[node].disk = {};
+  machines_[node].stored_unfed.clear();
+  machines_[node].unfenced.clear();
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::BackupRestored& /*event*/) {
   destroy_safe_copy(node, machines_[node].snapshot.disk);
   machines_[node].disk = machines_[node].snapshot.disk;
+  machines_[node].stored_unfed = machines_[node].snapshot.stored_unfed;
+  machines_[node].unfenced = machines_[node].snapshot.unfenced;
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::DiskCloned& event) {
   destroy_safe_copy(node, machines_[event.original].disk);
   machines_[node].disk = machines_[event.original].disk;
+  machines_[node].stored_unfed = machines_[event.original].stored_unfed;
+  machines_[node].unfenced = machines_[event.original].unfenced;
   machines_[node].forgot_at = machines_[event.original].forgot_at = core::Time::max();
 }
 
@@ -107,8 +127,11 @@ void KeyChecker::on(std::uint32_t node, const member_event::SnapshotTaken& /*eve
   machines_[node].snapshot = machines_[node];
 }
 
-void KeyChecker::on(std::uint32_t node, const member_event::Reverted& /*event*/) {
+void KeyChecker::on(std::uint32_t node, const member_event::Reverted& event) {
   Machine& machine = machines_[node];
+  note_holder(node);
+  // They may now be published although the writes before them fail.
+  for (const ElementId value : event.pending) promises_.erase(value);
   destroy_safe_copy(node, safe_copy(machine.snapshot));
   static_cast<State&>(machine) = machine.snapshot;
   machine.may_reuse_ids = true;
@@ -118,6 +141,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::Reverted& /*event*/)
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::TookNewId& event) {
+  note_holder(node);
   machines_[node].member = event.id;
   machines_[node].forgot_at = std::max(machines_[node].forgot_at, now_);
 }
@@ -165,6 +189,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::KeyIssued& event) {
   const auto number = static_cast<Number>(operations_.size());
   operations_.push_back({event, now_, node, machine.member});
   machine.pending.insert(number);
+  add_to_basis(node, number);
   const std::vector<Number> seen = seen_by(machine, operations_.back());
   for (const Number row : seen) operations_[row].seen_by.push_back(number);
   if (!event.is_touch && event.id.has_value() != (!event.is_delete || !seen.empty())) {
@@ -239,8 +264,10 @@ void KeyChecker::check_absent(std::uint32_t node, const Copy& copy, Number numbe
 
 void KeyChecker::on(std::uint32_t node, const member_event::KeysHeld& event) {
   Machine& machine = machines_[node];
+  if (!machine.held.is_complete) machine.incomplete_at = now_;
   const bool has_dropped_early = event.dropped_early > machine.held.dropped_early;
   const Copy before = std::exchange(machine.held, event).copy;
+  if (!machine.first_operation) begin_basis(node);
   for (const Number row : before.rows) {
     if (is_replaced(event.copy, operations_[row])) machine.dropped.insert(row);
   }
@@ -252,7 +279,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::KeysHeld& event) {
       excused_[Exception::key_shown_again].insert(row);
     }
   }
-  check_drops(node, has_dropped_early);
+  check_drops(node, has_dropped_early && may_have_needed_room(node, before));
   check_copy(node, event.copy, "in memory");
   check_reads(node);
   check_readiness(node);
@@ -292,7 +319,7 @@ std::optional<std::pair<std::uint32_t, std::uint32_t>> KeyChecker::find_differen
 
 bool KeyChecker::has_converged() const {
   const auto is_changing = [this](std::uint32_t node) {
-    return shows_short_lived(machines_[node]);
+    return shows_short_lived(machines_[node]) || !machines_[node].unfed.empty();
   };
   return !find_difference() && std::ranges::none_of(survivors(), is_changing);
 }
@@ -304,8 +331,13 @@ void KeyChecker::finish(core::Time now, MemberChecker::Report& report) {
     findings_.push_back({Invariant::convergence, now,
                          fmt::format("{} and {} end with different keys", names_[pair->first],
                                      names_[pair->second])});
-  } else if (!has_converged()) {
+  } else if (std::ranges::any_of(
+                 nodes, [this](auto node) { return shows_short_lived(machines_[node]); })) {
     findings_.push_back({Invariant::validity, now, "the members end with a key that has expired"});
+  }
+  for (const std::uint32_t node : nodes) {
+    if (machines_[node].unfed.empty()) continue;
+    violated(Invariant::no_loss, node, "ends with an entry that has not entered its feed");
   }
   for (Number number = 0; number < operations_.size() && !nodes.empty(); ++number) {
     const Operation& operation = operations_[number];
@@ -323,6 +355,8 @@ void KeyChecker::finish(core::Time now, MemberChecker::Report& report) {
   for (const auto& [exception, numbers] : excused_) {
     report.exceptions[static_cast<std::size_t>(exception)] = numbers.size();
   }
+  report.exceptions[static_cast<std::size_t>(Exception::key_ready_without)] +=
+      values_ready_without_;
 }
 
 }  // namespace bruit::workbench

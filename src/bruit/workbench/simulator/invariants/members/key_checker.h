@@ -12,15 +12,23 @@
 //                write, for no longer than its time to live. While no wall clock has stepped, that
 //                time counts from the write, and only its transit lengthens it. A refused operation
 //                takes no effect.
-//   readiness    A process whose seed lists all processes is ready only when it counts what every
-//                ready one has counted since its start, if one of those has run all that time.
+//   readiness    A process whose seed lists all processes is ready only when it counts the keys and
+//                the values that every ready one has counted since its start, if one of those has
+//                run all that time.
+//   fences       A process shows a value only when it counts the operations on keys that the
+//                publisher had issued before it. The feed gets each entry of the log once, and
+//                those of one publisher in their order.
+//   waits        A wait for copies counts only members that have held all that was complete at its
+//                start. If it asks for disks, their disks held that.
 //
-// key_expiry.cpp has the parts that concern deadlines, and key_readiness.cpp the last guarantee.
+// key_expiry.cpp has the parts that concern deadlines, and key_readiness.cpp, key_fences.cpp and
+// key_waits.cpp have the last three guarantees.
 //
 // Only the cases of exceptions.h are excused, and they are counted.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -34,7 +42,8 @@ namespace bruit::workbench {
 
 class KeyChecker {
  public:
-  explicit KeyChecker(std::vector<std::string> names);
+  // `log` outlives it, and gets each event after it.
+  KeyChecker(std::vector<std::string> names, const MemberChecker& log);
 
   void on_event(std::uint32_t node, const MemberEvent& event, core::Time now);
   void on_clock_rate(std::int64_t parts_per_million);
@@ -46,6 +55,7 @@ class KeyChecker {
  private:
   using Number = member_event::KeyOperation;
   using Copy = member_event::KeyCopy;
+  using LogCounts = std::map<core::Origin, std::uint64_t>;
 
   struct Operation : member_event::KeyIssued {
     core::Time issued_at{};
@@ -62,9 +72,32 @@ class KeyChecker {
     bool shares_its_id = false;         // with another operation
     std::optional<Exception> excuse{};  // for vanishing
   };
+  // The entries that the log has taken and the feed has not, by publisher.
+  struct Unfed {
+    core::Origin origin;
+    std::uint64_t sequence = 0;
+    core::Time since{};
+  };
+  using Queues = std::map<core::NodeId, std::deque<Unfed>>;
+  // What a value follows.
+  struct Promise {
+    std::vector<Number> operations{};
+    Number first_of_process = 0;
+    bool is_published = false;
+    bool is_shortened = false;  // it then follows only the writes of its process
+  };
+  struct Wait {
+    bool is_durable = false;
+    std::vector<Number> operations{};
+    LogCounts values{};
+    std::set<std::pair<std::uint32_t, core::NodeId>> holders{};  // with their nodes
+  };
   // What a snapshot saves.
   struct State {
     Copy disk{};
+    Queues stored_unfed{};
+    // By publisher, the number of operations when it last gave up a fence or reported a gap.
+    std::map<core::NodeId, Number> unfenced{};
     core::NodeId member{};
     bool is_running = false;
     bool has_journal = false;
@@ -76,10 +109,22 @@ class KeyChecker {
     bool may_reuse_ids = false;
     bool is_sole = false, is_leaving = false, has_left = false;
     bool was_sole = false;  // at some time since it began to leave
+    std::size_t bytes_max = 0;
+    core::Duration wait_max{};
+    // The operations that the member has issued, and those on which its idle ones rest. Each has
+    // the operation of this process that must complete before a wait covers it.
+    std::set<std::pair<Number, std::optional<Number>>> basis{};
+    std::optional<Number> first_operation{};  // of the process; set by its first KeysHeld
+    LogCounts own_values{};
+    Queues unfed{}, writing_unfed{}, doubtful_unfed{};
+    core::Time incomplete_at = core::Time::min();  // the latest time
+    std::uint64_t abandoned = 0;
+    std::map<std::uint64_t, Wait> waits{};
   };
   // What a process that is not ready yet has to count.
   struct Debt {
     std::vector<Number> operations{};
+    LogCounts values{};
     std::set<std::uint32_t> witnesses{};  // the processes that were ready at its start
     std::optional<core::Time> since{};    // on its running clock
   };
@@ -109,8 +154,19 @@ class KeyChecker {
   void on(std::uint32_t node, const member_event::TookNewId& event);
   void on(std::uint32_t node, const member_event::KeyTravelled& event);
   void on(std::uint32_t node, const member_event::WallClockStepped& event);
+  void on(std::uint32_t node, const member_event::Submitted& event);
+  void on(std::uint32_t node, const member_event::Delivered& event);
+  void on(std::uint32_t node, const member_event::GapReported& event);
+  void on(std::uint32_t node, const member_event::Fed& event);
+  void on(std::uint32_t node, const member_event::WriteBegan& event);
+  void on(std::uint32_t node, const member_event::WriteInDoubt& event);
+  void on(std::uint32_t node, const member_event::WriteStored& event);
+  void on(std::uint32_t node, const member_event::WaitBegan& event);
+  void on(std::uint32_t node, const member_event::WaitEnded& event);
 
   void violated(Invariant invariant, std::uint32_t node, Number number, const std::string& what);
+  // `what` is a predicate whose subject is the node.
+  void violated(Invariant invariant, std::uint32_t node, const std::string& what);
   static bool counts(const Copy& copy, const Operation& operation);
   // What survives a crash of the machine, or what its process holds if it has no journal.
   static const Copy& safe_copy(const State& machine);
@@ -133,6 +189,7 @@ class KeyChecker {
   bool may_have_expired(const Copy& copy, Number write, core::Time time,
                         core::Duration margin = {}) const;
   bool has_renumbered_touch(const Operation& write) const;
+  bool may_have_needed_room(std::uint32_t node, const Copy& before) const;
   void check_drops(std::uint32_t node, bool has_dropped_early);
   void check_touch_of_dropped(std::uint32_t node, Number touch, bool has_dropped_early);
   void check_reads(std::uint32_t node);
@@ -147,7 +204,22 @@ class KeyChecker {
   void end_witness(std::uint32_t node);
   void check_readiness(std::uint32_t node);
 
+  // key_fences.cpp
+  void begin_basis(std::uint32_t node);
+  void add_to_basis(std::uint32_t node, Number number);
+  std::optional<Unfed> take_unfed(std::uint32_t node, const member_event::Fed& event);
+  void check_abandonment(std::uint32_t node, const member_event::Fed& event, core::Time since);
+  void check_promise(std::uint32_t node, const member_event::Fed& event);
+
+  // key_waits.cpp
+  bool holds(std::uint32_t node, const Wait& wait, bool on_disk) const;
+  // It precedes each event by which the node can lose something.
+  void note_holder(std::uint32_t node);
+
   std::vector<std::string> names_;
+  const MemberChecker& log_;
+  std::map<ElementId, Promise> promises_;
+  std::uint64_t values_ready_without_ = 0;
   std::vector<Machine> machines_;
   std::vector<Operation> operations_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Number> by_id_;

@@ -69,6 +69,19 @@ bool KeyChecker::has_renumbered_touch(const Operation& write) const {
   });
 }
 
+// docs/agent/keys.md: a member drops expired rows early only beyond twice its limit. Since its last
+// report it has held at most the rows of `before`, and those that it has counted since.
+bool KeyChecker::may_have_needed_room(std::uint32_t node, const Copy& before) const {
+  const Machine& machine = machines_[node];
+  std::size_t bytes = 0;
+  for (Number number = 0; number < operations_.size(); ++number) {
+    const Operation& operation = operations_[number];
+    const bool is_new = counts(machine.held.copy, operation) && !counts(before, operation);
+    if (is_new || before.rows.contains(number)) bytes += operation.bytes;
+  }
+  return bytes > 2 * machine.bytes_max;
+}
+
 // Finds the writes that this process is the first to drop because of their deadline. Its peers then
 // drop them too, whatever their own deadlines.
 void KeyChecker::check_drops(std::uint32_t node, bool has_dropped_early) {

@@ -1,4 +1,6 @@
 // The part of key_checker.h that checks when a process becomes ready.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -10,6 +12,10 @@ namespace {
 
 // docs/agent/keys.md: a member gives up on those that are silent for this long.
 constexpr core::Duration patience_at_start = std::chrono::seconds(15);
+
+void lower_to(std::map<core::Origin, std::uint64_t>& counts, const MemberMemory& memory) {
+  for (auto& [origin, count] : counts) count = std::min(count, memory.count(origin));
+}
 
 }  // namespace
 
@@ -23,6 +29,11 @@ void KeyChecker::begin_debt(std::uint32_t node) {
       return other.held.is_ready && !counts(other.held.copy, operations_[number]);
     };
     if (std::ranges::none_of(machines_, lacks_it)) debt.operations.push_back(number);
+  }
+  if (debt.witnesses.empty()) return;
+  debt.values = log_.memory_of(*debt.witnesses.begin()).counts();
+  for (std::uint32_t other = 0; other < machines_.size(); ++other) {
+    if (machines_[other].held.is_ready) lower_to(debt.values, log_.memory_of(other));
   }
 }
 
@@ -49,16 +60,33 @@ void KeyChecker::check_readiness(std::uint32_t node) {
            }) > 1;
   };
   const bool has_witness = !std::ranges::all_of(machine.debt.witnesses, has_clone);
-  for (const Number number : std::exchange(machine.debt, {}).operations) {
+  const bool has_waited = machine.held.clock >= since + patience_at_start;
+  const Debt debt = std::exchange(machine.debt, {});
+  for (const Number number : debt.operations) {
     if (!has_witness || !is_lacking(number)) continue;
-    if (machine.held.clock >= since + patience_at_start) {
+    if (has_waited) {
       excused_[Exception::key_ready_without].insert(number);
     } else {
       violated(Invariant::no_loss, node, number, "is ready without it");
     }
   }
+  const MemberMemory& memory = log_.memory_of(node);
+  std::uint64_t lacking = 0;
+  for (const auto& [origin, count] : debt.values) {
+    if (has_witness) lacking += count - std::min(count, memory.count(origin));
+  }
+  if (has_waited) {
+    values_ready_without_ += lacking;
+  } else if (lacking > 0) {
+    violated(
+        Invariant::no_loss, node,
+        fmt::format("is ready without {} of the values of its peers, and without a gap", lacking));
+  }
   // Another process may now become ready through this one.
-  for (Machine& other : machines_) std::erase_if(other.debt.operations, is_lacking);
+  for (Machine& other : machines_) {
+    std::erase_if(other.debt.operations, is_lacking);
+    lower_to(other.debt.values, memory);
+  }
 }
 
 }  // namespace bruit::workbench

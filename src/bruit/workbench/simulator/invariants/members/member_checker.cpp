@@ -185,7 +185,7 @@ PublicationId MemberChecker::publish(std::uint32_t node, const member_event::Del
   if (latest && ledger_[*latest].origin.node == event.origin.node) publication.previous = latest;
   const PublicationId id = ledger_.add(publication);
   value.publications.push_back(id);
-  bytes_ += value.bytes + core::Retention::entry_overhead;
+  bytes_ += value.bytes + event.fence_bytes + core::Retention::entry_overhead;
   if (ledger_.has_forked(event.origin)) {
     may_notify_.insert(event.origin.node);
     if (!restored_.contains(event.origin.node)) {

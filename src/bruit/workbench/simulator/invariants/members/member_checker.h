@@ -58,6 +58,10 @@ class MemberChecker {
   // From now on the ages that members restore say nothing about the time of the simulation.
   void on_clock_step() { has_stepped_clocks_ = true; }
 
+  // What the node has counted, and how many of those items survive a crash.
+  const MemberMemory& memory_of(std::uint32_t node) const { return machines_[node].memory; }
+  std::size_t stored_of(std::uint32_t node) const { return machines_[node].stored; }
+  bool has_forked(const core::Origin& origin) const { return ledger_.has_forked(origin); }
   // Whether the node has delivered the value or reported a gap that covers it.
   bool has_accounted_for(std::uint32_t node, ElementId value) const;
   // Whether every running member has done so for every value that one of them has counted.
@@ -137,6 +141,9 @@ class MemberChecker {
   static void on(std::uint32_t /*node*/, const member_event::KeysStored& /*event*/) {}
   static void on(std::uint32_t /*node*/, const member_event::KeyTravelled& /*event*/) {}
   static void on(std::uint32_t /*node*/, const member_event::WallClockStepped& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::Fed& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::WaitBegan& /*event*/) {}
+  static void on(std::uint32_t /*node*/, const member_event::WaitEnded& /*event*/) {}
 
   Value& value_of(ElementId value);
   // `what` is a predicate whose subject is the node.

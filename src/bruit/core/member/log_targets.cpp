@@ -1,0 +1,115 @@
+#include "bruit/core/member/log_targets.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "bruit/core/anti_entropy/summary.h"
+
+namespace bruit::core {
+namespace {
+
+// A catch-up that has given up would otherwise wait for the next sweep.
+constexpr Duration target_poll_interval = std::chrono::milliseconds(500);
+
+bool describes_all_origins(const anti_entropy::Exchange& exchange) {
+  const std::vector<anti_entropy::Range>& ranges = exchange.ranges;
+  return !exchange.is_partial ||
+         (!ranges.empty() && ranges.front().first == Origin{} && ranges.back().end == Origin{});
+}
+
+}  // namespace
+
+void LogTargets::on_covered(NodeId peer, bool is_ready, Time now) {
+  const auto known = targets_.find(peer);
+  if (known != targets_.end() && (known->second.was_ready || !is_ready)) return;
+  targets_[peer] = {.was_ready = is_ready, .since = now, .ask_at = now};
+}
+
+// A peer with many origins lists only the recent ones. Its reply fixes the target once the digests
+// of the others are equal.
+bool LogTargets::on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now) {
+  const auto found = targets_.find(peer);
+  if (found == targets_.end() || !exchange.reply_to || !describes_all_origins(exchange))
+    return true;
+  Target& target = found->second;
+  if (*exchange.reply_to < target.since || *exchange.reply_to > now) return true;
+  anti_entropy::Lack lack = anti_entropy::find_lack(log(), exchange);
+  if (!lack.ranges.empty()) return true;
+  // A reply need not list the origins that it has served in full. The member may not have accepted
+  // those yet, because it asks other members before it reports a gap.
+  const auto add = [&](const Origin& origin, std::uint64_t count) {
+    if (count > log().count_of(origin)) lack.counts[origin] = std::max(lack.counts[origin], count);
+  };
+  for (const anti_entropy::Skip& skip : exchange.skips) add(skip.origin, skip.end);
+  for (const AgedEntry& aged : exchange.entries) add(aged.entry.origin, aged.entry.sequence + 1);
+  if (!target.values) {
+    target.since = now + Duration(1);
+    target.values.emplace();
+    for (const auto& [origin, count] : lack.counts) {
+      target.values->push_back({origin, count, anti_entropy::unknown_checksum});
+    }
+    return true;
+  }
+  const auto is_within_reach = [&](const roster::Prefix& prefix) {
+    return std::max(log().count_of(prefix.origin), lack.counts[prefix.origin]) >= prefix.count;
+  };
+  if (std::ranges::all_of(*target.values, is_within_reach)) return true;
+  targets_.erase(found);
+  return false;
+}
+
+void LogTargets::on_reconnected(NodeId peer) {
+  const auto found = targets_.find(peer);
+  if (found != targets_.end() && !found->second.values) targets_.erase(found);
+}
+
+std::vector<LogTargets::Reached> LogTargets::take_reached() {
+  std::vector<Reached> reached;
+  std::erase_if(targets_, [&](const auto& each) {
+    const auto& [peer, target] = each;
+    if (!target.values || !holds_values(log(), *target.values)) return false;
+    reached.push_back({peer, target.was_ready});
+    return true;
+  });
+  return reached;
+}
+
+// During a catch-up, the reply to a further request would queue behind the values, and its delay
+// would make the peer suspected.
+std::vector<NodeId> LogTargets::take_due(Time now) {
+  std::vector<NodeId> due;
+  for (auto& [peer, target] : targets_) {
+    if (now < target.ask_at) continue;
+    if (target.ask_at == target.since || !node_.is_catching_up()) due.push_back(peer);
+    target.ask_at = now + target_poll_interval;
+  }
+  return due;
+}
+
+Time LogTargets::next_settle() const {
+  Time next = Time::max();
+  for (const auto& [peer, target] : targets_) next = std::min(next, target.ask_at);
+  return next;
+}
+
+std::vector<NodeId> LogTargets::peers() const {
+  std::vector<NodeId> peers;
+  peers.reserve(targets_.size());
+  for (const auto& [peer, target] : targets_) peers.push_back(peer);
+  return peers;
+}
+
+std::uint64_t LogTargets::lacking() const {
+  std::uint64_t most = 0;
+  for (const auto& [peer, target] : targets_) {
+    if (!target.values) continue;
+    std::uint64_t sum = 0;
+    for (const roster::Prefix& prefix : *target.values) {
+      sum += prefix.count - std::min(prefix.count, log().count_of(prefix.origin));
+    }
+    most = std::max(most, sum);
+  }
+  return most;
+}
+
+}  // namespace bruit::core

@@ -1,0 +1,59 @@
+// LogTargets: the values that a member must hold before it is ready (M11 of keys/replica.h).
+//
+// When a member that has just started has all keys of a peer, it asks for that peer's version
+// vector. The reply fixes the *target*, so a busy topic cannot postpone readiness. The member has
+// *caught up* with the peer when it has delivered those values, or has reported a gap for them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "bruit/core/member/position.h"
+#include "bruit/core/roster/node.h"
+
+namespace bruit::core {
+
+class LogTargets {
+ public:
+  struct Reached {
+    NodeId peer;
+    bool was_ready;  // when the target was fixed
+  };
+
+  // `node` outlives it.
+  explicit LogTargets(const roster::Node& node) : node_(node) {}
+
+  // This member has all keys that the peer had when it was ready, or was not.
+  void on_covered(NodeId peer, bool is_ready, Time now);
+  // Follows the merging of the message. Returns false if the peer has lost a part of the target, in
+  // which case the member must cover it again.
+  bool on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now);
+  // The peer may have restarted, so its next reply need not come from the process that was ready.
+  void on_reconnected(NodeId peer);
+  void clear() { targets_.clear(); }
+
+  std::vector<Reached> take_reached();
+  // Returns the peers to which a request is due.
+  std::vector<NodeId> take_due(Time now);
+  Time next_settle() const;
+  std::vector<NodeId> peers() const;
+  // The most values that the member lacks of any target.
+  std::uint64_t lacking() const;
+
+ private:
+  struct Target {
+    bool was_ready = false;
+    Time since{};  // Only the reply to a request from this time on counts.
+    Time ask_at{};
+    std::optional<std::vector<roster::Prefix>> values{};
+  };
+
+  const anti_entropy::Store& log() const { return node_.rounds().replica().store(); }
+
+  const roster::Node& node_;
+  std::map<NodeId, Target> targets_;
+};
+
+}  // namespace bruit::core

@@ -1,0 +1,41 @@
+// Linked with a copy of one file of `member` in which one rule is broken: a simulation with keys
+// must break one of the three guarantees that join the keys with the log. Prints the violation;
+// ends with 1 if there is none.
+#include <fmt/format.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <string>
+
+#include "bruit/workbench/simulator/simulation_batch.h"
+
+namespace bruit::workbench {
+namespace {
+
+bool finds_it() {
+  SimulationOptions options;
+  options.test.nodes = numbered_nodes(3);
+  options.test.concurrency = 3;
+  options.test.latency = std::chrono::milliseconds(20);
+  options.test.time_limit = std::chrono::seconds(20);
+  options.test.nemesis_interval = std::chrono::seconds(4);
+  options.test.faults = all_faults();
+  options.test.keys = options.test.partition = options.test.random_options = true;
+  for (options.test.seed = 0; options.test.seed < 1000; ++options.test.seed) {
+    const SimulationResult result = simulate(options);
+    for (const Violation& violation : result.invariants.told) {
+      for (const char* words : {"published after it", "values of its peers", "confirmed copies"}) {
+        if (violation.what.find(words) == std::string::npos) continue;
+        fmt::print("seed {}: {}\n", options.test.seed, describe(violation));
+        return true;
+      }
+    }
+  }
+  fmt::print("no seed fails\n");
+  return false;
+}
+
+}  // namespace
+}  // namespace bruit::workbench
+
+int main() { return bruit::workbench::finds_it() ? EXIT_SUCCESS : EXIT_FAILURE; }
