@@ -65,6 +65,7 @@ class Host:
         self.client = redis.Redis(unix_socket_path=str(self.socket), socket_timeout=PATIENCE, decode_responses=True)
         self.program = ""
         self.refusals = 0
+        self.member = name  # Values have an order only within one member.
         self.processes: list[subprocess.Popen[bytes]] = []  # The agent, then the subscriber.
 
     def spawn(self, command: str, *words: str) -> None:
@@ -76,6 +77,7 @@ class Host:
     def start(self, program: str) -> None:
         self.program = program
         if self.is_in_memory:  # The agent is a new member, whose subscriber must get the whole log again.
+            self.member += "+"
             for suffix in "cursor", "values":
                 (self.directory / f"{self.name}.{suffix}").unlink(missing_ok=True)
         self.spawn("run", *self.flags)
@@ -127,7 +129,7 @@ class Host:
 
 
 class Publisher(threading.Thread):
-    """Publishes "HOST-NUMBER" with ascending numbers, and reconnects when its agent is back."""
+    """Publishes "MEMBER-NUMBER" with ascending numbers, and reconnects when its agent is back."""
 
     def __init__(self, host: Host, rate: int) -> None:
         super().__init__(daemon=True)
@@ -147,9 +149,10 @@ class Publisher(threading.Thread):
                 continue
 
     def publish(self, connection: socket.socket) -> None:
+        member = self.host.member
         with connection.makefile("rb") as replies:
             while not self.ends.wait(self.pause):
-                values = [f"{self.host.name}-{self.sent + offset}" for offset in range(BATCH)]
+                values = [f"{member}-{self.sent + offset}" for offset in range(BATCH)]
                 self.sent += BATCH
                 connection.sendall("".join(f"PUBLISH t {value}\r\n" for value in values).encode())
                 self.acknowledged += [value for value in values if replies.readline().startswith(b":")]
@@ -245,11 +248,12 @@ def check(host: Host, acknowledged: set[str], allows_repeats: bool) -> bool:
 def time_crossing(writer: Host, reader: Host) -> float:
     """Returns the seconds until the reader has a new key and the value that follows it."""
     began, token = time.monotonic(), str(time.time_ns())
-    writer.client.set("crossing", token, px=60_000)
-    writer.client.xadd("crossings", {"value": token})
+    name = f"crossing:{writer.name}"
+    writer.client.set(name, token)
+    writer.client.xadd(name + ":topic", {"value": token})
     while time.monotonic() < began + 5 * CROSSING_MAX:
-        latest = reader.client.xrevrange("crossings", count=1)
-        if latest and latest[0][1].get("value") == token and reader.client.get("crossing") == token:
+        latest = reader.client.xrevrange(name + ":topic", count=1)
+        if latest and latest[0][1].get("value") == token and reader.client.get(name) == token:
             break
         time.sleep(0.002)
     return time.monotonic() - began
@@ -263,8 +267,8 @@ def time_crossings(hosts: list[Host], seconds: float) -> list[float]:
     while time.monotonic() < end:
         times += [time_crossing(*pair) for pair in pairs]
         time.sleep(0.1)
-    if pairs:
-        pairs[-1][1].client.delete("crossing")
+    for host in hosts:
+        host.client.delete(f"crossing:{host.name}")
     return times
 
 

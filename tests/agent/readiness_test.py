@@ -103,6 +103,7 @@ class Readiness(AgentTest):
         b.process.send_signal(signal.SIGSTOP)
         wait_for(lambda: "--max-isolation" in status(a).get("problem", ""), "the isolation")
         self.assertFalse(status(a)["ready"])
+        wait_for(lambda: "warning No other member was heard" in a.log.read_text(), "the warning")
         b.process.send_signal(signal.SIGCONT)
         when_ready(a)
 
@@ -129,6 +130,18 @@ class Replacement(AgentTest):
         old, new = self.start_both()
         old.stop()
         self.assert_delivers(new, self.values)
+
+    def test_a_stop_outlasts_a_short_pause_of_the_peer(self):
+        old = self.agent("old", durable=False)
+        new = self.agent("new", "--join", old.listen)
+        when_ready(new)
+        new.process.send_signal(signal.SIGSTOP)
+        old.client().pipeline([("SET", key, "x" * 100_000) for key in numbered("page", 100)])
+        old.process.terminate()
+        time.sleep(4)
+        new.process.send_signal(signal.SIGCONT)
+        self.assertEqual(old.process.wait(PATIENCE), 0)
+        self.assertEqual(new.call("DBSIZE"), 100)
 
     def test_a_handover_that_was_asked_for_fails_and_names_what_is_left(self):
         old, _ = self.start_both("--handover-timeout", "200ms")

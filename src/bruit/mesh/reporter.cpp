@@ -52,6 +52,7 @@ void Reporter::report(const core::Member::Output& output, core::Time now) {
     if (!core::is_fence(entry.value)) ++counters_.delivered;
   }
   report_keys(now);
+  report_isolation(now);
   for (const core::Stall& stall : output.stalls) report_stall(stall);
   for (const core::Member::Event event : output.events) report_event(event);
   if (!output.outbox.gaps.empty()) report_gaps(output.outbox.gaps, now);
@@ -127,6 +128,25 @@ void Reporter::report_roster(core::Time now) {
   }
 }
 
+Duration Reporter::silence(core::Time now) const {
+  return member_.node().is_sole() ? Duration() : now - member_.heard_at();
+}
+
+bool Reporter::is_isolated(core::Time now) const {
+  return options_.isolation_max > Duration::zero() && silence(now) > options_.isolation_max;
+}
+
+void Reporter::report_isolation(core::Time now) {
+  if (is_isolated(now) == was_isolated_) return;
+  was_isolated_ = !was_isolated_;
+  if (was_isolated_) {
+    options_.log(LogLevel::warning,
+                 "No other member was heard within --max-isolation, so this one is not ready.");
+  } else {
+    options_.log(LogLevel::info, "This member is no longer isolated.");
+  }
+}
+
 void Reporter::report_shared_address() {
   const core::roster::Node& node = member_.node();
   const auto before = std::exchange(reported_sharers_, node.address_sharers());
@@ -167,11 +187,16 @@ std::uint64_t Reporter::abandoned_fences() const {
 }
 
 void Reporter::report_keys(core::Time now) {
-  if (abandoned_.take_rise(abandoned_fences(), now) > 0) {
+  if (const auto count = abandoned_.take_rise(abandoned_fences(), now)) {
     // While the member is loading, its subscribers read no keys at all.
-    options_.log(member_.keys().is_readable() ? LogLevel::warning : LogLevel::info,
-                 "Values were delivered without waiting for all keys that their publisher had "
-                 "written before them, so subscribers may have read old keys.");
+    const bool is_loading = !member_.keys().is_readable();
+    options_.log(is_loading ? LogLevel::info : LogLevel::warning,
+                 is_loading ? "Values do not wait for keys while this member is loading those."
+                            : "Values were delivered before the keys that their publisher had "
+                              "written earlier (waits given up: " +
+                                  std::to_string(count) +
+                                  "), so subscribers may have read old keys. Check the links and "
+                                  "this member's disk, or raise --max-key-wait.");
   }
   if (const auto count = dropped_early_.take_rise(member_.keys().state().dropped_early(), now)) {
     options_.log(LogLevel::warning,
@@ -321,9 +346,8 @@ Status Reporter::status(core::Time now) const {
   status.key_waits_abandoned = abandoned_fences();
   status.key_wait_time = fences.waited;
   status.awaited_values = member_.awaited_values();
-  if (!node.is_sole()) status.silence = now - member_.heard_at();
-  status.is_isolated =
-      options_.isolation_max > Duration::zero() && status.silence > options_.isolation_max;
+  status.silence = silence(now);
+  status.is_isolated = is_isolated(now);
   status.has_handed_over_values = node.rounds().replica().has_handed_over();
   status.has_handed_over_keys = node.is_leaving() && keys.has_handed_over();
   status.is_settled = keys.is_settled();

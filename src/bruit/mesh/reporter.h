@@ -36,6 +36,9 @@ class Reporter {
   void report_roster(core::Time now);
   void report_journal();
   void report_stall(const core::Stall& stall);
+  Duration silence(core::Time now) const;
+  bool is_isolated(core::Time now) const;
+  void report_isolation(core::Time now);
   void report_shared_address();
   void report_keys(core::Time now);
   std::uint64_t abandoned_fences() const;
@@ -53,6 +56,7 @@ class Reporter {
   std::map<core::NodeId, bool> reported_members_;  // whether each is gone
   core::Time gap_logged_at_ = core::Time::min();
   std::set<core::NodeId> reported_sharers_;
+  bool was_isolated_ = false;
 
   // A counter whose rise is logged, but not more often than every ten seconds.
   struct LoggedCount {

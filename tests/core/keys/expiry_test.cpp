@@ -268,7 +268,8 @@ TEST_F(KeyExpiry, AClockThatJumpsForwardHidesKeysOnlyThereAndOnlyUntilItIsCorrec
   meet_all();
   EXPECT_EQ(get("k") + take_changes(c), "11-e");
   EXPECT_EQ(keys(c), 0U);
-  EXPECT_EQ(c.replica.state().table().bytes(), row_overhead + 2);
+  EXPECT_EQ(c.replica.state().table().bytes(), 0U);
+  EXPECT_EQ(c.replica.state().table().lives().all_bytes(), row_overhead + 2);
   c.wall -= 24h;
   EXPECT_EQ(take_changes(c).size(), 1U);
   EXPECT_EQ(ttl(c), 59min);
@@ -317,9 +318,9 @@ TEST_F(KeyExpiry, ADeadlinePassesWhileTheRunningClockStandsStill) {
   EXPECT_EQ(get("k"), "1--");
 }
 
-TEST(KeyExpiryLimit, TheOldestExpiredRowsAreDroppedBeyondTheirShare) {
+TEST(KeyExpiryLimit, TheOldestExpiredRowsAreDroppedBeyondTwiceTheLimit) {
   const std::size_t row_bytes = row_overhead + 2;
-  Site a(1, {.bytes_max = 16 * row_bytes});
+  Site a(1, {.bytes_max = row_bytes});
   a.replica.set_has_unlisted(true);
   for (const char* key : {"1", "2", "3", "4", "5"}) {
     a.write(key, "v", 1s);

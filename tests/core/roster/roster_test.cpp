@@ -153,8 +153,10 @@ TEST(RosterNode, ACrashLoopWithNewIdsLeavesTheRosterBounded) {
   for (std::uint64_t id = 100; id < 300; ++id) {
     cluster.start("b", id, {"a"});
     cluster.run(200ms);
-    ASSERT_THAT(cluster.members("a"), ElementsAre(1, id));
+    ASSERT_LE(cluster.members("a").size(), 2U + 64) << "predecessors that may still be running";
   }
+  cluster.run(predecessor_wait);
+  EXPECT_THAT(cluster.members("a"), ElementsAre(1, 299));
   EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 3 + Roster::gone_max);
   cluster.run(61min);
   EXPECT_EQ(cluster.node("a").records(cluster.now()).size(), 3U) << "one stands for the forgotten";

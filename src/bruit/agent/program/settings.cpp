@@ -108,7 +108,8 @@ constexpr auto settings = std::to_array<Setting>({
      "Hand over and leave the cluster on SIGTERM, if the data directory will be discarded",
      [](Config& config, Text text) { config.leaves_on_stop = switch_value(text); }},
     {"handover-timeout", "Cluster", "DURATION", "",
-     "On SIGTERM, wait this long for a handover, and fail without one (default: up to 25s)",
+     "In memory or with --leave-on-stop, wait up to this long on SIGTERM, and fail without a "
+     "handover",
      set_handover_timeout},
     {"max-isolation", "Cluster", "DURATION", "",
      "Fail /ready when no other agent was heard for this long (default: no limit)",
@@ -260,6 +261,14 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   }
   if (config.mesh.key_bytes_max < 64 * kibibyte)
     throw UsageError("--map-bytes must be at least 64KiB");
+  if (config.mesh.key_wait_max > std::chrono::hours(1)) {
+    throw UsageError("--max-key-wait must be at most 1h");
+  }
+  if (const mesh::Duration isolation = config.mesh.isolation_max;
+      isolation != mesh::Duration::zero() &&
+      (isolation < std::chrono::seconds(1) || isolation > std::chrono::hours(24))) {
+    throw UsageError("--max-isolation must be from 1s to 24h, or 0 for no limit");
+  }
   if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {
     throw UsageError("--retain-bytes must be at least 64KiB and at least twice --max-value-bytes");
   }

@@ -102,7 +102,9 @@ class Daemon {
     notify_supervisor(context_, "STOPPING=1");
     if (handover_ && handover_->has_failed()) {
       throw std::runtime_error(
-          "stopped without a handover. Keep the data directory, if it has one");
+          config_.mesh.data_dir.empty()
+              ? "stopped before the handover was confirmed"
+              : "stopped before the handover was confirmed. Keep the data directory");
     }
   }
 

@@ -16,11 +16,11 @@ namespace {
 
 // Kubernetes kills a pod after 30 s by default.
 constexpr std::chrono::seconds default_handover_timeout{25};
-// A member that is fetching values or keys sends a request at least every two seconds.
-constexpr std::chrono::seconds handover_silence_max{3};
+// It outlasts a short pause of a peer, and ends before Docker kills the agent after 10 s.
+constexpr std::chrono::seconds handover_silence_max{8};
 constexpr std::chrono::milliseconds handover_check_interval{100};
 
-std::string describe_remainder(const mesh::Status& status) {
+std::string describe_remainder(const mesh::Status& status, bool has_timed_out) {
   std::vector<std::string> parts;
   if (!status.has_handed_over_values) {
     parts.push_back(
@@ -31,13 +31,16 @@ std::string describe_remainder(const mesh::Status& status) {
   if (!status.has_handed_over_keys)
     parts.push_back(fmt::format("its keys (count: {})", status.keys));
   if (parts.empty()) {
-    return "no other member has confirmed that this agent has left. Its values and keys are "
-           "handed over";
+    return "no other member has confirmed that this agent has left, but it has no value or key "
+           "that they lack";
   }
   return fmt::format(
       "no other member has confirmed the handover of {}, so those that only this agent holds may "
-      "be lost. If a member was still fetching them, raise --handover-timeout",
-      fmt::join(parts, " and of "));
+      "be lost{}",
+      fmt::join(parts, " and of "),
+      has_timed_out && status.connections > 0
+          ? ". A member was still replying, so raise --handover-timeout"
+          : "");
 }
 
 }  // namespace
@@ -50,6 +53,7 @@ Handover::Handover(asio::io_context& context, mesh::Mesh& mesh, const Config& co
   mesh.async_leave(config.handover_timeout.value_or(default_handover_timeout),
                    [this](bool has_left) {
                      if (context_.stopped()) return;  // The mesh is being destroyed.
+                     has_timed_out_ = !has_left;
                      if (!has_left) return give_up();
                      if (std::exchange(has_ended_, true)) return;
                      log_departure(mesh_, true);
@@ -61,7 +65,7 @@ Handover::Handover(asio::io_context& context, mesh::Mesh& mesh, const Config& co
 void Handover::give_up() {
   if (std::exchange(has_ended_, true)) return;
   has_given_up_ = true;
-  log_event(LogLevel::warning, describe_remainder(mesh_.status()));
+  log_event(LogLevel::warning, describe_remainder(mesh_.status(), has_timed_out_));
   context_.stop();
 }
 

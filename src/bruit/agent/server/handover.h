@@ -29,6 +29,7 @@ class Handover {
   asio::steady_timer timer_;
   bool is_required_;
   bool has_ended_ = false;
+  bool has_timed_out_ = false;
   bool has_given_up_ = false;
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };

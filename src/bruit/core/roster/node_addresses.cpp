@@ -1,9 +1,17 @@
 // The part of node.h that deals with other members at the node's own address: rule V10.
 #include <algorithm>
+#include <vector>
 
 #include "bruit/core/roster/node.h"
 
 namespace bruit::core::roster {
+namespace {
+
+// In a crash loop no process may live to see the end of the wait, so each removes the oldest ones
+// beyond this number at once. It exceeds the size of a cluster.
+constexpr std::size_t predecessors_max = 64;
+
+}  // namespace
 
 void Node::set_address(std::string address, Time now, Outbox& outbox) {
   BRUIT_CHECK(address.size() <= text_size_max);
@@ -19,9 +27,12 @@ void Node::check_address(Time now, Outbox& outbox) {
   const std::map<NodeId, Time> predecessors = std::exchange(predecessors_, {});
   const std::set<NodeId> sharers = std::exchange(address_sharers_, {});
   if (own_.address.empty() || own_.is_gone()) return;
-  for (Record& record : roster_.records(now)) {
-    if (record.member == own_.member || record.is_gone() || record.address != own_.address)
-      continue;
+  std::vector<Record> others = roster_.records(now);
+  std::erase_if(others, [this](const Record& record) {
+    return record.member == own_.member || record.is_gone() || record.address != own_.address;
+  });
+  std::ranges::stable_sort(others, {}, &Record::age);
+  for (Record& record : others) {
     if (record.age <= now - address_since_) {
       address_sharers_.insert(record.member);
       if (!sharers.contains(record.member)) renew_at_ = std::min(renew_at_, now);
@@ -29,7 +40,7 @@ void Node::check_address(Time now, Outbox& outbox) {
     }
     const auto known = predecessors.find(record.member);
     const Time due = known != predecessors.end() ? known->second : now + predecessor_wait;
-    if (now < due) {
+    if (now < due && predecessors_.size() < predecessors_max) {
       predecessors_[record.member] = due;
       check_address_at_ = std::min(check_address_at_, due);
       continue;

@@ -110,6 +110,9 @@ TEST(Program, IsNamedInEveryRefusal) {
   EXPECT_THAT(refusal("/tmp"), StartsWith("--bin /tmp: not a file"));
   const File plain("text", false);
   EXPECT_THAT(refusal(plain.path()), HasSubstr("not executable (Permission denied); try chmod +x"));
+  std::ofstream(plain.path()) << "#!/usr/bin/env python3\r\n";
+  std::filesystem::permissions(plain.path(), std::filesystem::perms::owner_all);
+  EXPECT_THAT(refusal(plain.path()), HasSubstr("Windows line ends"));
 }
 
 TEST(Program, IsCanonical) {

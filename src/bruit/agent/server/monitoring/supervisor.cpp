@@ -54,7 +54,8 @@ void StartReporter::check() {
   if (status.is_settled && status.has_all_keys) {
     if (reported_.empty()) return;
     notify_supervisor(context_, "STATUS=");
-    log_event(LogLevel::info, "ready");
+    const std::string obstacle = reason_not_ready(status);
+    log_event(LogLevel::info, obstacle.empty() ? "ready" : "started, but not ready: " + obstacle);
     return;
   }
   if (Clock::now() >= report_at_) report_wait(reason_not_ready(status));

@@ -133,7 +133,8 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
                          excerpt(history.elements.text(element)));
     }
   }
-  if (reads.size() > 1 && !scene.was_passed_on()) {
+  // One lost message explains a single value, although the node has forwarded it.
+  if (reads.size() > 1 && result.lost.size() > 1 && !scene.was_passed_on()) {
     return "Each node returns only the values of its own clients. Forward each value to the other "
            "nodes, and retransmit it until they acknowledge it.";
   }

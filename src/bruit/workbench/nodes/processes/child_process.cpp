@@ -103,6 +103,15 @@ std::string hint(const std::string& path, int exec_error) {
   }
 }
 
+// The script would start, and `env` would then fail. With an option such as -S, it splits words.
+bool gives_env_a_carriage_return(const std::filesystem::path& file) {
+  std::array<char, 256> line{};
+  std::ifstream(file).getline(line.data(), line.size());
+  const std::string_view first(line.data());
+  return first.starts_with("#!/usr/bin/env ") && first.ends_with('\r') &&
+         first.find(" -") == std::string_view::npos;
+}
+
 // How to build a program from the file, if that is source code which cannot run as a script.
 std::string build_advice(const std::filesystem::path& file) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> compilers{
@@ -156,12 +165,18 @@ Program::Program(const std::filesystem::path& path, std::vector<std::string> arg
         fmt::format("--bin {}: source code; expected a program. {}", path.string(), advice));
   }
   if (::access(canonical.c_str(), X_OK) != 0) {
+    const int access_error = errno;
     if (const std::string foreign = describe_foreign_program(canonical); !foreign.empty()) {
       throw std::invalid_argument(
           fmt::format("--bin {}: not executable. {}", path.string(), foreign));
     }
     throw std::invalid_argument(fmt::format("--bin {}: not executable ({}); try chmod +x",
-                                            path.string(), std::strerror(errno)));
+                                            path.string(), std::strerror(access_error)));
+  }
+  if (gives_env_a_carriage_return(canonical)) {
+    throw std::invalid_argument(fmt::format(
+        "--bin {}: it has Windows line ends, so its #! line names no program; save it with LF",
+        path.string()));
   }
   path_ = canonical.string();
 }
