@@ -64,7 +64,7 @@ TEST_F(Migration, ReadingChangesNothingAndWritingMigrates) {
     EXPECT_EQ(bytes(), before);
     write(101);
     JournalFile journal(file);
-    EXPECT_EQ(journal.format(), 4);
+    EXPECT_EQ(journal.format(), 5);
     EXPECT_EQ(count_of(journal.read()), 101U);
     EXPECT_EQ(journal.lives().at(1).began, 99);
   }

@@ -7,7 +7,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "bruit/workbench/simulator/simulation_batch.h"
+#include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/simulator/simulation.h"
 
 namespace bruit::workbench {
 namespace {

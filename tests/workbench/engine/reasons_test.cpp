@@ -87,6 +87,14 @@ TEST(Reasons, NodesThatTellNobodyAreRecognised) {
                        "to the other nodes, and retransmit it until they acknowledge it."));
 }
 
+TEST(Reasons, ASingleLostValueDoesNotShowThatNodesTellNobody) {
+  HistoryBuilder builder;
+  builder.at(milliseconds(100)).broadcast(OpType::invoke, 0, 0).broadcast(OpType::ok, 0, 0);
+  builder.at(milliseconds(300)).invoke_read(0).read(0, {0});
+  builder.at(milliseconds(400)).invoke_read(1).read(1, {});
+  EXPECT_THAT(reasons(Workload::broadcast, builder), Contains(StartsWith("Values are missing")));
+}
+
 TEST(Reasons, NodesThatListNothingAreRecognised) {
   EXPECT_THAT(reasons(Workload::broadcast, two_nodes({}, {})),
               Contains("The final reads are empty."));

@@ -290,6 +290,20 @@ TEST(RandomOptionsSlow, AllFaultsBreakNoGuaranteeOfTheKeys) {
   }
 }
 
+// Without latency, a request that each reply causes again would keep the clock from advancing.
+TEST(RandomOptionsSlow, AMemberThatIsNotReadyAsksNoPeerInALoop) {
+  SimulationOptions options = with_everything(5, 10s);
+  options.test.keys = true;
+  options.test.latency = {};
+  options.test.rate = 5;
+  options.test.time_limit = 60s;
+  for (const std::uint64_t seed : {10, 36, 144}) {
+    options.test.seed = seed;
+    const SimulationResult result = simulate(options);
+    EXPECT_TRUE(result.passed()) << "seed " << seed << ": " << describe_failure(result);
+  }
+}
+
 TEST(MachineFaults, KeysOnJournalsNeedNoExceptionButOldStateAfterACrash) {
   SimulationOptions options = three_members();
   options.test.keys = true;

@@ -20,6 +20,7 @@ bool describes_all_origins(const anti_entropy::Exchange& exchange) {
 }  // namespace
 
 void LogTargets::on_covered(NodeId peer, bool is_ready, Time now) {
+  if (!is_ready && caught_up_.contains(peer)) return;
   const auto known = targets_.find(peer);
   if (known != targets_.end() && (known->second.was_ready || !is_ready)) return;
   targets_[peer] = {.was_ready = is_ready, .since = now, .ask_at = now};
@@ -29,9 +30,10 @@ void LogTargets::on_covered(NodeId peer, bool is_ready, Time now) {
 // of the others are equal.
 bool LogTargets::on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now) {
   const auto found = targets_.find(peer);
-  if (found == targets_.end() || !exchange.reply_to || !describes_all_origins(exchange))
-    return true;
+  if (found == targets_.end() || !exchange.reply_to) return true;
   Target& target = found->second;
+  target.unanswered_since.reset();
+  if (!describes_all_origins(exchange)) return true;
   if (*exchange.reply_to < target.since || *exchange.reply_to > now) return true;
   anti_entropy::Lack lack = anti_entropy::find_lack(log(), exchange);
   if (!lack.ranges.empty()) return true;
@@ -69,19 +71,37 @@ std::vector<LogTargets::Reached> LogTargets::take_reached() {
     const auto& [peer, target] = each;
     if (!target.values || !holds_values(log(), *target.values)) return false;
     reached.push_back({peer, target.was_ready});
+    caught_up_.insert(peer);
     return true;
   });
   return reached;
 }
 
+// One ready peer is enough while it replies. Each further peer that the member asks would cost a
+// comparison of all origins.
+std::optional<NodeId> LogTargets::choose_ready_peer(Time now) {
+  const auto serves = [now](const auto& each) {
+    return each.second.was_ready &&
+           now < each.second.unanswered_since.value_or(now) + 2 * target_poll_interval;
+  };
+  auto found = targets_.find(chosen_);
+  if (found == targets_.end() || !serves(*found)) found = std::ranges::find_if(targets_, serves);
+  if (found == targets_.end()) return std::nullopt;
+  return chosen_ = found->first;
+}
+
 // During a catch-up, the reply to a further request would queue behind the values, and its delay
 // would make the peer suspected.
 std::vector<NodeId> LogTargets::take_due(Time now) {
+  const std::optional<NodeId> chosen = choose_ready_peer(now);
   std::vector<NodeId> due;
   for (auto& [peer, target] : targets_) {
     if (now < target.ask_at) continue;
-    if (target.ask_at == target.since || !node_.is_catching_up()) due.push_back(peer);
     target.ask_at = now + target_poll_interval;
+    if (chosen.value_or(peer) != peer || (target.is_asked && node_.is_catching_up())) continue;
+    target.is_asked = true;
+    target.unanswered_since = target.unanswered_since.value_or(now);
+    due.push_back(peer);
   }
   return due;
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "bruit/core/member/position.h"
@@ -32,7 +33,10 @@ class LogTargets {
   bool on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now);
   // The peer may have restarted, so its next reply need not come from the process that was ready.
   void on_reconnected(NodeId peer);
-  void clear() { targets_.clear(); }
+  void clear() {
+    targets_.clear();
+    caught_up_.clear();
+  }
 
   std::vector<Reached> take_reached();
   // Returns the peers to which a request is due.
@@ -47,13 +51,18 @@ class LogTargets {
     bool was_ready = false;
     Time since{};  // Only the reply to a request from this time on counts.
     Time ask_at{};
+    bool is_asked = false;
+    std::optional<Time> unanswered_since{};
     std::optional<std::vector<roster::Prefix>> values{};
   };
 
+  std::optional<NodeId> choose_ready_peer(Time now);
   const anti_entropy::Store& log() const { return node_.rounds().replica().store(); }
 
   const roster::Node& node_;
   std::map<NodeId, Target> targets_;
+  std::set<NodeId> caught_up_;  // with peers that were not ready
+  NodeId chosen_{};
 };
 
 }  // namespace bruit::core

@@ -67,6 +67,10 @@ class Scene {
   // Those that began when nothing was added any more, by who answered them.
   const std::map<std::int64_t, LastRead>& last_reads() const { return reads_; }
   std::size_t speaker_count() const { return speakers_.size(); }
+  std::size_t value_count() const {
+    return given_to_.size() -
+           static_cast<std::size_t>(std::count(given_to_.begin(), given_to_.end(), nobody));
+  }
   // Some read listed what another node had been given.
   bool was_passed_on() const { return was_passed_on_; }
 
@@ -134,7 +138,7 @@ std::optional<std::string> guess(const Scene& scene, const SetFullResult& result
     }
   }
   // One lost message explains a single value, although the node has forwarded it.
-  if (reads.size() > 1 && result.lost.size() > 1 && !scene.was_passed_on()) {
+  if (reads.size() > 1 && scene.value_count() > 1 && !scene.was_passed_on()) {
     return "Each node returns only the values of its own clients. Forward each value to the other "
            "nodes, and retransmit it until they acknowledge it.";
   }

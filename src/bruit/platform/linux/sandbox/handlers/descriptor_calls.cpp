@@ -12,8 +12,8 @@
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
 #include "bruit/platform/linux/sandbox/handlers/option_names.h"
-#include "bruit/platform/linux/sandbox/instructions.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
+#include "bruit/platform/linux/sandbox/processor/instructions.h"
 
 namespace bruit::platform::sandbox {
 namespace {

@@ -142,7 +142,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::Reverted& event) {
 
 void KeyChecker::on(std::uint32_t node, const member_event::TookNewId& event) {
   note_holder(node);
-  machines_[node].member = event.id;
+  machines_[node].former_ids.insert(std::exchange(machines_[node].member, event.id));
   machines_[node].forgot_at = std::max(machines_[node].forgot_at, now_);
 }
 

@@ -116,6 +116,7 @@ class KeyChecker {
     std::set<std::pair<Number, std::optional<Number>>> basis{};
     std::optional<Number> first_operation{};  // of the process; set by its first KeysHeld
     LogCounts own_values{};
+    std::set<core::NodeId> former_ids{};  // of the process
     Queues unfed{}, writing_unfed{}, doubtful_unfed{};
     core::Time incomplete_at = core::Time::min();  // the latest time
     std::uint64_t abandoned = 0;

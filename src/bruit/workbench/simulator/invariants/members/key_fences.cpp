@@ -113,8 +113,8 @@ void KeyChecker::check_abandonment(std::uint32_t node, const member_event::Fed& 
       (now_ - since + std::chrono::microseconds(1)) * (1 + drift_) >= machine.wait_max;
   const bool was_loading = !machine.held.is_complete || machine.incomplete_at >= since;
   const bool precedes_gap = skipped != machine.unfenced.end() && skipped->second == operations;
-  // Only a restoration or a revert brings a member a fence of its own that it has not written.
-  const bool is_own = publisher == machine.member || machine.own_values.contains(event.origin);
+  // Only a restoration, a revert or a clone brings a member a fence with its own id.
+  const bool is_own = publisher == machine.member || machine.former_ids.contains(publisher);
   machine.unfenced[publisher] = operations;
   if (is_own) return;
   if (!has_waited && !was_loading && event.could_wait && !precedes_gap) {

@@ -1,4 +1,4 @@
-#include "bruit/platform/linux/sandbox/instructions.h"
+#include "bruit/platform/linux/sandbox/processor/instructions.h"
 
 #include <sys/syscall.h>
 

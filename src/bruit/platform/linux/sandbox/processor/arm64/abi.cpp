@@ -1,4 +1,4 @@
-#include "bruit/platform/linux/sandbox/abi.h"
+#include "bruit/platform/linux/sandbox/processor/abi.h"
 
 #include <sys/ptrace.h>
 #include <sys/uio.h>

@@ -1,6 +1,6 @@
 // The kernel makes rdtsc fault. It cannot do that for rdrand and rdseed, which libstdc++ uses for
 // std::random_device, so they are replaced with a privileged instruction in that library's code.
-#include "bruit/platform/linux/sandbox/instructions.h"
+#include "bruit/platform/linux/sandbox/processor/instructions.h"
 
 #include <elf.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "bruit/platform/linux/sandbox/vdso.h"
+#include "bruit/platform/linux/sandbox/processor/vdso.h"
 
 #include <sys/syscall.h>
 

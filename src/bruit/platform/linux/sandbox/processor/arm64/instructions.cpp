@@ -1,6 +1,6 @@
 // From Linux 6.12 on, the kernel can make reads of the counter fault. Nothing makes RNDR fault, but
 // few processors have it, so programs first look for it among the capabilities.
-#include "bruit/platform/linux/sandbox/instructions.h"
+#include "bruit/platform/linux/sandbox/processor/instructions.h"
 
 #include <sys/prctl.h>
 #include <sys/ptrace.h>

@@ -7,9 +7,9 @@
 #include <string_view>
 
 #if defined(__x86_64__)
-#include "bruit/platform/linux/sandbox/x86_64/abi.h"
+#include "bruit/platform/linux/sandbox/processor/x86_64/abi.h"
 #else
-#include "bruit/platform/linux/sandbox/arm64/abi.h"
+#include "bruit/platform/linux/sandbox/processor/arm64/abi.h"
 #endif
 
 namespace bruit::platform::sandbox {

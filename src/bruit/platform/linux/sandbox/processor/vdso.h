@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "bruit/platform/linux/sandbox/abi.h"
+#include "bruit/platform/linux/sandbox/processor/abi.h"
 
 // Labels in that code, which begins with its first function.
 extern "C" const char bruit_vdso_clock_gettime[], bruit_vdso_injected_call[], bruit_vdso_end[];
