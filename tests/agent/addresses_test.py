@@ -30,7 +30,8 @@ class ChangedAddress(AgentTest):
     """Each host is a network namespace, and a further one holds the bridge between them."""
 
     def namespace(self, *prefix):
-        holder = subprocess.Popen([*prefix, "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        holder = subprocess.Popen([*prefix, "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE,
+                                  stdout=subprocess.PIPE)
         self.addCleanup(holder.communicate)
         holder.stdout.readline()
         return holder.pid
@@ -61,7 +62,8 @@ class ChangedAddress(AgentTest):
         wait_for(lambda: reader.call("GET", key) == "1", "the key")
 
     def test_hosts_that_have_both_moved_reach_each_other(self):
-        if sys.platform != "linux" or not shutil.which("ip") or subprocess.run([*UNSHARE, "true"], check=False).returncode:
+        has_tools = sys.platform == "linux" and shutil.which("ip")
+        if not has_tools or subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:
             self.skipTest("it needs iproute2 and network namespaces")
         switch = self.namespace(*UNSHARE)
         self.ip(switch, "link add switch type bridge", "link set switch up")
