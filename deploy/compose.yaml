@@ -31,20 +31,21 @@ services:
   a:
     <<: *agent
     hostname: a
-    volumes: ["a:/var/lib/bruit-agent"]
+    volumes: ["data-a:/var/lib/bruit-agent"]
   b:
     <<: *agent
     hostname: b
-    volumes: ["b:/var/lib/bruit-agent"]
+    volumes: ["data-b:/var/lib/bruit-agent"]
   c:
     <<: *agent
     hostname: c
-    volumes: ["c:/var/lib/bruit-agent"]
+    volumes: ["data-c:/var/lib/bruit-agent"]
 
+# Compose would take a name of one letter for a drive of Windows.
 volumes:
-  a:
-  b:
-  c:
+  data-a:
+  data-b:
+  data-c:
 
 secrets:
   cluster.key:

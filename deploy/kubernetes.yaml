@@ -59,6 +59,16 @@ spec:
       enableServiceLinks: false
       # Enough for --leave-on-stop, if you add it: its handover takes up to 25 s.
       terminationGracePeriodSeconds: 30
+      # One failed node should not take all copies. A cluster with fewer nodes than agents still runs them.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: bruit-agent
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -86,6 +96,11 @@ spec:
               containerPort: 6379
             - name: metrics
               containerPort: 7411
+          # The memory covers twice the default of --map-bytes, the log and the buffers.
+          resources:
+            requests:
+              cpu: 100m
+              memory: 768Mi
           readinessProbe:
             httpGet:
               path: /ready

@@ -32,6 +32,19 @@ class Refusals(AgentTest):
         self.assertEqual(logged_refusals(agent), ["incrby", "set", "set", "client", "expire", "exec", "subscribe"])
         self.assertEqual(found[f'bruit_build_info{{version="{agent.status()["version"]}"}}'], "1")
 
+    def test_what_a_client_offers_at_its_connection_is_no_refusal(self):
+        agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
+        for words in ("MAINT_NOTIFICATIONS", "ON"), ("CAPA", "redirect"):
+            self.assertRegex(agent.call("CLIENT", *words), "^-ERR")
+        self.assertEqual(metrics(agent)['bruit_commands_refused_total{command="client"}'], "0")
+        self.assertEqual(logged_refusals(agent), [])
+
+    def test_each_flush_is_logged(self):
+        agent = self.agent()
+        agent.client().pipeline([("FLUSHALL",), ("SELECT", 3), ("MULTI",), ("FLUSHDB",), ("EXEC",)])
+        logged = re.findall(r"info (client|a transaction).* flushes the keys of (.*) on", agent.log.read_text())
+        self.assertEqual(logged, [("client", "all databases"), ("a transaction", "database 3")])
+
     def test_clients_cannot_grow_the_labels_or_the_log(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
         names = ["zz" + "".join(letters) for letters in itertools.product(string.ascii_lowercase, repeat=2)]

@@ -1,6 +1,6 @@
 """The tests that scripts/check-arm64 runs in its emulated machine, besides some of tests/virtual_time.
 
-They are smaller than their counterparts there, and their nodes are compiled outside the machine, into BRUIT_NODES_BUILT.
+They are smaller than their counterparts there. Their nodes are compiled outside the machine, into BRUIT_NODES_BUILT.
 """
 import os
 import re

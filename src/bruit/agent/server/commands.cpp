@@ -267,12 +267,20 @@ bool must_wait(const Command& command, Server& server, Session& session) {
   return state.subscriptions.behind || session.is_finishing();
 }
 
+// Clients offer these features on each connection, and work without them.
+bool is_optional_greeting(Arguments arguments) {
+  return arguments.size() > 1 && is_word(arguments[0], "client") &&
+         (is_word(arguments[1], "maint_notifications") || is_word(arguments[1], "capa"));
+}
+
 bool try_dispatch(const Command& command, Server& server, Session& session, Arguments arguments) {
   ClientState& state = session.state();
   if (const auto refusal = refusal_of(command, server, state, arguments); !refusal.empty()) {
     const bool is_refused =
         command.run == run_exec ? try_refuse_exec(session, refusal) : try_refuse(session, refusal);
-    if (is_refused) server.command_counts().count_refusal(command, refusal);
+    if (is_refused && !is_optional_greeting(arguments)) {
+      server.command_counts().count_refusal(command, refusal);
+    }
     return is_refused;
   }
   if (state.transaction && command.in_multi == InMulti::queued) {

@@ -1,12 +1,16 @@
 #include "bruit/agent/server/keys/key_flushes.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "bruit/agent/server/commands.h"
 #include "bruit/agent/server/keys/key_access.h"
+#include "bruit/agent/server/log.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
 
@@ -34,6 +38,14 @@ FlushPlace parse_flush(Arguments arguments, mesh::Space selected) {
   if (arguments.size() > 1 && !has_mode) throw CommandError(syntax_error);
   if (is_word(arguments[0], "flushdb")) return {selected, selected};
   return {0, mesh::key_spaces - 1};
+}
+
+// The other members see only deletes, so this line is the one trace of a flush.
+void log_flush(const FlushPlace& place, std::string_view source) {
+  const std::string databases =
+      place.database == place.last ? fmt::format("database {}", place.last) : "all databases";
+  log_event(LogLevel::info,
+            fmt::format("{} flushes the keys of {} on every member", source, databases));
 }
 
 // It goes on if the client disconnects, as any other write does.
@@ -67,6 +79,7 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
 
 void run_flush(Server& server, Session& session, Arguments arguments) {
   const FlushPlace place = parse_flush(arguments, session.state().database);
+  log_flush(place, fmt::format("client {}", session.state().id));
   session.state().awaits_cluster = true;
   continue_flush(server, session.shared_from_this(), command_named(arguments[0]), place);
 }
@@ -86,6 +99,7 @@ StagedReply stage_flush(Stage& stage, Arguments arguments) {
     }
   }
   stage.database = selected;
+  log_flush(parse_flush(arguments, selected), "a transaction");
   return KnownReply{"+OK\r\n"};
 }
 
