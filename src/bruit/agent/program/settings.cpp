@@ -80,6 +80,21 @@ void set_handover_timeout(Config& config, Text text) {
   }
 }
 
+void set_isolation_max(Config& config, Text text) {
+  const mesh::Duration limit = config.mesh.isolation_max = duration_value(text);
+  if (limit != mesh::Duration::zero() &&
+      (limit < std::chrono::seconds(1) || limit > std::chrono::hours(24))) {
+    throw std::invalid_argument("expected a duration from 1s to 24h, or 0 for no limit");
+  }
+}
+
+void set_key_wait_max(Config& config, Text text) {
+  config.mesh.key_wait_max = duration_value(text);
+  if (config.mesh.key_wait_max > std::chrono::hours(1)) {
+    throw std::invalid_argument("expected a duration of at most 1h");
+  }
+}
+
 constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
@@ -113,10 +128,10 @@ constexpr auto settings = std::to_array<Setting>({
      set_handover_timeout},
     {"max-isolation", "Cluster", "DURATION", "",
      "Fail /ready when no other agent was heard for this long (default: no limit)",
-     [](Config& config, Text text) { config.mesh.isolation_max = duration_value(text); }},
+     set_isolation_max},
     {"max-key-wait", "Cluster", "DURATION", "15s",
      "Delay a message by up to this long, until the keys written before it arrive; 0 turns it off",
-     [](Config& config, Text text) { config.mesh.key_wait_max = duration_value(text); }},
+     set_key_wait_max},
     {"data-dir", "Storage", "DIR", "", "Keep values in this directory (default: in memory only)",
      [](Config& config, Text text) { config.mesh.data_dir = text; }},
     {"retain-for", "Storage", "DURATION", "24h", "Drop values that are older than this",
@@ -261,14 +276,6 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   }
   if (config.mesh.key_bytes_max < 64 * kibibyte)
     throw UsageError("--map-bytes must be at least 64KiB");
-  if (config.mesh.key_wait_max > std::chrono::hours(1)) {
-    throw UsageError("--max-key-wait must be at most 1h");
-  }
-  if (const mesh::Duration isolation = config.mesh.isolation_max;
-      isolation != mesh::Duration::zero() &&
-      (isolation < std::chrono::seconds(1) || isolation > std::chrono::hours(24))) {
-    throw UsageError("--max-isolation must be from 1s to 24h, or 0 for no limit");
-  }
   if (config.mesh.retain_bytes < std::max(64 * kibibyte, 2 * config.mesh.value_size_max)) {
     throw UsageError("--retain-bytes must be at least 64KiB and at least twice --max-value-bytes");
   }

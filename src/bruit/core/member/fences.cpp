@@ -165,6 +165,7 @@ Time Fences::next_deadline() const {
 
 std::vector<Gap> Fences::ranges() const {
   std::vector<Gap> ranges;
+  ranges.reserve(ranges_.size());
   for (const auto& [origin, range] : ranges_) ranges.push_back(range);
   return ranges;
 }

@@ -97,6 +97,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::BeganLeaving& /*even
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::Left& /*event*/) {
+  note_holder(node);
   machines_[node].has_left = true;
   end_witness(node);
 }
@@ -124,6 +125,7 @@ void KeyChecker::on(std::uint32_t node, const member_event::DiskCloned& event) {
 }
 
 void KeyChecker::on(std::uint32_t node, const member_event::SnapshotTaken& /*event*/) {
+  for (std::uint32_t other = 0; other < machines_.size(); ++other) note_holder(other);
   machines_[node].snapshot = machines_[node];
 }
 

@@ -214,7 +214,7 @@ class KeyChecker {
 
   // key_waits.cpp
   bool holds(std::uint32_t node, const Wait& wait, bool on_disk) const;
-  // It precedes each event by which the node can lose something.
+  // It precedes each event by which the node can lose something, and each snapshot of a wait.
   void note_holder(std::uint32_t node);
 
   std::vector<std::string> names_;

@@ -49,15 +49,21 @@ void KeyChecker::check_readiness(std::uint32_t node) {
   Machine& machine = machines_[node];
   const core::Time since = machine.debt.since.value_or(machine.held.clock);
   machine.debt.since = since;
-  if (!machine.held.is_ready) return;
-  const auto is_lacking = [&](Number number) {
-    return !counts(machine.held.copy, operations_[number]);
-  };
   // docs/agent/keys.md: copies of a data directory are one member until they have met.
   const auto has_clone = [&](std::uint32_t witness) {
     return std::ranges::count_if(machines_, [&](const Machine& other) {
              return other.is_running && other.member == machines_[witness].member;
            }) > 1;
+  };
+  // The keys and the values come in separate messages, so only one of them may come from the copy
+  // that is ready.
+  for (std::uint32_t other = 0; other < machines_.size(); ++other) {
+    if (other != node && machines_[other].held.is_ready && has_clone(other))
+      machine.debt.values.clear();
+  }
+  if (!machine.held.is_ready) return;
+  const auto is_lacking = [&](Number number) {
+    return !counts(machine.held.copy, operations_[number]);
   };
   const bool has_witness = !std::ranges::all_of(machine.debt.witnesses, has_clone);
   const bool has_waited = machine.held.clock >= since + patience_at_start;
