@@ -230,7 +230,8 @@ TEST(ChurnExplorer, FindsNothingInOneChangeOfTheMembership) {
 }
 
 // The largest message, the longest roster and the number of messages, by day. Members never forget
-// an origin, so the replies that tell a new member of the finished ones are measured apart.
+// an origin, so the replies that tell a new member of the finished ones are measured apart. So are
+// the values in a message, whose number depends on how long a member happened to be away.
 class DailyLog final : public EventLog {
  public:
   struct Day {
@@ -242,18 +243,33 @@ class DailyLog final : public EventLog {
     if (message == nullptr) return;
     Day& day = days[packet.sent_at.time_since_epoch() / 24h];
     ++day.messages;
-    std::string bytes;
-    core::BinaryCodec(core::NodeId{}, "week").encode(core::NodeId{1}, *message, bytes);
+    catch_up_bytes = std::max(catch_up_bytes, size_of(*message));
     const auto* exchange = std::get_if<core::rounds::Exchange>(message);
-    std::size_t& largest =
-        exchange != nullptr && !exchange->body.skips.empty() ? catch_up_bytes : day.bytes;
-    largest = std::max(largest, bytes.size());
+    if (exchange == nullptr || exchange->body.skips.empty()) {
+      day.bytes = std::max(day.bytes, size_of(without_values(*message)));
+    }
     const auto* update = std::get_if<core::roster::Update>(message);
     if (update != nullptr) day.records = std::max(day.records, update->records.size());
   }
 
   std::map<std::int64_t, Day> days;
   std::size_t catch_up_bytes = 0;
+
+ private:
+  static std::size_t size_of(const core::Message& message) {
+    std::string bytes;
+    core::BinaryCodec(core::NodeId{}, "week").encode(core::NodeId{1}, message, bytes);
+    return bytes.size();
+  }
+  static core::Message without_values(core::Message message) {
+    std::visit(
+        [](auto& kind) {
+          if constexpr (requires { kind.entries; }) kind.entries = {};
+          if constexpr (requires { kind.body.entries; }) kind.body.entries = {};
+        },
+        message);
+    return message;
+  }
 };
 
 TEST(ChurnSlow, AWeekLeavesRostersAndMessagesBounded) {
