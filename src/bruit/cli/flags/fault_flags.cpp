@@ -128,10 +128,9 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
     throw CLI::ValidationError(
         "--faults",
         fmt::format("\"{}\" is not a valid fault; expected partition, oneway, loss=P, duplicate=P, "
-                    "reorder, "
-                    "latency-jump, pause, kill, drift, disk, slow-link, churn, clock-step, "
-                    "clock-offset, clock, suspend, restore, clone, revert, jitter, slow-host, "
-                    "start-noise, stall=TIME, stall-node=TIME, chaos or all",
+                    "reorder, latency-jump, pause, kill, drift, disk, slow-link, churn, "
+                    "clock-step, clock-offset, clock, suspend, restore, clone, revert, jitter, "
+                    "slow-host, start-noise, stall=TIME, stall-node=TIME, chaos or all",
                     text));
   }
 }

@@ -1,6 +1,6 @@
 // ExportFile: the target of an export. A regular file gets its name only when it is complete and
-// durable, so a failed export neither leaves a part nor destroys the previous one. Any other
-// target then ends within a line.
+// durable, so a failed export neither leaves a part nor destroys the previous one. On any other
+// target, such as a pipe, the output of a failed export ends within a line, which `import` refuses.
 #pragma once
 
 #include <cstddef>
