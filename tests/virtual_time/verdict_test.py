@@ -29,6 +29,14 @@ class Verdicts(Case):
         self.assertIn("Kind of violation: empty-read", self.check(run.results["run"]))
         self.bruit(*printed_command(run), "fixed")
 
+    def test_a_value_that_one_node_lacks_is_found_whichever_node_is_read_last(self):
+        for node in "n0", "n1", "n2":
+            with self.subTest(node):
+                run = self.hunt("-w", "broadcast", "--exact-node-count", 3, "--tests", 3, *failing("omits-peer", node))
+                self.assertEqual(self.assert_one_verdict(run), ["lost-value"])
+                self.assertRegex(self.explain(run.results["run"]), rf">> {node}: read")
+                self.bruit(*printed_command(run)[:-1], "none")
+
     def check(self, run):
         return subprocess.run([BRUIT, "check", run], cwd=self.directory, capture_output=True, text=True).stderr
 

@@ -6,6 +6,7 @@ import threading
 
 behaviour, argument = (sys.argv[1:] + [""])[:2]
 store = {}
+peers, values = [], []
 
 
 def send(source, destination, body):
@@ -54,6 +55,15 @@ for count, line in enumerate(sys.stdin):
     if body["type"] == "init":
         if behaviour == "needs-peers":
             body["node_ids"][1]
+        peers = [node for node in body["node_ids"] if node not in (me, argument)]
+    elif behaviour == "omits-peer":
+        if body["type"] in ("broadcast", "tell"):
+            values.append(body["message"])
+        if body["type"] == "tell":
+            continue
+        for peer in peers if body["type"] == "broadcast" else []:
+            send(me, peer, {"type": "tell", "message": body["message"]})
+        reply = {"messages": values} if body["type"] == "read" else {}
     elif body["type"] == "generate":
         reply = generate(me, count)
     elif me != "n0":

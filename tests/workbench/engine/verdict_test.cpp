@@ -132,6 +132,35 @@ TEST(Verdict, FailsOnlyOnTheWarningsThatThePolicyNames) {
               ElementsAre(has_text("read [0 nil] -> ok"), has_text("write [0 1] -> ok")));
 }
 
+TEST(Verdict, HasALostValueOnAnyNodeIfThePolicyFailsOnWhatAFinalReadLacks) {
+  const auto final_read = [](int process, const char* values) {
+    return fmt::format(
+        "{{:process {0} :type :invoke :f :read :value nil :final? true}}\n"
+        "{{:process {0} :type :ok :f :read :value {1} :final? true}}\n",
+        process, values);
+  };
+  const std::string broadcast = call("broadcast", "7", "7");
+  const History missed = history_of(broadcast + final_read(1, "[]") + final_read(0, "[7]"));
+  Circumstances given{.conduct = {{Conduct::last_read_lacks, 1, 1, "7"}}};
+  EXPECT_EQ(judge(Workload::broadcast, missed, given).line(), "valid, 1 warning");
+
+  given.policy.fails_on = {"last-read-lacks"};
+  const Verdict verdict = judge(Workload::broadcast, missed, given);
+  ASSERT_THAT(verdict.violation_kinds(), ElementsAre("lost-value"));
+  const Verdict::Finding& finding = verdict.findings.front();
+  EXPECT_THAT(finding.text.front(), HasSubstr("Value 7 was lost on n1"));
+  EXPECT_TRUE(finding.may_be_slowness);
+  EXPECT_THAT(finding.operations, ElementsAre(testing::Field(&NamedOperation::node, "n0"),
+                                              testing::Field(&NamedOperation::node, "n1")));
+
+  const History noticed = history_of(broadcast + final_read(0, "[7]") + final_read(1, "[]"));
+  EXPECT_THAT(judge(Workload::broadcast, noticed, given).texts(Severity::violation),
+              testing::Not(testing::Contains(HasSubstr("Maelstrom's checker misses"))));
+
+  given.early_end = EarlyEnd{EarlyEnd::Kind::interrupt, "Ctrl-C"};
+  EXPECT_EQ(judge(Workload::broadcast, missed, given).validity(), Validity::unknown);
+}
+
 TEST(Verdict, NeedsAnOperationThatShowsABugIfThePolicyRequiresProof) {
   const Policy proof{.requires_proof = true};
   const History refused = history_of(call("generate", "nil", "nil", "fail"));

@@ -274,6 +274,8 @@ class Judge {
       }
       if (kind.conduct == Conduct::empty_read) {
         add_empty_read(kind);
+      } else if (kind.conduct == Conduct::last_read_lacks && !policy_.is_strict) {
+        add_loss_on_one_node(kind);
       } else if (!policy_.is_strict) {
         add(name, Severity::violation,
             {fmt::format("With --fail-on {} that warning makes a test invalid.", name)});
@@ -296,6 +298,34 @@ class Judge {
       text.push_back(*std::move(example));
     }
     add(finding_kinds::empty_read, Severity::violation, std::move(text)).operations = named(cited);
+  }
+
+  // The same loss is a `lost-value` for Maelstrom if that node is read last, so it has that kind.
+  void add_loss_on_one_node(const KindOfFinding& kind) {
+    if (evidence_.early_end || verdict_.find(finding_kinds::lost_value) != nullptr) return;
+    const History& history = evidence_.history;
+    const std::uint32_t node = kind.nodes.front();
+    std::vector<Citation> cited;
+    const auto cite_first = [&](const auto& matches) {
+      const auto found = std::ranges::find_if(history.ops, matches);
+      if (found != history.ops.end()) cited.push_back({.index = found->index});
+    };
+    cite_first([&](const Op& op) {
+      const auto* element = std::get_if<ElementId>(&op.value);
+      return op.type == OpType::ok && element != nullptr &&
+             history.elements.text(*element) == kind.example;
+    });
+    cite_first([&](const Op& op) {
+      return op.type == OpType::ok && op.final && cluster_of(options_).node_of(op.process) == node;
+    });
+    Verdict::Finding& finding = add(
+        finding_kinds::lost_value, Severity::violation,
+        {fmt::format("Value {} was lost on {}: only the final reads of other nodes returned it.",
+                     kind.example, options_.nodes[node]),
+         "Maelstrom's checker misses this loss, which counts here because of --fail-on "
+         "last-read-lacks."});
+    finding.operations = named(cited);
+    finding.may_be_slowness = true;
   }
 
   // The reason quotes the node's log in lines of its own, which are already fit to be shown.

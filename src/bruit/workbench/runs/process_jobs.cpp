@@ -49,6 +49,10 @@ std::vector<std::string> policy_flags(const HuntCase& test) {
   }
   // Maelstrom's check of linearizability ignores a read that finds no value.
   if (test.workload == Workload::lin_kv) flags.insert(flags.end(), {"--fail-on", "empty-read"});
+  // Its check of sets misses a value that one node lacks, unless that node is read last.
+  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
+    flags.insert(flags.end(), {"--fail-on", "last-read-lacks"});
+  }
   return flags;
 }
 
