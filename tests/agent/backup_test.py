@@ -52,6 +52,9 @@ class Backups(AgentTest):
 
         a.call("FLUSHALL")
         c.wait_for_status(keys=0)
+        ended = self.shell(c, recipe(PAGE, "export").replace("keys-", "later-"))
+        self.assertNotEqual(ended.returncode, 0)
+        self.assertIn("has no keys", ended.stderr)
         ended = self.shell(c, re.sub(r"keys-\S+", file.name, recipe(PAGE, "import")))
         progress = r"bruit-agent: (checked \d+ keys? so far|imported \d+ of \d+ keys)\n"  # on a slow machine
         self.assertEqual((ended.returncode, re.sub(progress, "", ended.stderr)),
