@@ -1,5 +1,6 @@
 """`bruit hunt` with a cluster that elects a leader, and the flags and schedules of its long tests."""
 import re
+import subprocess
 from pathlib import Path
 
 from harness import BRUIT, Case, printed_command
@@ -22,6 +23,11 @@ class Hunts(Case):
         self.assertRegex(run.said, r"n\d leads until \d+ ms: it keeps sending append_entries")
         self.assertRegex(run.said, r"ms  (cut|stall) n\d")
         self.assertRegex(run.said, r"n\d: read \[\d \w+\] -> ")
+        whole = subprocess.run([BRUIT, "explain", run.results["run"], "--all-messages"], cwd=self.directory,
+                               capture_output=True, text=True, check=True).stdout
+        self.assertRegex(whole, r"start  n\d log: +term 1: is a candidate")
+        self.assertRegex(whole, r">> n\d: read")
+        self.assertNotIn(" more ...", whole)
 
     def test_a_vote_that_counts_twice_needs_more_than_three_nodes(self):
         self.assertGreater(self.find("duplicate-votes").results["nodes"], 3)

@@ -56,6 +56,7 @@ struct ExplainCommand {
   RunArgument run;
   std::string value;
   bool as_json = false;
+  bool lists_all_messages = false;
 
   ExaminedRun read(const fs::path& folder) const {
     // What is wrong with the files is for who gave them to mend.
@@ -148,8 +149,35 @@ struct ExplainCommand {
   static std::string interval_text(const ExaminedRun& examined) {
     if (!examined.record.has_trace || !report::find_failure(examined.record)) return {};
     const report::RunRecord record = report::read_run(examined.record.folder);
-    return fmt::format("{}\n\n{}", report::title_of_story(record),
-                       report::story_of(record, interval_lines));
+    return fmt::format("{}\n(--all-messages lists the whole run.)\n\n{}",
+                       report::title_of_story(record), report::story_of(record, interval_lines));
+  }
+
+  static void note_missing_events(const report::RunRecord& record) {
+    if (record.has_trace && !record.complete) {
+      workbench::say(
+          "note: the trace has no last line: the run was interrupted, so later events are "
+          "missing\n");
+    }
+    if (record.left_out > 0) {
+      workbench::say("note: the trace reached its limit; {} later events are not in it\n",
+                     record.left_out);
+    }
+    if (record.messages.size() < record.message_count) {
+      workbench::say("note: only {} of {} messages are analysed\n", record.messages.size(),
+                     record.message_count);
+    }
+  }
+
+  static int list_all_messages(const ExaminedRun& examined) {
+    if (!examined.record.has_trace) {
+      throw CLI::ValidationError("--all-messages",
+                                 "the run has no trace, so its messages are unknown");
+    }
+    const report::RunRecord record = report::read_run(examined.record.folder);
+    note_missing_events(record);
+    fmt::print("{}", report::whole_story_of(record));
+    return exit_valid;
   }
 
   // Runs whose values are not followed from node to node.
@@ -201,6 +229,7 @@ struct ExplainCommand {
     }
     const fs::path folder = run.folder();
     const ExaminedRun examined = read(folder);
+    if (lists_all_messages) return list_all_messages(examined);
     const report::RunRecord& record = examined.record;
     const auto values = broadcast_values(record);
     const bool is_broadcast =
@@ -222,19 +251,7 @@ struct ExplainCommand {
     } else {
       chosen.push_back(find(record, values));
     }
-    if (record.has_trace && !record.complete) {
-      workbench::say(
-          "note: the trace has no last line: the run was interrupted, so later events are "
-          "missing\n");
-    }
-    if (record.left_out > 0) {
-      workbench::say("note: the trace reached its limit; {} later events are not in it\n",
-                     record.left_out);
-    }
-    if (record.messages.size() < record.message_count) {
-      workbench::say("note: only the first {} of {} messages are analysed\n",
-                     record.messages.size(), record.message_count);
-    }
+    note_missing_events(record);
     if (as_json) {
       print_json(examined, chosen);
       return exit_valid;
@@ -290,6 +307,11 @@ void add_explain_command(CLI::App& app, int& exit_code) {
                    "Explain this broadcast value. Default: the three worst values")
       ->type_name("VALUE");
   command->add_flag("--json", state->as_json, "Print JSON, with times in milliseconds");
+  command
+      ->add_flag("--all-messages", state->lists_all_messages,
+                 "List all messages, faults and log lines of the run instead of explaining it")
+      ->excludes("--json")
+      ->excludes("value");
   command->footer(
       "For workloads other than broadcast, it explains the run as a whole.\n"
       "It gives the reasons of `bruit check` for a history, for a run of Jepsen or Maelstrom, and "

@@ -208,6 +208,9 @@ TEST(Explanation, OfNodesThatSpeakACodeOfTheirOwnRestsOnReads) {
   const std::string text = to_text(record, told);
   EXPECT_THAT(text, HasSubstr("The path to n2 is unknown: no message with the value was recogn"));
   EXPECT_THAT(text, HasSubstr("n2        0.700 s      +697 ms  returned by a read"));
+  EXPECT_THAT(text, HasSubstr("bruit recognised it in no message between nodes."));
+  EXPECT_THAT(text, testing::Not(HasSubstr("0 messages between nodes carried it")));
+  EXPECT_THAT(text, testing::Not(HasSubstr("no node sent it")));
 }
 
 TEST(Explanation, OfAValueThatNeverLeftItsNodeSaysSo) {

@@ -112,6 +112,14 @@ TEST(Story, OfAFailureHidesHeartbeatsAndHasTheLinesOfTheLogs) {
                 "            Heartbeats, which repeat their link's last message, are hidden.\n");
 }
 
+TEST(Story, AsAWholeOmitsNothingAlsoWithoutAFailure) {
+  RunRecord record = long_run(/*are_beats_equal=*/true);
+  record.log = {{.at = std::chrono::milliseconds(7), .node = "n1", .text = "votes"}};
+  std::string expected = line(5, "cut n0 <-> n1") + line(7, "n1 log:         votes");
+  for (int at = 10; at < 60; ++at) expected += line(at, "n0 -> n1        beat");
+  EXPECT_EQ(whole_story_of(record), expected);
+}
+
 TEST(Story, MarksADuplicateAndKeepsASingleRepetition) {
   std::istringstream trace(R"({"at":0,"event":"start","workload":"lin-kv","nodes":["n0","n1"]}
 {"at":0,"event":"load"}

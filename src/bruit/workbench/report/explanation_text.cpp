@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/array.hpp>
 #include <cmath>
 
@@ -69,6 +70,15 @@ class Text {
   }
   Duration since_known(Duration time) const { return time - told_.known.value_or(time); }
 
+  // The nodes may have passed the value in a field that body_values.h does not know.
+  bool may_be_unrecognised() const {
+    const Duration since = told_.broadcast ? told_.broadcast->begun : Duration::zero();
+    return told_.carried_by.empty() &&
+           std::ranges::any_of(record_.messages, [&](const Message& each) {
+             return each.between_nodes() && each.sent >= since;
+           });
+  }
+
   void headline() {
     const std::string& value = record_.history.elements.text(told_.element);
     switch (told_.outcome) {
@@ -132,8 +142,11 @@ class Text {
   void last_arrival() {
     if (told_.arrivals.empty() || !told_.without.empty()) return;
     const Arrival& last = told_.arrivals.back();
-    line("{:>10}  {} has it, the last of {}", at(last.at), name(last.node),
-         count_of(record_.node_count(), "node"));
+    // A read only bounds the time of the arrival.
+    const std::string event = last.source == Arrival::Source::read
+                                  ? "a read shows it on " + name(last.node)
+                                  : name(last.node) + " has it";
+    line("{:>10}  {}, the last of {}", at(last.at), event, count_of(record_.node_count(), "node"));
   }
 
   // Then the mistake is not on the way, of which the rest tells.
@@ -249,6 +262,11 @@ class Text {
   }
 
   void without() {
+    if (may_be_unrecognised()) {
+      line("No read or message shows the value on {}:", count_of(told_.without.size(), "node"));
+      for (const std::uint32_t node : told_.without) line("  {}", name(node));
+      return;
+    }
     line("{} never received the value, according to the trace:",
          count_of(told_.without.size(), "node"));
     for (const std::uint32_t node : told_.without) {
@@ -274,6 +292,12 @@ class Text {
 
   void lost_messages() {
     if (!record_.has_trace) return;
+    if (may_be_unrecognised()) {
+      line(
+          "bruit recognised it in no message between nodes. It looks in fields with usual names,\n"
+          "such as `message`, `messages` and `values`.");
+      return;
+    }
     line("{} between nodes carried it, {} lost{}", count_of(told_.carried_by.size(), "message"),
          told_.lost.empty() ? "none was" : fmt::format("{} of them", told_.lost.size()),
          told_.lost.empty() ? "." : ":");

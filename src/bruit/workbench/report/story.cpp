@@ -197,7 +197,8 @@ void add_marked_lines(const Failure& failure, std::vector<Line>& lines) {
   }
 }
 
-std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure) {
+std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure,
+                           bool with_logs) {
   std::vector<Line> lines;
   // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
@@ -207,7 +208,7 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
   for (std::size_t i = 0; i < record.messages.size(); ++i) {
     if (!is_start_up(record, i) || (failure && !has_load)) lines.push_back(line_of(record, i));
   }
-  if (failure) {
+  if (with_logs) {
     for (const LogLine& line : record.log) {
       if (line.node.empty()) continue;
       const char* const source = line.source == LogSource::server ? "server" : "log";
@@ -217,12 +218,19 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
                        .is_log = true,
                        .order = 2 * line.next_message + 1});
     }
-    add_marked_lines(*failure, lines);
   }
+  if (failure) add_marked_lines(*failure, lines);
   sort_by(lines, [](const Line& line) {
     return std::pair(std::chrono::floor<std::chrono::microseconds>(line.at), line.order);
   });
   return lines;
+}
+
+std::string with_time(const Line& line) {
+  // What was before the load was so from the start.
+  if (line.at < Duration::zero()) return fmt::format("{:>10}  {}\n", "start", line.text);
+  return fmt::format("{:>7} ms  {}\n",
+                     std::chrono::floor<std::chrono::milliseconds>(line.at).count(), line.text);
 }
 
 // Whether the value occurs anywhere in the message, other than as a message id.
@@ -303,7 +311,7 @@ std::string title_of_story(const RunRecord& record) {
 
 std::string story_of(const RunRecord& record, std::size_t lines_most) {
   const std::optional<Failure> failure = find_failure(record);
-  std::vector<Line> lines = lines_of(record, failure);
+  std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value());
   const bool hides_heartbeats =
       failure && lines.size() > lines_most &&
       std::erase_if(lines, [](const Line& line) { return line.is_heartbeat; }) > 0;
@@ -325,18 +333,20 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
       continue;
     }
     tell_gap();
-    // What was before the load was so from the start.
-    const bool at_start = lines[i].at < Duration::zero();
-    story += at_start
-                 ? fmt::format("{:>10}  {}\n", "start", lines[i].text)
-                 : fmt::format("{:>7} ms  {}\n",
-                               std::chrono::floor<std::chrono::milliseconds>(lines[i].at).count(),
-                               lines[i].text);
+    story += with_time(lines[i]);
   }
   tell_gap();
   if (hides_heartbeats) {
     story += fmt::format(
         "{:>10}  Heartbeats, which repeat their link's last message, are hidden.\n", "");
+  }
+  return story;
+}
+
+std::string whole_story_of(const RunRecord& record) {
+  std::string story;
+  for (const Line& line : lines_of(record, find_failure(record), /*with_logs=*/true)) {
+    story += with_time(line);
   }
   return story;
 }

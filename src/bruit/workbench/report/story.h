@@ -24,6 +24,8 @@ namespace bruit::workbench::report {
 std::string story_of(const RunRecord& record, std::size_t lines_most);
 // The line that introduces it.
 std::string title_of_story(const RunRecord& record);
+// The same lines without a selection: all messages, faults and log lines of the record.
+std::string whole_story_of(const RunRecord& record);
 // ">> T1 = n0: read [0 3] -> ok (invoked at 40 ms)"
 std::string marked_text(const NamedOperation& operation);
 
