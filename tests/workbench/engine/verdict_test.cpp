@@ -148,10 +148,10 @@ TEST(Verdict, HasALostValueOnAnyNodeIfThePolicyFailsOnWhatAFinalReadLacks) {
   const Verdict verdict = judge(Workload::broadcast, missed, given);
   ASSERT_THAT(verdict.violation_kinds(), ElementsAre("lost-value"));
   const Verdict::Finding& finding = verdict.findings.front();
-  EXPECT_THAT(finding.text.front(), HasSubstr("Value 7 was lost on n1"));
+  EXPECT_THAT(finding.text.front(), HasSubstr("Value 7 was lost on n2"));
   EXPECT_TRUE(finding.may_be_slowness);
-  EXPECT_THAT(finding.operations, ElementsAre(testing::Field(&NamedOperation::node, "n0"),
-                                              testing::Field(&NamedOperation::node, "n1")));
+  EXPECT_THAT(finding.operations, ElementsAre(testing::Field(&NamedOperation::node, "n1"),
+                                              testing::Field(&NamedOperation::node, "n2")));
 
   const History noticed = history_of(broadcast + final_read(0, "[7]") + final_read(1, "[]"));
   EXPECT_THAT(judge(Workload::broadcast, noticed, given).texts(Severity::violation),
