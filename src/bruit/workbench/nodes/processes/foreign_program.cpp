@@ -6,6 +6,7 @@
 #include <array>
 #include <fstream>
 #include <optional>
+#include <stdexcept>
 #include <string_view>
 
 #include "bruit/platform/files.h"
@@ -68,11 +69,20 @@ std::string remedy_on(const Target& own) {
       own.processor->in_go);
 }
 
+// bruit may be unable to locate its own file. That must not hide why a node did not start.
+std::optional<Target> own_target() {
+  try {
+    return target_of(platform::executable_path().string());
+  } catch (const std::runtime_error&) {
+    return std::nullopt;
+  }
+}
+
 }  // namespace
 
 std::string describe_foreign_program(const std::string& path) {
   const std::optional<Target> target = target_of(path);
-  const std::optional<Target> own = target_of(platform::executable_path().string());
+  const std::optional<Target> own = own_target();
   if (!target || !own || target->describe() == own->describe()) return {};
   return fmt::format("It is a program for {}, but bruit runs on {}. {}", target->describe(),
                      own->describe(), remedy_on(*own));
