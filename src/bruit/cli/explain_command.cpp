@@ -58,10 +58,10 @@ struct ExplainCommand {
   bool as_json = false;
   bool lists_all_messages = false;
 
-  ExaminedRun read(const fs::path& folder) const {
+  ExaminedRun read(const fs::path& folder, const report::Bounds& bounds) const {
     // What is wrong with the files is for who gave them to mend.
     try {
-      return examine_run(folder, run, explain_bounds);
+      return examine_run(folder, run, bounds);
     } catch (const report::RunError& error) {
       throw CLI::ValidationError("RUN", error.what());
     } catch (const workbench::TraceError& error) {
@@ -169,12 +169,11 @@ struct ExplainCommand {
     }
   }
 
-  static int list_all_messages(const ExaminedRun& examined) {
-    if (!examined.record.has_trace) {
+  static int list_all_messages(const report::RunRecord& record) {
+    if (!record.has_trace) {
       throw CLI::ValidationError("--all-messages",
                                  "the run has no trace, so its messages are unknown");
     }
-    const report::RunRecord record = report::read_run(examined.record.folder);
     note_missing_events(record);
     fmt::print("{}", report::whole_story_of(record));
     return exit_valid;
@@ -228,8 +227,8 @@ struct ExplainCommand {
       value = std::exchange(run.run, RunArgument().run);
     }
     const fs::path folder = run.folder();
-    const ExaminedRun examined = read(folder);
-    if (lists_all_messages) return list_all_messages(examined);
+    if (lists_all_messages) return list_all_messages(read(folder, report::Bounds{}).record);
+    const ExaminedRun examined = read(folder, explain_bounds);
     const report::RunRecord& record = examined.record;
     const auto values = broadcast_values(record);
     const bool is_broadcast =

@@ -119,6 +119,11 @@ void follow_messages(const RunRecord& record, Explanation& told) {
     told.carried_by.push_back(i);
     if (record.messages[i].fate == Message::Fate::lost) told.lost.push_back(i);
   }
+  const Duration since = told.broadcast ? told.broadcast->begun : Duration::zero();
+  told.may_be_unrecognised =
+      told.carried_by.empty() && std::ranges::any_of(record.messages, [&](const Message& each) {
+        return each.between_nodes() && each.sent >= since;
+      });
 }
 
 const Arrival* arrival_at(const Explanation& told, std::uint32_t node) {

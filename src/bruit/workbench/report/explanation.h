@@ -57,6 +57,9 @@ struct Explanation {
   std::vector<std::size_t> carried_by;  // messages between nodes
   std::vector<std::size_t> lost;        // those of them that were lost
   std::vector<FaultBand> faults;        // in force between broadcast and last arrival or miss
+  // No message is known to carry it, but nodes sent some after its broadcast. They may have passed
+  // it in a field that body_values.h does not know.
+  bool may_be_unrecognised = false;
 };
 
 // `element` is a value that was broadcast. Linear in the record.

@@ -70,15 +70,6 @@ class Text {
   }
   Duration since_known(Duration time) const { return time - told_.known.value_or(time); }
 
-  // The nodes may have passed the value in a field that body_values.h does not know.
-  bool may_be_unrecognised() const {
-    const Duration since = told_.broadcast ? told_.broadcast->begun : Duration::zero();
-    return told_.carried_by.empty() &&
-           std::ranges::any_of(record_.messages, [&](const Message& each) {
-             return each.between_nodes() && each.sent >= since;
-           });
-  }
-
   void headline() {
     const std::string& value = record_.history.elements.text(told_.element);
     switch (told_.outcome) {
@@ -262,7 +253,7 @@ class Text {
   }
 
   void without() {
-    if (may_be_unrecognised()) {
+    if (told_.may_be_unrecognised) {
       line("No read or message shows the value on {}:", count_of(told_.without.size(), "node"));
       for (const std::uint32_t node : told_.without) line("  {}", name(node));
       return;
@@ -292,7 +283,7 @@ class Text {
 
   void lost_messages() {
     if (!record_.has_trace) return;
-    if (may_be_unrecognised()) {
+    if (told_.may_be_unrecognised) {
       line(
           "bruit recognised it in no message between nodes. It looks in fields with usual names,\n"
           "such as `message`, `messages` and `values`.");

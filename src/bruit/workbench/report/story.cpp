@@ -277,7 +277,7 @@ std::string why_never_sent(const RunRecord& record, const Explanation& told, std
     return fmt::format("{} lacks value {}. A message {} contains {} and arrived.", name, value,
                        route(record.messages[*mention]), value);
   }
-  if (!told.carried_by.empty() || std::ranges::none_of(record.messages, is_later)) {
+  if (!told.may_be_unrecognised) {
     return fmt::format("No node sent {} a message with value {}.", name, value);
   }
   const auto lost = std::ranges::find_if(record.messages, [&](const Message& each) {

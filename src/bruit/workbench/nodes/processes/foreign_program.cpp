@@ -82,8 +82,9 @@ std::optional<Target> own_target() {
 
 std::string describe_foreign_program(const std::string& path) {
   const std::optional<Target> target = target_of(path);
+  if (!target) return {};
   const std::optional<Target> own = own_target();
-  if (!target || !own || target->describe() == own->describe()) return {};
+  if (!own || target->describe() == own->describe()) return {};
   return fmt::format("It is a program for {}, but bruit runs on {}. {}", target->describe(),
                      own->describe(), remedy_on(*own));
 }
