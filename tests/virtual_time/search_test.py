@@ -160,6 +160,26 @@ class Budget(Search):
                         tests=6, status=2)
         self.assertGreater(run.results["runaways"], 0)
 
+    def test_a_test_that_ends_while_its_messages_multiply_has_not_passed(self):
+        run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none", "--event-limit", 10_000_000,
+                        *node("leaks-timers", 0.12), tests=5, status=2)
+        explanation = r"messages of the type `beat` in .* their rate grew"
+        self.assertRegex(run.said, "The first test that ran away has .*\n.*" + explanation)
+        self.assertRegex(self.bruit(*printed_command(run)).said, "note: .*" + explanation)
+
+    def test_messages_have_also_multiplied_if_the_nodes_can_send_no_more_of_them(self):
+        run = self.virtual("-w", "unique-ids", "--node-count", 3, "--rate", 10, "--time-limit", 0.6, "--seed", 1,
+                           *node("leaks-timers", 0.03))
+        self.assertRegex(run.said, r"note: .*messages of the type `beat` in .* their rate grew")
+
+    def test_messages_that_pile_up_or_come_in_a_burst_do_not_multiply(self):
+        for arguments in (("piles-up", 0.02), ("bursts", 0.05)):
+            with self.subTest(arguments[0]):
+                run = self.virtual("-w", "unique-ids", "--node-count", 3, "--rate", 10, "--time-limit", 5, "--seed", 1,
+                                   *node(*arguments))
+                self.assertGreater(run.results["net"]["servers"]["send-count"], 4000)
+                self.assertNotIn("runaway", [finding["kind"] for finding in run.results["verdict"]["findings"]])
+
     def test_a_node_whose_timers_keep_it_from_its_input_is_stopped_and_named(self):
         run = self.hunt("-w", "unique-ids", "--exact-node-count", 1, "--kinds", "none", *node("leaks-quietly"),
                         tests=6, status=2)

@@ -70,6 +70,21 @@ def chatters(request):
         reply(request, id=unique_id(request))
 
 
+def piles_up(request):
+    """Each request starts one repeating timer, as retransmissions do during a cut."""
+    if request["body"]["type"] != "beat":
+        beat()
+        reply(request, id=unique_id(request))
+
+
+def bursts(request):
+    """It beats at a steady rate, which becomes a hundred times as high at its first request after four seconds."""
+    if request["body"]["type"] != "beat":
+        if time.monotonic() - STARTED > 4:
+            ARGUMENTS[0] = state.setdefault("interval", float(ARGUMENTS[0]) / 100)
+        reply(request, id=unique_id(request))
+
+
 def stops_for_good(request):
     """Refuses every request once it has missed the beats of its peers. With `returns`, that ends after 20 s."""
     now = time.monotonic()
@@ -187,7 +202,7 @@ def receive():
         me = request["dest"]
         peers = [node for node in request["body"]["node_ids"] if node != me]
         reply(request)
-        if handle in (leaks_timers, chatters, stops_for_good):
+        if handle in (leaks_timers, chatters, bursts, stops_for_good):
             after(float(ARGUMENTS[0]), lambda: beat())
 
 

@@ -73,10 +73,10 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
     const auto& [test, stopped] = *progress.stopped;
     const KeptRun kept = keep_run(hunt, test, stopped.folder);
     say_to(out,
-           "\nThe first test that was stopped has {}.\n{}\nThis command runs it again:\n\n  "
+           "\nThe first test that {} has {}.\n{}\nThis command runs it again:\n\n  "
            "{}\n\nReport: {}\n",
-           in_words(workbench::size_of(test)), workbench::capitalised(stopped.why), kept.command,
-           kept.report.string());
+           stopped.is_runaway ? "ran away" : "was stopped", in_words(workbench::size_of(test)),
+           workbench::capitalised(stopped.why), kept.command, kept.report.string());
   }
   return is_inconclusive || hunt.was_interrupted ? exit_unknown : exit_valid;
 }

@@ -1,4 +1,4 @@
-// MessageGrowth: explains a test that had to be stopped by the type of message that multiplied.
+// MessageGrowth: names the type of message that multiplied in a test.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,11 @@ class MessageGrowth final : public EventLog {
  public:
   void on_sent(const Packet& packet) override;
 
-  // For a test that ended early without a failure, and had far more messages of one type than its
-  // operations explain: a finding of the kind `runaway` if their rate grew, and else
-  // `many-messages`.
-  std::optional<Verdict::Finding> explain_stop(const Engine& engine) const;
+  // A finding if the test had far more messages of one type than its operations explain. If it was
+  // stopped, that is a doubt of the kind `runaway` if their rate grew, and else `many-messages`. If
+  // it ran to its end, it is a note of the kind `runaway`, and only if they grew exponentially
+  // and did not subside.
+  std::optional<Verdict::Finding> finding(const Engine& engine) const;
 
  private:
   struct Series {

@@ -96,8 +96,7 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
                                               const HuntProgress& progress) const {
   std::vector<std::string> gaps;
   if (progress.runaways > 0) {
-    gaps.push_back(fmt::format("{} ran away, so {} stopped.", count_of(progress.runaways, "test"),
-                               progress.runaways == 1 ? "it was" : "they were"));
+    gaps.push_back(fmt::format("{} ran away.", count_of(progress.runaways, "test")));
   }
   if (progress.runs <= 2 * progress.undecided) return gaps;  // which says enough
   if (verdicts_ < verdicts_min) {

@@ -105,7 +105,7 @@ class Conclusion {
   void observe(const std::optional<VirtualTimeReport>& virtual_time) {
     if (programs_ != nullptr) {
       observe_tracebacks(programs_->tracebacks);
-      if (auto cause = programs_->growth.explain_stop(engine_)) {
+      if (auto cause = programs_->growth.finding(engine_)) {
         observations_.push_back(*std::move(cause));
       }
     }

@@ -117,9 +117,11 @@ TestOutcome describe_run(StoredTest& stored) {
   return outcome;
 }
 
-// Nodes that are busy at a steady rate may be correct, and are cheaper to run in real time.
+// A short test can pass while its messages multiply, so that is no evidence for the nodes. Nodes
+// that are busy at a steady rate may be correct, and are cheaper to run in real time.
 void describe_stop(const Verdict& verdict, TestOutcome& outcome) {
   if (const Verdict::Finding* const runaway = verdict.find(finding_kinds::runaway)) {
+    outcome.kind = TestOutcome::Kind::undecided;
     outcome.is_runaway = true;
     outcome.why = runaway->text.front();
     outcome.why_real_time.clear();
@@ -165,12 +167,12 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   if (test.is_probe) return outcome;
   add_violations(verdict, ignored, outcome);
   if (outcome.mistakes.empty()) {
-    describe_stop(verdict, outcome);
     const Verdict::Finding* const end = verdict.early_end();
+    if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
+    describe_stop(verdict, outcome);
     if (outcome.is_runaway || (end != nullptr && end->kind == finding_kinds::interrupted)) {
       outcome.folder = run;
     }
-    if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
     return outcome;
   }
   // Until another test has begun, the command may just be wrong. The search decides that.
