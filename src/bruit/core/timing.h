@@ -43,6 +43,7 @@ inline constexpr Duration timeout_slack = milliseconds(50);
 inline constexpr Duration timeout_slack_unmeasured = milliseconds(100);
 inline constexpr Duration timeout_variance_max = seconds(2);
 // A reply that took up to this long extends all timeouts, in case the latency has jumped.
+// A node that keeps receiving such late replies waits even longer before it retries or suspects.
 inline constexpr Duration patience_max = milliseconds(2500);
 // A root probes one suspected member per interval, so this bounds the time to notice a heal. The
 // interval grows to a 32nd of the length of the outage, up to the maximum.
@@ -56,6 +57,13 @@ inline constexpr int search_backoff = 32;
 inline constexpr Duration period_min = milliseconds(10);
 // Jitter shortens the period by at most this factor. A larger one keeps more values in time.
 inline constexpr int period_shrink_max = 3;
+// F10. A latency is steady when it has stayed near one level for this long. A shorter time adapts
+// sooner to a longer route, and mistakes more queues for one.
+inline constexpr Duration steady_time = seconds(10);
+// Latencies are near each other within the first fraction of themselves, or within the second of
+// the worst-case budget. Without the second, the noise of a fast network would never be steady.
+inline constexpr int steady_fraction = 4;
+inline constexpr int steady_budget_fraction = 20;
 // How often the hub sends its digest while nodes push directly: the time to repair a lost push.
 inline constexpr Duration period_direct = seconds(2);
 // A gather aims to arrive this long before the flush. It covers the accuracy of timers.

@@ -73,10 +73,12 @@ inline void scramble(rounds::Rounds& node, std::uint32_t count, Time now, Dice& 
             time(),
             static_cast<rounds::Peer::Health>(dice.below(3)),
             static_cast<rounds::Peer::Replies>(dice.below(2)),
-            static_cast<rounds::Peer::Gather>(dice.below(2))};
+            static_cast<rounds::Peer::Gather>(dice.below(2)),
+            now - duration()};
   }
-  peers = {peers.peers,      id(),       ids(),  ids(), ids(), time(), timer(), dice.next(), id(),
-           now - duration(), duration(), flag(), flag()};
+  peers = {peers.peers, id(),    ids(),       ids(),      ids(),
+           time(),      timer(), dice.next(), id(),       now - duration(),
+           duration(),  flag(),  flag(),      duration(), now - duration()};
   hub = {{},
          flag(),
          flag(),
@@ -89,7 +91,8 @@ inline void scramble(rounds::Rounds& node, std::uint32_t count, Time now, Dice& 
          dice.next(),
          ids(),
          {},
-         {time()}};
+         {time()},
+         {duration(), timer(), flag(), flag()}};
   follower = {{},      {},          {duration(), duration(), dice.below(5), duration()},
               time(),  dice.next(), time(),
               timer(), timer(),     timer()};

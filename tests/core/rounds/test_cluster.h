@@ -48,6 +48,7 @@ struct Config {
   bool has_journals = false;
   std::uint64_t seed = 0;
   Factory factory = make_strategy;
+  std::int64_t messages_per_second = 0;  // of one queue that all links share; 0 is unlimited
 };
 
 struct Node {
@@ -89,6 +90,8 @@ class TestCluster {
   void heal() {
     is_up = [](auto, auto) { return true; };
   }
+  // It needs `messages_per_second`.
+  void stall_queue(Duration duration) { queue_free_at_ = std::max(queue_free_at_, now) + duration; }
   void kill(std::uint32_t node) { nodes[node].strategy.reset(); }
 
   void start(std::uint32_t node) {
@@ -266,9 +269,13 @@ class TestCluster {
     value_bytes += static_cast<std::uint64_t>(bytes);
     if (!is_up(from, send.to.index) || dice.percent(setup.loss_percent)) return;
     Time leaves = now;
+    if (setup.messages_per_second > 0) {
+      leaves = queue_free_at_ =
+          std::max(queue_free_at_, now) + Duration(1s) / setup.messages_per_second;
+    }
     if (setup.bytes_per_second > 0) {
       Time& free_at = link_free_at_[{from, send.to.index}];
-      leaves = free_at = std::max(free_at, now) + Duration(1s) * bytes / setup.bytes_per_second;
+      leaves = free_at = std::max(free_at, leaves) + Duration(1s) * bytes / setup.bytes_per_second;
     }
     const auto message = std::make_shared<const Message>(send.message);
     for (int copies = dice.percent(setup.duplicate_percent) ? 2 : 1; copies > 0; --copies) {
@@ -293,6 +300,7 @@ class TestCluster {
   std::uint64_t order_ = 0;
   std::uint64_t changes_ = 0;
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> link_free_at_;
+  Time queue_free_at_{};
   std::vector<Time> published_at_;
   Outbox outbox_;
 };

@@ -74,7 +74,13 @@ void Follower::plan_gather(Time now) {
 Time Follower::scheduled_gather(Time now) const {
   const auto departure = departure_after(now);
   // An idle hub flushes the first gather at once, so the following entries can wait for each other.
-  if (!departure) return state.sent.empty() ? now : now + state.schedule.period / 8;
+  if (!departure && state.sent.empty()) return now;
+  if (!departure) {
+    // A new hub has sent no period yet. After a stall, the late replies of all probed candidates
+    // bring entries, and a gather for each of them would keep the network's queues full.
+    const bool has_period = state.schedule.period > Duration::zero();
+    return now + (has_period ? state.schedule.period / 8 : peers_.state().patience / 2);
+  }
   const Duration worst = options_.budget.worst;
   const Duration hop = peers_.at(peers_.hub()).round_trip.one_way_late();
   const Time deadline =

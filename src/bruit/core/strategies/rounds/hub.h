@@ -1,4 +1,4 @@
-// Hub: what a node does for its followers, rules F1 to F3, F6, F7 and F9 of rounds.h.
+// Hub: what a node does for its followers, rules F1 to F3, F6, F7, F9 and F10 of rounds.h.
 //
 // A root sets the schedule of the rounds. Any other hub is a relay: it scatters when its own hub
 // answers, and has its followers gather just before it does.
@@ -7,6 +7,7 @@
 #include "bruit/core/strategies/rounds/entry_queue.h"
 #include "bruit/core/strategies/rounds/median.h"
 #include "bruit/core/strategies/rounds/peers.h"
+#include "bruit/core/strategies/rounds/queue_watch.h"
 #include "bruit/core/strategy.h"
 
 namespace bruit::core::rounds {
@@ -31,6 +32,7 @@ class Hub {
     std::vector<NodeId> reported;  // the unreachable members that the last scatter named
     MedianKeeper median;
     std::vector<Time> median_deadlines;  // of the fresh entries that came the usual way
+    QueueWatch queue;                    // observes `hop` at each flush of a root
   } state;
 
   // All arguments outlive it.
@@ -51,6 +53,7 @@ class Hub {
   bool is_full() const { return state.fresh.bytes() >= options_.message_size_max; }
 
  private:
+  Plan plan_for_budget(const Hop& hop) const;
   void skip_round();
   void account_for_median(Time now);
   void expect_ack(NodeId node, Time now);

@@ -45,6 +45,8 @@ void Peers::reset() {
 void Peers::presume_followers(std::uint32_t first, std::uint32_t count) {
   for (std::uint32_t rank = first; rank - first < count && rank < members_.count(); ++rank) {
     Peer& peer = entry(members_.at(rank));
+    // A peer may notice a failure first. A new root must not wait for it to report a second time.
+    if (peer.role == Peer::Role::follower && is_root()) continue;
     peer.role = Peer::Role::presumed_follower;
     peer.hub.reset();
   }
@@ -87,6 +89,17 @@ Duration Peers::timeout(const Peer& peer) const {
   return peer.sends_bulk() ? usual + timing::catch_up_step : usual;
 }
 
+bool Peers::is_recruiting(const Peer& peer) const {
+  return is_root() && !state_.skipped.empty() && peer.role == Peer::Role::presumed_follower &&
+         std::min(peer.reply_due, peer.agreement_due) != timing::never;
+}
+
+// P8. In a queue that is longer than the timeout, retries and failovers would keep the queue full.
+// The evidence expires, so that a pause of this node does not delay its next failover.
+Time Peers::reply_expected_by(const Peer& peer) const {
+  return std::min(peer.awaited_since + state_.delay, state_.delay_seen_at + timing::patience_max);
+}
+
 bool Peers::is_unsettled() const {
   return std::ranges::any_of(state_.peers, [](const auto& known) {
     const Peer& peer = known.second;
@@ -105,7 +118,9 @@ void Peers::on_message(NodeId from, const Header& header, Time now) {
   if (header.echo && *header.echo >= start_ && *header.echo <= now) {
     peer.round_trip.add(*header.echo, now, header.echo_held);
     peer.sample = std::max(now - *header.echo - header.echo_held, Duration::zero());
-    state_.patience = std::min(peer.sample + peer.sample / 8, timing::patience_max);
+    state_.delay = peer.sample + peer.sample / 8;
+    state_.delay_seen_at = now;
+    state_.patience = std::min(state_.delay, timing::patience_max);
   }
   // A message that was overtaken must not make the node stop serving its sender.
   const bool follows = header.hub == self();
@@ -131,8 +146,10 @@ void Peers::on_exchange(NodeId from, const anti_entropy::Exchange& exchange, Tim
   if (!exchange.reply_to) return;
   if (exchange.reply_to >= peer.requested_at) peer.reply_due = timing::never;
   // The timer may be that of the request just answered. The latest one gets its own time.
-  if (peer.requested_at)
+  if (peer.requested_at) {
     peer.reply_due = std::max(peer.reply_due, *peer.requested_at + timeout(peer));
+    peer.awaited_since = *peer.requested_at;
+  }
   if (std::exchange(peer.health, Peer::Health::trusted) != Peer::Health::suspected) return;
   BRUIT_MARK("rounds.P5.probes-all-after-a-heal");
   state_.is_changed = true;
@@ -146,6 +163,7 @@ void Peers::on_request_sent(NodeId to, Time now) {
   Peer& peer = entry(to);
   peer.requested_at = now;
   peer.agreement_due = timing::never;
+  if (peer.reply_due == timing::never) peer.awaited_since = now;
   if (!peer.is_suspected()) peer.reply_due = std::min(peer.reply_due, now + timeout(peer));
 }
 
@@ -171,6 +189,10 @@ std::size_t Peers::settle(Time now) {
   await_first_scatter(now);
   std::size_t retries = 0;
   for (auto& [node, peer] : state_.peers) {
+    if (peer.reply_due <= now && reply_expected_by(peer) > now) {
+      BRUIT_MARK("rounds.P8.waits-for-a-queue");
+      peer.reply_due = reply_expected_by(peer);
+    }
     if (peer.reply_due <= now) {
       peer.reply_due = timing::never;
       if (peer.health != Peer::Health::trusted) {

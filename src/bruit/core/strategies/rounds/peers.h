@@ -1,4 +1,4 @@
-// Peers: failure detection and the choice of the hub, rules P1 to P7 of rounds.h.
+// Peers: failure detection and the choice of the hub, rules P1 to P8 of rounds.h.
 //
 // It decides to whom the node sends requests; the kernel sends them.
 #pragma once
@@ -55,6 +55,7 @@ struct Peer {
   Health health = Health::trusted;
   Replies replies = Replies::small;
   Gather gather = Gather::confirmed;
+  Time awaited_since{};  // while `reply_due` runs: when the request that started it was sent
 
   bool is_suspected() const { return health == Health::suspected; }
   bool follows() const { return role != Role::independent; }
@@ -80,6 +81,8 @@ class Peers {
     Duration patience{};  // the minimum timeout, from the latest RTT to any peer
     bool has_followers = false;
     bool is_changed = false;  // settle() has work to do
+    Duration delay{};         // P8: the latest RTT to any peer with a margin, and without a limit
+    Time delay_seen_at{};     // when the message that measured it arrived
   };
 
   // `options` and `members` outlive it. `seed` spreads the searches of different nodes.
@@ -98,6 +101,10 @@ class Peers {
   // The slowest hop that this node's rounds use.
   Hop hop() const;
   Duration timeout(const Peer& peer) const;
+  // Whether this node became a root by failover, and has yet to hear whether the peer follows it.
+  // It then sends no further scatter to that peer. A stall of the whole network makes every node
+  // such a root, and their scatters would leave a backlog that is quadratic in the nodes.
+  bool is_recruiting(const Peer& peer) const;
   // Whether a peer may lack entries of this node, as far as the timers show.
   bool is_unsettled() const;
 
@@ -132,6 +139,7 @@ class Peers {
   void await_first_scatter(Time now);
   bool is_suspected(NodeId node) const;
   void presume_followers(std::uint32_t first, std::uint32_t count);
+  Time reply_expected_by(const Peer& peer) const;
   void suspect(NodeId node, Peer& peer);
   void choose_hub();
   void probe_next_candidates();

@@ -23,18 +23,24 @@
 //              With a `confirmation_interval` it also does so, slowly, for any unconfirmed entry.
 // F9 Pace      With a `message_allowance`, an entry leaves as soon as the pace has passed since the
 //              node's last gather or scatter: two RTTs, or longer if the allowance demands it.
+// F10 Queues   A rise of the latency may come from a queue, which more messages would lengthen.
+//              Until the latency is steady (queue_watch.h), nodes do not push, the root does not
+//              scatter early, and a round lasts at least an RTT or the whole budget.
 //
 // Peers (peers.h)
 // P1 Suspect   A peer that leaves two requests unanswered is suspected until it replies.
 // P2 Hub       A node follows the first candidate that it does not suspect: its ancestors in the
 //              layout, then all members that rank higher. If there is none, it is a root.
 // P3 Failover  A node sends a request to a new hub, and after a failure to the next candidates too.
-//              A new root scatters. A scatter from another node than the hub starts an exchange
-//              with both.
+//              A new root scatters once to each presumed follower, and again only after its reply.
+//              A scatter from another node than the hub starts an exchange with both.
 // P4 Search    A node probes its suspected peers in turn: a root steadily, a follower with backoff.
 // P5 Heal      When a suspected peer replies, the node probes all suspected peers.
 // P6 Indirect  A root reports whom it suspects, and its followers probe those members too.
 // P7 Bridge    A node polls a peer that follows a better hub which the node itself cannot reach.
+// P8 Wait      While messages keep showing an RTT that is longer than a request has waited, the
+// node
+//              neither retries that request nor suspects its peer.
 #pragma once
 
 #include <span>
