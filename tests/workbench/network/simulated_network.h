@@ -56,6 +56,8 @@ struct Simulated : NetworkObserver {
         network.receive_at_client(event.subject, event.time);
       } else if (event.kind == EventKind::link_free) {
         network.transmit(event.subject, static_cast<std::uint32_t>(event.token), event.time);
+      } else if (event.kind == EventKind::queue_free) {
+        network.serve_shared_queue(event.time);
       } else {
         ASSERT_EQ(event.kind, EventKind::node_receive);
         network.receive_at_node(event.subject, event.time);

@@ -127,6 +127,7 @@ constexpr std::array<NamedFlags, 9> flag_topics{{
      "--max-writes-per-key --only-operations --values --warm-up --client-timeout"},
     {"Network",
      "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
+     "--capacity "
      "--network"},
     {"Faults",
      "--nemesis --nemesis-shape --nemesis-interval --faults --schedule --recovery --reach"},

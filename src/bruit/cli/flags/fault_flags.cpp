@@ -114,6 +114,7 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   choose("disk", options.disk);
   choose("churn", options.churn);
   choose("slow-link", options.slow_link);
+  choose("congestion", options.congestion);
   choose("clock-step", options.clock_step);
   choose("clock-offset", options.clock_offset);
   if (name == "clock") options.drift = options.clock_step = options.clock_offset = known = true;
@@ -127,11 +128,12 @@ void parse_fault(const std::string& text, workbench::FaultOptions& options) {
   if (!known) {
     throw CLI::ValidationError(
         "--faults",
-        fmt::format("\"{}\" is not a valid fault; expected partition, oneway, loss=P, duplicate=P, "
-                    "reorder, latency-jump, pause, kill, drift, disk, slow-link, churn, "
-                    "clock-step, clock-offset, clock, suspend, restore, clone, revert, jitter, "
-                    "slow-host, start-noise, stall=TIME, stall-node=TIME, chaos or all",
-                    text));
+        fmt::format(
+            "\"{}\" is not a valid fault; expected partition, oneway, loss=P, duplicate=P, "
+            "reorder, latency-jump, pause, kill, drift, disk, slow-link, congestion, churn, "
+            "clock-step, clock-offset, clock, suspend, restore, clone, revert, jitter, "
+            "slow-host, start-noise, stall=TIME, stall-node=TIME, chaos or all",
+            text));
   }
 }
 
@@ -185,6 +187,7 @@ void FaultFlags::add_network_to(CLI::App& app) {
          "disk: fill or slow a disk (with --journal)\n"
          "chaos: inject all of the above\n"
          "slow-link: limit the bandwidth of a node's links\n"
+         "congestion: let all links share a low capacity\n"
          "churn: join, leave, remove and move members\n"
          "clock-step: move wall clocks by up to decades\n"
          "suspend: stop a machine and drop its messages\n"
@@ -265,6 +268,10 @@ void FaultFlags::add_to(CLI::App& app) {
                  "Replay the message delays in this CSV file by send time, on the ideal network; "
                  "see docs/workbench/faults.md")
       ->type_name("FILE");
+  app.add_option("--capacity", capacity_,
+                 "Pass all messages between nodes through one queue that carries N messages per "
+                 "second. Default: no limit")
+      ->check(whole_number(1, workbench::capacity_max));
   add_duration_option(app, "--start-spread", start_spread_,
                       "Start the nodes at random times within this interval",
                       workbench::Duration::zero());
@@ -273,6 +280,9 @@ void FaultFlags::add_to(CLI::App& app) {
       app, "--expect-propagation", expectations_.budget,
       "Fail if, without faults, an acknowledged value takes longer than this to reach every node");
   add_expectations_to(app, expectations_);
+  add_duration_option(app, "--expect-drain", expectations_.drain,
+                      "Fail if the queue of --capacity is still long this much after the last "
+                      "fault. Default for rounds: about a minute, if the capacity is ample");
   app.add_option("--expect-check-ups", expectations_.check_ups,
                  "Allow idle nodes N messages each beyond --expect-idle-rate; with a rate of 0, "
                  "only after two idle minutes")
@@ -318,6 +328,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
             "{} regions for {} nodes: each region needs at least one node. Raise --node-count",
             regions_, options.nodes.size()));
   }
+  options.capacity = capacity_;
   options.start_spread = start_spread_;
   options.remove_after = remove_after_;
   options.regions = regions_;
@@ -355,6 +366,12 @@ void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes)
                                "the members of a program's cluster are fixed. Remove churn, join, "
                                "leave, remove, move, suspend, snapshot, restore, clone and revert, "
                                "or test --strategy rounds without --bin");
+  }
+  if (options.sockets &&
+      (options.faults.congestion || workbench::has_fault<workbench::SetCapacity>(scenario))) {
+    throw CLI::ValidationError(flag,
+                               "the packets of sockets do not pass the shared queue of congestion. "
+                               "Remove that fault, or use slow-link");
   }
   if (nodes == Nodes::programs && clocks && !options.virtual_time) {
     throw CLI::ValidationError(flag,

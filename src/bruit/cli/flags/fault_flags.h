@@ -46,6 +46,7 @@ class FaultFlags {
 
   std::vector<std::string> faults_;
   std::string schedule_;
+  std::uint32_t capacity_ = 0;
   std::uint32_t regions_ = 1;
   double region_latency_ms_ = 0;
   std::string latency_matrix_;

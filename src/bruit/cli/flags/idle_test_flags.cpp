@@ -16,7 +16,8 @@ using workbench::Workload;
 bool has_faults_in_turn(const TestOptions& test) {
   return test.partition || test.nemesis_kill || test.nemesis_pause || test.nemesis_power_cut ||
          test.faults.one_way || test.faults.pause || test.faults.kill || test.faults.latency_jump ||
-         test.faults.disk || test.faults.slow_link || test.faults.needs_open_cluster();
+         test.faults.disk || test.faults.slow_link || test.faults.congestion ||
+         test.faults.needs_open_cluster();
 }
 
 // Empty if the flag makes a difference.
@@ -67,6 +68,9 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
   }
   if (is("--latency-dist") && test.latency == Duration::zero() && !may_change_latency) {
     return "there is no latency. Add --latency";
+  }
+  if (is("--expect-drain") && test.capacity == 0) {
+    return "the network has no queue after the last fault. Add --capacity";
   }
   if (is("--region-latency") && test.region_latency > Duration::zero() && test.regions == 1) {
     return "there is only one region. Add --regions";

@@ -124,6 +124,7 @@ json::value faults_json(const workbench::TestOptions& test) {
                       {"disk", faults.disk},
                       {"churn", faults.churn},
                       {"slow_link", faults.slow_link},
+                      {"congestion", faults.congestion},
                       {"clock_step", faults.clock_step},
                       {"clock_offset", faults.clock_offset},
                       {"suspend", faults.suspend},
@@ -179,6 +180,7 @@ json::object expectations_json(const workbench::Expectations& expected) {
           {"convergence", milliseconds_json(expected.convergence)},
           {"component_progress", milliseconds_json(expected.component_progress)},
           {"failover_grace", milliseconds_of(expected.failover_grace)},
+          {"drain", milliseconds_json(expected.drain)},
           {"silence", milliseconds_of(expected.silence)},
           {"check_ups", expected.check_ups},
           {"idle_rate", count_json(expected.idle_rate)},
@@ -214,9 +216,11 @@ std::string latency_text(const workbench::TestOptions& test) {
 }
 
 std::string faults_text(const workbench::TestOptions& test) {
-  if (test.scenario != nullptr) return ", faults from a schedule";
+  std::string text =
+      test.capacity > 0 ? fmt::format(", capacity {} messages/s", test.capacity) : "";
+  if (test.scenario != nullptr) return text + ", faults from a schedule";
   const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 24> all{{
+  const std::array<std::pair<bool, std::string>, 25> all{{
       {test.partition, "partitions"},
       {test.nemesis_kill || faults.kill, "kills"},
       {test.nemesis_pause || faults.pause, "pauses"},
@@ -229,6 +233,7 @@ std::string faults_text(const workbench::TestOptions& test) {
       {faults.disk, "disk faults"},
       {faults.churn, "churn"},
       {faults.slow_link, "slow links"},
+      {faults.congestion, "congestion"},
       {faults.clock_step, "clock steps"},
       {faults.clock_offset, "clock offsets"},
       {faults.suspend, "suspends"},
@@ -242,7 +247,6 @@ std::string faults_text(const workbench::TestOptions& test) {
       {test.random_options, "random options"},
       {test.keys, "keys"},
   }};
-  std::string text;
   for (const auto& [given, name] : all) {
     if (given) text += ", " + name;
   }
@@ -260,6 +264,10 @@ std::string simulation_table(const SimulationSummary& summary) {
   add_rows(table, "propagation latency", summary.propagation);
   add_row(table, "converged after the last fault, ms", summary.converged_after_last_heal);
   add_row(table, "  values older than 2 s by then, ms", summary.backlog_after_last_heal);
+  if (summary.congested_after_last_heal) {
+    add_row(table, "congested after the last fault, ms", summary.congested_after_last_heal);
+    add_row(table, "  values over twice the budget, ms", summary.late_after_last_heal);
+  }
   add_row(table, "component progress, ms", summary.component_progress);
   add_row(table, "quiescent after, ms", summary.silent_after);
   if (summary.gaps > 0) add_row(table, "gaps reported", summary.gaps_per_run);
@@ -318,7 +326,7 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
   for (const char* name : {"stable", "propagation"}) {
     for (const double point : simulation_points) csv += fmt::format(",{}_{}_ms", name, point);
   }
-  csv += ",gaps,recovery_extension_ms\n";
+  csv += ",gaps,recovery_extension_ms,congested_after_last_heal_ms,late_after_last_heal_ms\n";
   for (const auto& result : results) {
     const auto servers = result.net.servers.msg_count;
     const auto all = result.net.all().msg_count;
@@ -335,12 +343,14 @@ std::string simulation_csv(const std::vector<SimulationResult>& results) {
         if (quantiles) quantile_cells += csv_cell((*quantiles)[point]);
       }
     }
-    csv += fmt::format("{},{},{},{},{},{:016x},{}{},{},{}\n", quantile_cells,
+    csv += fmt::format("{},{},{},{},{},{:016x},{}{},{},{},{},{}\n", quantile_cells,
                        csv_cell(result.invariants.converged_after_last_heal),
                        csv_cell(result.invariants.backlog_after_last_heal),
                        csv_cell(result.invariants.component_progress),
                        csv_cell(result.invariants.silent_after), result.trace_hash, build_name(),
-                       quantile_cells, result.invariants.gaps, csv_cell(result.recovery_extension));
+                       quantile_cells, result.invariants.gaps, csv_cell(result.recovery_extension),
+                       csv_cell(result.invariants.congested_after_last_heal),
+                       csv_cell(result.invariants.late_after_last_heal));
   }
   return csv;
 }
@@ -372,6 +382,8 @@ json::object simulation_json(const SimulationSummary& summary, workbench::SeedRa
           {"propagation", quantiles_json(summary.propagation)},
           {"converged_after_last_heal", aggregate_json(summary.converged_after_last_heal)},
           {"backlog_after_last_heal", aggregate_json(summary.backlog_after_last_heal)},
+          {"congested_after_last_heal", aggregate_json(summary.congested_after_last_heal)},
+          {"late_after_last_heal", aggregate_json(summary.late_after_last_heal)},
           {"component_progress", aggregate_json(summary.component_progress)},
           {"silent_after", aggregate_json(summary.silent_after)},
           {"violations_of", violations_json(summary)},
@@ -418,6 +430,7 @@ json::object options_json(const workbench::SimulationOptions& options) {
                                  ? json::value(workbench::to_text(*test.latency_matrix))
                                  : json::value(nullptr)},
           {"latency_replay", test.latency_replay != nullptr},
+          {"capacity", test.capacity > 0 ? json::value(test.capacity) : json::value(nullptr)},
           {"nemesis_interval", milliseconds_of(test.nemesis_interval)},
           {"recovery", milliseconds_of(workbench::with_recovery(options).recovery)},
           {"availability", availability_json(test.availability)},

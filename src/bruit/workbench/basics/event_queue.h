@@ -40,6 +40,7 @@ enum class EventKind : std::uint8_t {
   link_free,        // subject: source node; token: destination node of a slow link
   nemesis,          // the next fault of the scenario is due
   phase,            // the current phase's time is over; token: the phase
+  queue_free,       // the first packet of the network's shared queue leaves
 };
 
 struct Event {

@@ -145,6 +145,9 @@ void Engine::dispatch(const Event& event, Time now) {
     case EventKind::link_free:
       network_.transmit(event.subject, static_cast<std::uint32_t>(event.token), now);
       break;
+    case EventKind::queue_free:
+      network_.serve_shared_queue(now);
+      break;
     case EventKind::nemesis:
       nemesis_.on_due(now);
       break;
@@ -370,6 +373,10 @@ void Engine::on_received(const Packet& packet, Time now) {
 }
 void Engine::on_lost(const Packet& packet, Time now) {
   if (log_ != nullptr) log_->on_lost(packet, now);
+}
+
+void Engine::on_dequeued(const Packet& packet, Time now) {
+  if (log_ != nullptr) log_->on_dequeued(packet, now);
 }
 
 void Engine::on_message_fault(const MessageFault& fault, Time now) {

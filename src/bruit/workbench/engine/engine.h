@@ -154,6 +154,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void on_sent(const Packet& packet) override;
   void on_received(const Packet& packet, Time now) override;
   void on_lost(const Packet& packet, Time now) override;
+  void on_dequeued(const Packet& packet, Time now) override;
   void on_message_fault(const MessageFault& fault, Time now) override;
   // HostContext
   void send(Endpoint source, Endpoint destination, Payload payload, Time now) override;

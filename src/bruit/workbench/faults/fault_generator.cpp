@@ -35,6 +35,7 @@ constexpr std::uint64_t clone_stream = 46;
 constexpr std::uint64_t lifetime_stream = 47;
 constexpr std::uint64_t clock_offset_stream = 61;
 constexpr std::uint64_t hanging_disk_stream = 64;
+constexpr std::uint64_t congestion_stream = 70;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -81,6 +82,7 @@ class Generator {
     }
     if (faults.churn) churn();
     if (faults.slow_link && count_ > 1) slow_links();
+    if (faults.congestion && count_ > 1) congestions();
     machine_faults();
     if (options_.random_options) lifetimes();
     if (options_.may_have_journals()) {
@@ -290,6 +292,19 @@ class Generator {
         });
   }
 
+  void congestions() {
+    constexpr std::uint64_t doublings_max = 5;
+    Random random(options_.seed, congestion_stream);
+    const std::uint64_t usual = options_.capacity > 0 ? options_.capacity : capacity_max;
+    in_turn(
+        random,
+        [&](Duration at) {
+          const std::uint64_t drawn = std::uint64_t{count_} << random.below(doublings_max + 1);
+          add(at, SetCapacity{static_cast<std::uint32_t>(std::min(drawn, usual))});
+        },
+        [&](Duration at) { add(at, SetCapacity{}); });
+  }
+
   void machine_faults() {
     const FaultOptions& faults = options_.faults;
     if (faults.clock_offset) clock_offsets();
@@ -439,7 +454,7 @@ FaultOptions chaos() {
 FaultOptions all_faults() {
   FaultOptions faults = chaos();
   faults.churn = faults.slow_link = faults.clock_step = faults.suspend = true;
-  faults.restore = faults.clone = faults.revert = true;
+  faults.restore = faults.clone = faults.revert = faults.congestion = true;
   return faults;
 }
 

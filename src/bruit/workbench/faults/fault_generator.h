@@ -23,6 +23,8 @@
 //                 removed. One change in sixteen replaces all members within an interval.
 //   slow-link     the links of a node carry 500 B/s to 64 kB/s; suspend: a machine is suspended.
 //                 Both come after U[0, 2 * interval) and last U[0, interval)
+//   congestion    all links between nodes share a capacity of 1 to 32 messages per node and second,
+//                 or the usual one if that is lower; at times like those of slow-link
 //   clock-step    after each U[0, 2 * interval) a wall clock jumps by a second to 34 years, in
 //                 either direction. Every second step is undone within an interval
 //   clock-offset  every wall clock is ahead or behind by a millisecond to 70 minutes
@@ -66,7 +68,7 @@ inline constexpr double usual_preemption = 0.05;
 inline constexpr Duration usual_stall = std::chrono::seconds(1);
 // Every fault of a fixed list of members; partitions are asked for beside it.
 FaultOptions chaos();
-// The same, and every fault of an open cluster, and slow links.
+// The same, and every fault of an open cluster, slow links and congestion.
 FaultOptions all_faults();
 
 // A function of the options, their seed included. No faults if none is asked for.

@@ -11,7 +11,9 @@ namespace bruit::workbench {
 
 FaultState::FaultState(const TestOptions& options)
     : FaultState(static_cast<std::uint32_t>(options.nodes.size()),
-                 {options.latency_distribution, options.latency}) {}
+                 {options.latency_distribution, options.latency}) {
+  conditions_.capacity = usual_capacity_ = options.capacity;
+}
 
 FaultState::FaultState(std::uint32_t node_count, const LatencyModel& usual_latency)
     : usual_latency_(usual_latency), conditions_(node_count, usual_latency), nodes_(node_count) {}
@@ -81,6 +83,10 @@ bool FaultState::apply(const Fault& fault, Time now) {
       },
       [](const MoveNode&) {},
       [&](const SetLinkRate& rate) { conditions_.set_rate(rate); },
+      [&](const SetCapacity& capacity) {
+        const bool is_usual = capacity.messages_per_second == 0;
+        conditions_.capacity = is_usual ? usual_capacity_ : capacity.messages_per_second;
+      },
       [](const StepClock&) {},
       [](const SyncDisks&) {},
       [&](const SetPreemption& preemption) { preemption_ = preemption.probability; },
@@ -134,6 +140,7 @@ std::optional<StallLinks> FaultState::end_stall(Time now) {
 
 void FaultState::end_all() {
   conditions_ = Conditions(static_cast<std::uint32_t>(nodes_.size()), usual_latency_);
+  conditions_.capacity = usual_capacity_;
   partition_.reset();
   held_.clear();
   preemption_ = 0;
@@ -180,6 +187,10 @@ bool FaultState::is_in_force(const Fault& fault) const {
                        return conditions_.rate_of(from, to) == rate.bytes_per_second;
                      });
             },
+            [&](const SetCapacity& capacity) {
+              return capacity.messages_per_second == conditions_.capacity &&
+                     conditions_.capacity != usual_capacity_;
+            },
             [&](const SetClockRate& rate) {
               return rate.parts_per_million != 0 &&
                      rate.parts_per_million == nodes_[rate.node].clock_rate;
@@ -206,8 +217,8 @@ bool FaultState::is_faulty() const {
   return is_broken() || conditions_.cuts.any() || conditions_.latency != usual_latency_ ||
          !conditions_.link_latencies.empty() || conditions_.loss > 0 ||
          conditions_.duplication > 0 || conditions_.reordering.probability > 0 || !held_.empty() ||
-         !conditions_.link_rates.empty() || preemption_ > 0 ||
-         std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
+         !conditions_.link_rates.empty() || conditions_.capacity != usual_capacity_ ||
+         preemption_ > 0 || std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
            return node.clock_rate != 0 || !node.disk.is_usual();
          });
 }

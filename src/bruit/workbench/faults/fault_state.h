@@ -66,6 +66,7 @@ class FaultState {
   bool connected(std::uint32_t a, std::uint32_t b) const;
 
   LatencyModel usual_latency_;
+  std::uint32_t usual_capacity_ = 0;
   Conditions conditions_;
   std::vector<Node> nodes_;
   std::optional<PartitionShape> partition_;

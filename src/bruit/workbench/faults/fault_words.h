@@ -14,7 +14,7 @@ namespace bruit::workbench {
 // word is returned trimmed and in lower case.
 inline std::string standard_fault_word(std::string_view word) {
   using Synonym = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Synonym, 11> synonyms{{{"lose", "loss"},
+  constexpr std::array<Synonym, 12> synonyms{{{"lose", "loss"},
                                               {"double", "duplicate"},
                                               {"freeze", "pause"},
                                               {"thaw", "resume"},
@@ -24,6 +24,7 @@ inline std::string standard_fault_word(std::string_view word) {
                                               {"one-way", "oneway"},
                                               {"powercut", "power-cut"},
                                               {"preemption", "preempt"},
+                                              {"capacity", "congestion"},
                                               {"crash", "kill"}}};
   std::string lower = ascii_lower(trim(word));
   for (const auto& [synonym, standard] : synonyms) {

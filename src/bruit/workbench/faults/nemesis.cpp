@@ -143,6 +143,8 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
     network_.release(release->message, now);
   } else if (std::holds_alternative<SetLinkRate>(fault)) {
     network_.drain_unlimited_links(now);
+  } else if (std::holds_alternative<SetCapacity>(fault)) {
+    network_.reschedule_shared_queue(now);
   }
 }
 

@@ -57,6 +57,12 @@ struct SetDuplication {
   double probability = 0;
   friend bool operator==(const SetDuplication&, const SetDuplication&) = default;
 };
+// From now on all links between nodes together carry this many messages per second, which is at
+// most `capacity_max`. Zero restores TestOptions::capacity.
+struct SetCapacity {
+  std::uint32_t messages_per_second = 0;
+  friend bool operator==(const SetCapacity&, const SetCapacity&) = default;
+};
 // The node loses its state but for its journal, if it has one, and what arrives is lost.
 struct Kill {
   static constexpr std::uint32_t all = std::numeric_limits<std::uint32_t>::max();
@@ -195,12 +201,12 @@ struct ReleaseMessage {
   friend bool operator==(const ReleaseMessage&, const ReleaseMessage&) = default;
 };
 
-using Fault =
-    std::variant<StartPartition, StopPartition, CutLinks, MendLinks, SetLatency, SetLoss,
-                 SetDuplication, SetReordering, Kill, Restart, Pause, Resume, SetClockRate, SetDisk,
-                 WipeDisk, StallLinks, LoseMessage, DoubleMessage, HoldMessage, ReleaseMessage,
-                 Join, Leave, Left, RemoveMember, MoveNode, SetLinkRate, StepClock, Suspend,
-                 TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk, SetPreemption, SyncDisks>;
+using Fault = std::variant<StartPartition, StopPartition, CutLinks, MendLinks, SetLatency, SetLoss,
+                           SetDuplication, SetReordering, Kill, Restart, Pause, Resume,
+                           SetClockRate, SetDisk, WipeDisk, StallLinks, LoseMessage, DoubleMessage,
+                           HoldMessage, ReleaseMessage, Join, Leave, Left, RemoveMember, MoveNode,
+                           SetLinkRate, StepClock, Suspend, TakeSnapshot, RestoreBackup,
+                           RevertMemory, CloneDisk, SetPreemption, SyncDisks, SetCapacity>;
 
 struct TimedFault {
   Duration at{};

@@ -89,7 +89,7 @@ class ScenarioParser {
       if (header == known) return;
     }
     const bool is_csv = line.find_first_of(",;\"") != std::string_view::npos;
-    const std::string_view versions = words[0] == "scenario" ? ". The versions are 1 to 5" : "";
+    const std::string_view versions = words[0] == "scenario" ? ". The versions are 1 to 6" : "";
     fail(fmt::format("expected \"{}\" as the first line of a schedule, found \"{}\"{}",
                      scenario_header, excerpt(line),
                      is_csv ? ". The file looks like CSV; save it as plain text" : versions));
@@ -193,6 +193,7 @@ class ScenarioParser {
       return MoveNode{on};
     }
     if (what == "slow-link") return link_rate(words);
+    if (name == "congestion") return capacity(words);
     if (const auto of_machine = machine_fault(what, words)) return *of_machine;
     constexpr std::string_view of_one_node = "restart, pause, resume or wipe NODE";
     if (what == "restart" || name == "pause" || name == "resume" || what == "wipe") {
@@ -207,7 +208,7 @@ class ScenarioParser {
         "\"{}\" is not a valid fault; expected partition, heal, cut, mend, latency, loss, "
         "duplicate, reorder, kill, restart, pause, resume, clock, disk, wipe, stall, "
         "lose, double, hold, release, join, leave, remove, move, slow-link, suspend, snapshot, "
-        "restore, revert, clone, power-cut, sync, preempt or client",
+        "restore, revert, clone, power-cut, sync, preempt, capacity or client",
         what));
   }
 
@@ -316,6 +317,20 @@ class ScenarioParser {
         "\"{}\" is not a valid rate; expected a whole number of B/s, kB/s or MB/s from 1B/s to "
         "1000MB/s, or `unlimited`",
         text));
+  }
+
+  Fault capacity(Words words) const {
+    expect(words.size() == 1, "capacity 200/s` or `capacity usual");
+    SetCapacity fault;
+    std::string_view text = words[0];
+    if (text == "usual") return fault;
+    if (text.ends_with("/s")) text.remove_suffix(2);
+    std::uint32_t& rate = fault.messages_per_second;
+    if (number(text, rate) && rate > 0 && rate <= capacity_max) return fault;
+    fail(fmt::format(
+        "\"{}\" is not a valid capacity; expected a whole number of messages per second from 1/s "
+        "to {}/s, or `usual`",
+        words[0], capacity_max));
   }
 
   Fault clock_step(Words words) const {

@@ -104,6 +104,10 @@ class Printer {
     if (rate.bytes_per_second == 0) return fmt::format("slow-link {} unlimited", text(rate.links));
     return fmt::format("slow-link {} {}B/s", text(rate.links), rate.bytes_per_second);
   }
+  std::string operator()(const SetCapacity& capacity) const {
+    if (capacity.messages_per_second == 0) return "capacity usual";
+    return fmt::format("capacity {}/s", capacity.messages_per_second);
+  }
   std::string operator()(const StepClock& step) const {
     return fmt::format("clock {} step {}{}", names_[step.node], step.by < Duration() ? '-' : '+',
                        core::format_duration(std::chrono::abs(step.by)));
@@ -144,6 +148,7 @@ class Printer {
 
 // The oldest version of the format that can express the scenario.
 std::string_view header_of(const Scenario& scenario) {
+  if (has_fault<SetCapacity>(scenario)) return scenario_header_6;
   if (has_fault<SyncDisks>(scenario)) return scenario_header_5;
   if (needs_sandbox(scenario)) return scenario_header_4;
   if (scenario.operations &&

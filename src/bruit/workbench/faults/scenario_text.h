@@ -44,6 +44,7 @@
 //     24s     power-cut n2             # version 4 adds these two; until `restart n2`
 //     24s     preempt 0.02
 //     25s     sync                     # version 5 adds this
+//     26s     capacity 200/s           # version 6 adds this; until `capacity usual`
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     2s      client n1 read           # version 4: any client of n1 that is idle
@@ -76,8 +77,11 @@ inline constexpr std::string_view scenario_header_3 = "scenario 3";
 inline constexpr std::string_view scenario_header_4 = "scenario 4";
 // For scenarios with a sync of the disks.
 inline constexpr std::string_view scenario_header_5 = "scenario 5";
-inline constexpr std::array scenario_headers{scenario_header, scenario_header_2, scenario_header_3,
-                                             scenario_header_4, scenario_header_5};
+// For scenarios that change the capacity of the network.
+inline constexpr std::string_view scenario_header_6 = "scenario 6";
+inline constexpr std::array scenario_headers{scenario_header,   scenario_header_2,
+                                             scenario_header_3, scenario_header_4,
+                                             scenario_header_5, scenario_header_6};
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
 inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;

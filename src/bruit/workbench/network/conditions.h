@@ -56,6 +56,10 @@ struct Conditions {
     });
   }
 
+  bool is_wholly_stalled() const {
+    return std::ranges::any_of(stalls, [](const Stall& stall) { return !stall.fault.links; });
+  }
+
   // These count when a message arrives,
   Cuts cuts;
   std::vector<Stall> stalls;
@@ -67,6 +71,7 @@ struct Conditions {
   double duplication = 0;  // the same
   SetReordering reordering;
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> link_rates;  // all above zero
+  std::uint32_t capacity = 0;                                                   // as in TestOptions
 };
 
 }  // namespace bruit::workbench

@@ -230,6 +230,7 @@ void Network::end_stall(Time now) {
     bring_back(slot, now);
     return true;
   });
+  reschedule_shared_queue(now);
 }
 
 void Network::bring_back(Slot slot, Time now) {
@@ -242,15 +243,38 @@ void Network::bring_back(Slot slot, Time now) {
   enqueue(slot, now);
 }
 
+bool Network::has_slow_link(const Packet& packet) const {
+  return !conditions_.link_rates.empty() && packet.source.is_node() &&
+         packet.destination.is_node() &&
+         conditions_.rate_of(packet.source.index(), packet.destination.index()) > 0;
+}
+
 void Network::enqueue(Packet&& packet, Time now) {
-  const bool is_slow = !conditions_.link_rates.empty() && packet.source.is_node() &&
-                       packet.destination.is_node() &&
-                       conditions_.rate_of(packet.source.index(), packet.destination.index()) > 0;
-  if (is_slow) {
+  if (conditions_.capacity > 0 && packet.source.is_node() && packet.destination.is_node()) {
+    shared_queue_.add(std::move(packet), now);
+  } else if (has_slow_link(packet)) {
     wait_for_link(std::move(packet), now);
   } else {
     enqueue(store(std::move(packet)), now);
   }
+}
+
+// The latency of a packet starts when it leaves the queue, or the slow link after it.
+void Network::serve_shared_queue(Time now) {
+  while (auto packet = shared_queue_.take(now)) {
+    observer_.on_dequeued(*packet, now);
+    if (has_slow_link(*packet)) {
+      wait_for_link(*std::move(packet), now);
+    } else {
+      packet->deadline += now - packet->sent_at;
+      enqueue(store(*std::move(packet)), now);
+    }
+  }
+}
+
+void Network::reschedule_shared_queue(Time now) {
+  shared_queue_.reschedule(now);
+  serve_shared_queue(now);
 }
 
 void Network::wait_for_link(Packet&& packet, Time now) {
@@ -410,6 +434,7 @@ bool Network::lost_by_partition(Slot slot) const {
 
 void Network::end_faults(Time now) {
   message_faults_.clear_marks();
+  reschedule_shared_queue(now);
   drain_unlimited_links(now);
   for (const Held& held : std::exchange(held_, {})) bring_back(held.slot, now);
   for (const Slot slot : std::exchange(stalled_, {})) bring_back(slot, now);

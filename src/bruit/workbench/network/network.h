@@ -21,7 +21,8 @@
 // say so at each moment. All draws for that come from a stream of their own. Nodes can be down:
 // what arrives there is lost. Single messages, named by their number on their link, can be lost,
 // doubled and held. A slow link transmits one packet after the other, and the latency of a packet
-// starts when its last byte is sent.
+// starts when its last byte is sent. With a capacity, every packet between nodes first passes one
+// shared queue.
 //
 // Services receive as nodes do, and their messages take time, count and can be lost as those of
 // nodes; but no partition cuts them off, unless their links are cut by themselves, no stall
@@ -46,6 +47,7 @@
 #include "bruit/workbench/network/message_faults.h"
 #include "bruit/workbench/network/net_stats.h"
 #include "bruit/workbench/network/packet.h"
+#include "bruit/workbench/network/shared_queue.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
@@ -59,6 +61,7 @@ class NetworkObserver {
   virtual void on_sent(const Packet&) {}
   virtual void on_received(const Packet&, Time) {}
   virtual void on_lost(const Packet&, Time) {}
+  virtual void on_dequeued(const Packet&, Time) {}  // it has left the shared queue
   // The fault strikes the packet that was sent last.
   virtual void on_message_fault(const MessageFault&, Time) {}
 };
@@ -100,6 +103,11 @@ class Network {
   void transmit(std::uint32_t source, std::uint32_t destination, Time now);
   // Sends what waits on links whose limit has been lifted.
   void drain_unlimited_links(Time now);
+
+  // To be called for EventKind::queue_free.
+  void serve_shared_queue(Time now);
+  // To be called when the capacity has changed.
+  void reschedule_shared_queue(Time now);
 
   // Links that were stalled flow again: what has waited there arrives.
   void end_stall(Time now);
@@ -155,6 +163,7 @@ class Network {
   bool in_one_region(std::uint32_t a, std::uint32_t b) const;
   void enqueue(Packet&& packet, Time now);
   void enqueue(Slot slot, Time now);
+  bool has_slow_link(const Packet& packet) const;
   void wait_for_link(Packet&& packet, Time now);
   void begin_transmission(SlowLink& link, Time now);
   void end_transmission(SlowLink& link, Time now);
@@ -198,6 +207,7 @@ class Network {
   std::vector<bool> down_;
   std::vector<Slot> stalled_;  // packets, in the order in which they would have arrived
   std::map<std::pair<std::uint32_t, std::uint32_t>, SlowLink> slow_links_;
+  SharedQueue shared_queue_{conditions_, queue_};
   MessageFaults message_faults_;
   struct Held {
     NthMessage message;

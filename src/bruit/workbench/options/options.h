@@ -93,6 +93,8 @@ struct LatencyModel {
 };
 inline constexpr Duration longest_latency = std::chrono::hours(1);
 
+inline constexpr std::uint32_t capacity_max = 100'000'000;
+
 // What goes wrong besides Maelstrom's partitions. fault_generator.h says when and how long.
 struct FaultOptions {
   bool one_way = false;       // some links lose everything in one direction
@@ -119,6 +121,8 @@ struct FaultOptions {
   bool clone = false;         // a copy of a member's disk runs on another node
   bool revert = false;        // processes and their disks return to an earlier state
   bool clock_offset = false;  // wall clocks differ from the start
+
+  bool congestion = false;  // for a while, all links between nodes share a low capacity
 
   bool needs_open_cluster() const {
     return churn || clock_step || clock_offset || suspend || restore || clone || revert;
@@ -230,6 +234,9 @@ struct TestOptions {
   std::uint32_t serving_nodes = 1;
   // In virtual time: the test is stopped if it has more events within one `event_window`.
   std::optional<std::uint64_t> event_limit{};
+  // The messages per second that all links between nodes carry together, during the whole run
+  // (network/shared_queue.h). It is at most `capacity_max`, and zero means no limit.
+  std::uint32_t capacity = 0;
 
   bool may_have_journals() const { return journal_sync || random_options; }
 };

@@ -112,6 +112,12 @@ SimulationSummary summarise(const std::vector<SimulationResult>& results) {
   summary.converged_after_last_heal = over(results, [](const SimulationResult& result) {
     return milliseconds_of(result.invariants.converged_after_last_heal);
   });
+  summary.congested_after_last_heal = over(results, [](const SimulationResult& result) {
+    return milliseconds_of(result.invariants.congested_after_last_heal);
+  });
+  summary.late_after_last_heal = over(results, [](const SimulationResult& result) {
+    return milliseconds_of(result.invariants.late_after_last_heal);
+  });
   summary.backlog_after_last_heal = over(results, [](const SimulationResult& result) {
     return milliseconds_of(result.invariants.backlog_after_last_heal);
   });

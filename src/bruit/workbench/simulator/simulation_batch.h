@@ -55,6 +55,8 @@ struct SimulationSummary {
   std::optional<Aggregate> backlog_after_last_heal;
   std::optional<Aggregate> component_progress;
   std::optional<Aggregate> silent_after;
+  std::optional<Aggregate> congested_after_last_heal;
+  std::optional<Aggregate> late_after_last_heal;
   std::array<std::uint64_t, invariant_count> violations_of{};
   std::uint64_t died = 0;
   std::uint64_t gaps = 0;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
+#include <utility>
 
 #include "bruit/core/roster/node.h"
 #include "bruit/core/strategies/grid_tree.h"
@@ -81,6 +83,42 @@ void allow_keys(const SimulationOptions& options, Expectations& expectations) {
       expectations.idle_rate.value_or(0) + 2 / std::chrono::duration<double>(interval).count();
 }
 
+// Counts the messages between nodes that are sent during the load.
+class LoadTraffic final : public EventLog {
+ public:
+  explicit LoadTraffic(Duration time_limit) : time_limit_(time_limit) {}
+
+  void on_load(Time now) override { ends_at_ = now + time_limit_; }
+  void on_sent(const Packet& packet) override {
+    if (packet.source.is_node() && packet.destination.is_node() && packet.sent_at < ends_at_) {
+      ++messages_;
+    }
+  }
+  double per_second() const {
+    return messages_ / std::chrono::duration<double>(time_limit_).count();
+  }
+
+ private:
+  Duration time_limit_;
+  Time ends_at_ = Time::min();
+  double messages_ = 0;
+};
+
+// Runs the same test without faults and without a queue, to learn the steady traffic.
+bool has_ample_capacity(SimulationOptions options) {
+  TestOptions& test = options.test;
+  const std::uint32_t capacity = std::exchange(test.capacity, 0);
+  Scenario calm{.faults = {},
+                .operations = test.scenario ? test.scenario->operations : std::nullopt};
+  // A fault that changes nothing keeps an open cluster open.
+  if (is_open_cluster(test)) calm.faults.push_back({{}, StepClock{}});
+  test.scenario = std::make_shared<const Scenario>(std::move(calm));
+  options.only_invariants = true;
+  LoadTraffic traffic(test.time_limit);
+  simulate(options, &traffic);
+  return capacity >= ample_capacity(traffic.per_second(), test.nodes.size());
+}
+
 }  // namespace
 
 Duration longest_way(const SimulationOptions& options) {
@@ -144,6 +182,11 @@ Expectations with_silence(const SimulationOptions& options) {
 Expectations expectations_of(const SimulationOptions& options) {
   Expectations expectations = with_silence(options);
   expectations.retention = options.strategy.rounds.retention;
+  if (options.has_sweep()) {
+    expectations.late_value = 2 * std::min(longest, options.strategy.rounds.budget.worst);
+    expectations.has_ample_capacity =
+        options.test.capacity > 0 && !expectations.drain && has_ample_capacity(options);
+  }
   return expectations;
 }
 

@@ -18,7 +18,8 @@ TestOptions with_recovery(const SimulationOptions& options);
 // options.expectations, with a longer time until silence in the same way, and with the idle rate of
 // the strategy unless one is set.
 Expectations with_silence(const SimulationOptions& options);
-// with_silence(), and the retention of the strategy.
+// with_silence(), and what follows from the strategy: its retention, and for `rounds` whether the
+// capacity is ample. With a capacity, it therefore takes as long as a simulation.
 Expectations expectations_of(const SimulationOptions& options);
 
 // How long the sweep of `rounds` may take to bring every value to every node once all faults are

@@ -25,6 +25,8 @@ class EventLog {
   virtual void on_sent(const Packet&) {}  // at Packet::sent_at
   virtual void on_received(const Packet&, Time /*now*/) {}
   virtual void on_lost(const Packet&, Time /*now*/) {}
+  // The packet has left the shared queue of a network that has a capacity.
+  virtual void on_dequeued(const Packet&, Time /*now*/) {}
   // From now on clients of the node can read the value. Only in-process nodes tell.
   virtual void on_visible(std::uint32_t /*node*/, ElementId, Time /*now*/) {}
   // A strategy starts. It `remembers` earlier runs if its journal holds a checkpoint or entries.
@@ -84,6 +86,9 @@ class EventLogs final : public EventLog {
   }
   void on_lost(const Packet& packet, Time now) override {
     for (auto* log : logs_) log->on_lost(packet, now);
+  }
+  void on_dequeued(const Packet& packet, Time now) override {
+    for (auto* log : logs_) log->on_dequeued(packet, now);
   }
   void on_visible(std::uint32_t node, ElementId element, Time now) override {
     for (auto* log : logs_) log->on_visible(node, element, now);

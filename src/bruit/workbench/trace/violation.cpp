@@ -7,14 +7,15 @@ namespace {
 
 constexpr std::array<std::string_view, invariant_count> invariant_names = {
     "validity", "no loss", "no duplication", "monotonic reads", "convergence", "component progress",
-    "budget",   "silence", "bounds",         "order",           "gaps",
-    "membership"};
+    "budget",   "silence", "bounds",         "order",           "gaps",        "membership",
+    "drain"};
 
 constexpr std::array<std::string_view, invariant_count> violation_names = {
     "unexpected value",        "lost value",          "duplicate value",
     "non-monotonic read",      "convergence failure", "stalled component",
     "latency budget exceeded", "not quiescent",       "limit exceeded",
-    "out-of-order delivery",   "unjustified gap",     "membership failure"};
+    "out-of-order delivery",   "unjustified gap",     "membership failure",
+    "lasting congestion"};
 static_assert(!violation_names.back().empty(), "every invariant needs a name for its violation");
 
 }  // namespace

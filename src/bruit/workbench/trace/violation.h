@@ -24,8 +24,9 @@ enum class Invariant : std::uint8_t {
   order,
   gaps,
   membership,
+  drain,
 };
-inline constexpr std::size_t invariant_count = 12;
+inline constexpr std::size_t invariant_count = 13;
 
 // "validity", "no loss", ...
 std::string_view to_string(Invariant invariant);

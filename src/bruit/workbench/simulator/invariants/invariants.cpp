@@ -46,6 +46,7 @@ Invariants::Invariants(const TestOptions& options, const Expectations& expectati
       expectations_(expectations),
       has_journals_(options.journal_sync.has_value()),
       deliveries_(options.nodes.size(), expectations.retention),
+      congestion_(options),
       nodes_(options.nodes.size()),
       live_(static_cast<std::uint32_t>(options.nodes.size())) {
   const bool tracks_components =
@@ -83,6 +84,11 @@ void Invariants::on_sent(const Packet& packet) {
   } else {
     last_sent_ = packet.sent_at;
   }
+}
+
+// A node may still reply to a message that the queue has delayed, so the cluster is not yet idle.
+void Invariants::on_dequeued(const Packet& packet, Time now) {
+  if (congestion_.on_dequeued(packet.sent_at, calm_since(now), now)) cause(now);
 }
 
 bool Invariants::may_send_when_idle(Time now) const {
@@ -504,6 +510,27 @@ void Invariants::check_idle_traffic(Time now) {
   }
 }
 
+void Invariants::check_congestion(Time now) {
+  const Time since = calm_since(now);
+  const auto took = report_.congested_after_last_heal = congestion_.congested_after(since);
+  if (!took) return;
+  if (expectations_.late_value && !relies_on_clients_) {
+    Time last_late = since;
+    for (const Element& element : elements_) {
+      const bool is_late = element.last_visible - element.broadcast_at > *expectations_.late_value;
+      if (is_late) last_late = std::max(last_late, element.broadcast_at);
+    }
+    report_.late_after_last_heal = last_late - since;
+  }
+  if (!expectations_.drain && !expectations_.has_ample_capacity) return;
+  const Duration limit = expectations_.drain.value_or(congestion_.drain_time_max(since));
+  if (*took <= limit) return;
+  violated(Invariant::drain, since + *took,
+           fmt::format("the network's queue was still long {} after {}; expected at most {}",
+                       text_of(*took), last_heal_ ? "the last fault" : "the start of the load",
+                       text_of(limit)));
+}
+
 void Invariants::check_retention(const LogStatistics& log, const core::Retention& retention,
                                  Time now) {
   LogStatistics::Extent extent = log.peak;
@@ -543,6 +570,7 @@ InvariantReport Invariants::finish(const NodeStatistics& nodes, const ElementTab
   const Time last_change = std::max(last_broadcast_, last_heal_.value_or(Time{}));
   report_.settled_after = std::max(last_delivery_ - last_change, Duration::zero());
   check_idle_traffic(now);
+  check_congestion(now);
   check_retention(nodes.log, expectations_.retention, now);
   for (const auto& [retention, log] : nodes.member_logs) check_retention(log, retention, now);
   if (auto wrong = check_membership(nodes.rosters, names_)) {

@@ -24,6 +24,8 @@
 //   gaps                a node reports a gap only for values that the retention may have dropped
 //   membership          in an open cluster, at the end every roster lists exactly the running
 //                       members, no two of them have one id, and none is still leaving.
+//   drain               where the capacity of the network is ample, its queue is short again soon
+//                       after the last fault, and stays so (congestion.h)
 //
 // In an open cluster, members/member_checker.h decides about losses, duplicates, order and gaps.
 // How soon is in Expectations; the times themselves are measured in any case.
@@ -37,12 +39,13 @@
 #include <vector>
 
 #include "bruit/workbench/basics/node_statistics.h"
-#include "bruit/workbench/simulator/invariants/delivery_log.h"
-#include "bruit/workbench/simulator/invariants/members/key_checker.h"
-#include "bruit/workbench/simulator/invariants/members/member_checker.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/options/options.h"
+#include "bruit/workbench/simulator/invariants/congestion.h"
+#include "bruit/workbench/simulator/invariants/delivery_log.h"
+#include "bruit/workbench/simulator/invariants/members/key_checker.h"
+#include "bruit/workbench/simulator/invariants/members/member_checker.h"
 #include "bruit/workbench/trace/event_log.h"
 #include "bruit/workbench/trace/violation.h"
 
@@ -71,6 +74,12 @@ struct Expectations {
   std::optional<double> idle_rate{};
   // What the nodes may drop from their logs. A simulation takes it from the strategy.
   core::Retention retention{};
+  // How long after the last fault messages may still wait long in the shared queue.
+  std::optional<Duration> drain{};
+  // Without `drain`, an ample capacity has the limit of congestion.h. A simulation sets this.
+  bool has_ample_capacity = false;
+  // A value that takes longer to reach every node counts for InvariantReport::late_after_last_heal.
+  std::optional<Duration> late_value{};
 };
 
 struct InvariantReport {
@@ -98,6 +107,11 @@ struct InvariantReport {
   // From the last broadcast or fault to the last delivery or gap.
   Duration settled_after{};
   std::optional<ExceptionCounts> exceptions{};  // of an open cluster
+  // These two need a network with a capacity, and count from the end of the last fault, or from the
+  // start of the load. The first ends with the last long wait in the shared queue, and the second
+  // with the broadcast of the last value that exceeded Expectations::late_value.
+  std::optional<Duration> congested_after_last_heal{};
+  std::optional<Duration> late_after_last_heal{};
 
   std::uint64_t total() const;
 };
@@ -118,6 +132,7 @@ class Invariants final : public EventLog {
   void rely_on_clients();
 
   void on_sent(const Packet& packet) override;
+  void on_dequeued(const Packet& packet, Time now) override;
   void on_visible(std::uint32_t node, ElementId element, Time now) override;
   void on_node_start(std::uint32_t node, bool remembers, Time now) override;
   void on_entry(std::uint32_t node, ElementId element, const core::Entry& entry, bool is_restored,
@@ -180,6 +195,8 @@ class Invariants final : public EventLog {
   }
   bool may_send_when_idle(Time now) const;
   void check_idle_traffic(Time now);
+  Time calm_since(Time now) const { return last_heal_.value_or(started_at_.value_or(now)); }
+  void check_congestion(Time now);
   void violated(Invariant invariant, Time now, std::string what);
   bool continues_last_read(std::uint32_t node, const ElementList& list);
   void check_read(std::uint32_t node, const ElementList& list, Time now);
@@ -214,6 +231,7 @@ class Invariants final : public EventLog {
   std::optional<MemberChecker> members_;  // of an open cluster
   std::optional<KeyChecker> keys_;        // with TestOptions::keys
   MemberChecker::Report of_members_;
+  CongestionCheck congestion_;
   std::vector<Element> elements_;
   std::vector<Node> nodes_;
   std::uint32_t live_;
