@@ -36,7 +36,8 @@ GRACE_SECONDS = int(re.findall(r"terminationGracePeriodSeconds: (\d+)", MANIFEST
 # Replicas and storage. A single replica cannot pass its disk to a replacement that runs at the same time.
 SCENARIOS = [(3, "kept disks"), (3, "memory"), (3, "discarded disks"), (1, "memory"), (1, "discarded disks")]
 NETWORK = ipaddress.ip_network("10.0.0.0/16")
-HOSTS_BYTES = 512
+HOSTS_BYTES = 8192
+REPLICAS_MAX = 100  # Their addresses fit into HOSTS_BYTES.
 FIRST_KEYS, KEYS_PER_STEP, KEYS_PER_COMMAND = 2000, 20, 1000
 SKIPPED = 77
 # The kernel kills all agents, and removes all links and mounts, when the first process of these namespaces exits.
@@ -257,12 +258,19 @@ def main() -> int:
     parser.add_argument("program", type=Path, help="the path of bruit-agent")
     parser.add_argument("--rollouts", type=int, default=10,
                         help="rollouts of three replicas; a single replica gets twice as many (default: 10)")
+    parser.add_argument("--replicas", type=int,
+                        help="roll out this many replicas instead, with one kind of storage after the other")
     parser.add_argument("--scenario", type=int, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.rollouts < 1:
         parser.error("--rollouts must be at least 1")
+    scenarios = SCENARIOS
+    if arguments.replicas is not None:
+        if not 2 <= arguments.replicas <= REPLICAS_MAX:
+            parser.error(f"--replicas must be from 2 to {REPLICAS_MAX}")
+        scenarios = [(arguments.replicas, storage) for replicas, storage in SCENARIOS if replicas > 1]
     if arguments.scenario is not None:
-        replicas, storage = SCENARIOS[arguments.scenario]
+        replicas, storage = scenarios[arguments.scenario]
         rollouts = arguments.rollouts * (2 if replicas == 1 else 1)
         return run_scenario(arguments.program.resolve(), replicas, storage, rollouts)
     os.environ["PATH"] += ":/usr/sbin:/sbin"
@@ -270,8 +278,10 @@ def main() -> int:
     if not shutil.which("unshare") or subprocess.run([*UNSHARE, "sh", "-c", trial], check=False).returncode:
         print("Skipped: this needs unshare, iproute2 and the permission to create network namespaces.")
         return SKIPPED
-    runs = [subprocess.Popen([*UNSHARE, sys.executable, "-B", *sys.argv, f"--scenario={index}"])
-            for index in range(len(SCENARIOS))]
+    commands = [[*UNSHARE, sys.executable, "-B", *sys.argv, f"--scenario={index}"] for index in range(len(scenarios))]
+    if arguments.replicas is not None:
+        return int(any([subprocess.call(command) for command in commands]))
+    runs = [subprocess.Popen(command) for command in commands]
     return int(any([run.wait() for run in runs]))
 
 
