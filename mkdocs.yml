@@ -36,6 +36,7 @@ nav:
       - Guides:
           - workbench/first-node.md
           - workbench/from-maelstrom.md
+          - workbench/usual-solutions.md
           - workbench/cpp/challenges.md
           - workbench/virtual-time.md
           - workbench/hunt.md

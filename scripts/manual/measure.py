@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Rerun measurements, and rewrite their sections of docs/benchmarks.md and bench/README.md.
+"""Rerun measurements, and rewrite their sections of docs/benchmarks.md and of other pages.
 
 A section is the text between `<!-- measured: NAME -->` and `<!-- end -->`. It is replaced only after its measurement
 has succeeded. The sections fidelity, hunt and speed need an idle machine, and example needs virtual time.
@@ -8,6 +8,7 @@ import argparse
 import csv
 import io
 import json
+import math
 import os
 import platform
 import re
@@ -30,6 +31,7 @@ DOCS = Path(__file__).resolve().parents[2] / "docs"
 RESULTS = DOCS.parent / "bench/results"
 BIN = "build/release/bin"  # the page shows this path, whatever --bin is
 LATENCY_LIMITS_MS = {"3d": (400, 600), "3e": (1000, 2000)}  # of the median and the maximum
+MESSAGE_LIMITS = {"3d": 30, "3e": 20}  # per operation
 Row = Sequence[str]
 
 
@@ -181,6 +183,58 @@ def faults(bench: Bench) -> list[str]:
     return [main_faults(results), f"`{command}`"]
 
 
+def overload(bench: Bench) -> list[str]:
+    command = "bruit sim --time-limit 120 {} --faults stall=3s --capacity {} --seeds " + bench.seeds(30)
+    rows = []
+    for load, flags, capacities in (("3d", "--challenge 3d", (700, 500, 300)), ("3e", "--challenge 3e", (400, 300)),
+                                    ("3d, members", "--challenge 3d --keys", (3000, 1500))):
+        calm = bench.rows(f"bruit sim --time-limit 120 {flags} --seed 0")[0]
+        for capacity in capacities:
+            runs = bench.rows(command.format(flags, capacity))
+            seconds = [float(run["late_after_last_heal_ms"]) / 1000 for run in runs]
+            rows.append([load, f"`{flags}`", f"{int(calm['server_messages']) / 120:,.0f}", f"{capacity:,}",
+                         f"{statistics.median(seconds):.1f} s, {max(seconds):.1f} s",
+                         f"{sum(each <= 60 for each in seconds)} of {len(runs)}"])
+    head = ["load", "flags", "steady messages/s", "capacity", "recovery: median, maximum", "within a minute"]
+    return [table(head, rows), f"`{command.format('FLAGS', 'CAPACITY')}`"]
+
+
+def summarise_baseline(runs: list[dict[str, str]], challenge: str) -> Row:
+    """Returns the cost, the two latencies, and how many runs are valid and within the limits of the challenge."""
+    median_limit, maximum_limit = LATENCY_LIMITS_MS.get(challenge, (math.inf, math.inf))
+    figures = [(float(run["msgs_per_op_servers"]), float(run["stable_median_ms"]), float(run["stable_max_ms"]))
+               for run in runs]
+    passed = sum(run["passed"] == "true" and float(run["msgs_per_op_all"]) < MESSAGE_LIMITS.get(challenge, math.inf)
+                 and median < median_limit and maximum < maximum_limit
+                 for run, (_, median, maximum) in zip(runs, figures))
+    costs, medians, maxima = zip(*figures)
+    verdict = "yes" if passed == len(runs) else f"in {passed} of {len(runs)} runs" if passed else "no"
+    return [f"{statistics.mean(costs):.2f}", milliseconds(statistics.mean(medians)), milliseconds(max(maxima)), verdict]
+
+
+BASELINE_HEAD = ["messages per operation", "median latency", "maximum latency"]
+BASELINE_METHOD = ". Messages and medians are means over the runs, and a maximum is that of the worst run"
+
+
+def usual_solutions(bench: Bench) -> list[str]:
+    command = "bruit sim --challenge {} --strategy {} --seeds " + bench.seeds(30)
+    rows = []
+    for challenge, strategy in (("3a", "flood"), ("3b", "flood"), ("3c", "reliable-flood"), ("3d", "reliable-flood"),
+                                ("3d", "tree"), ("3e", "batched-tree")):
+        source = f"../../src/bruit/core/strategies/{strategy.replace('-', '_')}.cpp"
+        runs = bench.rows(command.format(challenge, strategy))
+        rows.append([challenge, f"[`{strategy}`]({source})", *summarise_baseline(runs, challenge)])
+    return [table(["challenge", "strategy", *BASELINE_HEAD, "passes"], rows),
+            f"`{command.format('CHALLENGE', 'STRATEGY')}`{BASELINE_METHOD}"]
+
+
+def batch_timeouts(bench: Bench) -> list[str]:
+    command = "bruit sim --challenge 3e --strategy batched-tree --flush-interval {} --seeds " + bench.seeds(30)
+    rows = [[milliseconds(timeout), *summarise_baseline(bench.rows(command.format(f"{timeout}ms")), "3e")]
+            for timeout in (10, 25, 50, 100, 150, 200, 250, 300, 400, 500)]
+    return [table(["timeout", *BASELINE_HEAD, "passes 3e"], rows), f"`{command.format('TIMEOUT')}`{BASELINE_METHOD}"]
+
+
 def frontier(bench: Bench) -> list[str]:
     command = ("bruit sweep --challenge 3d --strategy flood,reliable-flood,tree,batched-tree,rounds"
                " --flush-interval 25ms,50ms,100ms,...,350ms"
@@ -256,9 +310,12 @@ def speed(bench: Bench) -> list[str]:
 # Each function returns its tables, and then the commands that produced them.
 SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
-    "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed,
+    "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
+    "usual-solutions": usual_solutions, "batch-timeouts": batch_timeouts,
 }
-EXPERIMENTS = {"delays", "batch-timeout"}  # these sections are in bench/README.md
+# All other sections are in docs/benchmarks.md.
+PAGES = {"delays": "bench/README.md", "batch-timeout": "bench/README.md",
+         "usual-solutions": "docs/workbench/usual-solutions.md", "batch-timeouts": "docs/workbench/usual-solutions.md"}
 
 
 def split_page(page: str, name: str) -> tuple[str, str]:
@@ -294,7 +351,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bruit-measure-") as scratch:
         bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
         for name in SECTIONS if "all" in options.sections else options.sections:
-            page = DOCS.parent / "bench/README.md" if name in EXPERIMENTS else DOCS / "benchmarks.md"
+            page = DOCS.parent / PAGES.get(name, "docs/benchmarks.md")
             try:
                 update(page, name, bench)
             except (MeasurementError, OSError) as error:
