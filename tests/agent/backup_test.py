@@ -161,6 +161,21 @@ class Backups(AgentTest):
         b.cli("export", "keys", "--force")
         self.assertIn("old", self.lines("keys")[0])
 
+    def test_only_an_export_is_replaced(self):
+        agent, file = self.agent(), self.directory / "target"
+        agent.call("SET", "new", 1)
+        for content in (b'{\n  "port": 80\n}\n', b'{"port":80}', b'{"level":"info"}\n' * 3, b"{% block %}", b"{",
+                        b'{"db":0,"host":"x"}\n', b'{"db":"main",', b'{"key":"k","value":"v"}\n', GOOD + b"my notes",
+                        GOOD + b'{"db":0}\n' + GOOD, b"\n", gzip.compress(GOOD)):
+            file.write_bytes(content)
+            ended = agent.cli("export", file, check=False)
+            self.assertEqual((ended.returncode, file.read_bytes()), (1, content))
+            self.assertIn("is not an export", ended.stderr)
+        for content in b"", GOOD, b"\xef\xbb\xbf\r\n" + GOOD[:-1] + b"\r\n", GOOD + GOOD[:-2], GOOD + GOOD[:3]:
+            file.write_bytes(content)
+            agent.cli("export", file)
+            self.assertEqual(json.loads(file.read_text())["key"], "new")
+
     def test_an_interrupted_import_says_that_it_is_incomplete(self):
         host = Host(self)
         agent = self.agent(environment=host.environment)

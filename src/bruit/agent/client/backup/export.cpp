@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <filesystem>
-#include <fstream>
 #include <span>
 #include <stdexcept>
 #include <vector>
 
 #include "bruit/agent/client/backup/export_file.h"
+#include "bruit/agent/client/backup/import_file.h"
 #include "bruit/agent/client/backup/key_line.h"
 #include "bruit/agent/client/backup/progress.h"
 #include "bruit/agent/client/key_mirror.h"
@@ -27,12 +27,10 @@ constexpr std::size_t keys_per_transaction = 8;
 // socket holds could then block both.
 constexpr std::size_t request_bytes_max = 16 * kibibyte;
 
-// Returns nothing unless the path is a regular file with content.
-std::optional<char> first_byte_of(const std::string& path) {
+bool is_file_with_content(const std::string& path) {
   std::error_code ignored;
-  char first = 0;
-  const bool is_file = path != "/dev/stdout" && std::filesystem::is_regular_file(path, ignored);
-  return is_file && std::ifstream(path).get(first) ? std::optional(first) : std::nullopt;
+  return path != "/dev/stdout" && std::filesystem::is_regular_file(path, ignored) &&
+         std::filesystem::file_size(path, ignored) > 0;
 }
 
 void check_target(const std::string& path) {
@@ -43,7 +41,7 @@ void check_target(const std::string& path) {
     throw std::runtime_error(
         fmt::format("\"{}\" would be the name of the file. Select keys with --match", path));
   }
-  if (first_byte_of(path).value_or('{') != '{') {
+  if (is_file_with_content(path) && !ImportFile(path).is_export()) {
     throw std::runtime_error(
         fmt::format("{} exists, and is not an export. Choose another name, or add --force", path));
   }
@@ -73,7 +71,7 @@ class Exporter {
         progress.update(count_);
       } while (cursor != "0");
     }
-    if (count_ == 0 && !options_.is_forced && first_byte_of(options_.file)) {
+    if (count_ == 0 && !options_.is_forced && is_file_with_content(options_.file)) {
       throw std::runtime_error(
           fmt::format("there are no keys to export, so {} stays as it is. Add --force to empty it",
                       options_.file));

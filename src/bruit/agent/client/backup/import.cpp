@@ -20,6 +20,7 @@ namespace {
 std::size_t check_all(ImportFile& file) {
   Progress progress("checked", 0);
   std::size_t count = 0;
+  file.rewind();
   try {
     while (file.next()) progress.update(++count);
   } catch (const std::runtime_error& error) {

@@ -29,6 +29,11 @@ constexpr auto foreign_starts = std::to_array<std::pair<std::string_view, std::s
     {"SQLite format", "is a journal. Only the output of `bruit-agent export` can be imported"},
 });
 
+bool is_start_of_key_line(std::string_view line) {
+  constexpr std::string_view start = R"({"db":)";
+  return line.starts_with(start) || start.starts_with(line);
+}
+
 }  // namespace
 
 ImportFile::ImportFile(const std::string& path)
@@ -42,7 +47,17 @@ ImportFile::ImportFile(const std::string& path)
   } else {
     copy_to_temporary_file();
   }
-  rewind();
+}
+
+bool ImportFile::is_export() {
+  bool has_key = false;
+  try {
+    rewind();
+    while (next()) has_key = true;
+    return has_key;
+  } catch (const std::runtime_error&) {
+    return has_key && is_cut_off_;
+  }
 }
 
 void ImportFile::copy_to_temporary_file() {
@@ -108,6 +123,7 @@ std::optional<std::string_view> ImportFile::next_line() {
   const std::string_view line = std::string_view(buffer_).substr(consumed_, size);
   consumed_ += size + (has_end ? 1 : 0) + (has_both ? 1 : 0);
   ++line_;
+  is_cut_off_ = !has_end && is_start_of_key_line(line);
   return line;
 }
 

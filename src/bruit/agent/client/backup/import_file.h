@@ -20,8 +20,13 @@ class ImportFile {
   // An empty path stands for standard input.
   explicit ImportFile(const std::string& path);
 
+  // Whether the file has keys and nothing else. Its last line may be cut off, as that of a failed
+  // export is. It reads the whole file, and does not throw.
+  bool is_export();
+
   // Returns nothing at the end.
   std::optional<SavedKey> next();
+  // It precedes the first next().
   void rewind();
   // Of the latest key.
   std::size_t line() const { return line_; }
@@ -41,6 +46,7 @@ class ImportFile {
   std::string buffer_;
   std::size_t consumed_ = 0;
   std::size_t line_ = 0;
+  bool is_cut_off_ = false;  // the latest line starts as one of `export` does, but has no end
 };
 
 }  // namespace bruit::agent
