@@ -96,11 +96,11 @@ spec:
               containerPort: 6379
             - name: metrics
               containerPort: 7411
-          # The memory covers twice the default of --map-bytes, the log and the buffers.
+          # The memory covers three times the default of --key-bytes, the log and the buffers.
           resources:
             requests:
               cpu: 100m
-              memory: 768Mi
+              memory: 1Gi
           readinessProbe:
             httpGet:
               path: /ready
@@ -133,12 +133,17 @@ spec:
               mountPath: /var/lib/bruit-agent
             - name: socket
               mountPath: /run/bruit-agent
+            # `bruit-agent import -` keeps a copy of its input here, which would otherwise take memory.
+            - name: tmp
+              mountPath: /tmp
       volumes:
         - name: secret
           secret:
             secretName: bruit-agent
             defaultMode: 0440
         - name: socket
+          emptyDir: {}
+        - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

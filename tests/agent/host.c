@@ -1,4 +1,4 @@
-// A preloaded library that stands in for the clocks, the disk, the resolver and the hypervisor of
+// A preloaded library that stands in for the clocks, disk, memory, resolver and hypervisor of
 // one agent. Files in the directory $BRUIT_TEST_HOST control it; host.py writes them.
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -11,7 +11,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -84,6 +86,13 @@ ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
 
 ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
   return is_disk_full(file, offset + (long)size) ? -1 : REAL(pwrite64)(file, bytes, size, offset);
+}
+
+// With "no_reserved_pages" the agent is in a container that may use none of the host's huge pages.
+// The kernel would grant the mapping, and send the signal at the first access.
+void* mmap(void* address, size_t size, int protection, int flags, int file, off_t offset) {
+  if ((flags & MAP_HUGETLB) != 0 && control("no_reserved_pages")) raise(SIGBUS);
+  return (void*)syscall(SYS_mmap, address, size, protection, flags, file, offset);
 }
 
 static int list_members(const char* port, const struct addrinfo* hints, struct addrinfo** found) {

@@ -19,6 +19,14 @@ namespace {
 constexpr int status_not_executable = 126;
 constexpr int status_not_found = 127;
 
+Descriptor open_temporary_file() {
+  std::FILE* const stream = std::tmpfile();
+  if (stream == nullptr) return open_memory_file();
+  Descriptor file(::dup(::fileno(stream)));
+  std::fclose(stream);
+  return file;
+}
+
 // Returns a descriptor from which `input` can be read: a pipe if it fits, else a temporary file.
 Descriptor open_input(std::string_view input) {
   std::array<int, 2> ends{};
@@ -28,10 +36,7 @@ Descriptor open_input(std::string_view input) {
   if (::fcntl(writer.get(), F_SETFL, O_NONBLOCK) == 0 && write_whole(writer.get(), input)) {
     return reader;
   }
-  std::FILE* const stream = std::tmpfile();
-  if (stream == nullptr) return Descriptor();
-  Descriptor file(::dup(::fileno(stream)));
-  std::fclose(stream);
+  Descriptor file = open_temporary_file();
   const bool is_ready =
       file.is_open() && write_whole(file.get(), input) && ::lseek(file.get(), 0, SEEK_SET) == 0;
   return is_ready ? std::move(file) : Descriptor();

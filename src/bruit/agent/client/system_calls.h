@@ -1,6 +1,7 @@
 // What the clients need around system calls: owned descriptors, whole writes and error messages.
 #pragma once
 
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,6 +19,16 @@ using platform::Descriptor;
 inline bool write_whole(int descriptor, std::string_view bytes) {
   return bytes.empty() ||
          std::cmp_equal(::write(descriptor, bytes.data(), bytes.size()), bytes.size());
+}
+
+// Returns a file without a name in memory, which also works in a container whose root is read-only.
+// The descriptor is closed if the system has no such files.
+inline Descriptor open_memory_file() {
+#ifdef MFD_CLOEXEC
+  return Descriptor(::memfd_create("bruit-agent", 0));
+#else
+  return Descriptor();
+#endif
 }
 
 inline std::string last_error() { return std::generic_category().message(errno); }

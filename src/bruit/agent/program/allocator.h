@@ -1,9 +1,13 @@
 // The settings of the memory allocator, if the agent is built with mimalloc.
 #pragma once
 
+#include "bruit/mesh/options.h"
+
 namespace bruit::agent {
 
-// Called before an agent starts.
-void tune_allocator();
+// Asks for transparent huge pages for the memory that a member with these options needs. The
+// lookup of a key among millions otherwise misses the TLB three times. It is called before an
+// agent starts, and does nothing if the environment has MIMALLOC_LARGE_OS_PAGES.
+void tune_allocator(const mesh::Options& options);
 
 }  // namespace bruit::agent

@@ -219,8 +219,9 @@ class CommandLine {
                                                         : CLI::MultiOptionPolicy::TakeLast);
     }
     command->callback([this] {
-      tune_allocator();
-      run_daemon(load_config(flags_, path_of("--config", config_file_)));
+      const Config config = load_config(flags_, path_of("--config", config_file_));
+      tune_allocator(config.mesh);
+      run_daemon(config);
     });
   }
 

@@ -62,12 +62,17 @@ bool ImportFile::is_export() {
 
 void ImportFile::copy_to_temporary_file() {
   const char* const named = std::getenv("TMPDIR");
-  const std::string directory = named != nullptr && *named != '\0' ? named : "/tmp";
+  const bool is_named = named != nullptr && *named != '\0';
+  const std::string directory = is_named ? named : "/tmp";
   const std::string action = fmt::format("use {} ($TMPDIR) for a copy of", directory);
   std::string name = directory + "/bruit-import-XXXXXX";
   Descriptor copy(::mkstemp(name.data()));
+  if (copy.is_open()) {
+    ::unlink(name.c_str());
+  } else if (!is_named) {
+    copy = open_memory_file();
+  }
   if (!copy.is_open()) fail(action);
-  ::unlink(name.c_str());
   while (read_more() > 0) {
     // A second write names the cause of a short one.
     const auto size = ::write(copy.get(), buffer_.data(), buffer_.size());
