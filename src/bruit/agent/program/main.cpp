@@ -39,8 +39,8 @@ constexpr const char* program_footer =
 
 constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
---key-file is key-file and BRUIT_AGENT_KEY_FILE. A flag overrides the variable,
-which overrides the file. SIGHUP reloads the secret and the password. SIGTERM
+--data-dir is data-dir and BRUIT_AGENT_DATA_DIR. A flag overrides the variable,
+which overrides the file. SIGHUP reloads the secret and the passwords. SIGTERM
 stops the agent. One with a data directory stays in the cluster, unless it has
 --leave-on-stop.)";
 

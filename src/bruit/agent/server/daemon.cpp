@@ -4,21 +4,21 @@
 #include <sys/resource.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/signal_set.hpp>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <stdexcept>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "bruit/agent/protocol/text.h"
 #include "bruit/agent/server/handover.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/monitoring/metrics_endpoint.h"
 #include "bruit/agent/server/monitoring/supervisor.h"
+#include "bruit/agent/server/password_file.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/mesh/executor.h"
 
@@ -35,23 +35,11 @@ void warn_if_public(const std::filesystem::path& file) {
       fmt::format("the secret in {0} is world-readable. Run: chmod o-rwx {0}", file.string()));
 }
 
-std::string read_password(const std::string& path) {
+std::vector<std::string> load_passwords(const std::string& path) {
   if (path.empty()) return {};
-  std::ifstream file(path, std::ios::binary);
-  std::array<char, kibibyte + 1> bytes{};
-  file.read(bytes.data(), bytes.size());
-  if (!file.is_open() || file.bad()) {
-    throw std::runtime_error(fmt::format("cannot read the password file {}: {}", path,
-                                         std::generic_category().message(errno)));
-  }
-  const std::string_view text(bytes.data(), static_cast<std::size_t>(file.gcount()));
-  const std::string_view password = trimmed(without_byte_order_mark(text));
-  if (password.empty() || text.size() > kibibyte || one_line(password) != password) {
-    throw std::runtime_error(fmt::format(
-        "the password file {} must hold one line of UTF-8, of at most {} bytes", path, kibibyte));
-  }
+  std::vector<std::string> passwords = read_passwords(path);
   warn_if_public(path);
-  return std::string(password);
+  return passwords;
 }
 
 // Raises the limit of open files, and returns how many clients fit beside the peers and the
@@ -76,12 +64,12 @@ class Daemon {
  public:
   // The listeners open first, so that an agent with a wrong setting never joins the cluster.
   explicit Daemon(Config config) : config_(std::move(config)) {
-    const std::string password = read_password(config_.password_file);
+    const std::vector<std::string> passwords = load_passwords(config_.password_file);
     config_.clients_max = fit_clients(config_.clients_max);
     config_.mesh.log = log_event;
-    open_listeners(!password.empty());
+    open_listeners(!passwords.empty());
     mesh_.emplace(mesh::start_on(context_, config_.mesh));
-    server_.emplace(context_, *mesh_, config_).set_password(password);
+    server_.emplace(context_, *mesh_, config_).set_passwords(passwords);
     metrics_.emplace(*server_);
     warn_if_public(config_.mesh.key_file);
   }
@@ -181,8 +169,10 @@ class Daemon {
     });
     if (config_.password_file.empty()) return;
     attempt("password", [&] {
-      server_->set_password(read_password(config_.password_file));
-      log_event(LogLevel::info, "reloaded the password");
+      const std::vector<std::string> passwords = load_passwords(config_.password_file);
+      server_->set_passwords(passwords);
+      log_event(LogLevel::info,
+                fmt::format("reloaded the password file. Passwords: {}", passwords.size()));
     });
   }
 

@@ -42,13 +42,17 @@ Server::Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config
           [this](const mesh::Value&) { schedule_delivery(); },
           [this](const mesh::Gap&) { schedule_delivery(); })) {}
 
-void Server::set_password(std::string_view password) {
-  password_digest_ = password.empty() ? "" : digest_of(password);
+void Server::set_passwords(const std::vector<std::string>& passwords) {
+  std::vector<std::string> digests(passwords.size());
+  std::ranges::transform(passwords, digests.begin(), digest_of);
+  password_digests_ = std::move(digests);
 }
 
 bool Server::is_password(std::string_view text) const {
-  return has_password() && ::CRYPTO_memcmp(digest_of(text).data(), password_digest_.data(),
-                                           password_digest_.size()) == 0;
+  const std::string given = digest_of(text);
+  return std::ranges::count_if(password_digests_, [&](const std::string& digest) {
+           return ::CRYPTO_memcmp(given.data(), digest.data(), digest.size()) == 0;
+         }) > 0;
 }
 
 void Server::accept(Socket socket, bool is_tcp) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "bruit/agent/server/channels.h"
 #include "bruit/agent/server/command_counts.h"
@@ -36,10 +37,10 @@ class Server {
  public:
   Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config);
 
-  // An empty password means that there is none.
-  void set_password(std::string_view password);
-  bool has_password() const { return !password_digest_.empty(); }
-  // The time that this takes does not depend on the password.
+  // A client may give any of them. Clients that have authenticated stay connected.
+  void set_passwords(const std::vector<std::string>& passwords);
+  bool has_password() const { return !password_digests_.empty(); }
+  // The time that this takes does not depend on the content of the passwords.
   bool is_password(std::string_view text) const;
 
   // Clients of the Unix socket need no password, since file permissions admit them.
@@ -75,7 +76,7 @@ class Server {
   mesh::Mesh& mesh_;
   bool has_mesh_ = true;
   const Config& config_;
-  std::string password_digest_;
+  std::vector<std::string> password_digests_;
   ClientCounters counters_;
   CommandCounts command_counts_;
   std::unordered_map<const Session*, std::shared_ptr<Session>> sessions_;
