@@ -295,6 +295,31 @@ class Others(AgentTest):
         follower.join(PATIENCE)
 
     @unittest.skipUnless(redis, "redis-py is missing")
+    def test_a_cache_with_announcements_outlasts_a_restart_of_its_agent(self):
+        code, cache = {}, dict.fromkeys([b"before", b"during", b"untouched"], b"old")
+        exec(recipe("agent/recipes.md", "announcements"), code)
+        (self.directory / "agent.toml").write_text(recipe("agent/recipes.md", "restart window"))
+        a, b = self.cluster("ab", "--config", "agent.toml")
+        writer = self.python_client(a)
+
+        def listen(client):
+            with contextlib.suppress(redis.ConnectionError):
+                code["listen"](client, cache)
+
+        for key, is_down in (b"before", False), (b"during", True):
+            code["write"](writer, key, "new")
+            if is_down:
+                b.start()
+                b.wait_for_status(ready=True)
+            listener = threading.Thread(target=listen, args=[self.python_client(b)], daemon=True)
+            listener.start()
+            wait_for(lambda: key not in cache, "the announcement")
+            self.assertEqual(b.call("GET", key), "new")
+            b.stop()
+            listener.join(PATIENCE)
+        self.assertEqual(list(cache), [b"untouched"])
+
+    @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_count_is_the_sum_of_one_key_per_host(self):
         code = {}
         exec(recipe("agent/recipes.md", "count"), code)

@@ -114,9 +114,12 @@ void Engine::start() {
   const core::Member::Options options = member_options(restored);
   std::optional<core::Member::Stored> stored;
   if (directory_) stored = {restored.entries, &restored.state, &restored.keys};
+  const Duration window = options_.restart_window;
+  if (window > Duration::zero()) restored.feed.backdate_start(window);
   member_ = std::make_unique<core::Member>(options, stored, std::move(restored.feed), now);
   feed_ = std::make_unique<TopicFeed>(member_->feed());
-  reporter_ = std::make_unique<Reporter>(options_, *member_, counters_, now);
+  reporter_ =
+      std::make_unique<Reporter>(options_, *member_, counters_, options.roster.stored.empty(), now);
   for (const core::roster::Record& record : options.roster.stored) {
     if (record.member == member_->self()) transport_->expect_silence(record.address);
   }
@@ -126,6 +129,8 @@ void Engine::start() {
   settle_member({});
   member_->trim_feed(member_now());
   feed_->update(member_->readable_end());
+  // The window opens only now, because restoring a large journal could use it up.
+  if (window > Duration::zero()) feed_->open_restart_window(member_now() + window);
   request_settle();
 }
 

@@ -307,6 +307,11 @@ Cursor Mesh::end() const {
       [](Engine& engine) { return engine.feed().cursor_at(engine.feed().feed().end() - 1); });
 }
 
+Cursor Mesh::subscription_start() const {
+  return driver_->call(
+      [](Engine& engine) { return engine.feed().cursor_at(engine.feed().position_of_now() - 1); });
+}
+
 void Mesh::set_subscriber_count(std::string_view topic, std::uint32_t count, Space space) {
   driver_->call([&](Engine& engine) { engine.set_subscriber_count(space, topic, count); });
 }

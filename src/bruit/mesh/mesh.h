@@ -37,6 +37,7 @@ struct Cursor {
   // Before the oldest retained value. What was dropped earlier is not reported as a gap.
   static constexpr Cursor oldest() { return {}; }
   // After everything that the member holds at the time of the call. It also leaves out history.
+  // Shortly after a start, Options::restart_window moves it back.
   static constexpr Cursor now() {
     return {std::numeric_limits<std::uint64_t>::max(), std::numeric_limits<std::uint64_t>::max()};
   }
@@ -56,7 +57,7 @@ struct Value {
   MemberId publisher = 0;
   std::uint64_t incarnation = 0;
   std::uint64_t sequence = 0;
-  bool is_history = false;  // published before this member started
+  bool is_history = false;  // published before this member started, less Options::restart_window
   Space space = 0;
 };
 
@@ -246,6 +247,9 @@ class Mesh {
   Cursor start() const;
   // The cursor after everything that the member holds.
   Cursor end() const;
+  // The cursor for which Cursor::now() stands: end(), or an earlier one while
+  // Options::restart_window lasts. Read from it with ReadOptions::skip_history.
+  Cursor subscription_start() const;
 
   // Sets the number of subscribers of `topic` that this member reports, such as the clients that it
   // serves. It is zero at the start, and subscribe() does not change it.

@@ -105,6 +105,11 @@ struct Options {
   // Status::is_isolated is set when no other member was heard for this long. An idle member then
   // probes the others four times as often. From 1 second to 1 day, or zero for no limit.
   Duration isolation_max{};
+  // Makes a restart look like a short partition to readers from Cursor::now(). A reader that begins
+  // within this time after the Mesh was constructed starts with the retained values that were
+  // published up to this long before the member started. It may get values again that the previous
+  // process has delivered. Up to 1 day; zero turns it off.
+  Duration restart_window{};
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh::detail {
@@ -99,6 +100,13 @@ std::size_t TopicFeed::length(Space space, std::string_view topic) const {
 
 // --- Finding a reader's items ---
 
+std::uint64_t TopicFeed::position_of_now() const {
+  if (member_now() >= restart_window_end_) return feed_.end();
+  history_end_ = std::max(history_end_, feed_.first());
+  while (history_end_ < feed_.end() && feed_.at(history_end_).is_history) ++history_end_;
+  return history_end_;
+}
+
 TopicFeed::Place TopicFeed::open(std::string_view topic, const ReadOptions& options) const {
   Place place{feed_.open_from_now(), options.space};
   if (topic != all_topics) {
@@ -111,7 +119,10 @@ TopicFeed::Place TopicFeed::open(std::string_view topic, const ReadOptions& opti
     if (options.until < cursor_at(first_ - 1)) place.end = 0;
   }
   const Cursor cursor = options.after;
-  if (cursor == Cursor::now()) return place;
+  if (cursor == Cursor::now()) {
+    place.position = position_of_now();
+    return place;
+  }
   core::Feed::Reader& reader = place;
   reader = feed_.open({cursor.run, cursor.position});
   const auto run = std::ranges::lower_bound(runs_, cursor.run, {}, &core::Feed::Run::number);

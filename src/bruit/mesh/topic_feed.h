@@ -14,6 +14,7 @@
 
 #include "bruit/core/feed/feed.h"
 #include "bruit/core/fifo.h"
+#include "bruit/core/time.h"
 #include "bruit/mesh/drop_record.h"
 #include "bruit/mesh/mesh.h"
 
@@ -35,6 +36,12 @@ class TopicFeed {
 
   // Follows every change of the feed. Readers stop before the position `readable_end`.
   void update(std::uint64_t readable_end);
+
+  // Until member_now() reaches `end`, Cursor::now() stands before the first item that is not
+  // history.
+  void open_restart_window(core::Time end) { restart_window_end_ = end; }
+  // The position at which a reader from Cursor::now() begins. Takes amortised constant time.
+  std::uint64_t position_of_now() const;
 
   Place open(std::string_view topic, const ReadOptions& options) const;
   // Passes the reader's next value or gap to its callback, if that is not empty. Returns false if
@@ -83,6 +90,8 @@ class TopicFeed {
   std::uint64_t readable_end_;
   std::vector<core::Feed::Run> runs_;  // also those that the feed has forgotten since the start
   mutable DropRecord drops_;           // by label; reading makes it more exact
+  core::Time restart_window_end_ = core::Time::min();
+  mutable std::uint64_t history_end_ = 0;  // every retained item before this position is history
   Topics topics_;
   Positions gaps_;
   core::Fifo<Topics::value_type*> topic_of_;  // of each item of the feed; null for a gap

@@ -64,16 +64,14 @@ class Subscriber {
 
   // Returns false at a gap that no command handles.
   bool handle_next_batch(Connection& connection) {
-    if (!cursor_ && is_from_now_) {
-      skips_history_ = true;
-      advance(id_of(checked(connection.call({"BRUIT", "CURSOR", "END"}))));
-    }
+    const bool begins_now = !cursor_ && is_from_now_;
+    if (begins_now) skips_history_ = true;
     // The first read from the start names no position, since a busy log would overtake that at
     // once.
     const Reply reply = checked(
         connection.call({"XREAD", "EXTENDED", skips_history_ ? "NOHISTORY" : "HISTORY", "COUNT",
                          "256", "BLOCK", cursor_ ? "1000" : "1", "STREAMS", options_.topic,
-                         StreamIdText(cursor_.value_or(StreamId{})).view()}));
+                         begins_now ? "$" : StreamIdText(cursor_.value_or(StreamId{})).view()}));
     if (reply.elements.size() != 1 || reply.elements[0].elements.size() != 3) {
       fail_unexpected_reply();
     }

@@ -95,6 +95,13 @@ void set_key_wait_max(Config& config, Text text) {
   }
 }
 
+void set_restart_window(Config& config, Text text) {
+  config.mesh.restart_window = duration_value(text);
+  if (config.mesh.restart_window > std::chrono::hours(24)) {
+    throw std::invalid_argument("expected a duration of at most 24h");
+  }
+}
+
 constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
@@ -161,6 +168,10 @@ constexpr auto settings = std::to_array<Setting>({
     {"max-clients", "Clients", "N", "10000", "Refuse clients beyond this number", set_clients_max},
     {"client-timeout", "Clients", "DURATION", "30s",
      "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
+    {"restart-window", "Clients", "DURATION", "",
+     "For this long after a start, begin new subscriptions with the messages from up to this long "
+     "before the start (default: 0)",
+     set_restart_window},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},
     {"metrics-listen", "Clients", "HOST:PORT", "", "Serve /metrics and /ready at this address",

@@ -107,6 +107,11 @@ void Channels::add(Session& session, Kind kind, std::string_view name) {
   subscribers_.insert(&session);
   const bool is_added = names_of(session, kind).emplace(name).second;
   if (is_added && kind != Kind::shard) server_.keyspace_events().on_subscribed(name);
+  if (is_added) {
+    Subscriptions& all = session.state().subscriptions;
+    all.replay.add(server_.mesh(), kind == Kind::shard ? shard_space : channel_space, name,
+                   kind == Kind::pattern, delivered_, all.behind);
+  }
   if (kind != Kind::pattern) {
     index_of(kind)[std::string(name)].insert(&session);
     return report_count(kind, name);
@@ -205,13 +210,23 @@ void Channels::catch_up(Session& session) {
           behind = value.cursor;
           ++count;
         },
-        [&](const mesh::Gap&) { disconnect_at_gap(session); });
+        [&](const mesh::Gap& gap) {
+          if (is_stopped()) return;
+          // A disconnection at a gap from before the subscription would recur at each attempt.
+          const bool is_earlier = gap.reason == mesh::GapReason::missed &&
+                                  session.state().subscriptions.replay.covers(gap.cursor);
+          if (!is_earlier) return disconnect_at_gap(session);
+          ++server_.counters().reader_gaps;
+          behind = gap.cursor;
+          ++count;
+        });
     if (count < chunk_size && !is_stopped()) behind.reset();
   }
 }
 
 void Channels::send_missed(Session& session, const mesh::Value& value) {
   for_each_match(value.space, value.topic, [&](const std::string* pattern, const auto& sessions) {
+    if (session.state().subscriptions.replay.repeats(value, pattern)) return;
     if (sessions.contains(&session)) write_message(session, pattern, value, message_of(value));
   });
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bruit/agent/protocol/request_parser.h"
+#include "bruit/agent/server/replay.h"
 #include "bruit/agent/server/topic_map.h"
 #include "bruit/mesh/mesh.h"
 
@@ -24,6 +25,7 @@ struct Subscriptions {
   // Set while the client reads too slowly to be sent values as they arrive: the last value that it
   // was sent. Its requests wait until it has caught up.
   std::optional<mesh::Cursor> behind;
+  Replay replay;
 
   bool empty() const { return topics.empty() && patterns.empty() && shards.empty(); }
 };

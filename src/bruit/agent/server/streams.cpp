@@ -51,7 +51,10 @@ Arguments parse_xread_options(Arguments rest, ReadRequest& request) {
   throw CommandError(syntax_error);
 }
 
-ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::Cursor end) {
+// "$" stands for `start` until the client has read entries of the topic from there, and then for
+// `end`. A client that always sends "$" would otherwise spin on the messages of --restart-window.
+ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::Cursor start,
+                        mesh::Cursor end) {
   ReadRequest request;
   const Arguments rest = parse_xread_options(arguments.subspan(1), request);
   if (rest.size() % 2 != 0) {
@@ -62,8 +65,9 @@ ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::C
   for (std::size_t index = 0; index < rest.size() / 2; ++index) {
     const std::string_view topic = topic_argument(rest[index]);
     const std::string_view id = rest[rest.size() / 2 + index];
-    const mesh::Cursor after = id == "$" ? end : after_argument(id);
     const auto last = reader.from_now.find(topic);
+    const mesh::Cursor now = last == reader.from_now.end() ? start : end;
+    const mesh::Cursor after = id == "$" ? now : after_argument(id);
     const bool is_from_now = id == "$" || (last != reader.from_now.end() && last->second == after);
     request.streams.push_back({.topic = std::string(topic),
                                .after = after,
@@ -91,7 +95,8 @@ void write_streams(Session& session, FoundStreams found, bool is_extended) {
 void Streams::xread(Session& session, Arguments arguments) {
   const ClientState& state = session.state();
   const mesh::Cursor end = std::min(server_.mesh().end(), state.visible_end);
-  ReadRequest request = parse_xread(arguments, state.reader, end);
+  const mesh::Cursor start = std::min(server_.mesh().subscription_start(), end);
+  ReadRequest request = parse_xread(arguments, state.reader, start, end);
   const bool may_block = request.block && !state.is_executing;
   if (!try_reply(session, request, !may_block)) block(session, std::move(request));
 }

@@ -63,6 +63,11 @@ void Feed::forget_empty_runs() {
   }
 }
 
+void Feed::backdate_start(Duration window) {
+  started_ -= window;
+  for (Item& item : items_) item.is_history = item.born < started_;
+}
+
 void Feed::append(const Outbox& outbox, Time now) {
   const auto born = [now](const std::vector<Duration>& ages, std::size_t index) {
     return index < ages.size() ? now - ages[index] : now;

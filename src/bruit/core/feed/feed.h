@@ -14,7 +14,7 @@
 //             run resumes at that end, so a reader can see a value again. Origin and sequence
 //             number identify the repeat.
 // F5 History  A reader "from now" skips values that were published before this run started, and
-//             gaps that hold only such values.
+//             gaps that hold only such values. backdate_start() moves that time back.
 // F6 Merge    Adjacent gaps of one outbox become one item. Its origin is the default, and its range
 //             starts at zero and has the size of all of them, unless one has an unknown size.
 #pragma once
@@ -82,6 +82,10 @@ class Feed {
   // `run` comes from new_run(), and is above every stored run.
   Feed(const Retention& retention, std::uint64_t run, Time now);
   Feed(const Retention& retention, std::uint64_t run, Time now, Stored stored);
+
+  // Lets history (F5) end `window` before the start of this run, also among the stored items. It
+  // precedes the first append() of an outbox.
+  void backdate_start(Duration window);
 
   // Adds the deliveries and gaps of `outbox`, which must not be passed twice.
   void append(const Outbox& outbox, Time now);
