@@ -38,6 +38,17 @@ class Order(AgentTest):
     def test_an_announcement_follows_the_writes_before_a_restart(self):
         self.assertEqual(self.announce_while_apart(restarts=True)[1], 0)
 
+    def test_a_join_without_a_fault_warns_of_no_loss(self):
+        link = SlowLink(self, bytes_per_second=1_000_000)
+        a = self.agent("a", "--advertise", link.address, "--retain-bytes", "64KiB")
+        link.forward_to(a.port)
+        keys = numbered("page", 500)
+        a.client().pipeline([words for key in keys for words in (("SET", key, NEW[:4000]), ("PUBLISH", "t", key))])
+        b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address)
+        b.wait_for_status(ready=True, key_waits_abandoned_total=0)
+        self.assertGreater(min(b.status()["key_waits_total"], b.status()["gaps_total"]), 0)
+        self.assertNotRegex(b.log.read_text(), " warning (?!not ready)")
+
     def test_a_limit_of_zero_turns_the_order_off(self):
         b, stale = self.announce_while_apart("--max-key-wait", "0")
         self.assertGreater(stale, 0)

@@ -36,10 +36,11 @@ std::chrono::system_clock::time_point join_time(const Record& record) {
 }  // namespace
 
 Reporter::Reporter(const Options& options, const core::Member& member, Counters& counters,
-                   core::Time now)
+                   bool is_new, core::Time now)
     : options_(options),
       member_(member),
       counters_(counters),
+      is_new_(is_new),
       started_(now),
       reported_self_(member.self()) {
   for (const Record& record : member.node().records(now)) {
@@ -55,7 +56,7 @@ void Reporter::report(const core::Member::Output& output, core::Time now) {
   report_isolation(now);
   for (const core::Stall& stall : output.stalls) report_stall(stall);
   for (const core::Member::Event event : output.events) report_event(event);
-  if (!output.outbox.gaps.empty()) report_gaps(output.outbox.gaps, now);
+  if (!output.outbox.gaps.empty()) report_gaps(output.outbox, now);
   if (member_.node().revision() != reported_revision_) report_roster(now);
   if (member_.node().address_sharers() != reported_sharers_) report_shared_address();
   report_journal();
@@ -91,7 +92,9 @@ void Reporter::report_event(core::Member::Event event) {
                    format_member_id(member_.self().bits()) + ".");
 }
 
-void Reporter::report_gaps(const std::vector<core::Gap>& gaps, core::Time now) {
+void Reporter::report_gaps(const core::Outbox& outbox, core::Time now) {
+  const std::vector<core::Gap>& gaps = outbox.gaps;
+  const auto precedes_start = [&](Duration age) { return now - age < started_; };
   const core::Gap* unknown = nullptr;
   for (std::size_t i = 0; i < gaps.size(); ++i) {
     if (i == 0 || gaps[i].position != gaps[i - 1].position) ++counters_.gaps;
@@ -107,12 +110,18 @@ void Reporter::report_gaps(const std::vector<core::Gap>& gaps, core::Time now) {
                  "The member " + format_member_id(unknown->origin.node.bits()) +
                      " may have given the same numbers to different messages, as a virtual machine "
                      "does that is reverted while it runs. Subscribers get a gap.");
+  } else if (is_new_ &&
+             std::cmp_equal(std::ranges::count_if(outbox.gap_ages, precedes_start), gaps.size())) {
+    if (std::exchange(has_logged_first_gap_, true)) return;
+    options_.log(LogLevel::info,
+                 "The peers dropped messages from before this member joined, so a subscriber that "
+                 "reads from the start gets a gap.");
   } else if (now >= gap_logged_at_ + std::chrono::seconds(10)) {
     gap_logged_at_ = now;
     options_.log(
         LogLevel::warning,
         "The peers dropped messages before this member received them, so subscribers get a "
-        "gap. Unless this member is new, consider a larger retention.");
+        "gap. Consider a larger retention.");
   }
 }
 
@@ -184,20 +193,22 @@ std::uint64_t Reporter::LoggedCount::take_rise(std::uint64_t latest, core::Time 
 
 std::uint64_t Reporter::abandoned_fences() const {
   const core::Fences::Figures& fences = member_.fences().figures();
-  return fences.abandoned + fences.shortened;
+  return fences.abandoned - fences.abandoned_while_loading + fences.shortened;
 }
 
 void Reporter::report_keys(core::Time now) {
+  const std::uint64_t while_loading = member_.fences().figures().abandoned_while_loading;
+  if (!member_.keys().is_readable() && abandoned_while_loading_.take_rise(while_loading, now) > 0) {
+    options_.log(LogLevel::info,
+                 "Messages do not wait for keys while this member is loading those.");
+  }
   if (const auto count = abandoned_.take_rise(abandoned_fences(), now)) {
-    // While the member is loading, its subscribers read no keys at all.
-    const bool is_loading = !member_.keys().is_readable();
-    options_.log(is_loading ? LogLevel::info : LogLevel::warning,
-                 is_loading ? "Messages do not wait for keys while this member is loading those."
-                            : "Messages were delivered before the keys that their publisher had "
-                              "written earlier (waits given up: " +
-                                  std::to_string(count) +
-                                  "), so subscribers may have read old keys. Check the links and "
-                                  "this member's disk, or raise --max-key-wait.");
+    options_.log(LogLevel::warning,
+                 "Messages were delivered before the keys that their publisher had written "
+                 "earlier (waits given up: " +
+                     std::to_string(count) +
+                     "), so subscribers may have read old keys. Check the links and this member's "
+                     "disk, or raise --max-key-wait.");
   }
   if (const auto count = dropped_early_.take_rise(member_.keys().state().dropped_early(), now)) {
     options_.log(LogLevel::warning,
@@ -352,6 +363,7 @@ Status Reporter::status(core::Time now) const {
   status.has_handed_over_values = node.rounds().replica().has_handed_over();
   status.has_handed_over_keys = node.is_leaving() && keys.has_handed_over();
   status.is_settled = keys.is_settled();
+  status.is_new = is_new_;
   if (!keys.is_ready()) list_awaited(status, now);
   return status;
 }

@@ -15,7 +15,8 @@ namespace bruit::mesh::detail {
 class Reporter {
  public:
   // All references outlive it. The member has just started.
-  Reporter(const Options& options, const core::Member& member, Counters& counters, core::Time now);
+  Reporter(const Options& options, const core::Member& member, Counters& counters, bool is_new,
+           core::Time now);
 
   void report(const core::Member::Output& output, core::Time now);
   // Counts the latencies of values that one message of `from` has brought.
@@ -32,7 +33,7 @@ class Reporter {
   std::string latest_journal_error() const;
   std::string why_unconfirmed() const;
   void report_event(core::Member::Event event);
-  void report_gaps(const std::vector<core::Gap>& gaps, core::Time now);
+  void report_gaps(const core::Outbox& outbox, core::Time now);
   void report_roster(core::Time now);
   void report_journal();
   void report_stall(const core::Stall& stall);
@@ -47,6 +48,7 @@ class Reporter {
   const Options& options_;
   const core::Member& member_;
   Counters& counters_;
+  bool is_new_;  // see Status::is_new
   core::Time started_;
   std::string write_error_;
 
@@ -55,6 +57,7 @@ class Reporter {
   std::uint64_t reported_revision_ = 0;
   std::map<core::NodeId, bool> reported_members_;  // whether each is gone
   core::Time gap_logged_at_ = core::Time::min();
+  bool has_logged_first_gap_ = false;  // of a new member
   std::set<core::NodeId> reported_sharers_;
   bool was_isolated_ = false;
 
@@ -65,7 +68,7 @@ class Reporter {
     // Returns the rise to log now, or zero.
     std::uint64_t take_rise(std::uint64_t latest, core::Time now);
   };
-  LoggedCount abandoned_, dropped_early_;
+  LoggedCount abandoned_, abandoned_while_loading_, dropped_early_;
 };
 
 }  // namespace bruit::mesh::detail

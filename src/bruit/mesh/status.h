@@ -139,6 +139,9 @@ struct Status {
   // keys.
   bool has_handed_over_values = false;
   bool has_handed_over_keys = false;
+  // The member has started without the state of an earlier run: in memory, or with a new data
+  // directory. It has a gap in place of the values that the cluster had dropped by then.
+  bool is_new = false;
 };
 
 }  // namespace bruit::mesh

@@ -140,6 +140,7 @@ void Fences::release(Queue& queue, bool abandons, Time now, Outbox& outbox) {
     if (!is_covered(item.needed)) {
       if (!abandons && now < item.arrived + wait_max_ && is_in_log(item.entry)) return;
       ++figures_.abandoned;
+      if (!keys_.is_readable()) ++figures_.abandoned_while_loading;
     }
     if (!item.needed.empty()) figures_.waited += now - item.arrived;
     --figures_.waiting;

@@ -39,6 +39,8 @@ class Fences {
   struct Figures {
     std::uint64_t waits = 0;      // fences that were not covered when they arrived
     std::uint64_t abandoned = 0;  // by O3
+    // Those of `abandoned` at which the member was loading, so that no client could read a key.
+    std::uint64_t abandoned_while_loading = 0;
     std::uint64_t shortened =
         0;                    // own fences that were too large to list the counts of all writers
     Duration waited{};        // by the fences of `waits`, in sum
