@@ -3,7 +3,7 @@
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: an idle cluster with old counts is quiet, also across a restart
+  - name: an idle cluster with old counts is quiet after 15 minutes of scrapes, also across a restart
     interval: 1m
     input_series:
       - series: bruit_ready{instance="a"}
@@ -36,7 +36,7 @@ tests:
         values: 225x40
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 12m
+        eval_time: 15m
         exp_samples: []
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 21m
@@ -109,7 +109,7 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: []
-  - name: the first refusal
+  - name: the first refusal on an agent of 0.6
     interval: 1m
     input_series:
       - series: bruit_refusals_total{instance="a"}
@@ -126,7 +126,7 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: []
-  - name: a refusal before the first scrape
+  - name: a refusal before the first scrape of an agent of 0.6
     interval: 1m
     input_series:
       - series: bruit_refusals_total{instance="a"}
@@ -261,3 +261,200 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: []
+  - name: an agent returns after an outage, and has counted before its first scrape
+    interval: 1m
+    input_series:
+      - series: bruit_gaps_total{instance="a"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_reader_gaps_total{instance="a"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_keys_dropped_early_total{instance="a"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_key_waits_abandoned_total{instance="a"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_clients_refused_total{instance="a"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_refusal_causes_total{instance="a",command="incr",cause="unknown"}
+        values: 0x19 stale _x29 2x30
+      - series: bruit_start_time_seconds{instance="a"}
+        values: 100x19 stale _x29 200x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 49m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - labels: '{alertname="BruitGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitReaderGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeysDroppedEarly", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeyWaitsAbandoned", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitClientsRefused", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitCommandsRefused", instance="a"}'
+            value: 1
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 64m
+        exp_samples:
+          - labels: '{alertname="BruitGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitReaderGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeysDroppedEarly", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeyWaitsAbandoned", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitClientsRefused", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitCommandsRefused", instance="a"}'
+            value: 1
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples: []
+  - name: an agent restarts between two scrapes, and reaches its former counts
+    interval: 1m
+    input_series:
+      - series: bruit_gaps_total{instance="a"}
+        values: 1x60
+      - series: bruit_reader_gaps_total{instance="a"}
+        values: 1x60
+      - series: bruit_keys_dropped_early_total{instance="a"}
+        values: 1x60
+      - series: bruit_key_waits_abandoned_total{instance="a"}
+        values: 1x60
+      - series: bruit_clients_refused_total{instance="a"}
+        values: 1x60
+      - series: bruit_refusal_causes_total{instance="a",command="incr",cause="unknown"}
+        values: 1x60
+      - series: bruit_start_time_seconds{instance="a"}
+        values: 100x29 200x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - labels: '{alertname="BruitGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitReaderGap", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeysDroppedEarly", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitKeyWaitsAbandoned", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitClientsRefused", instance="a"}'
+            value: 1
+          - labels: '{alertname="BruitCommandsRefused", instance="a"}'
+            value: 1
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: []
+  - name: failed scrapes do not revive old counts
+    interval: 1m
+    input_series:
+      - series: bruit_gaps_total{instance="a"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_reader_gaps_total{instance="a"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_keys_dropped_early_total{instance="a"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_key_waits_abandoned_total{instance="a"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_clients_refused_total{instance="a"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_refusal_causes_total{instance="a",command="incr",cause="unknown"}
+        values: 1x19 stale _x29 1x30
+      - series: bruit_start_time_seconds{instance="a"}
+        values: 100x19 stale _x29 100x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples: []
+  - name: only a new host may join with a gap
+    interval: 1m
+    input_series:
+      - series: bruit_gaps_total{instance="new"}
+        values: _x30 1x20
+      - series: bruit_started_empty{instance="new"}
+        values: _x30 1x20
+      - series: bruit_gaps_total{instance="restored"}
+        values: _x30 1x20
+      - series: bruit_started_empty{instance="restored"}
+        values: _x30 0x20
+      - series: bruit_gaps_total{instance="emptied"}
+        values: 0 stale _x28 1x20
+      - series: bruit_started_empty{instance="emptied"}
+        values: 1 stale _x28 1x20
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 31m
+        exp_samples:
+          - labels: '{alertname="BruitGap", instance="emptied"}'
+            value: 1
+          - labels: '{alertname="BruitGap", instance="restored"}'
+            value: 1
+  - name: steady refusals hide no new one, and those of an exporter raise no alert
+    interval: 1m
+    input_series:
+      - series: bruit_start_time_seconds{instance="a"}
+        values: 100x40
+      - series: bruit_refusals_total{instance="a"}
+        values: 0+3x40
+      - series: bruit_refusal_causes_total{instance="a",command="slowlog",cause="unknown"}
+        values: 1+1x40
+      - series: bruit_refusal_causes_total{instance="a",command="latency",cause="unknown"}
+        values: 1+1x40
+      - series: bruit_refusal_causes_total{instance="a",command="client",cause="unknown|list"}
+        values: 1+1x40
+      - series: bruit_refusal_causes_total{instance="a",command="client",cause="unknown|tracking"}
+        values: _x20 1x20
+    promql_expr_test:
+      - expr: count by (alertname, command, cause) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - labels: '{alertname="BruitCommandsRefused", command="client", cause="unknown|list"}'
+            value: 1
+      - expr: count by (alertname, command, cause) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="BruitCommandsRefused", command="client", cause="unknown|list"}'
+            value: 1
+          - labels: '{alertname="BruitCommandsRefused", command="client", cause="unknown|tracking"}'
+            value: 1
+      - expr: count by (alertname, command, cause) (ALERTS{alertstate="firing"})
+        eval_time: 36m
+        exp_samples:
+          - labels: '{alertname="BruitCommandsRefused", command="client", cause="unknown|list"}'
+            value: 1
+  - name: agents that are down, a short restart, and the target of another program
+    interval: 1m
+    input_series:
+      - series: up{job="bruit-agent",instance="never"}
+        values: 0x20
+      - series: up{job="bruit-agent",instance="restarting"}
+        values: 1x7 0 0 1x10
+      - series: up{job="cache",instance="renamed"}
+        values: 1x4 0x15
+      - series: bruit_build_info{job="cache",instance="renamed"}
+        values: 1x4 stale
+      - series: up{job="node",instance="renamed"}
+        values: 0x20
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="BruitAgentDown", instance="never"}'
+            value: 1
+          - labels: '{alertname="BruitAgentDown", instance="renamed"}'
+            value: 1

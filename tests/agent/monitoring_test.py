@@ -22,6 +22,7 @@ class Files(AgentTest):
 
     def test_a_running_agent_has_every_metric(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0", "--map-bytes", "1MiB")
+        agent.call("INCR", "k")  # The refusal gives refusal_causes_total a series.
         found = metrics(agent)
         self.assertEqual((found["bruit_key_bytes_limit"], found["bruit_journal_failing"]), (str(2**20), "0"))
         for name in "alerts.yaml", "alerts_test.yaml", "dashboard.json":
@@ -45,6 +46,32 @@ class Files(AgentTest):
         rules = [{"record": f"query:{number}", "expr": query} for number, query in enumerate(queries)]
         (self.directory / "queries.yaml").write_text(json.dumps({"groups": [{"name": "dashboard", "rules": rules}]}))
         self.shell("promtool check rules queries.yaml", self.directory)
+
+    def test_the_metrics_show_a_restart_and_whether_data_was_kept(self):
+        agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
+        agent.call("SET", "k", 1)
+        first = metrics(agent)
+        agent.stop()
+        agent.start()
+        second = metrics(agent)
+        self.assertEqual((first["bruit_started_empty"], second["bruit_started_empty"]), ("1", "0"))
+        self.assertLess(float(first["bruit_start_time_seconds"]), float(second["bruit_start_time_seconds"]))
+        self.assertEqual(metrics(agent)["bruit_start_time_seconds"], second["bruit_start_time_seconds"])
+
+    @unittest.skipUnless(shutil.which("promtool", path=PATH), "./check --all unpacks promtool")
+    def test_the_dashboard_shows_an_agent_that_is_down(self):
+        panels = {panel["title"]: panel for panel in json.loads((FILES / "dashboard.json").read_text())["panels"]}
+        series = {'up{job="bruit-agent",instance="a"}': "1x9", 'bruit_ready{job="bruit-agent",instance="a"}': "1x9",
+                  'up{job="bruit-agent",instance="b"}': "1 0x8", 'up{job="node",instance="c"}': "0x9",
+                  'bruit_ready{job="bruit-agent",instance="b"}': "1 stale"}
+        checks = [{"expr": f"sum by (instance) ({panels[title]['targets'][0]['expr'].replace('$instance', '.*')})",
+                   "eval_time": "2m",
+                   "exp_samples": [{"labels": '{instance="a"}', "value": 1}, {"labels": '{instance="b"}', "value": 0}]}
+                  for title in ("Agents", "Ready")]
+        inputs = [{"series": name, "values": values} for name, values in series.items()]
+        test = {"tests": [{"interval": "1m", "input_series": inputs, "promql_expr_test": checks}]}
+        (self.directory / "test.yaml").write_text(json.dumps(test))
+        self.shell("promtool test rules test.yaml", self.directory)
 
 
 class Priorities(AgentTest):

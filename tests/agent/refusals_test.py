@@ -26,6 +26,25 @@ class Refusals(AgentTest):
         self.assertEqual(found["bruit_refusals_total"], "21")
         self.assertEqual(found[f'bruit_build_info{{version="{agent.status()["version"]}"}}'], "1")
 
+    def test_status_and_the_metrics_name_each_refused_command_and_its_causes(self):
+        agent = self.agent("a", "--metrics-listen", "127.0.0.1:0", "--key-bytes", "64KiB")
+        self.assertEqual(agent.status()["refused_commands"], {})
+        agent.client().pipeline([
+            ("SADD", "s", 1), ("SADD", "s", 2), ("SET", "k", 1, "NX"), ("SET", "k", "x" * 70_000), ("SET", "k"),
+            ("PUBLISH", "t", "x" * (2**20 + 1)), ("CLIENT", "LIST"), ("CLIENT", "TRACKING", "ON"), ("GET", "k"),
+            ("MGET", *range(5000))])
+        causes = [("client", 1, "unknown|list"), ("client", 1, "unknown|tracking"), ("other", 1, "toolarge"),
+                  ("publish", 1, "toolarge"), ("sadd", 2, "unknown"), ("set", 1, "invalid"), ("set", 1, "not_atomic"),
+                  ("set", 1, "oom")]
+        self.assertEqual({name: count for name, count in metrics(agent).items() if "refusal_causes" in name},
+                         {f'bruit_refusal_causes_total{{command="{name}",cause="{cause}"}}': str(count)
+                          for name, count, cause in causes})
+        line = ", ".join(f"{name} {count} ({cause})" for name, count, cause in causes)
+        self.assertIn(line, agent.cli("status").stdout)
+        agent.wait_for_status(refusals_total=9, refused_commands=dict(client=2, other=1, publish=1, sadd=2, set=3))
+        self.assertIn("\nbruit_refused_commands:client=2,other=1,publish=1,sadd=2,set=3\r", agent.call("INFO"))
+        self.assertEqual(logged_refusals(agent).count("client"), 2)
+
     def test_what_a_client_offers_at_its_connection_is_no_refusal(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
         for line in ("CLIENT MAINT_NOTIFICATIONS ON", "CLIENT CAPA redirect", "CLUSTER NODES", "cluster slots",
@@ -50,6 +69,7 @@ class Refusals(AgentTest):
         labels = [name for name in metrics(agent) if name.startswith("bruit_commands_refused_total")]
         self.assertLess(len(labels), 80)
         self.assertTrue(all(re.fullmatch(r'\w+\{command="[a-z|]+"\}', label) for label in labels))
+        self.assertLess(sum("refusal_causes" in name for name in metrics(agent)), 100)
         self.assertIn("hset", logged_refusals(agent))
         self.assertLess(len(lines_of(agent.log)), 300)
 

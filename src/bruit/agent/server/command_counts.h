@@ -18,6 +18,8 @@ class CommandCounts {
  public:
   struct Count {
     std::uint64_t calls = 0, refusals = 0;
+    // They add up to `refusals`. The causes need no escaping, and their number is bounded.
+    std::map<std::string, std::uint64_t> by_cause;
   };
   // The names are in lower case and need no escaping. Their number is bounded.
   using ByName = std::map<std::string, Count, std::less<>>;
@@ -28,6 +30,8 @@ class CommandCounts {
   }
   // Counts a call and a refusal of a command that the table lacks.
   void count_unknown(std::string_view name, bool is_authenticated);
+  // The same for a request whose command is not known, because it was too large to parse.
+  void count_unparsed(std::string_view error);
 
   const ByName& by_name() const { return by_name_; }
 
@@ -38,7 +42,7 @@ class CommandCounts {
   ByName by_name_;
   std::unordered_map<const Command*, ByName::value_type*> by_command_;
   std::size_t unexpected_names_ = 0;
-  std::set<std::string> logged_;  // a name and the start of an error
+  std::set<std::string> logged_;  // a name, a cause and the start of an error
 };
 
 }  // namespace bruit::agent

@@ -47,6 +47,8 @@ std::string not_atomic_error(std::string_view what) {
   return fmt::format("ERR '{}' is refused: {}", what, not_atomic_reason);
 }
 
+bool is_not_atomic_error(std::string_view error) { return error.ends_with(not_atomic_reason); }
+
 bool is_expected_command(std::string_view name) {
   return is_among(not_atomic, name) || is_among(other_types, name);
 }

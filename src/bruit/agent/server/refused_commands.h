@@ -10,6 +10,7 @@ namespace bruit::agent {
 
 // For a command, or a command and its option, that would only pretend to be atomic.
 std::string not_atomic_error(std::string_view what);
+bool is_not_atomic_error(std::string_view error);
 // Whether the command is missing by design, and its error says why.
 bool is_expected_command(std::string_view name);
 // It gives the reason if the command is one that users of keys may expect.

@@ -1,6 +1,7 @@
 // The Redis-compatible server: its sessions and what they share.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -23,6 +24,7 @@
 namespace bruit::agent {
 
 struct ClientCounters {
+  std::chrono::system_clock::time_point started = std::chrono::system_clock::now();  // at zero
   std::size_t connected = 0;
   std::uint64_t clients_accepted = 0;
   std::uint64_t clients_refused = 0;

@@ -174,6 +174,7 @@ bool Session::refuse_oversized() {
       "place of a large value.",
       refusal_code::too_large, RequestLimits{}.bytes_max, RequestLimits{}.arguments_max);
   if (!try_refuse(*this, error)) return false;
+  server_.command_counts().count_unparsed(error);
   input_begin_ += parser_.size();
   parser_.begin_discarding();
   server_.input_budget().end_request(input_share_);

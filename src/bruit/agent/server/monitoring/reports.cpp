@@ -31,7 +31,11 @@ double in_seconds(mesh::Duration duration) {
   return std::chrono::duration<double>(duration).count();
 }
 
-std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters& clients) {
+std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters& clients,
+                               const CommandCounts& counts) {
+  // A series of commands_refused_total starts at its first refusal, so increase() would miss that.
+  std::uint64_t refusals = 0;
+  for (const auto& [name, count] : counts.by_name()) refusals += count.refusals;
   const mesh::Counters& counters = status.counters;
   const auto oldest = std::chrono::floor<std::chrono::milliseconds>(status.oldest_age);
   const auto sync_age = std::chrono::floor<std::chrono::milliseconds>(status.key_sync_age);
@@ -48,7 +52,7 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"backlog_bytes", status.unreplicated_bytes, "Own messages that no other agent holds yet."},
       {"publish_queue_bytes", status.publish_queue_bytes, "Publishes that await their reply."},
       {"keys", status.keys, "Keys of all databases."},
-      {"key_bytes", status.key_bytes, "Size of the live keys, as --map-bytes counts it."},
+      {"key_bytes", status.key_bytes, "Size of the live keys, as --key-bytes counts it."},
       {"expired_key_bytes", status.expired_key_bytes,
        "Expired keys that a peer may have extended."},
       {"keys_dropped_early_total", status.keys_dropped_early,
@@ -82,7 +86,28 @@ std::vector<Figure> figures_of(const mesh::Status& status, const ClientCounters&
       {"clients_refused_total", clients.clients_refused, "Clients refused at --max-clients."},
       {"clients_dropped_total", clients.clients_dropped, "Clients that the agent disconnected."},
       {"wrong_passwords_total", clients.wrong_passwords, "Failed attempts to authenticate."},
+      {"refusals_total", refusals, "Commands that got an error."},
   };
+}
+
+// Lists the commands that have got an error, with their counts. People also get the causes.
+std::string refused_commands(const CommandCounts& counts, Format format) {
+  std::vector<std::string> items;
+  for (const auto& [name, count] : counts.by_name()) {
+    if (count.refusals == 0) continue;
+    if (format == Format::json) {
+      items.push_back(fmt::format("\"{}\":{}", name, count.refusals));
+    } else if (format == Format::info) {
+      items.push_back(fmt::format("{}={}", name, count.refusals));
+    } else {
+      for (const auto& [cause, refusals] : count.by_cause) {
+        items.push_back(fmt::format("{} {} ({})", name, refusals, cause));
+      }
+    }
+  }
+  if (format == Format::json) return fmt::format("{{{}}}", fmt::join(items, ","));
+  if (items.empty()) return "none";
+  return fmt::format("{}", fmt::join(items, format == Format::info ? "," : ", "));
 }
 
 std::string_view state_name(mesh::MemberState state) {
@@ -143,12 +168,18 @@ std::string command_metrics(const CommandCounts& counts) {
   std::string calls = metric_header("commands_total", "counter", "Commands of clients, by name.");
   std::string refusals =
       metric_header("commands_refused_total", "counter", "Commands that got an error, by name.");
+  std::string causes = metric_header("refusal_causes_total", "counter",
+                                     "Commands that got an error, by name and cause.");
   for (const auto& [name, count] : counts.by_name()) {
     calls += fmt::format("bruit_commands_total{{command=\"{}\"}} {}\n", name, count.calls);
     refusals +=
         fmt::format("bruit_commands_refused_total{{command=\"{}\"}} {}\n", name, count.refusals);
+    for (const auto& [cause, number] : count.by_cause) {
+      causes += fmt::format("bruit_refusal_causes_total{{command=\"{}\",cause=\"{}\"}} {}\n", name,
+                            cause, number);
+    }
   }
-  return calls + refusals;
+  return calls + refusals + causes;
 }
 
 std::string list_some(const std::vector<std::string>& names) {
@@ -199,7 +230,7 @@ std::string members_report(const std::vector<mesh::Member>& members, Format form
 }
 
 std::string status_report(const mesh::Status& status, const ClientCounters& clients,
-                          Format format) {
+                          const CommandCounts& counts, Format format) {
   const auto text = [&](std::string_view value) {
     return format == Format::json ? json_string(value) : one_line(value);
   };
@@ -211,7 +242,8 @@ std::string status_report(const mesh::Status& status, const ClientCounters& clie
       {"ready", problem.empty(), ""},
   };
   if (!problem.empty()) figures.emplace_back("problem", text(problem), "");
-  for (Figure& figure : figures_of(status, clients)) figures.push_back(std::move(figure));
+  for (Figure& figure : figures_of(status, clients, counts)) figures.push_back(std::move(figure));
+  figures.emplace_back("refused_commands", refused_commands(counts, format), "");
 
   std::string report;
   for (const auto& [name, value, help] : figures) {
@@ -226,15 +258,16 @@ std::string status_report(const mesh::Status& status, const ClientCounters& clie
 
 std::string metrics_report(const mesh::Status& status, const ClientCounters& clients,
                            const CommandCounts& counts, const Config& config) {
-  std::vector<Figure> figures = figures_of(status, clients);
-  // A series of commands_refused_total starts at its first refusal, so increase() would miss that.
-  std::uint64_t refusals = 0;
-  for (const auto& [name, count] : counts.by_name()) refusals += count.refusals;
-  figures.emplace_back("refusals_total", refusals, "Commands that got an error.");
-  figures.emplace_back("key_bytes_limit", config.mesh.key_bytes_max, "The value of --map-bytes.");
+  std::vector<Figure> figures = figures_of(status, clients, counts);
+  figures.emplace_back("key_bytes_limit", config.mesh.key_bytes_max, "The value of --key-bytes.");
   figures.emplace_back("journal_failing", status.journal_error.empty() ? 0 : 1,
                        "1 while the disk is full, fails or hangs.");
   figures.emplace_back("ready", reason_not_ready(status).empty() ? 1 : 0, "1 if /ready succeeds.");
+  const auto started = std::chrono::floor<std::chrono::milliseconds>(clients.started);
+  figures.emplace_back("start_time_seconds", in_seconds(started.time_since_epoch()),
+                       "Unix time at which the agent and its counters started.");
+  figures.emplace_back("started_empty", status.is_new ? 1 : 0,
+                       "1 if the agent started without the data of an earlier run.");
   std::string report;
   for (const auto& [name, value, help] : figures) {
     report += metric_header(name, name.ends_with("_total") ? "counter" : "gauge", help);

@@ -19,7 +19,8 @@ enum class Format { text, json, info };
 std::string reason_not_ready(const mesh::Status& status);
 
 std::string members_report(const std::vector<mesh::Member>& members, Format format);
-std::string status_report(const mesh::Status& status, const ClientCounters& clients, Format format);
+std::string status_report(const mesh::Status& status, const ClientCounters& clients,
+                          const CommandCounts& counts, Format format);
 // Version 0.0.4 of the text exposition format.
 std::string metrics_report(const mesh::Status& status, const ClientCounters& clients,
                            const CommandCounts& counts, const Config& config);
