@@ -21,7 +21,7 @@ foreach(check ${checks})
   set_tests_properties(released.${version}.stored_data_opens PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 77)
 
   # The sanitizer would have to be in both projects. Since 0.3.0 the headers and programs include the mesh.
-  if(NOT BRUIT_SANITIZE AND (version VERSION_LESS 0.3.0 OR TARGET bruit_mesh))
+  if(EXISTS "${release}/programs.tar.gz" AND NOT BRUIT_SANITIZE AND (version VERSION_LESS 0.3.0 OR TARGET bruit_mesh))
     add_test(NAME released.${version}.programs_build_and_run
       COMMAND "${CMAKE_COMMAND}" "-DRELEASE=${release}" "-DBUILD=${PROJECT_BINARY_DIR}"
               "-DWORK=${CMAKE_CURRENT_BINARY_DIR}/${version}" "-DCXX=${CMAKE_CXX_COMPILER}"

@@ -28,7 +28,7 @@ PATIENCE = 90  # Seconds. Only a failing test waits this long.
 
 # The arguments without which a command rejects its line before it looks at the flags.
 REQUIRED = {"publish": "topic value", "subscribe": "topic", "remove": "name", "completion": "bash",
-            "set": "key value", "get": "key", "del": "key", "watch": "pattern"}
+            "set": "key value", "get": "key", "del": "key", "watch": "pattern", "import": "file"}
 ROUTES = ["/metrics", "/ready"]
 # Every command runs in a temporary directory, and never uses the socket of an agent that is installed on the machine.
 ENVIRONMENT = {**{name: value for name, value in os.environ.items() if not name.startswith("BRUIT_AGENT_")},
