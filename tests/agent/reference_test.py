@@ -130,8 +130,9 @@ class Reference(AgentTest):
         self.assertEqual(len(types), text.count("# TYPE "))
         rows = [[f"`{name}`", kind, markdown(meanings[name])] for name, kind in types]
         self.check_generated("metrics.md", [table(["metric", "type", "meaning"], rows)])
-        advised = {name for row in first_table("metrics.md", "When to alert") for name in re.findall(r"\w+", row[0])}
-        self.assertEqual(advised - set(meanings), set(), "docs/agent/metrics.md advises alerts on unknown metrics")
+        advised = {name for row in first_table("alerts.md", "Conditions without a rule")
+                   for name in re.findall(r"\w+", row[0])}
+        self.assertEqual(advised - set(meanings), set(), "docs/agent/alerts.md advises alerts on unknown metrics")
 
     def test_the_table_of_redis_commands_is_that_of_the_agent(self):
         listed = {name.lower().replace(" ", "|") for _, cell in first_table("redis.md", "Commands")

@@ -96,6 +96,10 @@ class Compose(Commands):
         replies = self.shell(client + """ 'exec 3<> /dev/tcp/c/6379; printf %s "$REQUESTS" >&3; cat <&3'""", deploy)
         self.assertEqual(replies.stdout.split(), ["+OK", "$4", "blue", "+OK"])
 
+        save, restore = recipe("agent/backup.md", "compose").splitlines()
+        self.shell(f"{save}\ndocker compose exec a bruit-agent del colour\n{restore}", deploy)
+        self.assertEqual(self.shell("docker compose exec c bruit-agent get colour", deploy).stdout, "blue\n")
+
 
 class Kubernetes(Commands):
     def start_api_server(self):
