@@ -22,7 +22,7 @@
 #include "bruit/agent/program/reference.h"
 #include "bruit/agent/program/settings.h"
 #include "bruit/agent/program/typed_path.h"
-#include "bruit/agent/server/daemon.h"
+#include "bruit/agent/server/process/daemon.h"
 #include "bruit/core/duration.h"
 #include "bruit/mesh/mesh.h"
 

@@ -1,4 +1,4 @@
-#include "bruit/agent/server/daemon.h"
+#include "bruit/agent/server/process/daemon.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/agent/server/handover.h"
 #include "bruit/agent/server/log.h"
 #include "bruit/agent/server/monitoring/metrics_endpoint.h"
 #include "bruit/agent/server/monitoring/supervisor.h"
-#include "bruit/agent/server/password_file.h"
+#include "bruit/agent/server/process/handover.h"
+#include "bruit/agent/server/process/password_file.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/mesh/executor.h"
 

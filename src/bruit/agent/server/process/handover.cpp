@@ -1,4 +1,4 @@
-#include "bruit/agent/server/handover.h"
+#include "bruit/agent/server/process/handover.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "bruit/agent/server/password_file.h"
+#include "bruit/agent/server/process/password_file.h"
 
 #include <fmt/format.h>
 
