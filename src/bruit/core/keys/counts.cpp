@@ -61,6 +61,10 @@ bool Counts::change(std::uint64_t origin, Modify&& modify) {
     return false;
   }
   digest_ += term(origin, at->second) - before;
+  if (!recent_.empty() && recent_.back().origin == origin) {
+    recent_.back().revision = ++revision_;
+    return true;
+  }
   std::erase_if(recent_, [&](const Recent& recent) { return recent.origin == origin; });
   recent_.push_back({origin, ++revision_});
   if (recent_.size() > recent_max_) {

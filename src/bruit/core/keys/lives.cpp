@@ -9,11 +9,19 @@
 namespace bruit::core::keys {
 namespace {
 
-constexpr std::size_t changes_per_call = 10'000;
+// With State's drops, it bounds the time that expiry takes in one turn of a driver.
+constexpr std::size_t changes_per_call = 4000;
 
 Time own_end_of(const PackedRow& row, Duration wall_offset) {
   if (row.wall_deadline() == Duration::zero()) return row.deadline();
   return std::min(row.deadline(), Time(row.wall_deadline() - wall_offset));
+}
+
+// The usual key has one value, which never expires.
+bool is_plain(KeyRows rows) {
+  if (rows.size() != 1) return false;
+  const PackedRow& row = *rows[0].row;
+  return !row.is_touch() && !row.expires() && row.wall_deadline() == Duration::zero();
 }
 
 }  // namespace
@@ -61,6 +69,7 @@ const PackedRow* Lives::shown(KeyRows rows, Time now, Duration wall_offset) {
 }
 
 std::size_t Lives::largest(KeyRows rows, Time Life::*end) const {
+  if (is_plain(rows)) return rows[0].row->bytes();
   std::size_t bytes = 0;
   for (const Slot& slot : rows) {
     const PackedRow& row = *slot.row;
@@ -92,6 +101,12 @@ bool Lives::tally(KeyRows rows, Direction direction) {
   const auto count = [direction](std::size_t& sum, std::size_t amount) {
     sum = direction == Direction::in ? sum + amount : sum - amount;
   };
+  if (is_plain(rows)) {
+    count(bytes_, rows[0].row->bytes());
+    count(unexpired_bytes_, rows[0].row->bytes());
+    count(keys_[rows[0].row->space()], 1);
+    return true;
+  }
   const auto list = direction == Direction::in ? &Deadlines::insert : &Deadlines::erase;
   std::size_t shown_bytes = 0;
   std::size_t unexpired_bytes = 0;

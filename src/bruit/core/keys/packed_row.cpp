@@ -37,15 +37,22 @@ std::uint64_t PackedRow::tag(std::uint64_t own_hash) const {
   return tag_of(own_hash, id, stamp, target(), value());
 }
 
-PackedRef::PackedRef(const Record& record, std::uint64_t serial, Time now) {
+// It is a multiple of a word, so that rows of about the same size can take each other's memory.
+std::size_t PackedRow::allocated_size() const {
+  constexpr std::size_t word = sizeof(std::uint64_t);
+  const std::size_t size = sizeof(PackedRow) + key_size_ + value_size_ + deadlines_size() +
+                           (is_touch_ ? sizeof(WriteId) : 0) +
+                           (value_size_ > untagged_size_max ? word : 0);
+  return (size + word - 1) / word * word;
+}
+
+PackedRef::PackedRef(const Record& record, std::uint64_t serial, Time now, PackedRef spare) {
   BRUIT_CHECK(can_pack(record));
   const bool is_touch = record.target != WriteId{};
   const bool stores_tag = record.value.size() > PackedRow::untagged_size_max;
-  const std::size_t size = sizeof(PackedRow) + record.key.size() + record.value.size() +
-                           (has_deadlines(record) ? sizeof(PackedRow::Deadlines) : 0) +
-                           (is_touch ? sizeof(WriteId) : 0) +
-                           (stores_tag ? sizeof(std::uint64_t) : 0);
-  row_ = new (::operator new(size)) PackedRow(record);
+  const std::size_t size = PackedRow(record).allocated_size();
+  const bool reuses = spare && spare->references_ == 1 && spare->allocated_size() == size;
+  row_ = new (reuses ? std::exchange(spare.row_, nullptr) : ::operator new(size)) PackedRow(record);
   row_->serial = serial;
   char* end = std::ranges::copy(record.key, reinterpret_cast<char*>(row_ + 1)).out;
   end = std::ranges::copy(record.value, end).out;

@@ -60,6 +60,7 @@ class PackedRow {
   static constexpr int value_size_bits = 31, key_size_bits = 11, space_bits = 4;
 
   explicit PackedRow(const Record& record);
+  std::size_t allocated_size() const;
   std::size_t deadlines_size() const { return has_deadlines_ ? sizeof(Deadlines) : 0; }
   template <typename Field>
   Field extra(std::size_t offset) const {
@@ -79,8 +80,8 @@ class PackedRef {
  public:
   PackedRef() noexcept = default;
   PackedRef(std::nullptr_t) noexcept {}
-  // See pack().
-  PackedRef(const Record& record, std::uint64_t serial, Time now);
+  // See pack(). It takes the memory of `spare` if that has the right size and no other reference.
+  PackedRef(const Record& record, std::uint64_t serial, Time now, PackedRef spare = {});
   PackedRef(const PackedRef& other) noexcept : row_(other.row_) {
     if (row_ == nullptr) return;
     ++row_->references_;

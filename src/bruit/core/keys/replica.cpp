@@ -48,11 +48,25 @@ bool Replica::has_room_beside_expired(std::span<const Write> writes) const {
          writer_.has_room_in_all(writes, options_.all_bytes_max());
 }
 
+std::size_t Replica::room() const {
+  const Lives& lives = state_.table().lives();
+  const auto left = [this](std::size_t limit, std::size_t used) {
+    return limit - std::min(limit, used + writer_.staged_bytes());
+  };
+  if (!is_readable()) return 0;
+  return std::min(left(options_.bytes_max, lives.bytes()),
+                  left(options_.all_bytes_max(), lives.all_bytes()));
+}
+
 void Replica::stage(std::vector<Write> writes, Duration wall, Time now) {
   state_.set_wall(wall, now);
   writer_.observe_clock(wall, now);
   const std::size_t expected = writer_.staged() + writes.size();
-  for (Write& write : writes) writer_.stage(std::move(write), wall, now);
+  const auto hash_of = [](const Write& write) { return Name::of(write.space, write.key).hash; };
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    if (writes.size() > 1) state_.table().prefetch(writes, i, hash_of);
+    writer_.stage(std::move(writes[i]), wall, now);
+  }
   if (writes.empty() || writer_.staged() != expected) ++idle_writes_;
 }
 
@@ -255,8 +269,10 @@ void Replica::answer_leaving_members() {
 }
 
 Time Replica::tick(Time now) {
-  const Time expire_at =
-      state_.expire(now, horizon_.at(now), options_.expired_bytes_max(), options_.all_bytes_max());
+  const Time expire_at = is_expiry_paused_
+                             ? now
+                             : state_.expire(now, horizon_.at(now), options_.expired_bytes_max(),
+                                             options_.all_bytes_max());
   report_changes(now);
   const Time sync_at = laps_.tick(others_, now, effects_.sends);
   is_syncing_ = !laps_.is_idle(now);

@@ -106,6 +106,8 @@ class Replica {
   }
   // Whether all rows, with the hidden ones, stay within twice that, or an early drop makes room.
   bool has_room_beside_expired(std::span<const Write> writes) const;
+  // The bytes of writes for which both of those hold, whatever they replace. Zero while loading.
+  std::size_t room() const;
   void stage(std::vector<Write> writes, Duration wall, Time now);
   const Writer& writer() const { return writer_; }
   View view(bool with_staged, Time now) const {
@@ -133,6 +135,9 @@ class Replica {
   // Returns false if the message is not one of the keys.
   bool receive(NodeId from, const Message& message, Time now);
   void reconnected(NodeId peer, Time now);
+  // While this is set, tick() neither reports nor drops expired keys, and asks to be called again
+  // at once. Reads hide those keys all the same.
+  void set_expiry_paused(bool is_paused) { is_expiry_paused_ = is_paused; }
   // Runs the timers, and returns when it must be called next.
   Time tick(Time now);
 
@@ -220,7 +225,7 @@ class Replica {
   std::optional<Time> synced_at_;
   std::uint64_t merged_digest_ = 0;  // of the state that the latest lap covered; it needs no other
   bool is_leaving_ = false, has_heir_ = false, has_sought_ = false;
-  bool requires_log_ = false, is_syncing_ = false;
+  bool requires_log_ = false, is_syncing_ = false, is_expiry_paused_ = false;
   std::map<NodeId, Inheritance> inheritances_;  // by leaving member
 
   Time epoch_;  // when the running time was zero

@@ -8,7 +8,14 @@
 namespace bruit::core::keys {
 namespace {
 
-constexpr std::size_t drops_per_call = 10'000;
+constexpr std::size_t drops_per_call = 4000;
+// The address sanitizer finds the use of a replaced row only if that is released.
+#ifdef __SANITIZE_ADDRESS__
+constexpr std::size_t spare_rows_max = 0;
+#else
+constexpr std::size_t spare_rows_max = 256;
+#endif
+constexpr std::size_t spare_row_bytes_max = 512;  // counted as in Options::bytes_max
 
 bool is_orphan(const Table& table, const PackedRow& row) {
   return row.is_touch() && table.held(row.name(), row.target()) == nullptr;
@@ -39,12 +46,18 @@ void State::restore(Stored stored, Time now) {
 
 // The wall deadline moves later by as much as this member's clock is ahead of the sender's. With
 // the sender's deadline as it is, no member would ever show the keys of a clock that is slow.
-PackedRef State::make(Record record, Time now) {
-  if (record.wall_deadline != Duration::zero()) {
-    const Duration ahead = std::max(wall(now) - record.wall_sent, Duration::zero());
-    record.wall_deadline += std::min(ahead, wall_max + ttl_max - record.wall_deadline);
+PackedRef State::make(const Record& record, Time now) {
+  const bool expires = record.wall_deadline != Duration::zero();
+  const Duration ahead = expires ? wall(now) - record.wall_sent : Duration::zero();
+  PackedRef spare;
+  if (!spare_rows_.empty()) {
+    spare = std::move(spare_rows_.back());
+    spare_rows_.pop_back();
   }
-  return pack(record, next_serial_++, now);
+  if (ahead <= Duration::zero()) return {record, next_serial_++, now, std::move(spare)};
+  Record shifted = record;
+  shifted.wall_deadline += std::min(ahead, wall_max + ttl_max - record.wall_deadline);
+  return {shifted, next_serial_++, now, std::move(spare)};
 }
 
 // A row that arrived after the change that replaces it would stay forever, and a touch that arrived
@@ -81,6 +94,9 @@ bool State::try_to_exchange(const PackedChange& change, Journalled journalled) {
   }
   if (*shows) changed_.push_back({change.row});
   advance(row.id, journalled);
+  if (spare_rows_.size() + 1 <= spare_rows_max && former->bytes() <= spare_row_bytes_max) {
+    spare_rows_.push_back(std::move(former));
+  }
   return true;
 }
 

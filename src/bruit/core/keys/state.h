@@ -35,7 +35,7 @@ class State {
   void restore(Stored stored, Time now);
 
   // From and to the record in a message.
-  PackedRef make(Record record, Time now);
+  PackedRef make(const Record& record, Time now);
   Record record_of(const PackedRow& row, Time now) const {
     return keys::record_of(row, now, wall(now));
   }
@@ -89,6 +89,9 @@ class State {
   Counts counts_;
   Unstored unstored_;
   std::vector<Changed> changed_;
+  // Small rows that were replaced, the latest last. The table holds none of them. make() reuses
+  // their memory, which is still in the processor's cache, unlike a block from the allocator.
+  std::vector<PackedRef> spare_rows_;
   std::uint64_t next_serial_ = 1, dropped_early_ = 0;
 };
 

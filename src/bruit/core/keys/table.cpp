@@ -22,7 +22,8 @@ void prefetch_slots(std::span<const Slot> slots) {
 // The comparison of the hashes comes first, because it does not touch the row.
 std::strong_ordering compare(const Slot& slot, const Name& name) {
   if (slot.hash != name.hash) return slot.hash <=> name.hash;
-  return Name{slot.hash, slot.row->space(), slot.row->key()} <=> name;
+  if (slot.row->space() != name.space) return slot.row->space() <=> name.space;
+  return slot.row->key() <=> name.key;
 }
 
 template <typename Slots>

@@ -87,7 +87,7 @@ bool Writer::fits(std::span<const Write> writes, std::int64_t room, BytesOf byte
   return growth <= std::max<std::int64_t>(room, 0);
 }
 
-void Writer::stage(Write write, Duration wall, Time now) {
+void Writer::stage(Write&& write, Duration wall, Time now) {
   BRUIT_CHECK(write.space < spaces && write.key.size() <= key_size_max);
   BRUIT_CHECK(write.ttl >= Duration::zero() && write.ttl <= ttl_max);
   BRUIT_CHECK(!write.is_touch || !write.value);
@@ -98,7 +98,7 @@ void Writer::stage(Write write, Duration wall, Time now) {
   }
 }
 
-void Writer::stage_value(Write write, Duration wall, Time now) {
+void Writer::stage_value(Write&& write, Duration wall, Time now) {
   const Name name = Name::of(write.space, write.key);
   const KeyRows held = state_.table().rows_of(name);
   const auto latest = latest_.find(name);
@@ -117,7 +117,7 @@ void Writer::stage_value(Write write, Duration wall, Time now) {
   if (previous != nullptr && !previous->is_delete()) outrank(*previous);
   if (!write.value && staged.change.replaces.empty()) return;
   if (previous != nullptr) latest_.erase(latest);
-  touches_.erase(name);  // it goes with its value
+  if (!touches_.empty()) touches_.erase(name);  // it goes with its value
 
   if (!write.value) stamp = 0;
   staged.change.row = state_.make(number(std::move(write), stamp, wall, now), now);
@@ -127,7 +127,7 @@ void Writer::stage_value(Write write, Duration wall, Time now) {
 
 // A touch replaces the earlier touches of the value that shows. It also replaces the values that
 // rank below that, which would otherwise show when it expires.
-void Writer::stage_touch(Write write, Duration wall, Time now) {
+void Writer::stage_touch(Write&& write, Duration wall, Time now) {
   const Name name = Name::of(write.space, write.key);
   const PackedRow* value = find(name, now);
   if (value == nullptr) return;
@@ -141,17 +141,17 @@ void Writer::stage_touch(Write write, Duration wall, Time now) {
 
   Record record = number(std::move(write), stamp_of(wall), wall, now);
   record.target = value->id;
-  staged.change.row = state_.make(std::move(record), now);
+  staged.change.row = state_.make(record, now);
   touches_.emplace(staged.change.row->name(), staged.change.row);
   push(std::move(staged));
 }
 
-Record Writer::number(Write write, std::uint64_t stamp, Duration wall, Time now) {
+Record Writer::number(Write&& write, std::uint64_t stamp, Duration wall, Time now) {
   const bool expires = write.ttl != Duration::zero();
   return {.id = {origin_, next_number_++},
           .space = write.space,
           .key = std::move(write.key),
-          .value = std::move(write.value).value_or(std::string()),
+          .value = write.value ? std::move(*write.value) : std::string(),
           .stamp = stamp,
           .ttl = write.ttl,
           .wall_deadline = expires ? std::clamp(wall, {}, wall_max) + write.ttl : Duration::zero(),
@@ -163,7 +163,7 @@ void Writer::replace(const PackedRow& row, Staged& staged) {
   replaced_serials_.push_back(row.serial);
 }
 
-void Writer::push(Staged staged) {
+void Writer::push(Staged&& staged) {
   growth_ += staged.growth;
   staged_bytes_ += staged.change.row->bytes();
   staged_.push_back(std::move(staged));
@@ -194,8 +194,7 @@ void Writer::prefetch_commits() const {
 PackedChange Writer::commit() {
   Staged staged = std::move(staged_.front());
   staged_.pop_front();
-  replaced_serials_.erase(replaced_serials_.begin(),
-                          replaced_serials_.begin() + std::ssize(staged.change.replaces));
+  for (std::size_t i = 0; i < staged.change.replaces.size(); ++i) replaced_serials_.pop_front();
   const PackedRow& row = *staged.change.row;
   Latest& index = row.is_touch() ? touches_ : latest_;
   const auto latest = index.find(row.name());

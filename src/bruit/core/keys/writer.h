@@ -48,7 +48,7 @@ class Writer {
   bool has_room(std::span<const Write> writes, std::size_t bytes_max) const;
   // The same for Lives::all_bytes().
   bool has_room_in_all(std::span<const Write> writes, std::size_t bytes_max) const;
-  void stage(Write write, Duration wall, Time now);
+  void stage(Write&& write, Duration wall, Time now);
   // Adds all staged changes to a transaction that has the state's unstored changes, and to the
   // counts that it will store.
   void describe(Transaction& transaction, CountMap& counts) const;
@@ -81,11 +81,11 @@ class Writer {
 
   using BytesOf = std::size_t (Lives::*)(KeyRows) const;
   bool fits(std::span<const Write> writes, std::int64_t room, BytesOf bytes_of) const;
-  void stage_value(Write write, Duration wall, Time now);
-  void stage_touch(Write write, Duration wall, Time now);
-  Record number(Write write, std::uint64_t stamp, Duration wall, Time now);
+  void stage_value(Write&& write, Duration wall, Time now);
+  void stage_touch(Write&& write, Duration wall, Time now);
+  Record number(Write&& write, std::uint64_t stamp, Duration wall, Time now);
   void replace(const PackedRow& row, Staged& staged);
-  void push(Staged staged);
+  void push(Staged&& staged);
   const PackedRow* staged_touch_of(const PackedRow& value) const;
 
   State& state_;
