@@ -1,5 +1,7 @@
 #include "bruit/mesh/batch.h"
 
+#include <utility>
+
 #include "bruit/mesh/stored_value.h"
 
 namespace bruit::mesh {
@@ -27,6 +29,16 @@ void Batch::erase(std::string_view key, Space space) {
 void Batch::expire(std::string_view key, std::optional<std::chrono::nanoseconds> ttl, Space space) {
   keys_.push_back({space, std::string(key), std::nullopt, ttl, true});
   bytes_ += key.size();
+}
+
+void Batch::take_key_writes(Batch& other) {
+  for (KeyWrite& write : other.keys_) {
+    const std::size_t size = write.key.size() + (write.value ? write.value->size() : 0);
+    other.bytes_ -= size;
+    bytes_ += size;
+    keys_.push_back(std::move(write));
+  }
+  other.keys_.clear();
 }
 
 void Batch::clear() {

@@ -40,6 +40,8 @@ class Batch {
   // Makes the batch complete after this member's pending writes of keys, and fail if they do. A
   // batch that writes a key does that in any case.
   void await_pending_keys() { awaits_keys_ = true; }
+  // Moves the writes of keys from `other` behind those of this batch.
+  void take_key_writes(Batch& other);
 
   std::size_t values() const { return values_.size(); }
   std::size_t key_writes() const { return keys_.size(); }  // including the deletes and touches

@@ -54,7 +54,9 @@ journal::DataDirectory::Restored Engine::restore(core::Time now) {
   }
   const auto on_written = [&context = context_, engine = weak_from_this()] {
     boost::asio::post(context, [engine] {
-      if (const auto self = engine.lock()) self->settle();
+      // A settle that leaves work posts its successor. One beside a settle that is due would
+      // therefore start a second series, and each transaction would make all later turns longer.
+      if (const auto self = engine.lock(); self && !self->is_settle_due_) self->settle();
     });
   };
   try {
@@ -141,7 +143,7 @@ void Engine::stop() {
   complete_calls();
   complete_counts();
   complete_leavers(core::Time::max());
-  watches_.clear(readers_);
+  watches_.clear();
   for (const auto& reader : std::exchange(readers_, {})) {
     reader->cancel();
     reader->release();
@@ -163,6 +165,7 @@ core::Time Engine::read_clocks() {
 template <typename Input>
 void Engine::pass(Input&& input) {
   const core::Time now = read_clocks();
+  submit_overtaken_values(now);
   input(now);
   carry_out(now);
   request_settle();
@@ -212,7 +215,7 @@ void Engine::carry_out(core::Time now) {
   for (const core::Completion::Outcome outcome : output_.key_completions) {
     key_calls_.decide(reporter_->result_of({outcome}));
   }
-  if (!output_.changed_keys.empty()) note_changed_keys();
+  watches_.queue_changes(output_.changed_keys);
   for (core::Census::Result& result : output_.censuses) counted_.push_back(std::move(result));
   copied_.insert(copied_.end(), output_.copies.begin(), output_.copies.end());
   if (output_.write) start_write(*output_.write, now);
@@ -238,6 +241,8 @@ void Engine::request_settle() {
 void Engine::settle_member(Duration write_wait) {
   const auto written = is_writing_ ? directory_->take_written(write_wait) : std::nullopt;
   const core::Time now = read_clocks();
+  submit_overtaken_values(now);
+  pace_expiry(now);
   if (written) {
     is_writing_ = false;
     const std::string& trouble = written->error.empty() ? written->shortage : written->error;
@@ -411,25 +416,30 @@ void Engine::complete_counts() {
 // --- Readers, members and status ---
 
 void Engine::add_reader(std::shared_ptr<Reader> reader) {
-  if (reader->watch() != nullptr) watches_.add(reader);
-  readers_.push_back(std::move(reader));
+  if (reader->watch() != nullptr) {
+    watches_.add(reader);
+  } else {
+    readers_.push_back(std::move(reader));
+  }
   request_settle();
 }
 
 void Engine::pump_readers() {
   const std::uint64_t end = feed_->feed().end();
-  const auto added = static_cast<std::size_t>(end - std::exchange(pumped_end_, end)) +
-                     std::exchange(unpumped_changes_, 0);
+  const auto limit =
+      static_cast<std::size_t>(end - std::exchange(pumped_end_, end)) + reader_stride;
   // A callback may add readers, which then wait for the next turn.
   for (std::size_t i = 0, count = readers_.size(); i < count; ++i) {
-    if (readers_[i]->pump(*feed_, added + reader_stride)) request_settle();
+    if (readers_[i]->pump(*feed_, limit) == limit) request_settle();
   }
   std::erase_if(readers_, [](const auto& reader) {
     const bool is_cancelled = reader->is_cancelled();
     if (is_cancelled) reader->release();
-    return is_cancelled || reader->fall_asleep();
+    return is_cancelled;
   });
-  watches_.release_cancelled();
+  const std::size_t name_bytes_max =
+      std::max(limits::watched_bytes, keys().state().table().bytes());
+  if (watches_.take_turn(*feed_, name_bytes_max)) request_settle();
 }
 
 bool Engine::remove(MemberId id) {

@@ -19,7 +19,7 @@
 
 #include "bruit/core/member/member.h"
 #include "bruit/journal/data_directory.h"
-#include "bruit/mesh/key_value/watch_index.h"
+#include "bruit/mesh/key_value/watches.h"
 #include "bruit/mesh/member_clock.h"
 #include "bruit/mesh/publish_calls.h"
 #include "bruit/mesh/readers.h"
@@ -47,11 +47,13 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
 
   void publish(std::string_view topic, std::string_view bytes, OnPublished done);
   void commit(const Batch& batch, OnPublished done) { submit(batch, true, std::move(done)); }
+  void await_pending_keys(OnPublished done);
   void set_subscriber_count(Space space, std::string_view topic, std::uint32_t count);
   void count_subscribers(Space space, const std::vector<std::string>& topics, OnCounted done);
   void await_copies(const CopyOptions& options, OnCopies done);
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
+  bool are_watches_behind() const { return watches_.is_behind(); }
   const TopicFeed& feed() const { return *feed_; }
   const core::Member& member() const { return *member_; }
   const core::keys::Replica& keys() const { return member_->keys(); }
@@ -99,7 +101,8 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   // engine_keys.cpp
   PublishResult check_keys(const Batch& batch) const;
   void submit_keys(const Batch& batch, OnPublished done);
-  void note_changed_keys();
+  void submit_overtaken_values(core::Time now);
+  void pace_expiry(core::Time now);
 
   void settle();
   void settle_member(Duration write_wait);
@@ -127,10 +130,10 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::vector<core::Census::Result> counted_;          // their callbacks have not run yet
   std::map<std::uint64_t, OnCopies> awaiting_copies_;  // likewise
   std::vector<core::Copies::Result> copied_;
-  std::vector<std::shared_ptr<Reader>> readers_;  // without the watches that are asleep
-  WatchIndex watches_;
+  std::vector<std::shared_ptr<Reader>> readers_;  // of the feed
+  Watches watches_;
   std::uint64_t pumped_end_ = 0;
-  std::size_t unpumped_changes_ = 0;  // of keys
+  core::Time expiry_ran_at_{};  // the latest turn in which it was not paused
   std::vector<Leaver> leavers_;
 
   Clocks clocks_{};              // as last reported to the member
@@ -138,6 +141,8 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   boost::asio::steady_timer timer_;
   core::Time timer_at_ = core::Time::max();  // on clock_now(), which is the timer's clock
   bool is_settle_due_ = false, is_writing_ = false, is_stopped_ = false;
+  // Keys were staged while values may have been queued, and the member has had no input since.
+  bool has_overtaken_values_ = false;
 };
 
 }  // namespace bruit::mesh::detail

@@ -44,6 +44,9 @@ inline constexpr std::size_t send_queue_bytes = std::size_t{4} << 20;
 // The names of changed keys that all watches together may remember, unless the keys are larger.
 // One watch can then fall behind by 65,536 keys of any length.
 inline constexpr std::size_t watched_bytes = std::size_t{80} << 20;
+// Expiry waits for watches that are behind, but no longer than this at a time, because expired keys
+// count towards Options::key_bytes_max until then.
+inline constexpr Duration expiry_pause_max = std::chrono::seconds(2);
 // What a peer may send before its TLS handshake is complete.
 inline constexpr std::size_t handshake_bytes = std::size_t{16} << 10;
 // Messages wait for a connection within these limits. Older ones would only cause duplicates.

@@ -272,6 +272,16 @@ void Mesh::async_commit(const Batch& batch, std::function<void(const PublishResu
   driver_->commit(batch, std::move(done));
 }
 
+std::size_t Mesh::key_room() const {
+  return driver_->call(
+      [](Engine& engine) { return engine.member().key_room(detail::member_now()); });
+}
+
+std::size_t Mesh::value_room() const {
+  return driver_->call(
+      [](Engine& engine) { return engine.member().value_room(detail::member_now()); });
+}
+
 Subscription Mesh::subscribe(std::string_view topic, Cursor cursor, OnValue on_value,
                              OnGap on_gap) {
   return subscribe_in(0, topic, cursor, std::move(on_value), std::move(on_gap));
@@ -375,6 +385,10 @@ bool Mesh::has_pending_keys() const {
   return driver_->call([](Engine& engine) { return engine.keys().writer().staged() > 0; });
 }
 
+void Mesh::async_await_pending_keys(std::function<void(const PublishResult&)> done) {
+  driver_->call([&](Engine& engine) { engine.await_pending_keys(std::move(done)); });
+}
+
 void Mesh::prefetch(std::span<const std::string_view> keys, Space space) const {
   driver_->call([&](Engine& engine) {
     engine.keys().state().table().prefetch(
@@ -415,6 +429,10 @@ Subscription Mesh::watch(OnKeyEvent on_event, WatchOptions options) {
 
 void Mesh::resume_watches() {
   driver_->call([](Engine& engine) { engine.request_settle(); });
+}
+
+bool Mesh::are_watches_behind() const {
+  return driver_->call([](Engine& engine) { return engine.are_watches_behind(); });
 }
 
 std::vector<Member> Mesh::members() const {

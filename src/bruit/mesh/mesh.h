@@ -208,6 +208,13 @@ class Mesh {
   // part of them first. An empty batch succeeds.
   [[nodiscard]] PublishResult commit(const Batch& batch);
   void async_commit(const Batch& batch, std::function<void(const PublishResult&)> done);
+  // These two return what the member would accept at present, which holds until the caller's
+  // handler on the member's thread returns. The first is the bytes that a batch of keys can write
+  // without a refusal, counted as in Options::key_bytes_max. The second is the bytes of values that
+  // would not have to wait, counted as in Options::retain_bytes. Unless it is zero, the pending
+  // values are stored no later than the keys that the same handler writes next.
+  std::size_t key_room() const;
+  std::size_t value_room() const;
 
   // Waits until other members hold all values and writes of keys that have completed on this
   // member, also before a restart. Returns how many have confirmed that, which is fewer than was
@@ -277,6 +284,10 @@ class Mesh {
   bool has_all_keys() const;
   // Whether a read with KeyOptions::includes_pending can differ from one without.
   bool has_pending_keys() const;
+  // Calls `done` on the member's thread, never within this call, when the pending writes of keys
+  // are durable, or with the error of one that is not. The call has its place in the order of the
+  // batches without values. It is never refused, so it suits a caller that has only read.
+  void async_await_pending_keys(std::function<void(const PublishResult&)> done);
   // A hint that these keys are about to be read or written, so that their lookups wait for the
   // memory together. It uses the first 16, and helps only on the member's thread.
   void prefetch(std::span<const std::string_view> keys, Space space = 0) const;
@@ -294,6 +305,9 @@ class Mesh {
   Subscription watch(OnKeyEvent on_event, WatchOptions options = {});
   // See WatchOptions::has_room.
   void resume_watches();
+  // Whether changes wait because the watches have used up their share of the member's time. A
+  // writer that pauses meanwhile keeps them from falling so far behind that they start again.
+  bool are_watches_behind() const;
 
   // The roster: members by rank, oldest first, and then those that are gone.
   std::vector<Member> members() const;

@@ -7,6 +7,8 @@ namespace {
 
 // The size of one ThreadReader's copy. A larger one needs fewer switches between the threads.
 constexpr std::size_t batch_bytes = std::size_t{1} << 20;
+// A watch that selects few keys would otherwise walk through all of them to fill its copy.
+constexpr std::size_t batch_watch_steps = 2048;
 
 std::mutex awaited_mutex;  // guards ThreadReader::awaited_ of all readers
 thread_local ThreadReader* reader_of_this_thread = nullptr;
@@ -18,15 +20,15 @@ std::atomic<std::uint64_t>& Reader::cancellations() {
   return count;
 }
 
-bool InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
+std::size_t InlineReader::pump(const TopicFeed& feed, std::size_t limit) {
   ReaderSetup& reader = setup();
-  for (; limit > 0; --limit) {
-    if (is_cancelled()) return false;
-    const bool has_passed = reader.watch ? reader.watch->next(reader.on_key_event)
-                                         : feed.next(reader.place, reader.on_value, reader.on_gap);
-    if (!has_passed) return false;
+  std::size_t steps = 0;
+  while (steps < limit && !is_cancelled() &&
+         (reader.watch ? reader.watch->next(reader.on_key_event)
+                       : feed.next(reader.place, reader.on_value, reader.on_gap))) {
+    ++steps;
   }
-  return true;
+  return steps;
 }
 
 ThreadReader::ThreadReader(ReaderSetup setup, std::thread::id member_thread,
@@ -43,9 +45,9 @@ void ThreadReader::start() {
   thread_ = std::thread([self = shared_from_this()] { self->run(); });
 }
 
-bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
+std::size_t ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
   const std::scoped_lock lock(mutex_);
-  if (is_full_) return false;
+  if (is_full_) return 0;
   items_.clear();
   bytes_.clear();
   const OnValue copy_value = [this](const Value& value) {
@@ -58,13 +60,15 @@ bool ThreadReader::pump(const TopicFeed& feed, std::size_t /*limit*/) {
     bytes_.append(event.entry.key).append(event.entry.value);
   };
   KeyWatch* const watch = setup().watch.get();
-  while (
-      bytes_.size() + items_.size() * sizeof(Item) < batch_bytes &&
-      (watch != nullptr ? watch->next(copy_key) : feed.next(setup().place, copy_value, copy_gap))) {
+  std::size_t steps = 0;
+  while (bytes_.size() + items_.size() * sizeof(Item) < batch_bytes &&
+         (watch != nullptr ? steps < batch_watch_steps && watch->next(copy_key)
+                           : feed.next(setup().place, copy_value, copy_gap))) {
+    ++steps;
   }
   is_full_ = !items_.empty();
   if (is_full_) changed_.notify_one();
-  return false;
+  return steps;
 }
 
 void ThreadReader::run() {

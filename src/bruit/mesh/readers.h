@@ -34,9 +34,10 @@ class Reader {
   explicit Reader(ReaderSetup setup) : setup_(std::move(setup)) {}
   virtual ~Reader() = default;
 
-  // Called on the member's thread when the feed may have grown. Passes on up to `limit` items, and
-  // returns whether it should be called again at once.
-  virtual bool pump(const TopicFeed& feed, std::size_t limit) = 0;
+  // Called on the member's thread when the feed may have grown. Returns the steps that it has
+  // taken, each of which passes at most one item. On the member's thread, it passes up to `limit`
+  // items.
+  virtual std::size_t pump(const TopicFeed& feed, std::size_t limit) = 0;
   virtual void cancel() {
     if (!is_cancelled_.exchange(true)) ++cancellations();
   }
@@ -65,7 +66,7 @@ class Reader {
 class InlineReader final : public Reader {
  public:
   using Reader::Reader;
-  bool pump(const TopicFeed& feed, std::size_t limit) override;
+  std::size_t pump(const TopicFeed& feed, std::size_t limit) override;
 };
 
 // Runs the callbacks on a thread of its own, from a copy of one batch of items.
@@ -76,7 +77,7 @@ class ThreadReader final : public Reader, public std::enable_shared_from_this<Th
   ~ThreadReader() override;
 
   void start();
-  bool pump(const TopicFeed& feed, std::size_t limit) override;
+  std::size_t pump(const TopicFeed& feed, std::size_t limit) override;
   void cancel() override;
 
  private:

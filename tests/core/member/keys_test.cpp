@@ -260,6 +260,43 @@ TEST_F(MemberKeys, AMemberInMemoryCompletesATransactionAtOnceAndKeepsTheOrderOfV
   EXPECT_EQ(cluster["a"].delivered.size(), 2U);
 }
 
+TEST_F(MemberKeys, ValuesWithinTheirRoomAreStoredWithTheKeysThatFollowThem) {
+  cluster.options.rounds.unreplicated_bytes_max = 1'000'000;
+  start_three(cluster);
+  cluster.isolate("b");
+  std::size_t published = 0;
+  cluster.call("b", [&](Member& at, auto& output) {
+    for (; at.value_room(cluster.now) > 0; ++published) {
+      at.publish(Value(std::string(10'000, 'v')), cluster.now);
+      at.commit({{0, "k", "1"}}, {}, cluster.now.time_since_epoch(), cluster.now, output);
+    }
+    at.submit_waiting(cluster.now, output);
+    at.force_leave(cluster.now, output);
+  });
+  // A value that still waited would have been refused.
+  EXPECT_GT(published, 50U);
+  EXPECT_EQ(cluster["b"].outcomes(), std::vector(published, Outcome::unknown));
+}
+
+TEST_F(MemberKeys, AWaitForTheStagedKeysSharesTheirOutcomeAndIsNeverRefused) {
+  cluster.start_durable("a");
+  cluster.run(1s);
+  const auto await = [&] {
+    cluster.call("a", [&](Member& at, auto&) { at.await_staged_keys(cluster.now); });
+  };
+  EXPECT_GT(cluster.member("a").key_room(cluster.now), 0U);
+  cluster["a"].disk_result = Member::WriteResult::failed;
+  set("a", "k", "1");
+  await();
+  EXPECT_THAT(cluster["a"].key_outcomes, IsEmpty());
+  cluster.run(10ms);
+  EXPECT_EQ(cluster.member("a").key_room(cluster.now), 0U);
+  await();
+  EXPECT_THAT(cluster["a"].key_outcomes,
+              ElementsAre(Outcome::broken_journal, Outcome::broken_journal, Outcome::published));
+  EXPECT_EQ(cluster.member("a").keys().idle_writes(), 0U);
+}
+
 TEST_F(MemberKeys, ASlowDiskBoundsTheStagedWrites) {
   cluster.options.pending_bytes_max = 1000;
   cluster.start_durable("a");

@@ -63,6 +63,8 @@ class Fences {
   void note_withdrawn();
   // Precedes each batch of own values. Returns the fence to publish first, if one is due.
   std::optional<Value> take_fence();
+  // A fence lists the counts of all writers only if they fit into this size.
+  std::size_t bytes_max() const { return bytes_max_; }
 
   // --- O2 to O4 ---
 

@@ -101,6 +101,8 @@ Member::Member(const Options& options, const std::optional<Stored>& stored, Feed
       contact_interval_(options.contact_interval),
       pending_bytes_max_(options.pending_bytes_max),
       unsynced_bytes_max_(options.unsynced_bytes_max),
+      unreplicated_bytes_max_(
+          std::min(options.rounds.unreplicated_bytes_max, options.rounds.retention.bytes_max)),
       is_durable_(stored.has_value()),
       node_(roster_of(options, is_durable_), strategy_of(options, stored), now),
       reported_self_(self()),
@@ -394,6 +396,26 @@ void Member::submit_admitted(std::span<const Value> values) {
   }
   node_.publish_admitted(values, outbox_);
   publishes_.submit(outbox_.own);
+}
+
+// All waiting values share one fence, because no write is staged while they are submitted.
+std::size_t Member::value_room(Time now) const {
+  if (reason_to_refuse(now) || awaits_new_id()) return 0;
+  const auto left = [this](std::size_t limit, std::size_t used) {
+    return limit - std::min(limit, used + fences_.bytes_max());
+  };
+  const std::size_t waiting = publishes_.bytes() - publishes_.submitted_bytes();
+  return std::min(left(std::min(unsynced_bytes_max_, pending_bytes_max_), publishes_.bytes()),
+                  left(unreplicated_bytes_max_, node_.unreplicated_bytes() + waiting));
+}
+
+void Member::submit_waiting(Time now, Output& output) {
+  if (!publishes_.has_waiting() || reason_to_refuse(now)) return;
+  while (publishes_.has_waiting() && publishes_.submitted_bytes() < unsynced_bytes_max_) {
+    if (try_to_submit(now)) break;
+  }
+  submit_at_ = now;
+  absorb(now, output);
 }
 
 void Member::submit_values(Time now, Output& output) {

@@ -138,6 +138,18 @@ class Member {
   std::optional<Completion::Outcome> commit(std::vector<keys::Write> writes,
                                             std::span<const Value> values, Duration wall, Time now,
                                             Output& output);
+  // A key completion follows when the writes that are staged now are decided. Unlike a commit()
+  // without writes, it is never refused, and no later fence or wait for copies depends on it.
+  void await_staged_keys(Time now);
+  // The bytes of writes, counted as in keys::Options::bytes_max, that a commit() without values
+  // accepts now, whatever they replace.
+  std::size_t key_room(Time now) const;
+  // The bytes of further values, counted as in Retention::bytes_max, that would not have to wait
+  // now. Unless it is zero, submit_waiting() takes all values that are queued.
+  std::size_t value_room(Time now) const;
+  // Passes the queued values for which there is room to the strategy, so that they are stored no
+  // later than the writes that are staged now. settle() does that too.
+  void submit_waiting(Time now, Output& output);
   // Sets the number that this member contributes to a census of `name`. It is not stored.
   void set_tally(std::string name, std::uint32_t count);
   // Sums the tallies of this member and of all that are present and not suspected. Returns the
@@ -181,6 +193,8 @@ class Member {
   // suspended. It precedes the other inputs and the reads of keys whenever either may have jumped.
   // Returns whether settle() is due.
   bool set_clocks(Duration wall, Duration suspended, Time now);
+  // See keys::Replica::set_expiry_paused().
+  void set_expiry_paused(bool is_paused) { keys_.set_expiry_paused(is_paused); }
   // Runs the timers, passes waiting values on, and starts a write if one is due.
   void settle(Time now, Output& output);
   // Drops from the feed what the log has dropped. Subscribers should read first.
@@ -264,7 +278,7 @@ class Member {
   void complete_key_calls(std::uint64_t end, Completion::Outcome outcome, Output& output);
 
   Duration publish_timeout_, write_timeout_, census_timeout_, age_max_, contact_interval_;
-  std::size_t pending_bytes_max_, unsynced_bytes_max_;
+  std::size_t pending_bytes_max_, unsynced_bytes_max_, unreplicated_bytes_max_;
   bool is_durable_;
   bool is_stopping_ = false;
 

@@ -30,9 +30,18 @@ std::optional<Completion::Outcome> Member::commit(std::vector<keys::Write> write
     absorb(now, output);
   }
   if (!queue_.accepts(now) && keys_.writer().staged() > 0) queue_.retry_at_once();
+  await_staged_keys(now);
+  return std::nullopt;
+}
+
+void Member::await_staged_keys(Time now) {
   key_calls_.push_back(decided_keys_ + keys_.writer().staged());
   keys_at_ = now;
-  return std::nullopt;
+}
+
+std::size_t Member::key_room(Time now) const {
+  if (reason_to_refuse(now) || keys_.writer().staged_bytes() >= pending_bytes_max_) return 0;
+  return keys_.room();
 }
 
 // The caller has based its writes on what it has just read, so they cannot wait with the values.

@@ -1,5 +1,4 @@
 // The part of engine.h that reads and writes keys.
-#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -68,18 +67,29 @@ void Engine::submit_keys(const Batch& batch, OnPublished done) {
     key_calls_.add(1, false, {});
   } else {
     key_calls_.add(1, false, std::move(done));
+    has_overtaken_values_ = true;
   }
   if (batch.values() > 0) carry_out(now);  // keys have no output before the next settle
 }
 
-void Engine::note_changed_keys() {
-  unpumped_changes_ += output_.changed_keys.size();
-  watches_.note_changes(output_.changed_keys, readers_);
-  std::vector<KeyWatch*> watches;
-  for (const auto& reader : readers_) {
-    if (reader->watch() != nullptr) watches.push_back(reader->watch());
-  }
-  limit_watches(watches, std::max(limits::watched_bytes, keys().state().table().bytes()));
+// It keeps the promise of Mesh::value_room(). An input can take that room away, for example with a
+// new id, and the keys would then be stored before the values that their writer published earlier.
+void Engine::submit_overtaken_values(core::Time now) {
+  if (std::exchange(has_overtaken_values_, false)) member_->submit_waiting(now, output_);
+}
+
+void Engine::await_pending_keys(OnPublished done) {
+  if (is_stopped_) return submit({}, false, std::move(done));
+  member_->await_staged_keys(read_clocks());
+  key_calls_.add(1, false, std::move(done));
+  request_settle();
+}
+
+// Keys that expire faster than the watches pass them on would make the watches start again.
+void Engine::pace_expiry(core::Time now) {
+  const bool pauses = watches_.is_behind() && now < expiry_ran_at_ + limits::expiry_pause_max;
+  if (!pauses) expiry_ran_at_ = now;
+  member_->set_expiry_paused(pauses);
 }
 
 core::keys::View Engine::view_keys(const KeyOptions& options) {

@@ -11,6 +11,8 @@ namespace {
 constexpr std::size_t changed_keys_max = 65536;
 // What a remembered name costs in addition to its bytes.
 constexpr std::size_t name_overhead = 96;
+// One step of a listing skips up to this many rows that the watch does not select.
+constexpr std::size_t skipped_rows_max = 32;
 
 }  // namespace
 
@@ -65,9 +67,13 @@ bool KeyWatch::next(const OnKeyEvent& on_event) {
 void KeyWatch::list_next(const OnKeyEvent& on_event) {
   const core::keys::Table& table = member_.keys().state().table();
   const core::keys::PackedRow* next = nullptr;
+  bool is_selected = false;
+  std::size_t rows = 0;
   table.for_each_from(cursor_ ? cursor_->hash : 0, [&](const core::keys::Table::Slot& slot) {
-    if (!has_passed(*slot.row)) next = &*slot.row;
-    return next == nullptr;
+    if (next == nullptr && has_passed(*slot.row)) return true;
+    next = &*slot.row;
+    is_selected = selects(*next);
+    return !is_selected && ++rows < skipped_rows_max;
   });
   if (next == nullptr) {
     phase_ = Phase::refreshing;
@@ -77,7 +83,7 @@ void KeyWatch::list_next(const OnKeyEvent& on_event) {
     return;
   }
   cursor_ = {next->hash(), next->space(), std::string(next->key())};
-  if (selects(*next)) pass_value(next->key(), on_event);
+  if (is_selected) pass_value(next->key(), on_event);
 }
 
 // Passes the keys that were written behind the cursor, so that none is older than the end of the

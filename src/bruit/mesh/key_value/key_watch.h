@@ -32,7 +32,9 @@ class KeyWatch {
   bool note_change(const core::keys::Changed& change);
   // Whether it has nothing to pass before the next change.
   bool is_idle() const { return phase_ == Phase::following && changed_.empty(); }
-  // Looks at one key, and passes its event if it has one. Returns false if there is nothing to do.
+  // Whether it has passed `synced`, or skips the state.
+  bool is_following() const { return phase_ == Phase::following; }
+  // Looks at a few keys, and passes at most one event. Returns false if there is nothing to do.
   bool next(const OnKeyEvent& on_event);
 
   // About the memory of the remembered names.

@@ -1,0 +1,104 @@
+// The watches of a member share a limited part of each turn of its event loop.
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include "bruit/mesh/executor.h"
+#include "mesh/fixture.h"
+
+namespace bruit::mesh {
+namespace {
+
+// Each step of a watch takes a millisecond or more, so a slower machine only makes a turn shorter.
+class MeshTurns : public MeshTest {
+ protected:
+  void work() {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    ++work_;
+  }
+  // Returns the most work between two runs of a handler that is always due.
+  std::size_t longest_turn(const std::function<bool()>& is_over) {
+    std::size_t longest = 0;
+    EXPECT_TRUE(eventually([&] {
+      for (int turn = 0; turn < 20; ++turn) {
+        bool has_run = false;
+        boost::asio::post(context, [&] { has_run = true; });
+        while (!has_run) context.run_one();
+        longest = std::max(longest, std::exchange(work_, 0));
+      }
+      return is_over();
+    }));
+    return longest;
+  }
+  static void write(Mesh& member, int keys, std::optional<Duration> ttl = {}) {
+    Batch batch;
+    for (int i = 0; i < keys; ++i) batch.set(std::to_string(i), "v", ttl);
+    member.async_commit(batch, {});
+  }
+  OnKeyEvent slow_counter(KeyEvent::Kind kind) {
+    return [this, kind](const KeyEvent& event) {
+      work();
+      if (event.kind == kind) ++counted;
+    };
+  }
+
+  boost::asio::io_context context;
+  std::size_t counted = 0;
+
+ private:
+  std::size_t work_ = 0;
+};
+
+TEST_F(MeshTurns, WatchesThatStartTogetherShareOneBudget) {
+  Mesh a = start_on(context, options());
+  write(a, 5);
+  context.poll();
+  std::vector<Subscription> watches(40);
+  for (Subscription& watch : watches) watch = a.watch(slow_counter(KeyEvent::Kind::synced));
+  EXPECT_LE(longest_turn([&] { return counted == watches.size(); }), 10U);
+}
+
+TEST_F(MeshTurns, ABurstOfChangesReachesManyWatchesOverManyTurns) {
+  Mesh a = start_on(context, options());
+  context.poll();
+  const auto slow_filter = [this](std::string_view) { return work(), true; };
+  std::vector<Subscription> watches(4);
+  for (Subscription& watch : watches) {
+    watch =
+        a.watch(slow_counter(KeyEvent::Kind::set), {.filter = slow_filter, .skips_state = true});
+  }
+  write(a, 30);
+  EXPECT_LE(longest_turn([&] { return counted > 0; }), 12U);
+  EXPECT_TRUE(a.are_watches_behind());
+
+  // The queue still has changes from before this watch.
+  const Subscription late = a.watch([](const KeyEvent&) { FAIL(); }, {.skips_state = true});
+  EXPECT_LE(longest_turn([&] { return counted == 30 * watches.size(); }), 12U);
+  EXPECT_FALSE(a.are_watches_behind());
+}
+
+TEST_F(MeshTurns, TransactionsThatEndDuringLongWorkDoNotLengthenTheTurns) {
+  Mesh a = start_on(context, options(nullptr, "a"));
+  write(a, 20'000);
+  longest_turn([&] { return a.has_all_keys() && !a.has_pending_keys(); });
+  const Subscription watch = a.watch(slow_counter(KeyEvent::Kind::synced));
+  int transactions = 0;
+  std::function<void(const PublishResult&)> publish = [&](const PublishResult&) {
+    if (++transactions < 20) a.async_publish("t", "v", publish);
+  };
+  publish({});
+  EXPECT_LE(longest_turn([&] { return transactions == 20; }), 10U);
+}
+
+TEST_F(MeshTurns, ExpiryWaitsForWatchesThatAreBehind) {
+  Mesh a = start_on(context, options());
+  context.poll();
+  const Subscription watch = a.watch(slow_counter(KeyEvent::Kind::erase), {.skips_state = true});
+  write(a, 20'000, std::chrono::milliseconds(1));
+  longest_turn([&] { return counted > 0; });
+  EXPECT_FALSE(a.get("0").has_value());
+  EXPECT_GT(a.count_keys(), 0U);
+}
+
+}  // namespace
+}  // namespace bruit::mesh
