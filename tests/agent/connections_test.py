@@ -36,6 +36,15 @@ class Connections(AgentTest):
                 holder.close()
             self.assertEqual([each.result() for each in late], ["+OK"] * 20)
 
+    def test_large_publishes_that_fill_the_limit_hold_up_no_small_request_and_no_other_kind(self):
+        agent = self.agent("a", "--client-timeout", "1h", durable=False)
+        for holder in [agent.client() for _ in range(128)]:
+            holder.socket.sendall(request("PUBLISH", "t", b"x" * 2**20)[:1_000_000])
+        self.assertEqual(agent.call("PUBLISH", "t", "x" * 10_000), 0)
+        for size in 3000, 900_000:
+            self.assertEqual(agent.call("SET", "k", "x" * size), "+OK")
+            self.assertEqual(agent.call("ECHO", "x" * size), "x" * size)
+
     def test_a_subscriber_that_pauses_within_a_request_holds_up_no_other(self):
         agent = self.agent("a", "--client-timeout", "1h", durable=False)
         subscriber = agent.client()

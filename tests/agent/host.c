@@ -1,4 +1,4 @@
-// A preloaded library that stands in for the clocks, the disk, the resolver and the hypervisor of
+// A preloaded library that stands in for the clocks, the disk, the network and the hypervisor of
 // one agent. Files in the directory $BRUIT_TEST_HOST control it; host.py writes them.
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -36,18 +38,42 @@ int clock_gettime(clockid_t clock, struct timespec* time) {
   return result;
 }
 
-static void wait_for_disk(void) {
+static void record(const char* name, long number) {
+  const int file = openat(controls, name, O_WRONLY | O_APPEND | O_CREAT, 0600);
+  dprintf(file, "%ld\n", number);
+  close(file);
+}
+
+// Returns whether the sync succeeds.
+static int begin_sync(int file) {
   while (control("disk_hangs")) usleep(10000);
+  record("syncs", file);
+  const int fails = control("syncs_fail") != 0;
+  if (fails) errno = EIO;
+  return !fails;
 }
 
-int fsync(int file) {
-  wait_for_disk();
-  return REAL(fsync)(file);
+int fsync(int file) { return begin_sync(file) ? REAL(fsync)(file) : -1; }
+
+int fdatasync(int file) { return begin_sync(file) ? REAL(fdatasync)(file) : -1; }
+
+// With "send_microseconds", each write to a socket takes that long, and each turn of the event loop
+// that has such writes records their number.
+static _Thread_local long sends_of_turn = 0;
+
+ssize_t send(int socket, const void* bytes, size_t size, int flags) {
+  const long delay = control("send_microseconds");
+  if (delay > 0) {
+    ++sends_of_turn;
+    usleep((useconds_t)delay);
+  }
+  return REAL(send)(socket, bytes, size, flags);
 }
 
-int fdatasync(int file) {
-  wait_for_disk();
-  return REAL(fdatasync)(file);
+int epoll_wait(int poller, struct epoll_event* events, int events_max, int timeout) {
+  if (sends_of_turn > 0) record("sends", sends_of_turn);
+  sends_of_turn = 0;
+  return REAL(epoll_wait)(poller, events, events_max, timeout);
 }
 
 // Returns the size of all files in the directory of `file`.
@@ -68,7 +94,9 @@ static long directory_bytes(int file) {
 
 // Only the journal writes at offsets. With "disk_is_full" even overwriting fails, as on a
 // copy-on-write file system. With "disk_bytes" the data directory has a disk of that size.
+// With "writes_hang" nothing reaches the file, so a kill loses the transaction.
 static int is_disk_full(int file, long end) {
+  while (control("writes_hang")) usleep(1000);
   const long disk_bytes = control("disk_bytes");
   struct stat status;
   const long growth = disk_bytes > 0 && fstat(file, &status) == 0 ? end - status.st_size : 0;

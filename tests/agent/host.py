@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PATIENCE, lines_of
+from harness import PATIENCE, lines_of, wait_for
 
 
 class Host:
@@ -30,6 +30,14 @@ class Host:
     def get(self, control):
         link = self.directory / control
         return int(os.readlink(link)) if link.is_symlink() else 0
+
+    def syncs(self):
+        """Returns how many syncs have passed the control "disk_hangs"."""
+        return len(lines_of(self.directory / "syncs"))
+
+    def sends_per_turn(self):
+        """Returns the writes to sockets of each turn that has ended while "send_microseconds" was set."""
+        return [int(line) for line in wait_for(lambda: lines_of(self.directory / "sends"))]
 
     def lookups(self):
         """Returns the name of each lookup that has started."""

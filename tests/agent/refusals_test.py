@@ -15,9 +15,11 @@ def logged_refusals(agent):
 class Refusals(AgentTest):
     def test_each_refusal_is_counted_and_the_first_of_its_kind_is_logged(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0", "--key-bytes", "64KiB")
-        agent.client().pipeline(3 * [
-            ("INCRBY", "k", 1), ("SET", "k", 1), ("SET", "k", 1, "NX"), ("SET", "k", "x" * 70_000), ("CLIENT", "LIST"),
-            ("MULTI",), ("EXPIRE", "k", 1, "GT"), ("EXEC",), ("SUBSCRIBE", "t" * 300)])
+        client = agent.client()
+        for words in 3 * [
+                ("INCRBY", "k", 1), ("SET", "k", 1), ("SET", "k", 1, "NX"), ("SET", "k", "x" * 70_000),
+                ("CLIENT", "LIST"), ("MULTI",), ("EXPIRE", "k", 1, "GT"), ("EXEC",), ("SUBSCRIBE", "t" * 300)]:
+            client.call(*words)
         found = metrics(agent)
         for name, calls, refusals in ("incrby", 3, 3), ("set", 9, 6), ("expire", 3, 3), ("multi", 3, 0):
             counts = [found[f'bruit_commands{kind}_total{{command="{name}"}}'] for kind in ("", "_refused")]

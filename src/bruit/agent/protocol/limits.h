@@ -43,8 +43,10 @@ inline constexpr std::size_t pending_bytes_max = 4 * mebibyte;
 inline constexpr std::size_t unread_bytes_max = 8 * mebibyte;
 
 // The input buffers of all clients, beyond the first kibibyte of each. At this limit the agent
-// reads no more of a large request, unless it is the oldest.
+// reads no more of a large request, unless it is the oldest of its kind.
 inline constexpr std::size_t total_input_bytes_max = 128 * mebibyte;
+// A request up to this size is not large.
+inline constexpr std::size_t small_request_bytes_max = 16 * kibibyte;
 
 // A subscriber with this much unread output continues from the log when it has read that output.
 inline constexpr std::size_t subscriber_bytes_max = 256 * kibibyte;

@@ -36,6 +36,11 @@ class RequestParser {
   Arguments arguments() const { return arguments_; }
   std::size_t size() const { return position_; }
 
+  // The first argument of an incomplete array, if the last `input` has all of it.
+  std::string_view name(std::string_view input) const {
+    return ranges_.empty() ? std::string_view() : input.substr(ranges_[0].first, ranges_[0].second);
+  }
+
   std::string_view error() const { return error_; }
 
   // Prepares for the next request.

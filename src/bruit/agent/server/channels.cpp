@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "bruit/agent/protocol/fields.h"
 #include "bruit/agent/protocol/glob.h"
@@ -12,6 +13,13 @@
 
 namespace bruit::agent {
 namespace {
+
+// The values that one read of the log passes.
+constexpr std::size_t chunk_size = 64;
+// If a message has this size and its copies would exceed the second, each subscriber takes it from
+// the log in a turn of its own. Copying it for all of them at once would stall the other clients.
+constexpr std::size_t large_message_bytes = kibibyte;
+constexpr std::size_t copied_bytes_max = mebibyte;
 
 TopicSet& names_of(Session& session, Channels::Kind kind) {
   Subscriptions& subscriptions = session.state().subscriptions;
@@ -104,7 +112,9 @@ void Channels::forget(Session& session) {
 
 void Channels::add(Session& session, Kind kind, std::string_view name) {
   if (subscribers_.empty()) delivered_ = server_.mesh().end();
-  subscribers_.insert(&session);
+  if (subscribers_.insert(&session).second) {
+    session.state().subscriptions.caught_up_to = server_.mesh().end();
+  }
   const bool is_added = names_of(session, kind).emplace(name).second;
   if (is_added && kind != Kind::shard) server_.keyspace_events().on_subscribed(name);
   if (kind != Kind::pattern) {
@@ -159,44 +169,77 @@ std::string_view Channels::message_of(const mesh::Value& value) {
   return fields_as_message(fields_, buffer_);
 }
 
-void Channels::deliver() {
-  if (subscribers_.empty()) return;
-  delivered_ = server_.mesh().read(
-      mesh::all_topics, {.after = delivered_, .skip_history = true, .space = mesh::all_spaces},
-      [this](const mesh::Value& value) { deliver_value(value); },
-      [this](const mesh::Gap&) {
-        for (Session* session : subscribers_) {
-          if (!session->state().subscriptions.behind) disconnect_at_gap(*session);
-        }
-      });
+mesh::Cursor Channels::position_of(Session& session) const {
+  return std::max(delivered_, session.state().subscriptions.caught_up_to);
+}
+
+bool Channels::deliver(TurnClock::time_point until) {
+  std::size_t count = chunk_size;
+  bool has_time = true;
+  const auto on_value = [&](const mesh::Value& value) {
+    if (!has_time) return;
+    deliver_value(value);
+    delivered_ = value.cursor;
+    ++count;
+    has_time = TurnClock::now() < until;
+  };
+  const auto on_gap = [&](const mesh::Gap& gap) {
+    if (!has_time) return;
+    for (Session* session : subscribers_) {
+      const Subscriptions& all = session->state().subscriptions;
+      if (!all.behind && all.caught_up_to < gap.cursor) disconnect_at_gap(*session);
+    }
+    delivered_ = gap.cursor;
+    ++count;
+  };
+  while (!subscribers_.empty() && std::exchange(count, 0) == chunk_size) {
+    const mesh::Cursor next = server_.mesh().read(
+        mesh::all_topics,
+        {.after = delivered_, .limit = chunk_size, .skip_history = true, .space = mesh::all_spaces},
+        on_value, on_gap);
+    if (!has_time) return false;
+    delivered_ = next;
+  }
+  return true;
 }
 
 void Channels::deliver_value(const mesh::Value& value) {
+  const std::size_t size = value.bytes.size();
+  const bool is_left_in_log = size >= large_message_bytes &&
+                              count_receivers(value.space, value.topic) > copied_bytes_max / size;
   std::optional<std::string_view> message;
   for_each_match(value.space, value.topic, [&](const std::string* pattern, const auto& sessions) {
     if (!message) message = message_of(value);
     for (Session* session : sessions) {
       // A session that falls behind at this value still gets it for its other subscriptions.
-      auto& behind = session->state().subscriptions.behind;
-      if (session->is_finishing() || (behind && *behind != value.cursor)) continue;
-      write_message(*session, pattern, value, *message);
-      if (!session->has_room_for_pushes()) behind = value.cursor;
-      session->schedule_turn();
+      Subscriptions& all = session->state().subscriptions;
+      if (session->is_finishing() || (all.behind && *all.behind != value.cursor)) continue;
+      if (value.cursor <= all.caught_up_to) continue;
+      if (is_left_in_log) {
+        all.behind = delivered_;
+      } else {
+        write_message(*session, pattern, value, *message);
+        if (!session->has_room_for_pushes()) all.behind = value.cursor;
+      }
+      session->schedule_pushes();
     }
   });
 }
 
-void Channels::catch_up(Session& session) {
-  // These limit the work of one turn, however few of the values are for this subscriber.
-  constexpr std::size_t chunk_size = 64;
-  constexpr int chunks_max = 256;
+void Channels::bring_up_to_date(Session& session, TurnClock::time_point until) {
+  Subscriptions& all = session.state().subscriptions;
+  if (all.empty() || all.behind || position_of(session) >= server_.mesh().end()) return;
+  all.behind = position_of(session);
+  catch_up(session, until);
+}
 
-  deliver();  // The end of the log is now also where delivery to this session would resume.
+void Channels::catch_up(Session& session, TurnClock::time_point until) {
+  mesh::Cursor& caught_up_to = session.state().subscriptions.caught_up_to;
   auto& behind = session.state().subscriptions.behind;
   const auto is_stopped = [&] { return session.is_finishing() || !session.has_room_for_pushes(); };
-  for (int chunk = 0; chunk < chunks_max && behind && !is_stopped(); ++chunk) {
+  while (behind && !is_stopped()) {
     std::size_t count = 0;
-    server_.mesh().read(
+    const mesh::Cursor next = server_.mesh().read(
         mesh::all_topics,
         {.after = *behind, .limit = chunk_size, .skip_history = true, .space = mesh::all_spaces},
         [&](const mesh::Value& value) {
@@ -206,7 +249,10 @@ void Channels::catch_up(Session& session) {
           ++count;
         },
         [&](const mesh::Gap&) { disconnect_at_gap(session); });
-    if (count < chunk_size && !is_stopped()) behind.reset();
+    const bool is_at_end = count < chunk_size && !is_stopped();
+    caught_up_to = std::max(caught_up_to, is_at_end ? next : *behind);
+    if (is_at_end) behind.reset();
+    if (TurnClock::now() >= until) return;
   }
 }
 

@@ -11,6 +11,7 @@
 
 #include "bruit/agent/protocol/request_parser.h"
 #include "bruit/agent/server/topic_map.h"
+#include "bruit/agent/server/turns.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
@@ -21,6 +22,8 @@ struct Subscriptions {
   TopicSet topics;
   TopicSet patterns;
   TopicSet shards;  // Sharded channels.
+  // The client needs no value up to here. It can be ahead of the delivery to all subscribers.
+  mesh::Cursor caught_up_to;
   // Set while the client reads too slowly to be sent values as they arrive: the last value that it
   // was sent. Its requests wait until it has caught up.
   std::optional<mesh::Cursor> behind;
@@ -48,10 +51,13 @@ class Channels {
   void for_each_subscriber(std::string_view channel, const OnSubscriber& visit) const;
   const std::unordered_set<Session*>& subscribers() const { return subscribers_; }
 
-  // Sends the values that have arrived to the subscribers that are not behind.
-  void deliver();
+  // Sends the values that have arrived to the subscribers that are not behind. Returns false if the
+  // time is over first. Each of these three calls makes some progress, however late it is.
+  bool deliver(TurnClock::time_point until);
   // Sends values from the log to a subscriber that is behind, until its output is full again.
-  void catch_up(Session& session);
+  void catch_up(Session& session, TurnClock::time_point until);
+  // Sends the values that have arrived to this client alone. If some are left, it is then behind.
+  void bring_up_to_date(Session& session, TurnClock::time_point until);
 
  private:
   template <typename Visit>
@@ -60,6 +66,8 @@ class Channels {
   void add(Session& session, Kind kind, std::string_view name);
   void remove(Session& session, Kind kind, std::string_view name);
   void report_count(Kind kind, std::string_view name);
+  // The last value that a subscriber has had which is not behind.
+  mesh::Cursor position_of(Session& session) const;
   void deliver_value(const mesh::Value& value);
   void send_missed(Session& session, const mesh::Value& value);
   void disconnect_at_gap(Session& session);

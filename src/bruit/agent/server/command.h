@@ -31,7 +31,7 @@ static_assert(shard_space >= database_count);
 using StagedKeys = std::map<std::pair<mesh::Space, std::string>, std::optional<mesh::KeyValue>>;
 
 // The commands of a transaction are staged in order and in one turn. Their batch is then committed,
-// and only then do they reply. A write outside a transaction has a batch of its own.
+// and only then do they reply. Any other command is staged alone.
 struct Stage {
   Server& server;
   Session& session;
@@ -39,7 +39,8 @@ struct Stage {
   mesh::Space database;  // as the earlier commands have selected it
   std::string& buffer;   // for any use within one command
   bool is_transaction = false;
-  bool writes_keys = false;  // some command of the batch may
+  bool writes_keys = false;        // some command of the batch may
+  bool sees_pending_keys = false;  // The replies then wait until those are durable.
   StagedKeys keys{};
   std::size_t staged_key_bytes = 0;  // of the values that `keys` has copied and the batch has not
 };
@@ -57,9 +58,20 @@ struct SubscriberCountsReply {
 };
 using StagedReply = std::variant<RunAfterCommit, KnownReply, IdReply, SubscriberCountsReply>;
 
+// What a command or a transaction reads of the streams. Each kind includes the one before it.
+enum class StreamAccess : std::uint8_t { none, counts_messages, reads_messages };
+
 struct Command {
   enum class InMulti : std::uint8_t { queued, immediate, refused };
   enum class Writes : std::uint8_t { nothing, values, keys };
+  // What a command that does not write does while the client's earlier replies are pending.
+  enum class Overlap : std::uint8_t {
+    waits,
+    runs,           // at once, because it concerns only the connection
+    runs_any_time,  // likewise, and no command that overlaps can change its reply
+    reads_keys,     // at once, with the pending writes
+    reads_streams,  // when its reply is due, without the client's later messages
+  };
 
   // The positions of the arguments that are keys, as COMMAND reports them. The last one is -1.
   struct KeyPlaces {
@@ -74,8 +86,10 @@ struct Command {
   bool while_subscribed = false;  // A restriction of RESP2 only.
   InMulti in_multi = InMulti::queued;
   // A write stages a KnownReply or an IdReply. Unless it has `run`, it overlaps with the client's
-  // earlier writes of the same kind.
+  // earlier requests.
   Writes writes = Writes::nothing;
+  Overlap overlap = Overlap::waits;
+  StreamAccess streams = StreamAccess::none;
   bool needs_all_keys = false;
   KeyPlaces keys{};
 

@@ -1,5 +1,7 @@
 #include "bruit/agent/server/command_queue.h"
 
+#include <algorithm>
+
 namespace bruit::agent {
 
 void CommandQueue::add(const Command& command, Arguments arguments) {
@@ -7,6 +9,12 @@ void CommandQueue::add(const Command& command, Arguments arguments) {
   commands_.push_back({&command, arguments.size()});
   writes_values_ = writes_values_ || command.writes == Command::Writes::values;
   writes_keys_ = writes_keys_ || command.writes == Command::Writes::keys;
+  reads_keys_ = reads_keys_ || command.needs_all_keys;
+  streams_ = std::max(streams_, command.streams);
+  // In a transaction, a command such as SELECT runs after the commit, and only if that succeeds.
+  const bool changes_state =
+      command.overlap == Command::Overlap::waits || command.overlap == Command::Overlap::runs;
+  if (command.writes == Command::Writes::nothing && changes_state) may_overlap_ = false;
   for (const std::string_view argument : arguments) {
     sizes_.push_back(argument.size());
     text_ += argument;

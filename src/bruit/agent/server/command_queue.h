@@ -25,6 +25,12 @@ class CommandQueue {
   // With both values and keys, it counts as writing values.
   Command::Writes writes() const;
   bool writes_keys() const { return writes_keys_; }
+  // Whether a reply depends on the keys.
+  bool reads_keys() const { return reads_keys_; }
+  StreamAccess streams() const { return streams_; }
+  // Whether it can be pending together with the client's other requests.
+  bool may_overlap() const { return may_overlap_; }
+  std::size_t size() const { return commands_.size(); }
   // Counted as in queued_bytes_max.
   std::size_t bytes() const { return text_.size() + sizes_.size() * argument_overhead; }
 
@@ -43,7 +49,8 @@ class CommandQueue {
   std::vector<std::size_t> sizes_;  // of all arguments
   std::string text_;                // all arguments, one after the other
   bool has_failed_ = false;
-  bool writes_values_ = false, writes_keys_ = false;
+  bool writes_values_ = false, writes_keys_ = false, reads_keys_ = false, may_overlap_ = true;
+  StreamAccess streams_ = StreamAccess::none;
 };
 
 }  // namespace bruit::agent

@@ -28,6 +28,7 @@ namespace {
 
 using Kind = Channels::Kind;
 using InMulti = Command::InMulti;
+using Overlap = Command::Overlap;
 using Writes = Command::Writes;
 
 template <void (Channels::*change)(Session&, Kind, Arguments), Kind kind>
@@ -55,6 +56,7 @@ constexpr Command key_read(std::string_view name, std::size_t least, std::size_t
       .name = name,
       .arguments_min = least,
       .arguments_max = most,
+      .overlap = Overlap::reads_keys,
       .needs_all_keys = true,
       .keys = keys,
       .run = [](Server& server, Session& session,
@@ -73,6 +75,18 @@ constexpr Command key_write(std::string_view name, std::size_t least, std::size_
   write.needs_all_keys = effect == Effect::dependent;
   write.run = nullptr;
   return write;
+}
+
+constexpr Command stream_read(std::string_view name, std::size_t least, std::size_t most,
+                              StreamAccess access, Command::KeyPlaces keys,
+                              void (*run)(Server&, Session&, Arguments)) {
+  return {.name = name,
+          .arguments_min = least,
+          .arguments_max = most,
+          .overlap = Overlap::reads_streams,
+          .streams = access,
+          .keys = keys,
+          .run = run};
 }
 
 constexpr Command key_flush(std::string_view name) {
@@ -104,10 +118,10 @@ constexpr auto commands = std::to_array<Command>({
      .stage = stage_spublish},
     key_read<key_get>("get", 2, 2),
     key_write<key_set>("set", 3, any_number, Effect::blind),
-    {.name = "xread", .arguments_min = 4, .run = run_xread},
-    {.name = "xrange", .arguments_min = 4, .keys = one_key, .run = run_xrange},
-    {.name = "xrevrange", .arguments_min = 4, .keys = one_key, .run = run_xrevrange},
-    {.name = "xlen", .arguments_min = 2, .arguments_max = 2, .keys = one_key, .run = run_xlen},
+    stream_read("xread", 4, any_number, StreamAccess::reads_messages, no_key, run_xread),
+    stream_read("xrange", 4, any_number, StreamAccess::reads_messages, one_key, run_xrange),
+    stream_read("xrevrange", 4, any_number, StreamAccess::reads_messages, one_key, run_xrevrange),
+    stream_read("xlen", 2, 2, StreamAccess::counts_messages, one_key, run_xlen),
 
     key_read<key_mget>("mget", 2, any_number, all_keys),
     key_read<key_exists>("exists", 2, any_number, all_keys),
@@ -135,9 +149,17 @@ constexpr auto commands = std::to_array<Command>({
     {.name = "wait", .arguments_min = 3, .arguments_max = 3, .run = run_wait},
     {.name = "waitaof", .arguments_min = 4, .arguments_max = 4, .run = run_waitaof},
 
-    {.name = "multi", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_multi},
+    {.name = "multi",
+     .arguments_max = 1,
+     .in_multi = InMulti::immediate,
+     .overlap = Overlap::runs,
+     .run = run_multi},
     {.name = "exec", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_exec},
-    {.name = "discard", .arguments_max = 1, .in_multi = InMulti::immediate, .run = run_discard},
+    {.name = "discard",
+     .arguments_max = 1,
+     .in_multi = InMulti::immediate,
+     .overlap = Overlap::runs,
+     .run = run_discard},
 
     {.name = "subscribe",
      .arguments_min = 2,
@@ -166,8 +188,12 @@ constexpr auto commands = std::to_array<Command>({
     {.name = "pubsub", .subcommand = "shardnumsub", .stage = stage_numsub<shard_space>},
     {.name = "pubsub", .arguments_min = 2},
 
-    {.name = "ping", .while_subscribed = true, .run = run_ping},
-    {.name = "echo", .arguments_min = 2, .arguments_max = 2, .run = run_echo},
+    {.name = "ping", .while_subscribed = true, .overlap = Overlap::runs_any_time, .run = run_ping},
+    {.name = "echo",
+     .arguments_min = 2,
+     .arguments_max = 2,
+     .overlap = Overlap::runs_any_time,
+     .run = run_echo},
     {.name = "hello", .before_auth = true, .run = run_hello},
     {.name = "auth", .arguments_min = 2, .before_auth = true, .run = run_auth},
     {.name = "quit",
@@ -184,19 +210,30 @@ constexpr auto commands = std::to_array<Command>({
     {.name = "select",
      .arguments_min = 2,
      .arguments_max = 2,
+     .overlap = Overlap::runs,
      .run = run_select,
      .stage = stage_select},
     {.name = "client",
      .subcommand = "setname",
      .arguments_min = 3,
      .arguments_max = 3,
+     .overlap = Overlap::runs,
      .run = run_client_setname},
-    {.name = "client", .subcommand = "getname", .arguments_max = 2, .run = run_client_getname},
-    {.name = "client", .subcommand = "id", .arguments_max = 2, .run = run_client_id},
+    {.name = "client",
+     .subcommand = "getname",
+     .arguments_max = 2,
+     .overlap = Overlap::runs,
+     .run = run_client_getname},
+    {.name = "client",
+     .subcommand = "id",
+     .arguments_max = 2,
+     .overlap = Overlap::runs_any_time,
+     .run = run_client_id},
     {.name = "client",
      .subcommand = "setinfo",
      .arguments_min = 4,
      .arguments_max = 4,
+     .overlap = Overlap::runs_any_time,
      .run = run_client_setinfo},
     {.name = "client", .arguments_min = 2},
     {.name = "config", .subcommand = "get", .arguments_min = 3, .run = run_config_get},
@@ -255,48 +292,60 @@ std::string refusal_of(const Command& command, Server& server, const ClientState
 }
 
 // As in Redis, an EXEC that is refused ends its transaction.
-bool try_refuse_exec(Session& session, std::string_view error) {
-  if (!try_refuse(session, abort_error({}, without_error_codes(error)))) return false;
+void refuse_exec(Session& session, std::string_view error) {
+  refuse(session, abort_error({}, without_error_codes(error)));
   session.state().transaction.reset();
-  return true;
 }
 
-// Returns whether the session has to wait before it runs a command that is not a write.
-bool must_wait(const Command& command, Server& server, Session& session) {
+// Returns whether a command other than EXEC must wait for the client's pending replies.
+bool must_wait(const Command& command, const ClientState& state, Arguments arguments) {
+  if (command.overlap == Overlap::waits) return true;
+  // The requests after a blocking read must not run before it ends.
+  const auto is_block = [](std::string_view word) { return is_word(word, "block"); };
+  if (command.run == run_xread) return std::ranges::any_of(arguments, is_block);
+  return command.while_subscribed && !state.subscriptions.empty();
+}
+
+// Runs a command that is neither queued nor a plain write. Returns false if it must wait.
+bool try_run(const Command& command, Server& server, Session& session, Arguments arguments) {
   const ClientState& state = session.state();
-  if (state.pending_publishes > 0) return true;
-  if (command.run == run_exec && state.transaction &&
-      state.transaction->writes() != Writes::nothing) {
-    return !server.publishes().has_room(session, state.transaction->writes());
+  if (command.run == run_exec) {
+    if (state.transaction && !may_execute(server, session, *state.transaction)) return false;
+  } else if (!state.replies.empty()) {
+    if (must_wait(command, state, arguments)) return false;
+    if (command.overlap == Overlap::reads_keys) {
+      return server.publishes().try_stage(session, command, arguments);
+    }
   }
-  if (!command.while_subscribed) return false;
-  // Values that arrived before this command go to the subscriptions that existed then.
-  server.channels().deliver();
-  return state.subscriptions.behind || session.is_finishing();
+  if (command.while_subscribed) {
+    // Values that arrived before this command go to the subscriptions that existed then.
+    server.channels().bring_up_to_date(session, session.end_of_turn());
+    if (state.subscriptions.behind || session.is_finishing()) return false;
+  }
+  const bool is_deferred = command.overlap == Overlap::reads_streams && !state.replies.empty();
+  if (command.run == nullptr || is_deferred) {
+    execute_alone(server, session, command, arguments);
+  } else {
+    run_and_reply(command, server, session, arguments);
+  }
+  return true;
 }
 
 bool try_dispatch(const Command& command, Server& server, Session& session, Arguments arguments) {
   ClientState& state = session.state();
   if (const auto refusal = refusal_of(command, server, state, arguments); !refusal.empty()) {
-    const bool is_refused =
-        command.run == run_exec ? try_refuse_exec(session, refusal) : try_refuse(session, refusal);
-    if (is_refused && !is_handshake_probe(arguments)) {
-      server.command_counts().count_refusal(command, refusal);
-    }
-    return is_refused;
+    command.run == run_exec ? refuse_exec(session, refusal) : refuse(session, refusal);
+    if (!is_handshake_probe(arguments)) server.command_counts().count_refusal(command, refusal);
+    return true;
   }
   if (state.transaction && command.in_multi == InMulti::queued) {
     queue_command(session, *state.transaction, command, arguments);
-  } else if (command.writes != Writes::nothing && command.run == nullptr) {
-    return server.publishes().try_write(session, command, arguments);
-  } else if (must_wait(command, server, session)) {
-    return false;
-  } else if (command.run != nullptr) {
-    run_and_reply(command, server, session, arguments);
-  } else {
-    execute_alone(server, session, command, arguments);
+    return true;
   }
-  return true;
+  if (command.writes != Writes::nothing && command.run == nullptr) {
+    return server.publishes().try_stage(session, command, arguments);
+  }
+  return try_run(command, server, session, arguments);
 }
 
 }  // namespace
@@ -305,10 +354,15 @@ std::span<const Command> all_commands() { return commands; }
 
 const Command& command_named(std::string_view name) { return *find_command({&name, 1}); }
 
+Command::Writes writes_of(std::string_view name) {
+  const Command* const command = find_command({&name, 1});
+  return command != nullptr ? command->writes : Writes::nothing;
+}
+
 bool try_execute(Server& server, Session& session, Arguments arguments) {
   const Command* const command = find_command(arguments);
   if (command == nullptr) {
-    if (!try_refuse(session, unknown_command_error(arguments[0]))) return false;
+    refuse(session, unknown_command_error(arguments[0]));
     if (is_handshake_probe(arguments)) return true;
     server.command_counts().count_unknown(arguments[0], session.state().is_authenticated);
     return true;
@@ -318,12 +372,10 @@ bool try_execute(Server& server, Session& session, Arguments arguments) {
   return true;
 }
 
-bool try_refuse(Session& session, std::string_view error) {
+void refuse(Session& session, std::string_view error) {
   ClientState& state = session.state();
-  if (state.pending_publishes > 0) return false;
   if (state.transaction) state.transaction->fail();
   session.reply().error(error);
-  return true;
 }
 
 }  // namespace bruit::agent

@@ -17,8 +17,10 @@ const Command& command_named(std::string_view name);
 // if the request must wait; the session then gets another turn.
 bool try_execute(Server& server, Session& session, Arguments arguments);
 
-// Replies with an error, unless the replies to earlier writes are still due. The error makes an
-// open transaction fail.
-bool try_refuse(Session& session, std::string_view error);
+// What the command of this name writes, or nothing if the name is unknown.
+Command::Writes writes_of(std::string_view name);
+
+// Replies with an error, which makes an open transaction fail.
+void refuse(Session& session, std::string_view error);
 
 }  // namespace bruit::agent

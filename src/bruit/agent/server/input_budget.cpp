@@ -11,17 +11,22 @@ bool InputBudget::has_spare_room() const { return bytes_ < total_input_bytes_max
 
 bool InputBudget::is_exceeded() const { return bytes_ > total_input_bytes_max; }
 
-bool InputBudget::try_to_grow(Session& session, Share& share, std::size_t bytes) {
+bool InputBudget::try_to_grow(Session& session, Share& share, std::size_t bytes,
+                              Command::Writes kind) {
   if (share.request == 0) {
     share.request = ++last_request_;
-    requests_.insert(share.request);
+    share.kind = kind;
+    line_of(share).requests.insert(share.request);
   }
+  Line& line = line_of(share);
   const std::size_t further_bytes = bytes - share.bytes;
-  if (bytes_ + further_bytes > total_input_bytes_max && share.request != *requests_.begin()) {
-    waiting_[share.request] = {&session, further_bytes};
+  const bool never_waits =
+      bytes < small_request_bytes_max || share.request == *line.requests.begin();
+  if (bytes_ + further_bytes > total_input_bytes_max && !never_waits) {
+    line.waiting[share.request] = {&session, further_bytes};
     return false;
   }
-  waiting_.erase(share.request);
+  line.waiting.erase(share.request);
   resize(share, bytes);
   return true;
 }
@@ -34,17 +39,19 @@ void InputBudget::resize(Share& share, std::size_t bytes) {
 
 void InputBudget::end_request(Share& share) {
   if (share.request == 0) return;
-  waiting_.erase(share.request);
-  requests_.erase(std::exchange(share.request, 0));
+  line_of(share).waiting.erase(share.request);
+  line_of(share).requests.erase(std::exchange(share.request, 0));
   wake_waiting();
 }
 
 void InputBudget::wake_waiting() {
-  std::size_t bytes = bytes_;
-  for (const auto& [request, waiting] : waiting_) {
-    bytes += waiting.further_bytes;
-    if (bytes > total_input_bytes_max && request != *requests_.begin()) return;
-    waiting.session->schedule_turn();
+  for (const Line& line : lines_) {
+    std::size_t bytes = bytes_;
+    for (const auto& [request, waiting] : line.waiting) {
+      bytes += waiting.further_bytes;
+      if (bytes > total_input_bytes_max && request != *line.requests.begin()) break;
+      waiting.session->schedule_turn();
+    }
   }
 }
 

@@ -18,10 +18,11 @@ namespace {
 // Of all clients. It is below the size at which the mesh refuses values, so that clients wait
 // instead.
 constexpr std::size_t total_pending_bytes_max = 2 * pending_bytes_max;
-constexpr std::size_t pending_overhead = 256;
 // The mesh starts a transaction only between handlers. If the waiting requests of all clients came
 // first, the journal's thread and this one would take turns instead of working at the same time.
 constexpr std::size_t key_writes_per_round = 128;
+// A batch that several commands share stays far below mesh::batch_size_max.
+constexpr std::size_t shared_bytes_max = 256 * kibibyte;
 static_assert(topic_bytes_max == mesh::topic_size_max);
 
 std::string_view code_of(const mesh::PublishResult& result) {
@@ -66,37 +67,88 @@ std::string batch_error(const mesh::PublishResult& result) {
   return abort_error(code_of(result), result.reason);
 }
 
-void write_staged_reply(Session& session, const StagedReply& reply,
-                        const mesh::PublishResult& result) {
-  if (const auto* id = std::get_if<IdReply>(&reply)) {
-    session.reply().bulk(id_text(result.cursors.at(id->value)).view());
-  } else {
-    session.append(std::get<KnownReply>(reply).bytes);
-  }
+std::size_t pending_cost(const mesh::Batch& batch) {
+  return batch.bytes() +
+         std::max<std::size_t>(batch.values() + batch.key_writes(), 1) * pending_overhead;
 }
 
-bool Publishes::try_write(Session& session, const Command& command, Arguments arguments) {
-  const ClientState& state = session.state();
-  // Replies keep their order only within one lane.
-  if (state.pending_publishes > 0 && state.pending_writes != command.writes) return false;
-  if (!has_room(session, command.writes)) return false;
-  if (command.writes == Command::Writes::keys && !join_round(session)) return false;
+bool Publishes::try_stage(Session& session, const Command& command, Arguments arguments) {
+  const bool is_of_keys = command.writes != Command::Writes::values;
+  const bool writes_keys = command.writes == Command::Writes::keys;
+  if (is_of_keys && !keeps_order(session, command.needs_all_keys)) return false;
+  if (!has_room(session, command.writes) || (writes_keys && !join_round(session))) return false;
   batch_.clear();
-  Stage stage{server_, session, batch_, state.database, buffer_};
-  stage.writes_keys = command.writes == Command::Writes::keys;
+  Stage stage{server_, session, batch_, session.state().database, buffer_};
+  stage.writes_keys = writes_keys;
+  stage.sees_pending_keys = true;
   try {
-    StagedReply reply = command.stage(stage, arguments);
-    if (batch_.empty()) {
-      if (state.pending_publishes > 0) return false;
-      write_staged_reply(session, reply, {});
-    } else {
-      submit(session, batch_, &command, std::move(reply), {});
-    }
+    StagedReply staged = command.stage(stage, arguments);
+    auto* const known = std::get_if<KnownReply>(&staged);
+    add_command(session, command, known != nullptr ? std::move(known->bytes) : std::string());
   } catch (const CommandError& error) {
-    if (!try_refuse(session, error.what())) return false;
+    refuse(session, error.what());
     server_.command_counts().count_refusal(command, error.what());
   }
   return true;
+}
+
+// `batch_` has the command's writes. An empty reply stands for the id of its message.
+void Publishes::add_command(Session& session, const Command& command, std::string reply) {
+  ClientState& state = session.state();
+  const bool is_read = command.writes == Command::Writes::nothing;
+  const bool writes_keys = command.writes == Command::Writes::keys;
+  const std::string_view request = is_read ? session.present_request() : std::string_view();
+  const std::size_t write_cost = pending_cost(batch_);
+  const std::size_t reply_size = reply.size();
+  const std::size_t cost = write_cost + reply_size + request.size();
+  if (!is_read) state.ticket.burst_bytes += write_cost;
+
+  const bool is_shared = is_read || (writes_keys && try_to_share(write_cost));
+  if (writes_keys && !is_shared) flush();
+  Lane& lane = lane_of(command.writes);
+  lane.bytes += cost;
+  if (is_shared) shared_.bytes += cost;
+  // While `shared_` has replies, the client's latest command of keys is among them.
+  if (writes_keys && shared_.replies > 0 && state.replies.try_to_extend(command, reply, cost))
+    return;
+  lane.replies.push_back(&state.replies.add({.command = &command,
+                                             .bytes = std::move(reply),
+                                             .request = std::string(request),
+                                             .database = state.database,
+                                             .cost = cost,
+                                             .held_bytes = reply_size}));
+  if (!is_shared) return submit(batch_, {session.shared_from_this(), cost, 1});
+  if (shared_.replies++ == 0) shared_.session = session.shared_from_this();
+}
+
+// Moves the writes of `batch_` to the shared batch, if the mesh cannot refuse them. No command then
+// fails because of another. A command that writes nothing needs its own batch, because only that
+// tells the mesh that the client's next message rests on the writes of other agents.
+bool Publishes::try_to_share(std::size_t bytes) {
+  const std::size_t size_max = std::min(key_bytes_max, server_.config().mesh.value_size_max);
+  if (batch_.key_writes() == 0 || batch_.bytes() > size_max) return false;
+  if (shared_batch_.key_writes() == 0) {
+    shared_room_ = std::min(server_.mesh().key_room(), shared_bytes_max);
+  }
+  if (bytes > shared_room_) return false;
+  shared_room_ -= bytes;
+  shared_batch_.take_key_writes(batch_);
+  return true;
+}
+
+void Publishes::flush() {
+  if (shared_.replies == 0) return;
+  submit(shared_batch_, std::exchange(shared_, {}));
+  shared_batch_.clear();
+}
+
+// A message that waits for room in the log must not be overtaken, or a crash could keep a key and
+// lose the message before it. A read of messages runs when its reply is due, and a key that was
+// read before that could be older than a message that announces it.
+bool Publishes::keeps_order(Session& session, bool reads_keys) {
+  const ClientState& state = session.state();
+  if (reads_keys && state.replies.will_read_messages()) return false;
+  return state.pending_log_calls == 0 || server_.mesh().value_room() > 0;
 }
 
 // A round ends after the handlers that were due at its beginning.
@@ -110,9 +162,8 @@ bool Publishes::join_round(Session& session) {
 }
 
 bool Publishes::has_room(Session& session, Command::Writes writes) {
-  const ClientState& state = session.state();
-  if (state.pending_publishes >= pending_publishes_max) return false;
-  if (state.pending_bytes >= pending_bytes_max) return false;
+  const bool is_read = writes == Command::Writes::nothing;
+  if (!is_read && !server_.turns().admits_write(session)) return false;
   Lane& lane = lane_of(writes);
   if (lane.bytes < total_pending_bytes_max) return true;
   lane.waiting_for_room.try_emplace(&session, session.shared_from_this());
@@ -120,33 +171,36 @@ bool Publishes::has_room(Session& session, Command::Writes writes) {
 }
 
 void Publishes::commit(Session& session, const mesh::Batch& batch, OnCommitted done) {
-  submit(session, batch, nullptr, {}, std::move(done));
+  flush();
+  const std::size_t cost = pending_cost(batch);
+  session.state().ticket.burst_bytes += cost;
+  (batch.values() > 0 ? log_ : keys_).bytes += cost;
+  submit(batch, {session.shared_from_this(), cost, 0, std::move(done)});
 }
 
-void Publishes::submit(Session& session, const mesh::Batch& batch, const Command* command,
-                       StagedReply reply, OnCommitted done) {
-  const std::size_t bytes =
-      batch.bytes() +
-      std::max<std::size_t>(batch.values() + batch.key_writes(), 1) * pending_overhead;
-  ClientState& state = session.state();
-  state.pending_writes = batch.values() > 0 ? Command::Writes::values : Command::Writes::keys;
-  state.pending_bytes += bytes;
-  ++state.pending_publishes;
-  Lane& lane = lane_of(state.pending_writes);
-  lane.pending.push_back(
-      {session.shared_from_this(), bytes, command, std::move(reply), std::move(done)});
-  lane.bytes += bytes;
-  server_.mesh().async_commit(
-      batch, [this, &lane](const mesh::PublishResult& result) { complete(lane, result); });
+void Publishes::await_keys(Session& session, OnCommitted done) {
+  flush();
+  submit({}, {.session = session.shared_from_this(), .done = std::move(done)});
+}
+
+// An empty batch is that of reads, and only waits.
+void Publishes::submit(const mesh::Batch& batch, Call call) {
+  Lane& lane = batch.values() > 0 ? log_ : keys_;
+  ++call.session->state().pending_calls;
+  if (&lane == &log_) ++call.session->state().pending_log_calls;
+  lane.calls.push_back(std::move(call));
+  const auto done = [this, &lane](const mesh::PublishResult& result) { complete(lane, result); };
+  if (batch.empty()) return server_.mesh().async_await_pending_keys(done);
+  server_.mesh().async_commit(batch, done);
 }
 
 void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
-  const Pending pending = std::move(lane.pending.front());
-  lane.pending.pop_front();
-  Session& session = *pending.session;
-  lane.bytes -= pending.bytes;
-  session.state().pending_bytes -= pending.bytes;
-  --session.state().pending_publishes;
+  const Call call = std::move(lane.calls.front());
+  lane.calls.pop_front();
+  Session& session = *call.session;
+  lane.bytes -= call.bytes;
+  --session.state().pending_calls;
+  if (&lane == &log_) --session.state().pending_log_calls;
 
   // Sessions that found no room go first, so that busy ones cannot starve them.
   if (!lane.waiting_for_room.empty() && lane.bytes < total_pending_bytes_max) {
@@ -156,14 +210,45 @@ void Publishes::complete(Lane& lane, const mesh::PublishResult& result) {
   }
   session.schedule_turn();
 
-  if (pending.done) {
-    pending.done(result);
-  } else if (result) {
-    write_staged_reply(session, pending.reply, result);
+  for (std::size_t left = call.replies; left > 0; --left) {
+    decide(session, *lane.replies.front(), result);
+    lane.replies.pop_front();
+  }
+  if (call.done) call.done(result);
+  session.write_due_replies();
+}
+
+void Publishes::decide(Session& session, PendingReply& reply, const mesh::PublishResult& result) {
+  reply.awaited = 0;
+  if (result) {
+    if (result.cursors.empty()) return;
+    session.state().replies.note_published(reply, result.cursor);
+    if (reply.bytes.empty()) Writer(reply.bytes).bulk(id_text(result.cursor).view());
+  } else if (reply.command->writes == Command::Writes::nothing) {
+    reply.bytes = repeat_read(session, reply);
   } else {
     const std::string error = write_error(result);
-    server_.command_counts().count_refusal(*pending.command, error);
-    session.reply().error(error);
+    reply.bytes.clear();
+    for (std::size_t left = reply.commands; left > 0; --left) {
+      server_.command_counts().count_refusal(*reply.command, error);
+      Writer(reply.bytes).error(error);
+    }
+  }
+}
+
+// The client's later writes have failed together with those that the read has seen, so the durable
+// keys are those at its place in the pipeline.
+std::string Publishes::repeat_read(Session& session, const PendingReply& reply) {
+  RequestParser parser;
+  parser.parse(reply.request, {});
+  Stage stage{server_, session, batch_, reply.database, buffer_};
+  try {
+    return std::get<KnownReply>(reply.command->stage(stage, parser.arguments())).bytes;
+  } catch (const CommandError& error) {
+    server_.command_counts().count_refusal(*reply.command, error.what());
+    std::string bytes;
+    Writer(bytes).error(error.what());
+    return bytes;
   }
 }
 

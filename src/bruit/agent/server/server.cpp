@@ -36,11 +36,12 @@ Server::Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config
       keyspace_events_(*this),
       streams_(*this),
       publishes_(*this),
+      turns_(*this),
       stall_timer_(context),
       arrivals_(mesh.subscribe_in(
           mesh::all_spaces, mesh::all_topics, mesh.end(),
-          [this](const mesh::Value&) { schedule_delivery(); },
-          [this](const mesh::Gap&) { schedule_delivery(); })) {}
+          [this](const mesh::Value&) { turns_.schedule_delivery(); },
+          [this](const mesh::Gap&) { turns_.schedule_delivery(); })) {}
 
 void Server::set_password(std::string_view password) {
   password_digest_ = password.empty() ? "" : digest_of(password);
@@ -98,16 +99,6 @@ void Server::close_sessions() {
     session->write_output();
     session->close();
   }
-}
-
-// A batch of values causes one pass over the log, and one write to each subscriber.
-void Server::schedule_delivery() {
-  if (std::exchange(is_delivery_scheduled_, true)) return;
-  asio::post(context_, [this] {
-    is_delivery_scheduled_ = false;
-    channels_.deliver();
-    streams_.wake_readers();
-  });
 }
 
 void Server::schedule_stall_check() {

@@ -17,6 +17,7 @@
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/publishes.h"
 #include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/turns.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
@@ -64,11 +65,11 @@ class Server {
   KeyspaceEvents& keyspace_events() { return keyspace_events_; }
   InputBudget& input_budget() { return input_budget_; }
   Publishes& publishes() { return publishes_; }
+  Turns& turns() { return turns_; }
   ClientCounters& counters() { return counters_; }
   CommandCounts& command_counts() { return command_counts_; }
 
  private:
-  void schedule_delivery();
   void schedule_stall_check();
 
   asio::io_context& context_;
@@ -85,9 +86,9 @@ class Server {
   KeyspaceEvents keyspace_events_;
   Streams streams_;
   Publishes publishes_;
+  Turns turns_;
   asio::steady_timer stall_timer_;
   bool is_stall_check_scheduled_ = false;
-  bool is_delivery_scheduled_ = false;
   mesh::Subscription arrivals_;
 };
 

@@ -27,6 +27,10 @@ constexpr std::size_t read_size_beyond_budget = 4 * kibibyte;
 constexpr std::size_t output_capacity_kept = 2 * subscriber_bytes_max;
 // What one turn adds of a long array. It bounds the time for which other clients wait.
 constexpr std::size_t deferred_bytes_per_turn = 128 * kibibyte;
+// A turn executes no further request after this time. The session is then busy, and so it is after
+// a turn with this much output.
+constexpr TurnClock::duration turn_time_max = std::chrono::milliseconds(1);
+constexpr std::size_t busy_output_bytes = 32 * kibibyte;
 
 }  // namespace
 
@@ -38,16 +42,22 @@ Session::Session(Server& server, Socket socket, ClientState state)
 
 void Session::reply_with(EntryArray entries) {
   reply().array(entries.size());
-  if (deferred_.empty()) entries.write(server_, output_, written_ + unread_bytes_max);
+  if (deferred_.empty()) {
+    entries.write(server_, output_, output_.size() + deferred_bytes_per_turn);
+    early_bytes_ = unread_bytes_max - std::min(unread_bytes_max, writable_bytes());
+  }
   if (entries.size() == 0) return;
   if (!deferred_.empty()) deferred_bytes_ += deferred_.back().after.size();
   deferred_.push_back({std::move(entries)});
 }
 
 void Session::continue_deferred() {
-  while (!deferred_.empty() && writable_bytes() < deferred_bytes_per_turn) {
+  const std::size_t early = std::min(early_bytes_, deferred_bytes_per_turn);
+  early_bytes_ -= early;
+  const std::size_t writable_max = std::max(deferred_bytes_per_turn, writable_bytes() + early);
+  while (!deferred_.empty() && writable_bytes() < writable_max) {
     Deferred& first = deferred_.front();
-    first.entries.write(server_, output_, written_ + deferred_bytes_per_turn);
+    first.entries.write(server_, output_, written_ + writable_max);
     if (first.entries.size() > 0) return;
     output_ += first.after;
     if (deferred_.size() > 1) deferred_bytes_ -= first.after.size();
@@ -57,7 +67,8 @@ void Session::continue_deferred() {
 
 void Session::count_unread() {
   if (!socket_.is_open()) return;
-  const std::size_t bytes = unread_bytes() + state_.keyspace_backlog.bytes() +
+  const std::size_t bytes = unread_bytes() + state_.replies.bytes() +
+                            state_.keyspace_backlog.bytes() +
                             (state_.transaction ? state_.transaction->bytes() : 0);
   const std::size_t excess = bytes - std::min(bytes, subscriber_bytes_max);
   server_.limit_unread_output(*this, std::exchange(counted_bytes_, excess));
@@ -67,8 +78,26 @@ void Session::schedule_turn() {
   if (std::exchange(is_turn_scheduled_, true)) return;
   asio::post(server_.context(), [self = shared_from_this()] {
     self->is_turn_scheduled_ = false;
-    self->take_turn();
+    self->take_turn_unless_busy();
   });
+}
+
+void Session::schedule_pushes() { server_.turns().add(*this, Turns::Queue::pushes); }
+
+void Session::take_turn_unless_busy() {
+  is_busy_ ? server_.turns().add(*this, Turns::Queue::requests) : take_turn();
+}
+
+// Among the mesh's callbacks, a later message of the client can be in the log before its own
+// callback has hidden it from the reads that precede it. Those reads then wait for the next turn.
+void Session::write_replies(bool may_read_streams) {
+  while (PendingReply* reply = state_.replies.due()) {
+    if (reply->streams != StreamAccess::none && !may_read_streams) return;
+    if (reply->write) reply->write(reply->visible_end.value_or(mesh::Cursor::now()));
+    append(reply->bytes);
+    if (!reply->after.empty()) append(reply->after);
+    state_.replies.pop();
+  }
 }
 
 void Session::finish() {
@@ -114,9 +143,14 @@ int Session::count_stalled_check() {
 
 void Session::take_turn() {
   if (!socket_.is_open()) return;
+  Turns::note_turn(state_.ticket);
+  end_of_turn_ = TurnClock::now() + turn_time_max;
   continue_deferred();
-  if (state_.subscriptions.behind) server_.channels().catch_up(*this);
-  execute_requests();
+  write_replies(true);
+  if (state_.reader.blocked) server_.streams().resume(*this);
+  if (state_.subscriptions.behind) server_.channels().catch_up(*this, end_of_turn_);
+  const bool lacks_time = !execute_requests();
+  is_busy_ = lacks_time || unread_bytes() >= busy_output_bytes;
   // A subscriber may pause for any time, and must not stay the oldest request meanwhile.
   if (!can_execute()) server_.input_budget().end_request(input_share_);
   const bool was_full = unread_bytes() >= unread_bytes_max;
@@ -125,19 +159,21 @@ void Session::take_turn() {
   resume_watch(server_, *this);
   resume_keyspace_events(*this);
   if (has_input_ended_) handle_end_of_input();
-  if (!awaits_writable_ && !deferred_.empty()) schedule_turn();
+  const bool has_entries_due = !deferred_.empty() && (!awaits_writable_ || early_bytes_ > 0);
+  if (lacks_time || has_entries_due) schedule_turn();
   if (is_finishing_) {
-    const bool owes_reply = state_.pending_publishes > 0 || state_.is_executing;
+    const bool owes_reply = state_.pending_calls > 0 || !state_.replies.empty();
     if (writable_bytes() == 0 && deferred_.empty() && !owes_reply) close();
     return;
   }
-  if (!awaits_writable_ && (was_full || state_.subscriptions.behind)) schedule_turn();
+  if (!awaits_writable_ && was_full) schedule_turn();
+  if (!awaits_writable_ && state_.subscriptions.behind) schedule_pushes();
   read_input();
 }
 
 // A client that has only shut down its sending side still gets the replies to its requests.
 void Session::handle_end_of_input() {
-  const bool is_in_wait = state_.awaits_cluster && state_.pending_publishes == 0;
+  const bool is_in_wait = state_.awaits_cluster && state_.pending_calls == 0;
   const bool would_wait = state_.reader.blocked || !state_.subscriptions.empty() || is_in_wait;
   if (needs_input_ || would_wait) is_finishing_ = true;
 }
@@ -148,36 +184,42 @@ bool Session::can_execute() const {
          unread_bytes() < unread_bytes_max;
 }
 
-void Session::execute_requests() {
+// Returns false if it has left requests for lack of time.
+bool Session::execute_requests() {
   needs_input_ = input_begin_ == input_end_;
-  while (!needs_input_ && can_execute() && execute_next()) {
+  is_in_requests_ = true;
+  bool has_time = true;
+  std::size_t executed = 0;
+  while (!needs_input_ && has_time && can_execute() && state_.replies.has_room() &&
+         execute_next()) {
     needs_input_ = input_begin_ == input_end_;
-    if (needs_input_) {
-      prefetched_ = 0;
-    } else if (prefetched_-- == 0) {
-      prefetched_ = prefetched_requests - 1;
-      if (state_.is_authenticated && !parser_.is_discarding())
-        prefetch_keys(server_.mesh(), state_.database, parser_, buffered_input());
+    if (needs_input_) break;
+    has_time = TurnClock::now() < end_of_turn_;
+    // Two requests show whether the pipeline is one of writes alone.
+    if (++executed % prefetched_requests == 2 && state_.is_authenticated &&
+        !parser_.is_discarding() && !server_.publishes().is_collecting_writes()) {
+      prefetch_keys(server_.mesh(), state_.database, parser_, buffered_input());
     }
   }
+  is_in_requests_ = false;
+  server_.publishes().flush();
+  return has_time;
 }
 
 void Session::refuse_malformed() {
-  if (state_.pending_publishes > 0) return;
   reply().error(fmt::format("ERR Protocol error: {}", parser_.error()));
   drop(parser_.error());
 }
 
-bool Session::refuse_oversized() {
+void Session::refuse_oversized() {
   const std::string error = fmt::format(
       "ERR {} A request has at most {} bytes and {} arguments. Split it, or send a reference in "
       "place of a large value.",
       refusal_code::too_large, RequestLimits{}.bytes_max, RequestLimits{}.arguments_max);
-  if (!try_refuse(*this, error)) return false;
+  refuse(*this, error);
   input_begin_ += parser_.size();
   parser_.begin_discarding();
   server_.input_budget().end_request(input_share_);
-  return true;
 }
 
 bool Session::discard_input() {
@@ -201,7 +243,8 @@ bool Session::execute_next() {
       drop("it speaks HTTP. Metrics are served at --metrics-listen");
       return false;
     case RequestParser::Status::oversized:
-      return refuse_oversized();
+      refuse_oversized();
+      return true;
     case RequestParser::Status::malformed:
       refuse_malformed();
       return false;
@@ -232,7 +275,8 @@ void Session::write_output() {
   awaits_writable_ = true;
   socket_.async_wait(Socket::wait_write, [self = shared_from_this()](ErrorCode) {
     self->awaits_writable_ = false;
-    self->take_turn();
+    const bool gets_pushes = !self->state_.subscriptions.empty() || self->state_.watch;
+    gets_pushes ? self->schedule_pushes() : self->take_turn_unless_busy();
   });
 }
 
@@ -250,7 +294,8 @@ void Session::prepare_input_buffer() {
   const bool is_busy = has_filled_input_ && state_.is_authenticated;
   const std::size_t size_needed = std::max(input_size_min, std::bit_ceil(used + 1));
   if (is_request_larger) {
-    if (budget.try_to_grow(*this, input_share_, doubled - input_size_min)) resize_input(doubled);
+    if (budget.try_to_grow(*this, input_share_, doubled - input_size_min, awaited_writes()))
+      resize_input(doubled);
   } else if (!budget.has_spare_room()) {
     if (input_share_.request == 0 && size_needed < input_.size()) resize_input(size_needed);
   } else if (is_busy && input_.size() < input_size_usual_max) {
@@ -259,6 +304,12 @@ void Session::prepare_input_buffer() {
     resize_input(input_size_usual_max);
   }
   has_filled_input_ = false;
+}
+
+// The kind of write that the incomplete request may have to wait for.
+Command::Writes Session::awaited_writes() const {
+  if (state_.pending_log_calls > 0) return Command::Writes::values;
+  return state_.transaction ? Command::Writes::nothing : writes_of(parser_.name(buffered_input()));
 }
 
 void Session::resize_input(std::size_t size) {
@@ -284,7 +335,7 @@ void Session::read_input() {
                             self->input_end_ += size;
                             self->has_filled_input_ = size == space;
                             self->has_input_ended_ = error.failed();
-                            self->take_turn();
+                            self->take_turn_unless_busy();
                           });
 }
 

@@ -19,7 +19,9 @@
 #include "bruit/agent/server/input_budget.h"
 #include "bruit/agent/server/keys/keyspace_backlog.h"
 #include "bruit/agent/server/listener.h"
+#include "bruit/agent/server/reply_queue.h"
 #include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/turns.h"
 
 namespace bruit::agent {
 
@@ -32,25 +34,26 @@ struct ClientState {
   bool is_authenticated = false;
   Resp protocol = Resp::two;
   std::string name{};
-  std::size_t pending_publishes = 0;
-  std::size_t pending_bytes = 0;
-  Command::Writes pending_writes = Command::Writes::nothing;  // The kind of all that are pending.
+  ReplyQueue replies{};
+  std::size_t pending_calls = 0;      // Of the mesh, through Publishes.
+  std::size_t pending_log_calls = 0;  // Those of them that have messages.
+  Turns::Ticket ticket{};
   Subscriptions subscriptions{};
   StreamReader reader{};
   bool awaits_cluster = false;  // In WAIT, FLUSHDB or BRUIT LEAVE.
   mesh::Space database = 0;
-  std::optional<CommandQueue> transaction{};       // From MULTI to EXEC.
-  bool is_executing = false;                       // From EXEC to its reply. No command blocks.
+  std::optional<CommandQueue> transaction{};  // From MULTI to EXEC.
+  bool is_executing = false;  // While EXEC replies or holds up requests. No command blocks.
   mesh::Cursor visible_end = mesh::Cursor::now();  // Of the log. Only EXEC lowers it.
   std::optional<mesh::Subscription> watch{};       // Of keys.
   bool is_watch_behind = false;                    // It waits until the client has read.
   KeyspaceBacklog keyspace_backlog{};
 };
 
-// Works in turns. A turn executes every buffered request that can proceed, and then writes all
-// output with one system call. Replies are in the order of requests: publishes overlap and complete
-// in order, and any other command waits for the publishes before it. A long array of entries is
-// written over many turns, and later output and requests wait behind it.
+// Works in turns. A turn executes the buffered requests that can proceed, for a limited time, and
+// then writes all output with one system call. Replies are in the order of requests: most commands
+// overlap with the pending writes before them (Command::Overlap), and the others wait for those. A
+// long array of entries is written over many turns, and later output and requests wait behind it.
 class Session : public std::enable_shared_from_this<Session> {
  public:
   Session(Server& server, Socket socket, ClientState state);
@@ -77,6 +80,15 @@ class Session : public std::enable_shared_from_this<Session> {
 
   // Arranges for one turn after the current handler, however often it is called.
   void schedule_turn();
+  // The same for output that the client has not just asked for, which many clients may get at once.
+  void schedule_pushes();
+  void take_turn();
+  // When the present turn should execute no further request.
+  TurnClock::time_point end_of_turn() const { return end_of_turn_; }
+  // The bytes of the request that it is executing.
+  std::string_view present_request() const { return buffered_input().substr(0, parser_.size()); }
+  // Moves the replies that are due from state().replies to the output.
+  void write_due_replies() { write_replies(state_.pending_log_calls == 0); }
 
   // Executes no further request, and closes the connection when the output is written.
   void finish();
@@ -100,7 +112,11 @@ class Session : public std::enable_shared_from_this<Session> {
     std::string after{};
   };
 
-  std::string& end_of_output() { return deferred_.empty() ? output_ : deferred_.back().after; }
+  std::string& end_of_output() {
+    if (is_in_requests_ && !state_.replies.empty()) return state_.replies.end();
+    return deferred_.empty() ? output_ : deferred_.back().after;
+  }
+  void write_replies(bool may_read_streams);
   std::size_t writable_bytes() const { return output_.size() - written_; }
   void continue_deferred();
 
@@ -108,15 +124,16 @@ class Session : public std::enable_shared_from_this<Session> {
     return {input_.data() + input_begin_, input_end_ - input_begin_};
   }
 
-  void take_turn();
-  void execute_requests();
+  void take_turn_unless_busy();
+  bool execute_requests();
   bool can_execute() const;
   bool execute_next();
   bool discard_input();
-  bool refuse_oversized();
+  void refuse_oversized();
   void refuse_malformed();
   void read_input();
   void prepare_input_buffer();
+  Command::Writes awaited_writes() const;
   void resize_input(std::size_t size);
   void handle_end_of_input();
 
@@ -124,7 +141,7 @@ class Session : public std::enable_shared_from_this<Session> {
   Socket socket_;
   ClientState state_;
   RequestParser parser_;
-  std::size_t prefetched_ = 0;  // the requests until the next look ahead
+  TurnClock::time_point end_of_turn_;
 
   std::vector<char> input_;
   InputBudget::Share input_share_;
@@ -134,9 +151,14 @@ class Session : public std::enable_shared_from_this<Session> {
   std::size_t written_ = 0;
   std::list<Deferred> deferred_;    // It follows `output_`.
   std::size_t deferred_bytes_ = 0;  // In the `after` of all but the last.
+  // So much of `deferred_` is still written although the client does not read. A client that sends
+  // a long pipeline before it reads any reply would otherwise be stuck behind the first long one.
+  std::size_t early_bytes_ = 0;
   std::size_t counted_bytes_ = 0;
 
   bool is_turn_scheduled_ = false;
+  bool is_busy_ = false;         // Its latest turn was long, so the next one waits in Turns.
+  bool is_in_requests_ = false;  // All output is then a reply, and follows the pending ones.
   bool is_reading_ = false;
   bool awaits_writable_ = false;
   bool needs_input_ = true;  // No complete request is buffered.

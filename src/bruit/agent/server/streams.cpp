@@ -86,6 +86,15 @@ void write_streams(Session& session, FoundStreams found, bool is_extended) {
   }
 }
 
+// The blocked reader has no entry up to `quiet_until`.
+void wake(Session& session, mesh::Cursor quiet_until) {
+  StreamReader::Blocked& blocked = *session.state().reader.blocked;
+  if (std::exchange(blocked.is_woken, true)) return;
+  // Values of other topics may have pushed the original cursor out of the log meanwhile.
+  for (auto& stream : blocked.request.streams) stream.after = std::max(stream.after, quiet_until);
+  session.schedule_pushes();
+}
+
 }  // namespace
 
 void Streams::xread(Session& session, Arguments arguments) {
@@ -133,8 +142,10 @@ void Streams::block(Session& session, ReadRequest request) {
   blocked->timeout.expires_after(timeout);
   // The session exists for as long as its blocked read does.
   blocked->timeout.async_wait([this, &session, read = std::weak_ptr(blocked)](ErrorCode) {
-    if (!read.expired()) wake_readers();
-    if (!read.expired()) resume(*session.shared_from_this(), examined_, true);
+    if (read.expired()) return;
+    wake_readers();
+    wake(session, examined_);
+    read.lock()->has_timed_out = true;
   });
 }
 
@@ -144,17 +155,10 @@ void Streams::unblock(Session& session) {
   for (const auto& stream : blocked->request.streams) remove_from(blocked_, stream.topic, session);
 }
 
-void Streams::resume(Session& session, mesh::Cursor quiet_until, bool is_final) {
-  if (!session.state().reader.blocked) return;
-  ReadRequest& request = session.state().reader.blocked->request;
-  // Values of other topics may have pushed the original cursor out of the log meanwhile.
-  for (auto& stream : request.streams) stream.after = std::max(stream.after, quiet_until);
-  if (!try_reply(session, request, is_final)) return;
-  unblock(session);
-  // Writing now keeps the replies to many woken readers from being in memory together.
-  session.write_output();
-  session.count_unread();
-  session.schedule_turn();
+void Streams::resume(Session& session) {
+  StreamReader::Blocked& blocked = *session.state().reader.blocked;
+  if (!std::exchange(blocked.is_woken, false)) return;
+  if (try_reply(session, blocked.request, blocked.has_timed_out)) unblock(session);
 }
 
 void Streams::wake_readers() {
@@ -172,11 +176,9 @@ void Streams::wake_readers() {
   if (has_gap) {
     for (const auto& [topic, sessions] : blocked_) groups.insert(&sessions);
   }
-  std::unordered_set<std::shared_ptr<Session>> woken;
   for (const auto* group : groups) {
-    for (Session* session : *group) woken.insert(session->shared_from_this());
+    for (Session* session : *group) wake(*session, quiet_until);
   }
-  for (const auto& session : woken) resume(*session, quiet_until, false);
 }
 
 }  // namespace bruit::agent

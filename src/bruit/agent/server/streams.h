@@ -39,6 +39,8 @@ struct StreamReader {
   struct Blocked {
     ReadRequest request;
     boost::asio::steady_timer timeout;
+    bool is_woken = false;  // It may have entries, and its session will get a turn.
+    bool has_timed_out = false;
   };
   std::shared_ptr<Blocked> blocked;
   // For each topic that the client began to read at "$", the last id that it was given. A read from
@@ -53,18 +55,19 @@ class Streams {
 
   void xread(Session& session, Arguments arguments);
 
-  // Replies to the blocked readers for which entries have arrived.
+  // Gives a turn to the blocked readers for which entries have arrived.
   void wake_readers();
+  // Replies in that turn.
+  void resume(Session& session);
   void unblock(Session& session);
 
  private:
   bool try_reply(Session& session, ReadRequest& request, bool is_final);
   void block(Session& session, ReadRequest request);
-  void resume(Session& session, mesh::Cursor quiet_until, bool is_final);
 
   Server& server_;
   SessionIndex blocked_;   // By topic, whatever the database.
-  mesh::Cursor examined_;  // No blocked reader has an entry up to here.
+  mesh::Cursor examined_;  // No blocked reader has an entry up to here, unless it is woken.
 };
 
 }  // namespace bruit::agent

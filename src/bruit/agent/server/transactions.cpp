@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -29,16 +30,28 @@ class Execution : public std::enable_shared_from_this<Execution> {
         session_(session.shared_from_this()),
         queue_(std::move(queue)),
         requests_(queue_.requests(views_)),
-        form_(form) {}
+        form_(form),
+        database_(session.state().database) {}
 
   // Throws CommandError, without an effect, if a write is not supported.
   void start() {
     mesh::Batch batch;
-    stage_all(batch);
-    session_->state().is_executing = true;
+    ClientState& state = session_->state();
+    const bool is_behind_others = !state.replies.empty();
+    const std::size_t reply_bytes = stage_all(batch, queue_.writes_keys() || is_behind_others);
+    if (!is_behind_others && batch.empty() && std::ranges::none_of(staged_, is_count)) {
+      return finish(mesh::Cursor::now());
+    }
+    reply_ = &state.replies.add(
+        {.awaited = 0,
+         .write = [self = shared_from_this()](mesh::Cursor end) { self->finish(end); },
+         .streams = queue_.streams(),
+         .cost = std::max(queue_.bytes(), pending_cost(batch)) + reply_bytes,
+         .held_bytes = reply_bytes});
+    state.is_executing = !queue_.may_overlap();
     for (std::size_t index = 0; index < staged_.size(); ++index) count_subscribers(index);
+    if (is_behind_others && queue_.reads_keys() && !queue_.writes_keys()) await_keys();
     if (!batch.empty()) commit(batch);
-    if (awaited_ == 0) finish();
   }
 
  private:
@@ -46,6 +59,10 @@ class Execution : public std::enable_shared_from_this<Execution> {
     StagedReply reply;
     std::size_t values_before;
   };
+
+  static bool is_count(const Staged& staged) {
+    return std::holds_alternative<SubscriberCountsReply>(staged.reply);
+  }
 
   static StagedReply stage_one(Stage& stage, const CommandQueue::Request& request) {
     if (request.command->stage == nullptr) return RunAfterCommit{};
@@ -62,12 +79,15 @@ class Execution : public std::enable_shared_from_this<Execution> {
     }
   }
 
-  void stage_all(mesh::Batch& batch) {
+  // Returns the bytes of the replies that are known.
+  std::size_t stage_all(mesh::Batch& batch, bool sees_pending_keys) {
     std::string buffer;
-    Stage stage{server_, *session_, batch, session_->state().database, buffer};
+    Stage stage{server_, *session_, batch, database_, buffer};
     stage.is_transaction = true;
     stage.writes_keys = queue_.writes_keys();
+    stage.sees_pending_keys = sees_pending_keys;
     std::size_t reply_bytes = 0;
+    staged_.clear();
     staged_.reserve(requests_.size());
     for (const CommandQueue::Request& request : requests_) {
       const std::size_t values_before = batch.values();
@@ -83,6 +103,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
                                        "Its replies or writes have too many bytes. Split it."));
       }
     }
+    return reply_bytes;
   }
 
   void count_subscribers(std::size_t index) {
@@ -96,62 +117,92 @@ class Execution : public std::enable_shared_from_this<Execution> {
         reply.bulk(topics[i]);
         reply.integer(static_cast<std::size_t>(result.counts[i]));
       }
-      self->end_wait();
+      --self->reply_->awaited;
+      self->session_->write_due_replies();
+      self->session_->schedule_turn();
     };
-    ++awaited_;
+    ++reply_->awaited;
     server_.mesh().async_count_subscribers({topics.begin(), topics.end()}, wanted->space, note);
   }
 
   void commit(const mesh::Batch& batch) {
-    ++awaited_;
-    server_.publishes().commit(*session_, batch,
-                               [self = shared_from_this()](const mesh::PublishResult& result) {
-                                 self->result_ = result;
-                                 self->end_wait();
-                               });
+    ++reply_->awaited;
+    const auto note = [self = shared_from_this()](const mesh::PublishResult& result) {
+      self->result_ = result;
+      --self->reply_->awaited;
+      if (!result || result.cursors.empty()) return;
+      self->session_->state().replies.note_published(*self->reply_, result.cursors.front());
+    };
+    server_.publishes().commit(*session_, batch, note);
   }
 
-  void end_wait() {
-    if (--awaited_ == 0) finish();
+  // The transaction writes no keys, but has read pending ones.
+  void await_keys() {
+    ++reply_->awaited;
+    const auto note = [self = shared_from_this()](const mesh::PublishResult& result) {
+      --self->reply_->awaited;
+      if (!result) self->repeat_reads();
+    };
+    server_.publishes().await_keys(*session_, note);
   }
 
-  void finish() {
+  void repeat_reads() {
+    try {
+      mesh::Batch unused;
+      stage_all(unused, false);
+    } catch (const CommandError&) {
+      // Its messages may be published, so the reply cannot be EXECABORT.
+      drop_client();
+    }
+  }
+
+  void drop_client() {
+    session_->drop("the replies of its transaction are above the limit of unread replies");
+    session_->close();
+  }
+
+  // `end` is the end of the log before the client's next message.
+  void finish(mesh::Cursor end) {
+    ClientState& state = session_->state();
+    state.is_executing = true;
+    // A SELECT after the transaction may have run already.
+    const mesh::Space latest_database = std::exchange(state.database, database_);
     if (result_) {
-      reply_to_all();
+      reply_to_all(end);
     } else {
       server_.command_counts().count_refusal(command_named("exec"), write_error(result_));
       session_->reply().error(batch_error(result_));
     }
-    session_->state().is_executing = false;
-    session_->state().visible_end = mesh::Cursor::now();
-    session_->schedule_turn();
+    if (queue_.may_overlap()) state.database = latest_database;
+    state.is_executing = false;
+    state.visible_end = mesh::Cursor::now();
   }
 
   // The end of the log for a command that follows `values` of the batch.
   mesh::Cursor visible_end(std::size_t values) const {
     const std::vector<mesh::Cursor>& cursors = result_.cursors;
     if (cursors.empty()) return mesh::Cursor::now();
-    if (values > 0) return cursors[values - 1];
-    return {.run = cursors.front().run, .position = cursors.front().position - 1};
+    return values > 0 ? cursors[values - 1] : end_before(cursors.front());
   }
 
-  void reply_to_all() {
+  void reply_to_all(mesh::Cursor end) {
     // Values that have arrived go to the present subscriptions, and not into the array.
-    server_.channels().deliver();
+    if (!queue_.may_overlap()) {
+      server_.channels().bring_up_to_date(*session_, TurnClock::time_point::max());
+    }
     if (form_ == Form::array) session_->reply().array(requests_.size());
     // A session that is closed must not be left with subscriptions.
     for (std::size_t index = 0; index < staged_.size() && !session_->is_closed(); ++index) {
       const auto& [reply, values_before] = staged_[index];
-      if (std::holds_alternative<RunAfterCommit>(reply)) {
-        session_->state().visible_end = visible_end(values_before);
-        run_and_reply(*requests_[index].command, server_, *session_, requests_[index].arguments);
+      if (const auto* known = std::get_if<KnownReply>(&reply)) {
+        session_->append(known->bytes);
+      } else if (const auto* id = std::get_if<IdReply>(&reply)) {
+        session_->reply().bulk(id_text(result_.cursors.at(id->value)).view());
       } else {
-        write_staged_reply(*session_, reply, result_);
+        session_->state().visible_end = std::min(end, visible_end(values_before));
+        run_and_reply(*requests_[index].command, server_, *session_, requests_[index].arguments);
       }
-      if (session_->unread_bytes() > total_unread_bytes_max) {
-        session_->drop("the replies of its transaction are above the limit of unread replies");
-        session_->close();
-      }
+      if (session_->unread_bytes() > total_unread_bytes_max) drop_client();
     }
   }
 
@@ -161,8 +212,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
   std::vector<std::string_view> views_;
   std::vector<CommandQueue::Request> requests_;
   Form form_;
-  std::vector<Staged> staged_;  // of each request
-  std::size_t awaited_ = 0;     // the commit and the counts
+  mesh::Space database_;           // at EXEC
+  std::vector<Staged> staged_;     // of each request
+  PendingReply* reply_ = nullptr;  // in the session's queue, for as long as it awaits a result
   mesh::PublishResult result_;
 };
 
@@ -178,6 +230,22 @@ void run_discard(Server& /*server*/, Session& session, Arguments /*arguments*/) 
   if (!session.state().transaction) throw CommandError("ERR DISCARD without MULTI");
   session.state().transaction.reset();
   session.reply().simple("OK");
+}
+
+bool may_execute(Server& server, Session& session, const CommandQueue& queue) {
+  const bool is_behind_others = !session.state().replies.empty();
+  if (is_behind_others && !queue.may_overlap()) return false;
+  const bool uses_keys = queue.reads_keys() || queue.writes_keys();
+  if (uses_keys && !server.publishes().keeps_order(session, queue.reads_keys())) return false;
+  // The mesh refuses keys with messages at once if the log is full. The client's own pending
+  // messages must not be the cause of that.
+  const bool writes_both = queue.writes_keys() && queue.writes() == Command::Writes::values;
+  if (is_behind_others && writes_both &&
+      server.mesh().value_room() < queue.bytes() + queue.size() * pending_overhead) {
+    return false;
+  }
+  return queue.writes() == Command::Writes::nothing ||
+         server.publishes().has_room(session, queue.writes());
 }
 
 void run_exec(Server& server, Session& session, Arguments /*arguments*/) {

@@ -15,8 +15,15 @@ static_assert(database_count == mesh::key_spaces && key_bytes_max == mesh::key_s
 // show a write that a crash then undoes. A later WAIT or PUBLISH must also learn of such a command,
 // because its result rests on the writes of other members.
 KeyAccess::KeyAccess(Stage& stage)
-    : mesh_(stage.server.mesh()), options_{stage.database, stage.writes_keys}, stage_(&stage) {
-  if (options_.includes_pending) stage.batch.await_pending_keys();
+    : mesh_(stage.server.mesh()),
+      options_{stage.database, stage.sees_pending_keys},
+      stage_(&stage) {
+  if (stage.writes_keys) stage.batch.await_pending_keys();
+}
+
+const mesh::Mesh& KeyAccess::current() const {
+  if (options_.includes_pending) stage_->server.publishes().flush_writes();
+  return mesh_;
 }
 
 const StagedKeys::mapped_type* KeyAccess::find_staged(std::string_view key) const {
@@ -27,7 +34,7 @@ const StagedKeys::mapped_type* KeyAccess::find_staged(std::string_view key) cons
 
 std::optional<mesh::KeyValue> KeyAccess::get(std::string_view key) const {
   const auto* staged = find_staged(key);
-  return staged != nullptr ? *staged : mesh_.get(key, options_);
+  return staged != nullptr ? *staged : current().get(key, options_);
 }
 
 std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,
@@ -36,7 +43,7 @@ std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,
     const auto* staged = find_staged(entry.key);
     if (staged == nullptr || staged->has_value()) on_key(entry);
   };
-  const std::uint64_t next = mesh_.scan(cursor, effort, pass, options_);
+  const std::uint64_t next = current().scan(cursor, effort, pass, options_);
   if (next != 0 || stage_ == nullptr) return next;
   for (const auto& [name, value] : stage_->keys) {
     if (name.first == options_.space && value && !mesh_.get(name.second, options_)) {
@@ -47,7 +54,7 @@ std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,
 }
 
 std::size_t KeyAccess::size() const {
-  std::size_t size = mesh_.count_keys(options_);
+  std::size_t size = current().count_keys(options_);
   if (stage_ == nullptr) return size;
   for (const auto& [name, value] : stage_->keys) {
     if (name.first != options_.space) continue;

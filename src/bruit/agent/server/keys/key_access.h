@@ -33,6 +33,8 @@ class KeyAccess {
   void expire(std::string_view key, mesh::KeyValue present, std::optional<mesh::Duration> ttl);
 
  private:
+  // Returns the mesh, once it has all writes that a read must see.
+  const mesh::Mesh& current() const;
   const StagedKeys::mapped_type* find_staged(std::string_view key) const;
 
   const mesh::Mesh& mesh_;

@@ -59,7 +59,12 @@ void continue_flush(Server& server, const std::shared_ptr<Session>& session, con
   place.advance(server.mesh().scan(place.cursor, flush_effort, erase, options));
   const auto go_on = [&server, session, &command, place](const mesh::PublishResult& result) {
     if (result && !place.is_end() && !server.context().stopped()) {
-      return continue_flush(server, session, command, place);
+      if (!server.turns().is_behind()) return continue_flush(server, session, command, place);
+      ++session->state().pending_calls;  // so that the connection stays open for the reply
+      return server.turns().await_catch_up([&server, session, &command, place] {
+        --session->state().pending_calls;
+        continue_flush(server, session, command, place);
+      });
     }
     if (!result) {
       server.command_counts().count_refusal(command, write_error(result));

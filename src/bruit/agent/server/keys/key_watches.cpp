@@ -26,7 +26,7 @@ void push_event(Session& session, const mesh::KeyEvent& event) {
     push.push(1);
     push.bulk(event.kind == mesh::KeyEvent::Kind::reset ? "reset" : "synced");
   }
-  session.schedule_turn();
+  session.schedule_pushes();
 }
 
 // If it returns false, resume_watch() follows.

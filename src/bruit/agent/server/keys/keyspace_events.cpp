@@ -43,7 +43,7 @@ void notify(Session& session, const std::string& channel, std::string_view messa
 void notify(Session& session, mesh::Space database, std::string_view key, std::string_view name) {
   notify(session, keyspace_channel(database, key), name);
   notify(session, keyevent_channel(database, name), key);
-  session.schedule_turn();
+  session.schedule_pushes();
 }
 
 void drop_subscriber(Server& server, Session& session) {
@@ -133,7 +133,7 @@ void KeyspaceEvents::pass(Session& session, mesh::Space database, std::string_vi
   if (backlog.size() == 0 && session.has_room_for_pushes())
     return notify(session, database, key, name);
   backlog.add(database, key, name);
-  session.schedule_turn();  // which counts the backlog's memory
+  session.schedule_pushes();  // which counts the backlog's memory
   if (backlog.size() <= backlog_keys_max || !server_.mesh().has_all_keys()) return;
   std::size_t keys = 0;
   for (mesh::Space each = 0; each < database_count; ++each)
