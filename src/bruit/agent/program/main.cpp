@@ -22,7 +22,7 @@
 #include "bruit/agent/program/reference.h"
 #include "bruit/agent/program/settings.h"
 #include "bruit/agent/program/typed_path.h"
-#include "bruit/agent/server/daemon.h"
+#include "bruit/agent/server/process/daemon.h"
 #include "bruit/core/duration.h"
 #include "bruit/mesh/mesh.h"
 
@@ -39,8 +39,8 @@ constexpr const char* program_footer =
 
 constexpr const char* run_footer =
     R"(Each flag is also a key in the file of --config, and an environment variable:
---key-file is key-file and BRUIT_AGENT_KEY_FILE. A flag overrides the variable,
-which overrides the file. SIGHUP reloads the secret and the password. SIGTERM
+--data-dir is data-dir and BRUIT_AGENT_DATA_DIR. A flag overrides the variable,
+which overrides the file. SIGHUP reloads the secret and the passwords. SIGTERM
 stops the agent. One with a data directory stays in the cluster, unless it has
 --leave-on-stop.)";
 
@@ -219,8 +219,9 @@ class CommandLine {
                                                         : CLI::MultiOptionPolicy::TakeLast);
     }
     command->callback([this] {
-      tune_allocator();
-      run_daemon(load_config(flags_, path_of("--config", config_file_)));
+      const Config config = load_config(flags_, path_of("--config", config_file_));
+      tune_allocator(config.mesh);
+      run_daemon(config);
     });
   }
 

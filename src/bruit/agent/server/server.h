@@ -1,6 +1,7 @@
 // The Redis-compatible server: its sessions and what they share.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -8,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "bruit/agent/server/channels.h"
 #include "bruit/agent/server/command_counts.h"
@@ -17,11 +19,13 @@
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/publishes.h"
 #include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/turns.h"
 #include "bruit/mesh/mesh.h"
 
 namespace bruit::agent {
 
 struct ClientCounters {
+  std::chrono::system_clock::time_point started = std::chrono::system_clock::now();  // at zero
   std::size_t connected = 0;
   std::uint64_t clients_accepted = 0;
   std::uint64_t clients_refused = 0;
@@ -36,10 +40,10 @@ class Server {
  public:
   Server(asio::io_context& context, mesh::Mesh& mesh, const Config& config);
 
-  // An empty password means that there is none.
-  void set_password(std::string_view password);
-  bool has_password() const { return !password_digest_.empty(); }
-  // The time that this takes does not depend on the password.
+  // A client may give any of them. Clients that have authenticated stay connected.
+  void set_passwords(const std::vector<std::string>& passwords);
+  bool has_password() const { return !password_digests_.empty(); }
+  // The time that this takes does not depend on the content of the passwords.
   bool is_password(std::string_view text) const;
 
   // Clients of the Unix socket need no password, since file permissions admit them.
@@ -64,18 +68,18 @@ class Server {
   KeyspaceEvents& keyspace_events() { return keyspace_events_; }
   InputBudget& input_budget() { return input_budget_; }
   Publishes& publishes() { return publishes_; }
+  Turns& turns() { return turns_; }
   ClientCounters& counters() { return counters_; }
   CommandCounts& command_counts() { return command_counts_; }
 
  private:
-  void schedule_delivery();
   void schedule_stall_check();
 
   asio::io_context& context_;
   mesh::Mesh& mesh_;
   bool has_mesh_ = true;
   const Config& config_;
-  std::string password_digest_;
+  std::vector<std::string> password_digests_;
   ClientCounters counters_;
   CommandCounts command_counts_;
   std::unordered_map<const Session*, std::shared_ptr<Session>> sessions_;
@@ -85,9 +89,9 @@ class Server {
   KeyspaceEvents keyspace_events_;
   Streams streams_;
   Publishes publishes_;
+  Turns turns_;
   asio::steady_timer stall_timer_;
   bool is_stall_check_scheduled_ = false;
-  bool is_delivery_scheduled_ = false;
   mesh::Subscription arrivals_;
 };
 

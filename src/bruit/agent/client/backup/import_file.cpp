@@ -29,6 +29,11 @@ constexpr auto foreign_starts = std::to_array<std::pair<std::string_view, std::s
     {"SQLite format", "is a journal. Only the output of `bruit-agent export` can be imported"},
 });
 
+bool is_start_of_key_line(std::string_view line) {
+  constexpr std::string_view start = R"({"db":)";
+  return line.starts_with(start) || start.starts_with(line);
+}
+
 }  // namespace
 
 ImportFile::ImportFile(const std::string& path)
@@ -42,17 +47,32 @@ ImportFile::ImportFile(const std::string& path)
   } else {
     copy_to_temporary_file();
   }
-  rewind();
+}
+
+bool ImportFile::is_export() {
+  bool has_key = false;
+  try {
+    rewind();
+    while (next()) has_key = true;
+    return has_key;
+  } catch (const std::runtime_error&) {
+    return has_key && is_cut_off_;
+  }
 }
 
 void ImportFile::copy_to_temporary_file() {
   const char* const named = std::getenv("TMPDIR");
-  const std::string directory = named != nullptr && *named != '\0' ? named : "/tmp";
+  const bool is_named = named != nullptr && *named != '\0';
+  const std::string directory = is_named ? named : "/tmp";
   const std::string action = fmt::format("use {} ($TMPDIR) for a copy of", directory);
   std::string name = directory + "/bruit-import-XXXXXX";
   Descriptor copy(::mkstemp(name.data()));
+  if (copy.is_open()) {
+    ::unlink(name.c_str());
+  } else if (!is_named) {
+    copy = open_memory_file();
+  }
   if (!copy.is_open()) fail(action);
-  ::unlink(name.c_str());
   while (read_more() > 0) {
     // A second write names the cause of a short one.
     const auto size = ::write(copy.get(), buffer_.data(), buffer_.size());
@@ -108,6 +128,7 @@ std::optional<std::string_view> ImportFile::next_line() {
   const std::string_view line = std::string_view(buffer_).substr(consumed_, size);
   consumed_ += size + (has_end ? 1 : 0) + (has_both ? 1 : 0);
   ++line_;
+  is_cut_off_ = !has_end && is_start_of_key_line(line);
   return line;
 }
 
