@@ -84,7 +84,8 @@ bool Publishes::try_stage(Session& session, const Command& command, Arguments ar
   try {
     StagedReply staged = command.stage(stage, arguments);
     auto* const known = std::get_if<KnownReply>(&staged);
-    add_command(session, command, known != nullptr ? std::move(known->bytes) : std::string());
+    add_command(session, command, arguments,
+                known != nullptr ? std::move(known->bytes) : std::string());
   } catch (const CommandError& error) {
     refuse(session, error.what());
     server_.command_counts().count_refusal(command, error.what());
@@ -93,7 +94,8 @@ bool Publishes::try_stage(Session& session, const Command& command, Arguments ar
 }
 
 // `batch_` has the command's writes. An empty reply stands for the id of its message.
-void Publishes::add_command(Session& session, const Command& command, std::string reply) {
+void Publishes::add_command(Session& session, const Command& command, Arguments arguments,
+                            std::string reply) {
   ClientState& state = session.state();
   const bool is_read = command.writes == Command::Writes::nothing;
   const bool writes_keys = command.writes == Command::Writes::keys;
@@ -103,7 +105,7 @@ void Publishes::add_command(Session& session, const Command& command, std::strin
   const std::size_t cost = write_cost + reply_size + request.size();
   if (!is_read) state.ticket.burst_bytes += write_cost;
 
-  const bool is_shared = is_read || (writes_keys && try_to_share(write_cost));
+  const bool is_shared = is_read || (writes_keys && try_to_share(command, arguments, write_cost));
   if (writes_keys && !is_shared) flush();
   Lane& lane = lane_of(command.writes);
   lane.bytes += cost;
@@ -124,7 +126,7 @@ void Publishes::add_command(Session& session, const Command& command, std::strin
 // Moves the writes of `batch_` to the shared batch, if the mesh cannot refuse them. No command then
 // fails because of another. A command that writes nothing needs its own batch, because only that
 // tells the mesh that the client's next message rests on the writes of other agents.
-bool Publishes::try_to_share(std::size_t bytes) {
+bool Publishes::try_to_share(const Command& command, Arguments arguments, std::size_t bytes) {
   const std::size_t size_max = std::min(key_bytes_max, server_.config().mesh.value_size_max);
   if (batch_.key_writes() == 0 || batch_.bytes() > size_max) return false;
   if (shared_batch_.key_writes() == 0) {
@@ -133,13 +135,31 @@ bool Publishes::try_to_share(std::size_t bytes) {
   if (bytes > shared_room_) return false;
   shared_room_ -= bytes;
   shared_batch_.take_key_writes(batch_);
+  const auto [first, last, step] = command.keys;
+  const auto end = last < 0 ? arguments.size() : static_cast<std::size_t>(last) + 1;
+  for (auto i = static_cast<std::size_t>(first); i < end; i += static_cast<std::size_t>(step)) {
+    shared_keys_.set(bit_of(arguments[i]));
+  }
   return true;
+}
+
+std::size_t Publishes::bit_of(std::string_view key) const {
+  return std::hash<std::string_view>{}(key) % shared_keys_.size();
+}
+
+void Publishes::flush_writes() {
+  if (shared_batch_.key_writes() > 0) flush();
+}
+
+void Publishes::flush_writes_of(std::string_view key) {
+  if (shared_batch_.key_writes() > 0 && shared_keys_.test(bit_of(key))) flush();
 }
 
 void Publishes::flush() {
   if (shared_.replies == 0) return;
   submit(shared_batch_, std::exchange(shared_, {}));
   shared_batch_.clear();
+  shared_keys_.reset();
 }
 
 // A message that waits for room in the log must not be overtaken, or a crash could keep a key and

@@ -5,6 +5,7 @@
 // durable.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -32,12 +33,13 @@ class Publishes {
   // if it must wait. Small commands of keys share a batch, so flush() must end the session's turn.
   bool try_stage(Session& session, const Command& command, Arguments arguments);
   void flush();
-  // Precedes a read of pending keys, which sees only the writes that the mesh has.
-  void flush_writes() {
-    if (shared_batch_.key_writes() > 0) flush();
+  // One of these precedes a read of pending keys, which sees only the writes that the mesh has.
+  void flush_writes();
+  void flush_writes_of(std::string_view key);
+  // Whether the shared batch is a run of one kind of write. The mesh prefetches those keys itself.
+  bool is_collecting_writes() const {
+    return shared_.replies == 1 && shared_batch_.key_writes() > 1;
   }
-  // The mesh prefetches the keys of a batch itself.
-  bool is_collecting_writes() const { return shared_batch_.key_writes() > 1; }
 
   // If one of these two returns false, the session gets a turn when it can proceed.
   bool has_room(Session& session, Command::Writes writes);
@@ -68,8 +70,10 @@ class Publishes {
 
   Lane& lane_of(Command::Writes writes) { return writes == Command::Writes::values ? log_ : keys_; }
   bool join_round(Session& session);
-  void add_command(Session& session, const Command& command, std::string reply);
-  bool try_to_share(std::size_t bytes);
+  void add_command(Session& session, const Command& command, Arguments arguments,
+                   std::string reply);
+  bool try_to_share(const Command& command, Arguments arguments, std::size_t bytes);
+  std::size_t bit_of(std::string_view key) const;
   void submit(const mesh::Batch& batch, Call call);
   void complete(Lane& lane, const mesh::PublishResult& result);
   void decide(Session& session, PendingReply& reply, const mesh::PublishResult& result);
@@ -82,8 +86,9 @@ class Publishes {
   // one session, and `shared_` has none between turns.
   Call shared_;
   mesh::Batch shared_batch_;
-  std::size_t shared_room_ = 0;  // what `shared_batch_` can still take without being refused
-  mesh::Batch batch_;            // These two keep their memory between commands.
+  std::bitset<2048> shared_keys_;  // has bit_of() each key that `shared_batch_` writes
+  std::size_t shared_room_ = 0;    // what `shared_batch_` can still take without being refused
+  mesh::Batch batch_;              // These two keep their memory between commands.
   std::string buffer_;
 };
 

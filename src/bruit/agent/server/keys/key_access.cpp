@@ -33,8 +33,9 @@ const StagedKeys::mapped_type* KeyAccess::find_staged(std::string_view key) cons
 }
 
 std::optional<mesh::KeyValue> KeyAccess::get(std::string_view key) const {
-  const auto* staged = find_staged(key);
-  return staged != nullptr ? *staged : current().get(key, options_);
+  if (const auto* staged = find_staged(key)) return *staged;
+  if (options_.includes_pending) stage_->server.publishes().flush_writes_of(key);
+  return mesh_.get(key, options_);
 }
 
 std::uint64_t KeyAccess::scan(std::uint64_t cursor, std::size_t effort,

@@ -33,7 +33,7 @@ class KeyAccess {
   void expire(std::string_view key, mesh::KeyValue present, std::optional<mesh::Duration> ttl);
 
  private:
-  // Returns the mesh, once it has all writes that a read must see.
+  // Returns the mesh, once it has all writes that a read of many keys must see.
   const mesh::Mesh& current() const;
   const StagedKeys::mapped_type* find_staged(std::string_view key) const;
 
