@@ -21,20 +21,10 @@ add_custom_target(bench_node_library
   COMMAND codec_bench --benchmark_counters_tabular=true
   USES_TERMINAL)
 
-add_executable(strategy_bench strategy_bench.cpp)
-target_link_libraries(strategy_bench PRIVATE bruit_core benchmark::benchmark)
-
 # cmake --build build/release --target bench_rounds builds it and runs it.
 add_executable(rounds_bench rounds_bench.cpp)
 target_link_libraries(rounds_bench PRIVATE bruit_broadcast_node benchmark::benchmark)
 add_custom_target(bench_rounds COMMAND rounds_bench --benchmark_min_time=2 USES_TERMINAL)
-
-# cmake --build build/release --target bench_workbench_cost builds it and runs it.
-add_executable(workbench_cost workbench_cost.cpp)
-target_link_libraries(workbench_cost PRIVATE Boost::json fmt::fmt)
-target_compile_definitions(workbench_cost PRIVATE BRUIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-add_dependencies(workbench_cost programs)
-add_custom_target(bench_workbench_cost COMMAND workbench_cost USES_TERMINAL)
 
 # cmake --build build/release --target bench_set_full builds it and runs it.
 add_executable(set_full_bench set_full_bench.cpp)

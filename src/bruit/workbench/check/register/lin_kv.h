@@ -121,8 +121,5 @@ std::string describe_limit(LinearizabilityResult::Limit limit);
 Edn to_edn(const LinKvResult& result, const History& history);
 // The map :linearizable of one key.
 Edn to_edn(const KeyResult& key, const History& history);
-// When the answer came that no order explains, since the beginning of the history: of the first key
-// that is not linearizable in such a result. Nothing if there is none.
-std::optional<Duration> contradiction_at(const Edn& result);
 
 }  // namespace bruit::workbench

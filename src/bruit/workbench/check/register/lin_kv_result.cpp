@@ -175,17 +175,4 @@ Edn to_edn(const LinKvResult& result, const History& history) {
   return map;
 }
 
-std::optional<Duration> contradiction_at(const Edn& result) {
-  const Edn* const results = result.at("results");
-  const auto* const keys = results == nullptr ? nullptr : results->get_if<EdnMap>();
-  if (keys == nullptr) return std::nullopt;
-  for (const EdnEntry& key : keys->entries) {
-    const Edn* const valid = key.value.at("valid?");
-    const Edn* const time = key.value.at("linearizable", "op", "time");
-    const auto* const number = time == nullptr ? nullptr : time->get_if<std::int64_t>();
-    if (valid != nullptr && *valid == Edn(false) && number != nullptr) return Duration(*number);
-  }
-  return std::nullopt;
-}
-
 }  // namespace bruit::workbench
