@@ -53,7 +53,7 @@ TEST(CheckerTable, TransactionsInMemoryGetTheResultsOfTheirFile) {
     const CheckResult result = check_history(workload, read_history_file(path));
     const Judgement expected = judge_history_file(path, {.workload = "", .workload_only = true});
     EXPECT_EQ(to_string(result.map), to_string(*expected.results.at("workload"))) << run;
-    EXPECT_EQ(result.words, expected.words) << run;
+    EXPECT_EQ(result.paragraphs.text(), expected.words) << run;
   }
 }
 

@@ -7,9 +7,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "bruit/workbench/check/first_example.h"
+#include "bruit/workbench/check/paragraphs.h"
 #include "bruit/workbench/check/register/lin_kv.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/check/validity.h"
@@ -48,9 +50,17 @@ struct CheckResult {
   // Why the verdict is not valid. Empty if the sentences name nodes, which a history does not know;
   // Checker::explain then composes them.
   Sentences reasons{};
-  std::string words{};     // of transactions and logs: a paragraph for each kind of anomaly
-  FirstExample example{};  // of `words`
-  Sentences notes{};       // anomalies that the checker allows
+  // Of transactions and logs: a paragraph for each kind of anomaly, and the first example in them.
+  Paragraphs paragraphs{};
+  FirstExample example{};
+  // Of transactions and logs: the kinds of anomalies that the map names, in its order.
+  std::vector<std::string> anomalies{};
+  // The map names no anomaly but :empty-transaction-graph, which `anomalies` omits. Elle fails such
+  // a history, although small tests of correct nodes often have no dependency.
+  bool lacks_dependencies = false;
+  // Of a counter: a final read is above every sum that its additions allow.
+  bool exceeds_every_sum = false;
+  Sentences notes{};                        // anomalies that the checker allows
   std::optional<SetFullResult> set_full{};  // if that checker ran
   bool has_unexpected_values = false;       // set-full has reported values that were never added
   std::uint64_t unverifiable_sends = 0;     // of a log, as in KafkaResult
@@ -60,6 +70,10 @@ struct CheckResult {
   bool has_only_proofs = false;  // it is a result of Checker::prove
 
   void note_proof(std::uint64_t index) { proven_at = std::min(proven_at.value_or(index), index); }
+  void set_anomalies(std::vector<std::string> names) {
+    anomalies = std::move(names);
+    lacks_dependencies = std::erase(anomalies, "empty-transaction-graph") > 0 && anomalies.empty();
+  }
   // Changes the verdict in both places.
   void set_validity(Validity verdict) {
     validity = verdict;

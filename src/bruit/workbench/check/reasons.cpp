@@ -159,55 +159,8 @@ Sentences echo_reasons(const CheckResult& checked, const History& history,
   return sentences;
 }
 
-namespace {
-
-using Paragraph = std::vector<std::string_view>;
-
-// Without their indentation; an empty line ends a paragraph.
-std::vector<Paragraph> paragraphs_of(std::string_view words) {
-  std::vector<Paragraph> paragraphs{{}};
-  while (!words.empty()) {
-    const std::size_t end = std::min(words.find('\n'), words.size());
-    const std::string_view line = words.substr(0, end);
-    words.remove_prefix(std::min(end + 1, words.size()));
-    const std::size_t begin = line.find_first_not_of(' ');
-    if (begin != std::string_view::npos) {
-      paragraphs.back().push_back(line.substr(begin));
-    } else if (!paragraphs.back().empty()) {
-      paragraphs.emplace_back();
-    }
-  }
-  return paragraphs;
-}
-
-// "T1 = index 35, process 1, ok: [[:r 9 nil]]"
-bool introduces_transaction(std::string_view line) {
-  const std::size_t end = line.find(" = index ");
-  return line.starts_with('T') && end != std::string_view::npos && end < 5;
-}
-
-// Of a text with a paragraph for each kind of anomaly: the first example as far as there is room,
-// and what the other paragraphs say first.
-Sentences abridged(std::string_view words) {
-  Sentences sentences;
-  bool has_example = false;
-  for (Paragraph& lines : paragraphs_of(words)) {
-    if (lines.empty() || sentences.size() >= reasons_max) break;
-    const std::size_t room = reasons_max - sentences.size();
-    // What each did stands in the reasons, too.
-    if (lines.size() > room) std::erase_if(lines, introduces_transaction);
-    const std::size_t shown = has_example ? 1 : std::min(lines.size(), room);
-    has_example = has_example || lines.size() > 1;
-    sentences.insert(sentences.end(), lines.begin(),
-                     lines.begin() + static_cast<std::ptrdiff_t>(shown));
-  }
-  return sentences;
-}
-
-}  // namespace
-
 Sentences abridged_reasons(const CheckResult& checked, const History&, const Speakers&) {
-  return abridged(checked.words);
+  return checked.paragraphs.summary(reasons_max);
 }
 
 bool was_nothing_compared(Workload workload, const History& history) {

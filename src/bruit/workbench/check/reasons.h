@@ -26,7 +26,7 @@ Sentences echo_reasons(const CheckResult& checked, const History& history,
                        const Speakers& speakers);
 Sentences unique_ids_reasons(const CheckResult& checked, const History& history,
                              const Speakers& speakers);
-// Of transactions and logs: the beginning of CheckResult::words.
+// Of transactions and logs: the summary of CheckResult::paragraphs.
 Sentences abridged_reasons(const CheckResult& checked, const History& history,
                            const Speakers& speakers);
 

@@ -173,11 +173,12 @@ Judgement conclude_check(const Checker& checker, CheckResult found, const Outcom
     of_stats = outcomes.why_stats_fail;
     of_availability = reasons_of(outcomes.availability, options.availability);
   }
-  const bool has_paragraphs = checker.transactions || !found.words.empty();
+  const bool has_paragraphs = checker.transactions || !found.paragraphs.empty();
   const std::string doubt = withdraw_failure(found, coverage, options);
   const std::string words =
       has_paragraphs
-          ? in_paragraphs({}, in_paragraphs(of_stats, doubt + found.words, of_availability),
+          ? in_paragraphs({},
+                          in_paragraphs(of_stats, doubt + found.paragraphs.text(), of_availability),
                           found.reasons)
           : lines_of(of_stats) + doubt + lines_of(found.reasons) + lines_of(of_availability);
   Sentences notes;
@@ -341,7 +342,7 @@ class ElementCheck {
     CheckResult result = checker_->check(subject);
     if (checker_->cover != nullptr && coverage_.count > 0)
       checker_->cover(subject, result, coverage_);
-    if (checker_->explain != nullptr && result.words.empty())
+    if (checker_->explain != nullptr && result.paragraphs.empty())
       result.reasons = checker_->explain(result, history, Speakers());
     // The results of set-full already have the keys of g-set.
     if (is_substitute() && !result.set_full) add_keys_of_maelstrom(history, result.map);

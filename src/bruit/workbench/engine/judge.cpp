@@ -16,7 +16,6 @@
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/check/txn/anomaly.h"
 #include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::workbench {
 namespace {
@@ -41,7 +40,7 @@ std::vector<std::string> kinds_of_violation(Workload workload, const CheckResult
     case Workload::txn_rw_register:
       break;
   }
-  std::vector<std::string> kinds = mistakes_in(result.map);
+  std::vector<std::string> kinds = result.anomalies;
   std::ranges::stable_partition(kinds,
                                 [&](const auto& kind) { return kind == result.example.anomaly(); });
   if (kinds.empty()) kinds.emplace_back("empty-transaction-graph");
@@ -54,11 +53,7 @@ bool may_be_slowness(std::string_view kind, Workload workload, const CheckResult
   if (kind != finding_kinds::wrong_sum) {
     return kind == finding_kinds::lost_value || kind == "unseen" || kind == "lost-write";
   }
-  const auto intervals = edn_items(result.map.at("acceptable"));
-  if (workload != Workload::g_counter || intervals.empty()) return true;
-  const std::int64_t highest = edn_integer(&edn_items(&intervals.back()).back());
-  return std::ranges::none_of(edn_items(result.map.at("final-reads")),
-                              [highest](const Edn& sum) { return edn_integer(&sum) > highest; });
+  return workload != Workload::g_counter || !result.exceeds_every_sum;
 }
 
 // These warnings rest on the run as a whole, so later operations could undo them.
@@ -149,7 +144,7 @@ class Judge {
   bool judge_proofs() {
     const CheckResult proofs =
         find_proofs(options_.workload, evidence_.history, options_.consistency_models);
-    if (proofs.validity != Validity::invalid || judged_nothing(proofs.map)) return false;
+    if (proofs.validity != Validity::invalid || proofs.lacks_dependencies) return false;
     add_history_findings(proofs, Severity::violation);
     return true;
   }
@@ -160,7 +155,7 @@ class Judge {
     if (result.validity == Validity::unknown) {
       add("unchecked-history", Severity::doubt,
           reasons_of(options_.workload, result, evidence_.history, speakers_));
-    } else if (judged_nothing(result.map)) {
+    } else if (result.lacks_dependencies) {
       add_history_findings(result, without_proof());
     } else if (options_.workload == Workload::echo && policy_.requires_proof &&
                evidence_.has_faults) {

@@ -7,18 +7,6 @@
 #include "bruit/workbench/check/table.h"
 
 namespace bruit::workbench {
-namespace {
-
-// What transactions and logs call wrong; nothing of other workloads.
-const EdnList* names_of_mistakes(const Edn& map) {
-  for (const char* names : {"anomaly-types", "bad-error-types"}) {
-    const Edn* const found = map.at(names);
-    if (found != nullptr) return found->get_if<EdnList>();
-  }
-  return nullptr;
-}
-
-}  // namespace
 
 CheckerResults check_workload(Workload workload, const History& history, const NetStats& net_stats,
                               const AvailabilityGoal& availability_goal, std::string_view models) {
@@ -63,23 +51,6 @@ Edn compose_results(const CheckerResults& checked, const EdnMap& extra) {
   }
   results.set("valid?", to_edn(validity));
   return results;
-}
-
-std::vector<std::string> mistakes_in(const Edn& map) {
-  std::vector<std::string> mistakes;
-  const EdnList* const names = names_of_mistakes(map);
-  if (names == nullptr) return mistakes;
-  for (const Edn& name : names->items) {
-    const auto* const keyword = name.get_if<EdnKeyword>();
-    if (keyword == nullptr || keyword->name == "empty-transaction-graph") continue;
-    mistakes.push_back(keyword->name);
-  }
-  return mistakes;
-}
-
-bool judged_nothing(const Edn& map) {
-  const EdnList* const names = names_of_mistakes(map);
-  return names != nullptr && !names->items.empty() && mistakes_in(map).empty();
 }
 
 }  // namespace bruit::workbench

@@ -43,11 +43,4 @@ Edn compose_results(const CheckerResults& checked, const EdnMap& extra = {});
 // has none.
 Validity validity_of(const Edn& results);
 
-// The kinds of mistakes that the map of transactions or of a log names, but for
-// :empty-transaction-graph: that nothing came after anything else is no fault of the nodes, and
-// small tests are often so.
-std::vector<std::string> mistakes_in(const Edn& map);
-// Whether that alone made the map invalid, as Elle has it.
-bool judged_nothing(const Edn& map);
-
 }  // namespace bruit::workbench

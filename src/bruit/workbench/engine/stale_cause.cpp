@@ -100,7 +100,7 @@ class StaleCauseFinder {
       case Workload::kafka:
       case Workload::txn_list_append:
       case Workload::txn_rw_register:
-        return of_anomalies(result.map);
+        return of_anomalies(result);
       case Workload::echo:
         break;
     }
@@ -336,9 +336,10 @@ class StaleCauseFinder {
     return examples;
   }
 
-  std::optional<StaleBlame> of_anomalies(const Edn& result) const {
+  std::optional<StaleBlame> of_anomalies(const CheckResult& checked) const {
+    const Edn& result = checked.map;
     constexpr std::size_t examples_max = 50;
-    for (const std::string& name : mistakes_in(result)) {
+    for (const std::string& name : checked.anomalies) {
       if (!may_follow_from_old_state(name)) continue;
       const Edn* const found = workload_ != Workload::kafka ? result.at("anomalies", name)
                                : name == "unseen"           ? result.at(name)
@@ -391,7 +392,7 @@ std::vector<std::string> stale_cause_of(const Engine& engine, const CheckerResul
   std::optional<StaleBlame> blame;
   if (const auto& early_end = engine.early_end()) {
     blame = stale_cause_of_crash(*early_end, replies);
-  } else if (validity_of(checked.workload.map) == Validity::invalid) {
+  } else if (checked.workload.validity == Validity::invalid) {
     blame = StaleCauseFinder(engine, replies).of_history(checked.workload);
   } else if (checked.availability.validity == Validity::invalid) {
     blame = StaleCauseFinder(engine, replies).of_failed_calls();

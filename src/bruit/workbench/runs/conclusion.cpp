@@ -76,7 +76,7 @@ class Conclusion {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
     run.verdict = judge(evidence, policy_of(options));
-    run.words = checked.workload.words;
+    run.words = checked.workload.paragraphs.text();
     run.headline = headline_of(checked, run.verdict.validity());
     if (const auto* challenge = find_in_series(recording_.challenge)) {
       run.verdict.missed = missed_limits(run.headline, challenge->limits);

@@ -62,7 +62,7 @@ PartialVerdict judge_workload(const History& history, const Invariants& invarian
                               SimulationResult& result) {
   if (test.workload != Workload::broadcast && test.workload != Workload::g_set) {
     const CheckResult checked = check_history(test.workload, history, test.consistency_models);
-    return {judged_nothing(checked.map) ? Validity::unknown : checked.validity,
+    return {checked.lacks_dependencies ? Validity::unknown : checked.validity,
             reasons_of(test.workload, checked, history, speakers)};
   }
   SetFullResult set_full = check_set_full(history);

@@ -31,8 +31,11 @@ std::string_view choose_counter_rules(const KeyedHistory& /*history*/,
 
 CheckResult check_final_sums(const Subject& subject) {
   const CounterResult counter = check_counter(subject.history);
+  const std::int64_t highest = counter.acceptable.intervals().back().upper;
   return {.validity = counter.validity(),
           .map = to_edn(counter, subject.history),
+          .exceeds_every_sum = std::ranges::any_of(
+              counter.final_reads, [highest](std::int64_t sum) { return sum > highest; }),
           .pictures = picture_of_final_sums(counter, subject.history)};
 }
 

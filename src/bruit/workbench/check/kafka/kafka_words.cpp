@@ -16,27 +16,31 @@ class Writer {
   Writer(const KafkaCheck& check, FirstExample& first)
       : history_(check.history), logs_(check.logs), result_(check.result), first_(first) {}
 
-  std::string text() {
+  Paragraphs run() {
     if (result_.invented) {
       const MessageId message = *result_.invented;
       add("A poll returned a message that was never sent. Maelstrom throws an exception here, so "
-          "the verdict is unknown.\n\n");
-      add("  {} polled {}, but no operation in the history sent it.\n", op(first_reader(message)),
+          "the verdict is unknown.");
+      text_.end_paragraph();
+      add("  {} polled {}, but no operation in the history sent it.", op(first_reader(message)),
           named(message));
       return text_;
     }
     if (result_.sent_twice) {
       add("The history cannot be checked: {} was sent more than once, so polls do not identify its "
-          "sender.\n",
+          "sender.",
           named(*result_.sent_twice));
       return text_;
     }
     const bool is_wrong = !result_.bad_error_types().empty();
     if (result_.always_empty) {
       add("Polls return key {}, but never with a message. Maelstrom throws an exception here, so "
-          "the verdict is unknown. Omit keys without new messages from the reply.\n",
+          "the verdict is unknown. Omit keys without new messages from the reply.",
           key(*result_.always_empty));
-      if (is_wrong) add("\nThe history also has these anomalies:\n");
+      if (is_wrong) {
+        text_.end_paragraph();
+        add("The history also has these anomalies:");
+      }
     }
     if (!is_wrong) return text_;
     write_inconsistent();
@@ -63,11 +67,12 @@ class Writer {
  private:
   template <typename... Parts>
   void add(fmt::format_string<Parts...> format, Parts&&... parts) {
-    text_ += fmt::format(format, std::forward<Parts>(parts)...);
+    text_.add(fmt::format(format, std::forward<Parts>(parts)...));
   }
   void head(std::string_view type, std::size_t count, std::string_view what) {
     first_.begin(type);
-    add("{}{}\n", text_.empty() ? "" : "\n", found_in_words(what, type, count));
+    text_.end_paragraph();
+    text_.add(found_in_words(what, type, count));
   }
 
   std::string key(KeyId key) const { return history_.atoms().text(history_.key(key)); }
@@ -115,9 +120,9 @@ class Writer {
          "a message was acknowledged but never polled, although a later message was");
     const LostWrite& lost = result_.lost_writes.front();
     const KeyId key = key_of(lost.message);
-    add("  {} put {} at offset {}.\n", op(lost.writer), named(lost.message),
+    add("  {} put {} at offset {}.", op(lost.writer), named(lost.message),
         offset_at(key, logs_.first_index(lost.message)));
-    add("  {} returned the later message at offset {}, but no poll returned this one.\n",
+    add("  {} returned the later message at offset {}, but no poll returned this one.",
         op(lost.seen_by), offset_at(key, lost.seen_index));
   }
 
@@ -134,7 +139,7 @@ class Writer {
     std::size_t shown = 0;
     for (const auto& [key_id, values] : by_key) {
       if (shown++ == shown_max) {
-        add("  … and messages of {} more keys.\n", by_key.size() - shown_max);
+        add("  … and messages of {} more keys.", by_key.size() - shown_max);
         break;
       }
       constexpr std::size_t values_max = 8;
@@ -142,7 +147,7 @@ class Writer {
       for (std::size_t i = 0; i < std::min(values.size(), values_max); ++i) {
         list += (i > 0 ? ", " : "") + values[i];
       }
-      add("  Key {}: {} {}{}.\n", key(key_id), values.size() == 1 ? "message" : "messages", list,
+      add("  Key {}: {} {}{}.", key(key_id), values.size() == 1 ? "message" : "messages", list,
           values.size() > values_max ? ", …" : "");
     }
   }
@@ -151,8 +156,8 @@ class Writer {
     if (result_.aborted_reads.empty()) return;
     head("G1a", result_.aborted_reads.size(), "a poll returned a message whose send had failed");
     const AbortedRead& read = result_.aborted_reads.front();
-    add("  {} failed to send {}.\n  {} returned it.\n", op(read.writer), named(read.message),
-        op(read.reader));
+    add("  {} failed to send {}.", op(read.writer), named(read.message));
+    add("  {} returned it.", op(read.reader));
   }
 
   void write_jumps(std::string_view type, const std::vector<Jump>& jumps, std::string_view what) {
@@ -169,17 +174,17 @@ class Writer {
     const bool sends = type.ends_with("send");
     const auto [before, after] = records_of(jump, sends);
     if (jump.first == jump.second) {
-      add("  {} {} key {} message {}, immediately followed by {}.\n", op(jump.first),
+      add("  {} {} key {} message {}, immediately followed by {}.", op(jump.first),
           sends ? "sent to" : "returned from", key(key_id), placed(before), placed(after));
     } else {
-      add("  {} {} {} of key {}.\n", op(jump.first), sends ? "sent" : "ended with", placed(before),
+      add("  {} {} {} of key {}.", op(jump.first), sends ? "sent" : "ended with", placed(before),
           key(key_id));
-      add("  {}, the same client's next operation on this key, {} {}.\n", op(jump.second),
+      add("  {}, the same client's next operation on this key, {} {}.", op(jump.second),
           sends ? "sent" : "began with", placed(after));
     }
     if (is_disputed(jump)) {
       add("  This may be a consequence of offsets with two messages, or messages at two "
-          "offsets.\n");
+          "offsets.");
     } else if (jump.delta > 1) {
       write_skipped(jump);
     }
@@ -221,7 +226,7 @@ class Writer {
       skipped += fmt::format("{}{} (offset {})", i > first ? ", " : "", value(logs_.at(key, i)),
                              offset_at(key, i));
     }
-    add("  Between them the log has {}{}.\n", skipped, last > first + shown_max ? ", …" : "");
+    add("  Between them the log has {}{}.", skipped, last > first + shown_max ? ", …" : "");
     for (OpId id = jump.first + 1; id < jump.second; ++id) {
       const ClientOp& between = history_.ops()[id];
       if (between.process != history_.ops()[jump.first].process ||
@@ -229,7 +234,7 @@ class Writer {
         continue;
       }
       add("  {} failed in between. If only its commit failed, that poll received the skipped "
-          "messages.\n",
+          "messages.",
           op(id));
       return;
     }
@@ -251,9 +256,9 @@ class Writer {
          "two messages were seen at the same offset of the same key");
     const auto& [key_id, index] = result_.inconsistent_offsets.front();
     const Slot& slot = logs_.log(key_id)[index];
-    add("  Key {}, offset {}:\n", key(key_id), slot.offset);
+    add("  Key {}, offset {}:", key(key_id), slot.offset);
     for (const MessageId message : slot.messages) {
-      add("    {} saw message {} there.\n", op(first_sighting(message, slot.offset)),
+      add("    {} saw message {} there.", op(first_sighting(message, slot.offset)),
           value(message));
     }
   }
@@ -280,7 +285,7 @@ class Writer {
       cite(first_sighting(message, slot.offset));
       offsets += fmt::format("{}{}", offsets.empty() ? "" : ", ", slot.offset);
     }
-    add("  It was sent once, and {} is at offsets {}.\n", named(message), offsets);
+    add("  It was sent once, and {} is at offsets {}.", named(message), offsets);
   }
 
   void write_precommitted() {
@@ -288,7 +293,7 @@ class Writer {
     head("precommitted-read", result_.precommitted_reads.size(),
          "a transaction polled its own message");
     const PrecommittedRead& read = result_.precommitted_reads.front();
-    add("  {} sent and polled {}.\n", op(read.op), named(read.message));
+    add("  {} sent and polled {}.", op(read.op), named(read.message));
   }
 
   void write_cycles() {
@@ -301,9 +306,10 @@ class Writer {
     for (const EdnEntry& entry : result_.cycles.entries) {
       const std::string& kind = entry.key.get_if<EdnKeyword>()->name;
       if (kind == "empty-transaction-graph") {
-        add("{}{}: no send and no poll succeeded before another one began, so there is nothing to "
-            "check.\n",
-            text_.empty() ? "" : "\n", kind);
+        text_.end_paragraph();
+        add("{}: no send and no poll succeeded before another one began, so there is nothing to "
+            "check.",
+            kind);
         return;
       }
       if (kind.ends_with("-cycle-exists")) continue;  // one of them is shown
@@ -317,7 +323,7 @@ class Writer {
       for (const Record& polled : history_.polled(id)) {
         if (polled.message == no_message || begun[polled.message] == no_op) continue;
         if (id >= begun[polled.message]) continue;
-        add("  {} returned {} before its send began at {:.3f} s.\n", op(id), named(polled.message),
+        add("  {} returned {} before its send began at {:.3f} s.", op(id), named(polled.message),
             static_cast<double>(history_.ops()[begun[polled.message]].time_ns) / 1e9);
         return;
       }
@@ -328,14 +334,18 @@ class Writer {
   const DenseLogs& logs_;
   const KafkaResult& result_;
   FirstExample& first_;
-  std::string text_;
+  Paragraphs text_;
 };
 
 }  // namespace
 
-std::string in_words(const KafkaCheck& check, FirstExample* example) {
+Paragraphs paragraphs_of(const KafkaCheck& check, FirstExample& example) {
+  return Writer(check, example).run();
+}
+
+std::string in_words(const KafkaCheck& check) {
   FirstExample ignored;
-  return Writer(check, example == nullptr ? ignored : *example).text();
+  return paragraphs_of(check, ignored).text();
 }
 
 }  // namespace bruit::workbench::kafka

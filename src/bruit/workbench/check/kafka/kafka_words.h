@@ -5,10 +5,13 @@
 
 #include "bruit/workbench/check/first_example.h"
 #include "bruit/workbench/check/kafka/kafka.h"
+#include "bruit/workbench/check/paragraphs.h"
 
 namespace bruit::workbench::kafka {
 
-// Some lines, with a line feed at the end; empty for a valid history.
-std::string in_words(const KafkaCheck& check, FirstExample* example = nullptr);
+// Empty for a valid history.
+Paragraphs paragraphs_of(const KafkaCheck& check, FirstExample& example);
+// Their text.
+std::string in_words(const KafkaCheck& check);
 
 }  // namespace bruit::workbench::kafka

@@ -11,7 +11,8 @@ CheckResult result_of_log(const kafka::KafkaCheck& log) {
   CheckResult result{.validity = log.result.validity,
                      .map = to_edn(log),
                      .unverifiable_sends = log.result.unverifiable};
-  result.words = in_words(log, &result.example);
+  result.paragraphs = paragraphs_of(log, result.example);
+  result.set_anomalies(log.result.bad_error_types());
   return result;
 }
 

@@ -1,6 +1,11 @@
 // The rows of txn-list-append and txn-rw-register.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
 #include "bruit/workbench/check/reasons.h"
 #include "bruit/workbench/check/rows.h"
 #include "bruit/workbench/check/txn/list_append.h"
@@ -25,7 +30,11 @@ txn::TxnResult find_anomalies(const txn::TxnHistory& history, const JudgeOptions
 
 CheckResult result_of(const txn::TxnResult& anomalies, const txn::TxnHistory& history) {
   CheckResult result{.validity = anomalies.validity, .map = to_edn(anomalies, history)};
-  result.words = txn::in_words(anomalies, history, &result.example);
+  result.paragraphs = txn::paragraphs_of(anomalies, history, result.example);
+  std::vector<std::string> names;
+  anomalies.told.for_each([&](txn::Anomaly kind) { names.emplace_back(to_string(kind)); });
+  std::ranges::sort(names);
+  result.set_anomalies(std::move(names));
   return result;
 }
 

@@ -104,7 +104,7 @@ class Writer {
   Writer(const TxnResult& result, const TxnHistory& history, FirstExample& first)
       : result_(result), findings_(result.findings), history_(history), first_(first) {}
 
-  std::string run() {
+  Paragraphs run() {
     if (result_.failure) {
       line("The history cannot be checked: {}.", result_.failure->words);
       return text_;
@@ -128,13 +128,13 @@ class Writer {
         others.push_back(fmt::format("{} ({})", to_string(kind), count));
         continue;
       }
-      if (!text_.empty()) line("");
+      text_.end_paragraph();
       line("{}", found_in_words(meaning(kind), to_string(kind), count));
       first_.begin(to_string(kind));
       example(kind);
     }
     if (!others.empty()) {
-      line("");
+      text_.end_paragraph();
       line("Also found: {}.", fmt::join(others, ", "));
     }
     return text_;
@@ -156,7 +156,7 @@ class Writer {
         atom(first.element), atom(first.key), history_.ops()[first.writer].index,
         acknowledged_before(first.writer, first.reader, history_),
         list(history_.mops()[first.read].value));
-    line("");
+    text_.end_paragraph();
   }
 
   void say_what_is_broken(const ModelSet& weakest) {
@@ -180,8 +180,7 @@ class Writer {
 
   template <typename... Arguments>
   void line(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
-    text_ += fmt::format(format, std::forward<Arguments>(arguments)...);
-    text_ += '\n';
+    text_.add(fmt::format(format, std::forward<Arguments>(arguments)...));
   }
 
   std::string atom(Atom value) const { return history_.atoms().text(value); }
@@ -204,8 +203,9 @@ class Writer {
   void txn(std::string_view name, OpPlace place) {
     cite(place, name);
     const TxnOp& op = history_.ops()[place];
-    line("  {} = index {}, process {}, {}: {}", name, op.index, op.process, to_string(op.type),
-         short_text(place, history_));
+    text_.add_introduction(fmt::format("  {} = index {}, process {}, {}: {}", name, op.index,
+                                       op.process, to_string(op.type),
+                                       short_text(place, history_)));
   }
 
   std::string list(std::uint32_t value) const {
@@ -358,7 +358,7 @@ class Writer {
   const Findings& findings_;
   const TxnHistory& history_;
   FirstExample& first_;
-  std::string text_;
+  Paragraphs text_;
 };
 
 }  // namespace
@@ -431,9 +431,14 @@ std::string reason(const Step& step, OpPlace first, OpPlace second, std::string_
   return {};
 }
 
-std::string in_words(const TxnResult& result, const TxnHistory& history, FirstExample* example) {
+Paragraphs paragraphs_of(const TxnResult& result, const TxnHistory& history,
+                         FirstExample& example) {
+  return Writer(result, history, example).run();
+}
+
+std::string in_words(const TxnResult& result, const TxnHistory& history) {
   FirstExample ignored;
-  return Writer(result, history, example == nullptr ? ignored : *example).run();
+  return paragraphs_of(result, history, ignored).text();
 }
 
 }  // namespace bruit::workbench::txn

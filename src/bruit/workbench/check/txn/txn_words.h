@@ -5,6 +5,7 @@
 #include <string>
 
 #include "bruit/workbench/check/first_example.h"
+#include "bruit/workbench/check/paragraphs.h"
 #include "bruit/workbench/check/txn/txn_result.h"
 #include "bruit/workbench/history/txn_history.h"
 
@@ -12,8 +13,9 @@ namespace bruit::workbench::txn {
 
 // Some lines for each kind of anomaly that is told, with its first example. Empty for a valid
 // history.
-std::string in_words(const TxnResult& result, const TxnHistory& history,
-                     FirstExample* example = nullptr);
+Paragraphs paragraphs_of(const TxnResult& result, const TxnHistory& history, FirstExample& example);
+// Their text.
+std::string in_words(const TxnResult& result, const TxnHistory& history);
 
 // Why one transaction must come before another, in one sentence, by the names that they are given:
 // "T1 read key 9 as [1 2], without 3, though T2 had appended it and was acknowledged 40 ms before
