@@ -67,6 +67,7 @@ struct EarlyEnd {
   bool is_timeout = false;
   std::optional<std::uint64_t> handled_packet{};
   std::optional<Time> at{};  // Engine::end_early() sets it to its own time unless it is given
+  std::string cause{};       // if `abandoned`: one clause, without the remedy that `reason` has
 
   // Whether a second run with the same seed would end at the same moment.
   bool is_repeatable() const { return kind == Kind::failure || kind == Kind::over_budget; }

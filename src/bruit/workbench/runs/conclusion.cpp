@@ -161,7 +161,10 @@ class Conclusion {
       const bool failed = verdict.early_end()->severity == Severity::violation;
       extra.set("early-end", Edn::map({{"valid?", failed ? Edn(false) : Edn::keyword("unknown")},
                                        {"reason", early_end->reason}}));
-      if (early_end->kind == EarlyEnd::Kind::abandoned) extra.set("needs-real-time?", true);
+      if (early_end->kind == EarlyEnd::Kind::abandoned) {
+        extra.set("needs-real-time?", true);
+        extra.set("needs-real-time-because", early_end->cause);
+      }
     }
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
     if (!options.server.empty() && empty_read != nullptr) {

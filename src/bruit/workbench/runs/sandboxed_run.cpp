@@ -26,8 +26,11 @@ class SandboxedRun {
         host_(program, engine.options(), log_folder, engine.host_context(),
               {.should_stop = [this] { return is_interrupted() || engine_.early_end(); },
                .give_up =
-                   [this](std::uint32_t node, std::string reason) {
-                     engine_.end_early({EarlyEnd::Kind::abandoned, std::move(reason), node});
+                   [this](std::uint32_t node, std::string cause, std::string reason) {
+                     engine_.end_early({.kind = EarlyEnd::Kind::abandoned,
+                                        .reason = std::move(reason),
+                                        .node = node,
+                                        .cause = std::move(cause)});
                    }}) {}
 
   RunTiming run(const ConductLog& conduct) {

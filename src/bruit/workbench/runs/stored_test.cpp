@@ -45,7 +45,8 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
       .waited_for_outside = Seconds(edn_real(results.at("waited-in-real-time"))),
       .is_repeatable = edn_is_true(results.at("repeatable?")),
       .obstacles = edn_texts(results.at("not-repeatable-because")),
-      .shared_files = edn_texts(results.at("shared-files"))};
+      .shared_files = edn_texts(results.at("shared-files")),
+      .why_real_time = edn_text(results.at("needs-real-time-because"))};
 }
 
 }  // namespace bruit::workbench

@@ -24,6 +24,7 @@ struct StoredTest {
   bool is_repeatable = false;
   std::vector<std::string> obstacles{};
   std::vector<std::string> shared_files{};
+  std::string why_real_time{};  // if virtual time could not run a node
 };
 
 // Nothing if `folder` has no readable results with a verdict, as on a full disk.

@@ -109,8 +109,7 @@ TestOutcome describe_run(StoredTest& stored) {
     outcome.warnings.emplace(finding.kind, finding.text.front());
   }
   if (end != nullptr && end->kind == finding_kinds::needs_real_time) {
-    const std::string& reason = end->text.front();
-    outcome.why_real_time = reason.substr(0, reason.find(". "));  // its first sentence
+    outcome.why_real_time = std::move(stored.why_real_time);
   } else if (stored.waited_for_outside > wait_worth_leaving) {
     outcome.why_real_time = outcome.why_not_repeatable;
   }

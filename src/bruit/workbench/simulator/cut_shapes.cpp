@@ -58,13 +58,14 @@ class Builder {
     const std::string what = fmt::format("n{} is cut off", node);
     Ways all = sent;
     all.insert(all.end(), heard.begin(), heard.end());
-    shapes_.push_back({all, {}, what, {}});
-    shapes_.push_back({sent, heard, what, "its outgoing traffic"});
-    shapes_.push_back({heard, sent, what, "its incoming traffic"});
+    shapes_.push_back({all, {}, what, {}, /*isolates_node=*/true});
+    shapes_.push_back({sent, heard, what, "its outgoing traffic", /*isolates_node=*/true});
+    shapes_.push_back({heard, sent, what, "its incoming traffic", /*isolates_node=*/true});
     for (std::size_t i = 0; i < sent.size(); ++i) {
       const Ways link{sent[i], heard[i]};
-      shapes_.push_back(
-          {link, without(all, link), what, fmt::format("its link with n{}", sent[i].destination)});
+      shapes_.push_back({link, without(all, link), what,
+                         fmt::format("its link with n{}", sent[i].destination),
+                         /*isolates_node=*/true});
     }
   }
 

@@ -20,6 +20,7 @@ struct CutShape {
   std::vector<Way> rest;   // heal later; empty if the cut heals as a whole
   std::string what;        // "the link n0 <-> n1", "all that n2 sends"
   std::string heals;       // what heals first: "n0 -> n1"; empty if it heals as a whole
+  bool isolates_node = false;  // `what` is then a clause: "n2 is cut off"
 
   bool contains(Way way) const;
 };

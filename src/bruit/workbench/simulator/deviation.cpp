@@ -408,10 +408,10 @@ std::string Deviations::describe(
             },
             [&](const LinksCut& cut) {
               const CutShape& shape = shapes_[cut.shape];
-              const bool of_node = shape.what.ends_with("cut off");
               return fmt::format("{}{} for {}, from just before {} would arrive, at {}{}",
-                                 shape.what, of_node ? "" : " is cut", text_of(cut.lasts),
-                                 name(cut.first_lost), text_of(deviation.at + just),
+                                 shape.what, shape.isolates_node ? "" : " is cut",
+                                 text_of(cut.lasts), name(cut.first_lost),
+                                 text_of(deviation.at + just),
                                  shape.heals.empty()
                                      ? ""
                                      : fmt::format("; {} heals first, the rest {} later",

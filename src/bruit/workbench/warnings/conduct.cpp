@@ -165,61 +165,65 @@ bool says_that_it_cannot(const Edn& error) {
                      [&](const char* name) { return parts->items.front().is_keyword(name); });
 }
 
-// What stands before and after the count, and before the example.
+// Whether the example of a finding is the first of several cases, or describes all of a node's.
+enum class Example : std::uint8_t { is_first, is_whole };
+
+// What stands before and after the count.
 struct Wording {
   std::string_view name;
   std::string_view before;
   std::string_view after;
+  Example example = Example::is_first;
 };
 
 constexpr std::array<Wording, 37> wordings{{
-    {"duplicate", "returned a value more than once in", "read(s); the first: "},
-    {"phantom", "returned a value that was never broadcast in", "read(s); the first: "},
-    {"vanished", "no longer returned", "value(s) that earlier reads had returned; the first: "},
+    {"duplicate", "returned a value more than once in", "read(s)"},
+    {"phantom", "returned a value that was never broadcast in", "read(s)"},
+    {"vanished", "no longer returned", "value(s) that earlier reads had returned"},
     {"last-read-lacks", "omitted",
-     "value(s) in the final read that other nodes returned; the first: "},
-    {"reads-refused", "completed none of", "read(s), so its values were not checked; the first: "},
-    {"malformed-answer", "sent", "response(s) in violation of the protocol; the first: "},
-    {"stray-answer", "sent clients", "message(s) without a matching request; the first: "},
-    {"untyped-message", "sent", "message(s) whose body has no type; the first: "},
-    {"loose-json", "printed", "line(s) of invalid JSON; the first: "},
+     "value(s) in the final read that other nodes returned"},
+    {"reads-refused", "completed none of", "read(s), so its values were not checked"},
+    {"malformed-answer", "sent", "response(s) in violation of the protocol"},
+    {"stray-answer", "sent clients", "message(s) without a matching request"},
+    {"untyped-message", "sent", "message(s) whose body has no type"},
+    {"loose-json", "printed", "line(s) of invalid JSON"},
     {"odd-id", "sent",
-     "message(s) whose msg_id or in_reply_to is not a 64-bit integer; the first: "},
-    {"borrowed-name", "sent", "message(s) with another node's name as src; the first: "},
-    {"untidy-init-ok", "sent", "init_ok(s) with unexpected fields; the first: "},
-    {"field-left-out", "sent services", "request(s) without a required field; the first: "},
+     "message(s) whose msg_id or in_reply_to is not a 64-bit integer"},
+    {"borrowed-name", "sent", "message(s) with another node's name as src"},
+    {"untidy-init-ok", "sent", "init_ok(s) with unexpected fields"},
+    {"field-left-out", "sent services", "request(s) without a required field"},
     {"no-interpreter-line", "ran",
-     "a script without a first line such as #!/usr/bin/env python3: "},
-    {"fell-silent", "kept running, but left the last", "request(s) without a reply: "},
-    {"acknowledgement-held-back", "delayed", "acknowledgement(s): "},
-    {"read-held-back", "delayed", "read(s): "},
-    {"empty-read", "returned no value in", "read(s) of a key that had one; the first: "},
+     "a script without a first line such as #!/usr/bin/env python3", Example::is_whole},
+    {"fell-silent", "kept running, but left the last", "request(s) without a reply", Example::is_whole},
+    {"acknowledgement-held-back", "delayed", "acknowledgement(s)", Example::is_whole},
+    {"read-held-back", "delayed", "read(s)", Example::is_whole},
+    {"empty-read", "returned no value in", "read(s) of a key that had one"},
     {"other-transaction", "replied to",
-     "transaction(s) with different operations than requested; the first: "},
-    {"invented-value", "returned", "value(s) that no client had written; the first: "},
-    {"offset-forgotten", "forgot", "committed offset(s); the first: "},
+     "transaction(s) with different operations than requested"},
+    {"invented-value", "returned", "value(s) that no client had written"},
+    {"offset-forgotten", "forgot", "committed offset(s)"},
     {"offset-invented", "returned",
-     "committed offset(s) that no client had committed; the first: "},
-    {"poll-below", "returned", "message(s) below the requested offset; the first: "},
+     "committed offset(s) that no client had committed"},
+    {"poll-below", "returned", "message(s) below the requested offset"},
     {"unread-tail", "did not return the end of",
-     "log(s) within ten seconds of final polls; the first: "},
-    {"mostly-refused", "failed", "operation(s) without a fault, so few results could be checked: "},
-    {"final-read-refused", "failed", "final read(s), so the final state was not checked: "},
-    {"own-write-ignored", "ignored an earlier write on the same node in", "read(s); the first: "},
+     "log(s) within ten seconds of final polls"},
+    {"mostly-refused", "failed", "operation(s) without a fault, so few results could be checked", Example::is_whole},
+    {"final-read-refused", "failed", "final read(s), so the final state was not checked", Example::is_whole},
+    {"own-write-ignored", "ignored an earlier write on the same node in", "read(s)"},
     {"not-replicated", "showed no replication in",
-     "read(s) of keys that another node had written; the first: "},
+     "read(s) of keys that another node had written"},
     {"commits-not-shared", "never listed an offset that was committed on another node, and missed",
-     "such offset(s); the first: "},
+     "such offset(s)"},
     {"shared-state", "returned data that no message could have brought in",
-     "sampled read(s); the first: "},
-    {"late-answer", "sent", "response(s) after the client had timed out; the first: "},
-    {"no-answer", "left", "request(s) without a reply; the first: "},
+     "sampled read(s)"},
+    {"late-answer", "sent", "response(s) after the client had timed out"},
+    {"no-answer", "left", "request(s) without a reply"},
     {"no-answer-while-down", "had been killed or paused by an injected fault while",
-     "request(s) waited: "},
-    {"message-storm", "sent", "message(s) to other nodes: "},
-    {"error-answer", "replied to", "request(s) with an error; the first: "},
-    {"process-left-behind", "left", "process(es) behind; the first: "},
-    {"early-message", "sent", "message(s) to peers too soon after `init`; the first: "},
+     "request(s) waited", Example::is_whole},
+    {"message-storm", "sent", "message(s) to other nodes", Example::is_whole},
+    {"error-answer", "replied to", "request(s) with an error"},
+    {"process-left-behind", "left", "process(es) behind"},
+    {"early-message", "sent", "message(s) to peers too soon after `init`"},
 }};
 
 const Wording& wording(Conduct conduct) { return wordings[static_cast<std::size_t>(conduct)]; }
@@ -333,16 +337,15 @@ std::vector<KindOfFinding> merge_nodes(std::span<const Finding> findings) {
 std::string describe(const KindOfFinding& kind, std::span<const std::string> nodes) {
   const Wording& words = wording(kind.conduct);
   std::string counts = counted(kind.count, words.after);
-  const bool has_example = kind.conduct != Conduct::no_answer_while_down;
-  if (kind.nodes.size() > 1 && has_example) {
+  const bool is_first = words.example == Example::is_first;
+  if (is_first) counts += "; the first";
+  if (kind.nodes.size() > 1 && kind.conduct != Conduct::no_answer_while_down) {
     if (kind.conduct == Conduct::last_read_lacks) counts.insert(0, "up to ");
-    // Whose example it is: "...; the first (n0): ", or "...; n0: ".
-    counts.resize(counts.size() - 2);
-    const bool is_first = counts.ends_with("the first");
-    counts += fmt::format("{}{}{}: ", is_first ? " (" : "; ", name_of(kind.nodes[0], nodes),
-                          is_first ? ")" : "");
+    const std::string_view owner = name_of(kind.nodes[0], nodes);  // of the example
+    counts += is_first ? fmt::format(" ({})", owner) : fmt::format("; {}", owner);
   }
-  return fmt::format("{} {} {}{}", names_of(kind.nodes, nodes), words.before, counts, kind.example);
+  return fmt::format("{} {} {}: {}", names_of(kind.nodes, nodes), words.before, counts,
+                     kind.example);
 }
 
 Findings check_conduct(const History& history, const Cluster& cluster,

@@ -189,14 +189,16 @@ void SandboxHost::run(std::uint32_t index) {
   node.has_input = false;
   node.busy_until = now_ + busy_time;
   std::string obstacle;
+  std::string_view remedy;
   try {
     process.run(node.clock.shown(now_).time_since_epoch());
   } catch (const platform::Spinning& error) {
-    obstacle = fmt::format("{}. Virtual time cannot run it. Check for an infinite loop{}",
-                           error.what(), sockets_ ? "" : ", or test in real time");
+    obstacle = error.what();
+    remedy = sockets_ ? ". Check for an infinite loop"
+                      : ". Check for an infinite loop, or test in real time";
   } catch (const std::runtime_error& error) {
-    obstacle = fmt::format("{}. Virtual time cannot run it{}", error.what(),
-                           sockets_ ? "" : ". Test it in real time");
+    obstacle = error.what();
+    remedy = sockets_ ? "" : ". Test it in real time";
   }
   advance_network();
   collect_incidents(index);
@@ -228,9 +230,11 @@ void SandboxHost::run(std::uint32_t index) {
     context_.fail({fmt::format("node {} {}{}", name, failure_, last_words(index)), index,
                    /*is_timeout=*/false, handled});
   } else if (!obstacle.empty()) {
-    callbacks_.give_up(index, fmt::format("node {} {}{}", name, obstacle,
-                                          lines_.describe_input(index, process.unread_bytes()) +
-                                              last_words(index)));
+    const std::string cause = fmt::format("node {} {}", name, obstacle);
+    callbacks_.give_up(
+        index, cause,
+        fmt::format("{}. Virtual time cannot run it{}{}", cause, remedy,
+                    lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
   }
 }
 

@@ -31,8 +31,9 @@ class SandboxHost final : public Host {
   struct Callbacks {
     // Whether the test has ended or was interrupted, so that no node needs to run any longer.
     std::function<bool()> should_stop;
-    // A node cannot run in virtual time. The text is for people.
-    std::function<void(std::uint32_t node, std::string reason)> give_up;
+    // A node cannot run in virtual time. `cause` is one clause, and `reason` adds a remedy and the
+    // end of the node's log to it.
+    std::function<void(std::uint32_t node, std::string cause, std::string reason)> give_up;
   };
   struct NodeIncident {
     std::uint32_t node = 0;
