@@ -13,6 +13,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/conditions.h"
+#include "bruit/workbench/hunt/coverage.h"
 
 namespace bruit::cli {
 namespace {
@@ -79,13 +80,21 @@ std::string enumerate_all(const std::vector<std::string>& items, std::string_vie
 std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   std::vector<std::string> untried;
+  std::vector<std::string> idle;
   for (const HuntFault fault : workbench::all_hunt_faults) {
-    const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
-    if (count > 0) text += fmt::format(", {} with {}", count, help_name_of(fault));
-    if (count == 0 && plan.allows(fault)) untried.push_back(help_name_of(fault));
+    const auto index = static_cast<std::size_t>(fault);
+    if (progress.with_fault[index] > 0) {
+      text += fmt::format(", {} with {}", progress.with_fault[index], help_name_of(fault));
+    } else if (plan.allows(fault) && !plan.are_faults_requested) {
+      const bool was_idle = progress.with_idle_fault[index] > 0 && acts_on_messages(fault);
+      (was_idle ? idle : untried).push_back(help_name_of(fault));
+    }
   }
-  if (untried.empty() || plan.are_faults_requested) return text + ".\n";
-  return fmt::format("{}.\nNo test had {}.\n", text, enumerate_all(untried, "or"));
+  text += ".\n";
+  if (!untried.empty()) text += fmt::format("No test had {}.\n", enumerate_all(untried, "or"));
+  if (idle.empty()) return text;
+  return text + fmt::format("No {} met the fault {}.\n", plan.sockets ? "packet" : "message",
+                            enumerate_all(idle, "or"));
 }
 
 std::string describe_aims(const HuntProgress& progress) {
@@ -269,8 +278,10 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                               const workbench::HuntPlan& plan) {
   const HuntProgress& progress = result.progress;
   boost::json::object faults;
+  boost::json::object idle_faults;
   for (const HuntFault fault : workbench::all_hunt_faults) {
     faults[to_string(fault)] = progress.with_fault[static_cast<std::size_t>(fault)];
+    idle_faults[to_string(fault)] = progress.with_idle_fault[static_cast<std::size_t>(fault)];
   }
   boost::json::object messages;
   for (const auto& entry : progress.fates) {
@@ -291,6 +302,7 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"messages", std::move(messages)},
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
+  whole["with_idle_fault"] = std::move(idle_faults);
   whole["long_tests"] = progress.long_tests;
   whole["checked_recovery"] = progress.checked_recovery;
   whole["aimed_crashes"] = progress.aimed_crashes;

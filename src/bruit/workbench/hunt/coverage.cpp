@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/faults/fault_state.h"
 
 namespace bruit::workbench {
 namespace {
@@ -14,7 +15,6 @@ namespace {
 // Most bugs of simple nodes show within so many tests, and within so many of the right fault.
 constexpr std::uint64_t verdicts_min = 5;
 constexpr std::uint64_t tests_per_fault_min = 3;
-constexpr std::string_view search_longer = "Search longer, with --for or --tests.";
 
 // The kind of a drawn fault; nothing for one that only ends others.
 std::optional<HuntFault> kind_of(const TimedFault& timed) {
@@ -42,12 +42,59 @@ std::optional<HuntFault> kind_of(const TimedFault& timed) {
   return std::nullopt;
 }
 
+// How many messages a fault of links has met. Returns nothing for a fault of nodes.
+std::optional<std::uint64_t> messages_met(HuntFault kind, const LinkEffects& effects) {
+  switch (kind) {
+    case HuntFault::loss:
+      return effects.lost;
+    case HuntFault::doubled:
+      return effects.duplicated;
+    case HuntFault::hold:
+      return effects.held;
+    case HuntFault::cut:
+      return effects.cut;
+    case HuntFault::slow:
+    case HuntFault::order:
+      return effects.delayed;
+    case HuntFault::freeze:
+    case HuntFault::kill:
+    case HuntFault::clock_offset:
+    case HuntFault::drift:
+    case HuntFault::clock_step:
+    case HuntFault::power_cut:
+    case HuntFault::preempt:
+      break;
+  }
+  return std::nullopt;
+}
+
+// What a kind of fault has done in one test. The greatest value of its faults counts.
+enum class FaultUse : std::uint8_t { absent, idle, effective };
+
+std::array<FaultUse, all_hunt_faults.size()> uses_in(const HuntCase& test,
+                                                     const LinkEffects& effects) {
+  std::array<FaultUse, all_hunt_faults.size()> uses{};
+  FaultState state(test.nodes, LatencyModel{});
+  for (const TimedFault& timed : test.scenario.faults) {
+    const bool has_struck = state.apply(timed.fault, Time{timed.at});
+    const std::optional<HuntFault> kind = kind_of(timed);
+    if (!kind) continue;
+    const std::optional<std::uint64_t> messages = messages_met(*kind, effects);
+    const bool is_effective = messages ? *messages > 0 : has_struck;
+    FaultUse& use = uses[static_cast<std::size_t>(*kind)];
+    use = std::max(use, is_effective ? FaultUse::effective : FaultUse::idle);
+  }
+  return uses;
+}
+
 }  // namespace
+
+bool acts_on_messages(HuntFault kind) { return messages_met(kind, {}).has_value(); }
 
 void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress) {
   const bool has_verdict = outcome.kind != TestOutcome::Kind::undecided;
   ++progress.runs;
-  add_faults(test, has_verdict, progress);
+  add_faults(test, outcome, progress);
   if (test.time == HuntTime::virtual_time) ++progress.in_virtual_time;
   if (test.time == HuntTime::real_threads) ++progress.with_real_threads;
   if (test.time_scale && has_verdict) ++progress.long_tests;
@@ -74,22 +121,23 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   }
 }
 
-void SearchCoverage::add_faults(const HuntCase& test, bool has_verdict, HuntProgress& progress) {
-  std::array<bool, all_hunt_faults.size()> has{};
-  for (const TimedFault& timed : test.scenario.faults) {
-    if (const auto kind = kind_of(timed)) has[static_cast<std::size_t>(*kind)] = true;
-  }
-  for (std::size_t kind = 0; kind < has.size(); ++kind) {
-    if (!has[kind]) continue;
+void SearchCoverage::add_faults(const HuntCase& test, const TestOutcome& outcome,
+                                HuntProgress& progress) {
+  const bool has_verdict = outcome.kind != TestOutcome::Kind::undecided;
+  const auto uses = uses_in(test, outcome.link_effects);
+  for (std::size_t kind = 0; kind < uses.size(); ++kind) {
+    if (uses[kind] == FaultUse::idle) ++progress.with_idle_fault[kind];
+    if (uses[kind] != FaultUse::effective) continue;
     ++progress.with_fault[kind];
     if (has_verdict) ++with_fault_[kind];
   }
-  if (std::ranges::count(has, true) == 0) {
+  if (std::ranges::max(uses) == FaultUse::absent) {
     ++progress.without_faults;
   } else if (has_verdict) {
     ++with_any_fault_;
   }
   had_links_ = had_links_ || test.nodes > 1;
+  used_links_ = used_links_ || outcome.link_effects.between_nodes > 0;
 }
 
 std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
@@ -100,30 +148,46 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
   }
   if (progress.runs <= 2 * progress.undecided) return gaps;  // which says enough
   if (verdicts_ < verdicts_min) {
-    gaps.push_back(
-        fmt::format("Only {} had a verdict. {}", count_of(verdicts_, "test"), search_longer));
+    gaps.push_back(fmt::format("Only {} had a verdict. {}.", count_of(verdicts_, "test"),
+                               progress.how_to_search_longer()));
   } else {
-    add_fault_gaps(plan, gaps);
+    add_fault_gaps(plan, progress, gaps);
   }
   return gaps;
 }
 
-// The default kinds are only an offer. A single node cannot have most of them.
-void SearchCoverage::add_fault_gaps(const HuntPlan& plan, std::vector<std::string>& gaps) const {
+// The default kinds are only an offer. A single node cannot have most of them, and nodes that talk
+// only to services meet few.
+void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& progress,
+                                    std::vector<std::string>& gaps) const {
   if (!plan.are_faults_requested) {
     if (plan.faults.empty() || with_any_fault_ >= tests_per_fault_min) return;
-    gaps.push_back(fmt::format("Only {} with a verdict had a fault. {}",
-                               count_of(with_any_fault_, "test"), search_longer));
+    gaps.push_back(fmt::format("Only {} with a verdict had a fault. {}.",
+                               count_of(with_any_fault_, "test"), progress.how_to_search_longer()));
     return;
   }
   for (const HuntFault kind : all_hunt_faults) {
-    const std::uint64_t count = with_fault_[static_cast<std::size_t>(kind)];
-    if (!plan.allows(kind) || count >= tests_per_fault_min) continue;
-    const std::string tests = count == 0 ? "No test" : "Only " + count_of(count, "test");
-    gaps.push_back(fmt::format(
-        "{} with a verdict had the fault {}. {}", tests, help_name_of(kind),
-        needs_links(kind) && !had_links_ ? "It needs at least two nodes." : search_longer));
+    if (plan.allows(kind) && with_fault_[static_cast<std::size_t>(kind)] < tests_per_fault_min) {
+      gaps.push_back(describe_gap(kind, plan, progress));
+    }
   }
+}
+
+std::string SearchCoverage::describe_gap(HuntFault kind, const HuntPlan& plan,
+                                         const HuntProgress& progress) const {
+  const auto index = static_cast<std::size_t>(kind);
+  const std::uint64_t count = with_fault_[index];
+  std::string_view remedy = progress.how_to_search_longer();
+  if (progress.with_idle_fault[index] == 0 || !acts_on_messages(kind)) {
+    if (plan.needs_peers(kind) && !had_links_) remedy = "It needs at least two nodes";
+    return fmt::format("{} with a verdict had the fault {}. {}.",
+                       count == 0 ? "No test" : "Only " + count_of(count, "test"),
+                       help_name_of(kind), remedy);
+  }
+  if (count == 0 && !used_links_) remedy = "The nodes sent nothing to each other";
+  return fmt::format("The fault {} met a {} in {} with a verdict. {}.", help_name_of(kind),
+                     plan.sockets ? "packet" : "message",
+                     count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);
 }
 
 }  // namespace bruit::workbench

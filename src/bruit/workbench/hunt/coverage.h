@@ -11,6 +11,9 @@
 
 namespace bruit::workbench {
 
+// Such a kind counts only in a test in which it met a message. The other kinds strike nodes.
+bool acts_on_messages(HuntFault kind);
+
 class SearchCoverage {
  public:
   // Counts a test of the search, here and in `progress`.
@@ -20,14 +23,19 @@ class SearchCoverage {
   std::vector<std::string> gaps(const HuntPlan& plan, const HuntProgress& progress) const;
 
  private:
-  void add_faults(const HuntCase& test, bool has_verdict, HuntProgress& progress);
-  void add_fault_gaps(const HuntPlan& plan, std::vector<std::string>& gaps) const;
+  void add_faults(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress);
+  void add_fault_gaps(const HuntPlan& plan, const HuntProgress& progress,
+                      std::vector<std::string>& gaps) const;
+  std::string describe_gap(HuntFault kind, const HuntPlan& plan,
+                           const HuntProgress& progress) const;
 
   // These count only tests with a verdict.
   std::uint64_t verdicts_ = 0;
-  std::uint64_t with_any_fault_ = 0;
+  std::uint64_t with_any_fault_ = 0;  // effective or not
   std::array<std::uint64_t, all_hunt_faults.size()> with_fault_{};
-  bool had_links_ = false;
+
+  bool had_links_ = false;   // a test had several nodes
+  bool used_links_ = false;  // a node sent something to another in a test with faults
 };
 
 }  // namespace bruit::workbench

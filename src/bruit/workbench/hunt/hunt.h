@@ -26,6 +26,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/faults/message_fates.h"
@@ -113,7 +114,10 @@ struct HuntProgress {
   std::uint64_t undecided = 0;
   std::uint64_t never_began = 0;  // of these: nodes did not get as far as the first operation
   std::string why_undecided;      // the first of them that gave a reason
-  std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};  // of the search, by kind
+  // Tests of the search by kind of fault: those in which it met a message or struck a running node,
+  // and those that had it in vain.
+  std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};
+  std::array<std::uint64_t, all_hunt_faults.size()> with_idle_fault{};
   std::uint64_t without_faults = 0;
   MessageFates fates;                            // of the search: what its faults met
   std::optional<HuntSize> smallest;              // that fails
@@ -127,6 +131,13 @@ struct HuntProgress {
   std::optional<StoppedTest> stopped;
   // Sentences on what the search has tried too seldom to claim that it found nothing (coverage.h).
   std::vector<std::string> gaps;
+  // The search has ended at its count of tests, so more time would not have extended it.
+  bool has_used_all_tests = false;
+
+  // Advice on the bound that has ended the search, without a full stop.
+  std::string_view how_to_search_longer() const {
+    return has_used_all_tests ? "Search with more tests" : "Search longer, with --for";
+  }
 };
 
 struct HuntFind {

@@ -104,6 +104,11 @@ struct HuntPlan {
   bool are_faults_requested = false;  // the user named each of `faults`
 
   bool allows(HuntFault kind) const { return std::ranges::count(faults, kind) > 0; }
+  // Whether the kind has no effect on a single node. A delay also affects the messages of services,
+  // but a host with sockets talks to itself without one.
+  bool needs_peers(HuntFault kind) const {
+    return needs_links(kind) || (sockets && (kind == HuntFault::slow || kind == HuntFault::order));
+  }
   // The node count of a long test that would have `wanted` nodes if it were free to choose.
   std::uint32_t long_test_nodes(std::uint32_t wanted) const {
     return has_fixed_node_count ? nodes_most : std::min(wanted, long_test_nodes_max);

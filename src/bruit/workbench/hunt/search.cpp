@@ -172,15 +172,17 @@ void HuntSearch::conclude() {
   progress_.runs += unfinished;
   progress_.undecided += unfinished;
   if (unfinished > 0 && progress_.why_undecided.empty()) progress_.why_undecided = still_running;
+  progress_.has_used_all_tests = limits_.tests_max && ended_ >= *limits_.tests_max;
+  const std::string remedy(progress_.how_to_search_longer());
   progress_.gaps = coverage_.gaps(plan_, progress_);
   if (!progress_.why_unchecked.empty()) return;
   if (is_repeating_) {
     progress_.why_unchecked = "the test that left virtual time did not finish in real time";
   } else if (lacks_real_time_verdicts()) {
-    progress_.why_unchecked = "only " + count_of(verdicts_in_real_time_, "test") +
-                              " passed in real time. Use a longer --for";
+    progress_.why_unchecked = 
+        "only " + count_of(verdicts_in_real_time_, "test") + " passed in real time. " + remedy;
   } else if (is_slow_to_start() && progress_.long_tests == 0) {
-    progress_.why_unchecked = "the cluster needs long tests, and none ended. Use a longer --for";
+    progress_.why_unchecked = "the cluster needs long tests, and none ended. " + remedy;
   }
 }
 

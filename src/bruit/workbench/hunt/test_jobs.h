@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/workbench/faults/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 
@@ -41,6 +42,7 @@ struct TestOutcome {
   // little for a moment of its own now and then.
   bool has_timers() const { return waited_for_timers > std::chrono::milliseconds(200); }  // guess
   MessageFates fates{};  // what nodes sent, and which faults it met
+  LinkEffects link_effects{};
   // What clients asked, if it failed and its operations were drawn.
   std::vector<TimedOperation> load{};
   // The protocol violations that --strict would fail: one example for each kind.

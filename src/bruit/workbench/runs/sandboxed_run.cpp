@@ -131,6 +131,7 @@ class SandboxedRun {
     for (const SystemObstacle& each : system_obstacles()) result.obstacles.emplace_back(each.cause);
     if (const SocketHosts* const sockets = host_.sockets()) {
       result.traffic = sockets->traffic().totals();
+      result.link_effects = sockets->link_effects();
       if (const auto& why = sockets->why_paths_vary()) {
         result.obstacles.push_back("the paths of the nodes' directories can change it, because " +
                                    *why);

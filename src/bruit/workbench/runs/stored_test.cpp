@@ -25,6 +25,14 @@ MessageFates fates_in(const Edn* types) {
   return fates;
 }
 
+LinkEffects link_effects_in(const Edn& results) {
+  LinkEffects effects;
+  for (const auto& [name, count] : LinkEffects::fields()) {
+    effects.*count = static_cast<std::uint64_t>(edn_integer(results.at("link-effects", name)));
+  }
+  return effects;
+}
+
 }  // namespace
 
 std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) {
@@ -41,6 +49,7 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
       .verdict = *std::move(verdict),
       .completed_operations = static_cast<std::uint64_t>(edn_integer(results.at("stats", "count"))),
       .fates = fates_in(results.at("message-types")),
+      .link_effects = link_effects_in(results),
       .waited_for_timers = Seconds(edn_real(results.at("waited-for-timers"))),
       .waited_for_outside = Seconds(edn_real(results.at("waited-in-real-time"))),
       .is_repeatable = edn_is_true(results.at("repeatable?")),

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/faults/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
 
 namespace bruit::workbench {
@@ -17,6 +18,7 @@ struct StoredTest {
   Verdict verdict;
   std::uint64_t completed_operations = 0;
   MessageFates fates{};
+  LinkEffects link_effects{};
   // In real time.
   std::chrono::duration<double> waited_for_timers{};
   std::chrono::duration<double> waited_for_outside{};

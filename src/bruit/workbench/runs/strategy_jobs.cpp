@@ -58,6 +58,7 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
                       .why = {},
                       .folder = {},
                       .fates = fates.fates(),
+                      .link_effects = fates.link_effects(),
                       .is_repeatable = true};
   if (result.passed()) outcome.kind = TestOutcome::Kind::passed;
   // Nodes that break off, or stop the time for good, are no better than those that lose values.

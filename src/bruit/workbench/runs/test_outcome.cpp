@@ -101,6 +101,7 @@ TestOutcome describe_run(StoredTest& stored) {
           (end->kind == finding_kinds::node_failure || end->kind == finding_kinds::start_timeout),
       .waited_for_timers = stored.waited_for_timers,
       .fates = std::move(stored.fates),
+      .link_effects = stored.link_effects,
       .is_repeatable = stored.is_repeatable,
       .why_not_repeatable = stored.obstacles.empty() ? std::string() : stored.obstacles.back(),
       .shared_files = std::move(stored.shared_files)};

@@ -50,6 +50,12 @@ Edn to_edn(const MessageFates& fates) {
   return types;
 }
 
+Edn to_edn(const LinkEffects& effects) {
+  EdnMap counts;
+  for (const auto& [name, count] : LinkEffects::fields()) counts.set(name, effects.*count);
+  return counts;
+}
+
 Edn to_edn(const InvariantReport& report) {
   EdnVector told;
   for (std::string& text : texts_of(report)) told.items.push_back(std::move(text));
@@ -105,6 +111,9 @@ TestRun run_test(const TestOptions& options, const Program& program,
     extra.set("answer-times", std::move(times));
   }
   if (!fates.fates().empty()) extra.set("message-types", to_edn(fates.fates()));
+  LinkEffects effects = fates.link_effects();
+  if (run.timing.virtual_time) effects.add(run.timing.virtual_time->link_effects);
+  if (!engine.scenario().faults.empty()) extra.set("link-effects", to_edn(effects));
   if (run.timing.skipping) run.timing.skipping->add_to(extra);
   conclude_test(run, observed, std::move(extra), store, recording, trace);
   return run;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bruit/core/time.h"
+#include "bruit/workbench/faults/link_effects.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
@@ -25,6 +26,7 @@ struct VirtualTimeReport {
   std::vector<std::string> foreign_files{};  // that the nodes read and another program changed
   std::vector<std::string> departures{};     // from Linux's behaviour, which are repeatable
   std::optional<TrafficTotals> traffic{};    // with sockets
+  LinkEffects link_effects{};                // on their packets
   std::vector<std::string> server_words{};   // by node, as SandboxHost::server_words()
   bool was_repeated = false;                 // A second run was the same.
 

@@ -71,10 +71,19 @@ void FateLog::on_sent(const Packet& packet) {
   if (!packet.between_servers()) return;
   FateCount& count = count_of(packet);
   ++count.sent;
-  under_way_.insert_or_assign(
-      packet.id,
-      UnderWay{.source = packet.source, .destination = packet.destination, .count = &count});
+  under_way_.insert_or_assign(packet.id, UnderWay{.source = packet.source,
+                                                  .destination = packet.destination,
+                                                  .deadline = packet.deadline,
+                                                  .count = &count});
   last_sent_ = packet.id;
+  const Conditions& links = faults_.conditions();
+  const bool is_on_link = packet.source.is_node() && packet.destination.is_node() &&
+                          packet.source != packet.destination;
+  if (is_on_link) ++between_nodes_;
+  if (links.reordering.probability > 0 ||
+      (is_on_link && links.link_latencies.get(packet.source.index(), packet.destination.index()))) {
+    ++delayed_;
+  }
 }
 
 void FateLog::on_received(const Packet& packet, Time) {
@@ -115,6 +124,35 @@ void FateLog::on_fault(const Fault& fault, Time now) {
   if (struck != under_way_.end()) meets(struck->second, loses ? Fate::loss : Fate::hold);
 }
 
-void FateLog::on_faults_over(Time) { faults_.end_all(); }
+// A message that is overdue on a stalled link has waited for the end of the stall.
+void FateLog::note_stalled_messages(Time now) {
+  for (auto& [id, message] : under_way_) {
+    if (message.deadline <= now && message.source.is_node() && message.destination.is_node() &&
+        faults_.conditions().is_stalled(message.source.index(), message.destination.index())) {
+      meets(message, Fate::hold);
+    }
+  }
+}
+
+void FateLog::on_stall_over(const StallLinks&, Time now) {
+  note_stalled_messages(now);
+  faults_.end_stall(now);
+}
+
+void FateLog::on_faults_over(Time now) {
+  note_stalled_messages(now);
+  faults_.end_all();
+}
+
+LinkEffects FateLog::link_effects() const {
+  FateCount all;
+  for (const auto& [type, count] : fates_) all.add(count);
+  return {.between_nodes = between_nodes_,
+          .lost = all.of(Fate::loss),
+          .duplicated = all.of(Fate::doubled),
+          .held = all.of(Fate::hold),
+          .cut = all.of(Fate::cut),
+          .delayed = delayed_};
+}
 
 }  // namespace bruit::workbench

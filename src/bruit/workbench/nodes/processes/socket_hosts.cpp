@@ -69,7 +69,10 @@ void SocketHosts::place(std::uint32_t node, const std::string& directory,
 platform::Transit SocketHosts::delay(std::uint32_t from, std::uint32_t to, std::size_t size) {
   const Duration latency =
       context_.draw_latency(from, to, now_) + Duration(random_.below(socket_jitter.count()));
-  const std::uint64_t rate = context_.link_conditions()->rate_of(from, to);
+  const Conditions& links = *context_.link_conditions();
+  ++effects_.between_nodes;
+  if (links.reordering.probability > 0 || links.link_latencies.get(from, to)) ++effects_.delayed;
+  const std::uint64_t rate = links.rate_of(from, to);
   if (rate == 0) return {.latency = latency};
   const Duration transmission =
       Duration(std::chrono::seconds(size + packet_header_size)) / static_cast<Duration::rep>(rate);
@@ -90,12 +93,19 @@ void SocketHosts::drain_unlimited_links(platform::Tracer& tracer) {
 
 platform::Passage SocketHosts::passage(std::uint32_t from, std::uint32_t to) {
   const Conditions& links = *context_.link_conditions();
-  if (links.is_stalled(from, to)) return platform::Passage::stalled;
-  if (links.cuts.contains(from, to) || (links.loss > 0 && random_.chance(links.loss))) {
-    return platform::Passage::lost;
+  const auto counted = [](std::uint64_t& count, platform::Passage passage) {
+    ++count;
+    return passage;
+  };
+  if (links.is_stalled(from, to)) return counted(effects_.held, platform::Passage::stalled);
+  if (links.cuts.contains(from, to)) return counted(effects_.cut, platform::Passage::lost);
+  if (links.loss > 0 && random_.chance(links.loss)) {
+    return counted(effects_.lost, platform::Passage::lost);
   }
-  const bool is_duplicated = links.duplication > 0 && random_.chance(links.duplication);
-  return is_duplicated ? platform::Passage::duplicated : platform::Passage::delivered;
+  if (links.duplication > 0 && random_.chance(links.duplication)) {
+    return counted(effects_.duplicated, platform::Passage::duplicated);
+  }
+  return platform::Passage::delivered;
 }
 
 }  // namespace bruit::workbench

@@ -12,6 +12,7 @@
 #include "bruit/platform/sandbox.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/nodes/host.h"
+#include "bruit/workbench/faults/link_effects.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/nodes/processes/traffic_log.h"
 
@@ -40,6 +41,7 @@ class SocketHosts {
 
   TrafficLog& traffic() { return traffic_; }
   const TrafficLog& traffic() const { return traffic_; }
+  const LinkEffects& link_effects() const { return effects_; }
 
  private:
   platform::Transit delay(std::uint32_t from, std::uint32_t to, std::size_t size);
@@ -51,6 +53,7 @@ class SocketHosts {
   platform::Subnet subnet_;
   Random random_;
   TrafficLog traffic_;
+  LinkEffects effects_;
   std::optional<std::string> why_paths_vary_;
   // When each slow link has transmitted what was sent so far.
   std::map<std::pair<std::uint32_t, std::uint32_t>, Time> busy_until_;
