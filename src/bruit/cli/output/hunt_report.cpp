@@ -108,6 +108,26 @@ std::string describe_aims(const HuntProgress& progress) {
   return text;
 }
 
+std::vector<std::string> indispensable_nodes_of(const workbench::TimeScale& scale) {
+  const std::vector<std::string> all = workbench::numbered_nodes(workbench::probe_nodes);
+  std::vector<std::string> names;
+  for (const std::uint32_t node : scale.indispensable_nodes) names.push_back(all[node]);
+  return names;
+}
+
+// A cluster that stops during a cut does nothing wrong in that time, so its tests pass.
+std::string describe_intolerance(const workbench::TimeScale& scale) {
+  const std::vector<std::string> names = indispensable_nodes_of(scale);
+  if (names.empty()) return {};
+  const bool are_all = names.size() == workbench::probe_nodes;
+  return fmt::format(
+      "note: The cluster {}: while {} was cut off, the other nodes accepted no change for {}. That "
+      "is a bug only if it promises to stay available.\n",
+      are_all ? "tolerated no cut of a single node" : "did not tolerate every cut of a single node",
+      are_all ? fmt::format("any one of {} nodes", names.size()) : enumerate_all(names, "or"),
+      core::format_duration(workbench::probe_time_max));
+}
+
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
   return std::chrono::duration<double>(progress.spent[static_cast<std::size_t>(phase)]).count();
 }
@@ -231,6 +251,7 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
                         core::format_duration(progress.time_scale->unit),
                         workbench::count_of(progress.long_tests, "test") +
                             (progress.long_tests == 1 ? " was" : " were"));
+    text += describe_intolerance(*progress.time_scale);
   }
   text += describe_aims(progress) + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
@@ -315,6 +336,8 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   }
   if (progress.time_scale) {
     whole["time_scale"] = std::chrono::duration<double>(progress.time_scale->unit).count();
+    const std::vector<std::string> names = indispensable_nodes_of(*progress.time_scale);
+    whole["indispensable_nodes"] = boost::json::array(names.begin(), names.end());
   }
   whole["inconclusive"] = result.find ? result.find->is_doubtful : result.is_inconclusive();
   boost::json::object warnings;

@@ -12,8 +12,8 @@ namespace {
 constexpr int settling_divisor = 20;
 // A round of all nodes takes this share of the time so far, so a long wait costs few requests.
 constexpr int round_divisor = 4;
-// Each change has a key of its own, far from those of the load.
-constexpr std::int32_t first_change_key = 1'000'000;
+// The rounds before the cluster has settled have keys of their own.
+constexpr std::int32_t first_settling_key = first_recovery_key + 100'000;
 
 }  // namespace
 
@@ -53,12 +53,17 @@ std::optional<Time> RecoveryCheck::step(Time now) {
   };
   bool are_all_settled = true;
   for (std::uint32_t node = 0; node < count; ++node) are_all_settled &= is_settled(node);
-  const std::uint32_t next = static_cast<std::uint32_t>(steps_++) % count;
+  const std::uint32_t next = steps_ % count;
+  // The rounds that count begin with the first key, as those of a search's probe do.
+  if (next == 0) {
+    key_ = elapsed < settling_ ? first_settling_key + static_cast<std::int32_t>(steps_ / count)
+                               : first_recovery_key + counted_rounds_++;
+  }
+  ++steps_;
   if (are_all_settled || serving() >= options_.serving_nodes) {
     if (clients_.idle()) return std::nullopt;
   } else if (!is_settled(next) &&
-             clients_.invoke_if_idle(next, change_of(options_.workload, first_change_key + steps_),
-                                     now)) {
+             clients_.invoke_if_idle(next, change_of(options_.workload, key_), now)) {
     asked_at_[next] = elapsed;
   }
   // The last round begins when the wait is over, and is as quick as the first.

@@ -4,6 +4,8 @@
 // nothing, because a node can answer them from its own state. Changes count only if they are
 // requested after the first twentieth of the wait: a leader may still accept one before the
 // returning nodes depose it. The check ends as soon as enough nodes have accepted one.
+//
+// All nodes of a round get the same key, so that each key reaches its owner in a store with shards.
 #pragma once
 
 #include <cstddef>
@@ -48,7 +50,9 @@ class RecoveryCheck {
   std::vector<Node> nodes_;
   std::vector<Duration> asked_at_;  // by node, since `began_`
   std::size_t entries_read_;
-  std::int32_t steps_ = 0;
+  std::uint32_t steps_ = 0;
+  std::int32_t counted_rounds_ = 0;  // that began after `settling_`
+  std::int32_t key_ = 0;             // of the current round
 };
 
 }  // namespace bruit::workbench

@@ -62,6 +62,9 @@ struct Invocation {
 // keys, it changes only the key `number`.
 Invocation change_of(Workload workload, std::int32_t number);
 
+// The first `number` of the changes that check a recovery. It is far from the keys of the load.
+inline constexpr std::int32_t first_recovery_key = 1'000'001;
+
 // "cas 0 3 4"
 std::string to_text(const Invocation& invocation);
 // Reads that back; a semicolon is a word. Throws std::invalid_argument, which says what was

@@ -61,6 +61,10 @@ inline constexpr std::array<std::uint32_t, 3> long_test_sizes{3, 3, 5};
 // A shorter phase would end before a restarted node has started.
 inline constexpr Duration time_scale_min = std::chrono::milliseconds(200);
 
+// The cluster whose failover is measured, and how long a probe waits for a success.
+inline constexpr std::uint32_t probe_nodes = 3;
+inline constexpr std::chrono::seconds probe_time_max(30);
+
 // What time_scale.h has measured.
 struct TimeScale {
   Duration start{};  // until the first operation succeeds
@@ -68,8 +72,10 @@ struct TimeScale {
   bool follows_inconclusive_test = false;
   // The loss of a node interrupts the service of the others, or the cluster is too small to tell.
   bool has_failover = true;
-  // By the size of the cluster: how many nodes accept changes while there is no fault.
+  // By the size of the cluster: how many nodes accept the change of a key while there is no fault.
   std::map<std::uint32_t, std::uint32_t> serving_nodes{};
+  // The nodes, of `probe_nodes`, without which the others accepted no change for `probe_time_max`.
+  std::vector<std::uint32_t> indispensable_nodes{};
 
   // Whether short tests mostly end before the cluster has recovered from a fault.
   bool is_slow() const { return unit > std::chrono::milliseconds(250); }

@@ -18,10 +18,11 @@
 
 namespace bruit::workbench {
 
-// A change that succeeded. Its time counts from the start of the load.
+// A change that succeeded. Its times count from the start of the load.
 struct Success {
   std::uint32_t node = 0;  // that was asked
   Duration completed{};
+  Duration invoked{};
 };
 
 struct TestOutcome {
@@ -67,6 +68,7 @@ struct TestOutcome {
   // It exceeded its budget of events, or was stopped while its messages multiplied.
   bool is_runaway = false;
   bool lacks_recovery = false;  // HuntCase::expected_recovery was not met
+  bool has_ended_early = false;
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -12,10 +12,9 @@ namespace bruit::workbench {
 namespace {
 
 // Most clusters are ready at once, so a short probe comes first.
-constexpr std::array probe_lengths{std::chrono::seconds(1), std::chrono::seconds(30)};
+constexpr std::array probe_lengths{std::chrono::seconds(1), probe_time_max};
 constexpr std::chrono::milliseconds first_probe_gap(10);
 constexpr std::int64_t probe_gap_divisor = 6;  // Each gap is this share of the time so far.
-constexpr std::uint32_t probe_nodes = 3;
 constexpr std::uint32_t calm_rounds = 4;
 constexpr int calm_warm_up_units = 3;
 
@@ -27,11 +26,10 @@ void give_clients(HuntCase& test, std::uint32_t rounds) {
   test.clients = (rounds + group - 1) / group * group * test.nodes;
 }
 
-void ask_for_change(HuntCase& test, Duration at, std::uint32_t node) {
-  auto& operations = *test.scenario.operations;
-  const auto number = static_cast<std::int32_t>(operations.size());
-  operations.push_back(
-      {.at = at, .client = node, .what = change_of(test.workload, number), .is_for_node = true});
+void ask_for_change(HuntCase& test, Duration at, std::uint32_t node, std::uint32_t key) {
+  const Invocation change = change_of(test.workload, static_cast<std::int32_t>(key));
+  test.scenario.operations->push_back(
+      {.at = at, .client = node, .what = change, .is_for_node = true});
 }
 
 void isolate(HuntCase& test, std::uint32_t isolated) {
@@ -42,18 +40,23 @@ void isolate(HuntCase& test, std::uint32_t isolated) {
   test.scenario.faults.push_back({{}, CutLinks{links}});
 }
 
+// Returns the number of nodes if the probe isolates none.
+std::uint32_t isolated_in(const HuntCase& probe) {
+  const auto& faults = probe.scenario.faults;
+  return faults.empty() ? probe.nodes : std::get<CutLinks>(faults[0].fault).links.sources[0];
+}
+
 // Nodes need not forward requests to their leader, so each round asks all that are not isolated.
+// A store may assign its keys to the nodes in turn, so the keys shift by one node in each round.
 void add_requests(HuntCase& test, Duration length) {
   test.time_limit = length;
-  const auto& faults = test.scenario.faults;
-  const std::uint32_t isolated =
-      faults.empty() ? test.nodes : std::get<CutLinks>(faults[0].fault).links.sources[0];
+  const std::uint32_t isolated = isolated_in(test);
   test.scenario.operations.emplace();
   std::uint32_t rounds = 0;
   for (std::chrono::milliseconds at{}; at < length;
        at += std::max(first_probe_gap, at / probe_gap_divisor), ++rounds) {
     for (std::uint32_t node = 0; node < test.nodes; ++node) {
-      if (node != isolated) ask_for_change(test, at, node);
+      if (node != isolated) ask_for_change(test, at, node, rounds * (test.nodes + 1) + node);
     }
   }
   give_clients(test, rounds);
@@ -69,8 +72,10 @@ HuntCase TimeScaleProbe::blank_probe(std::uint32_t nodes) const {
   return test;
 }
 
-std::vector<std::vector<Success>> TimeScaleProbe::run(std::span<const HuntCase> probes) {
-  std::vector<std::vector<Success>> successes(probes.size());
+std::vector<TestOutcome> TimeScaleProbe::run(std::span<const HuntCase> probes) {
+  TestOutcome cancelled;
+  cancelled.has_ended_early = true;
+  std::vector<TestOutcome> outcomes(probes.size(), cancelled);
   std::size_t started = 0;
   while (started < probes.size() || trials_.pending() > 0) {
     if (trials_.must_stop(trials_.limits().last_tests)) break;
@@ -78,60 +83,67 @@ std::vector<std::vector<Success>> TimeScaleProbe::run(std::span<const HuntCase> 
     for (; started < probes.size() && trials_.running() < width; ++started) {
       trials_.start({.test = probes[started], .tag = started});
     }
-    if (auto trial = trials_.next()) successes[trial->tag] = std::move(trial->outcome.successes);
+    if (auto trial = trials_.next()) outcomes[trial->tag] = std::move(trial->outcome);
   }
   trials_.cancel();
-  return successes;
+  return outcomes;
 }
 
-// The longest time until a success, of the probes that have one.
-std::optional<Duration> TimeScaleProbe::longest_wait(std::vector<HuntCase> probes) {
-  std::optional<Duration> longest;
+TimeScaleProbe::Waits TimeScaleProbe::wait_for_successes(std::vector<HuntCase> probes) {
+  Waits waits;
   for (const Duration length : probe_lengths) {
     for (HuntCase& probe : probes) add_requests(probe, length);
-    const std::vector<std::vector<Success>> successes = run(probes);
+    const std::vector<TestOutcome> outcomes = run(probes);
     std::vector<HuntCase> unanswered;
     for (std::size_t i = 0; i < probes.size(); ++i) {
-      if (successes[i].empty()) {
+      if (!outcomes[i].successes.empty()) {
+        const Duration wait =
+            std::chrono::ceil<std::chrono::milliseconds>(outcomes[i].successes.front().completed);
+        waits.longest = std::max(waits.longest, std::optional(wait));
+      } else if (length < probe_time_max) {
         unanswered.push_back(std::move(probes[i]));
-      } else {
-        longest = std::max(longest, std::optional(successes[i].front().completed));
+      } else if (!outcomes[i].has_ended_early) {
+        waits.in_vain.push_back(isolated_in(probes[i]));
       }
     }
     probes = std::move(unanswered);
   }
-  if (!longest) return std::nullopt;
-  return std::chrono::ceil<std::chrono::milliseconds>(*longest);
+  return waits;
 }
 
-// The nodes take turns, because simultaneous changes may conflict. Only the nodes that accept a
-// change in every round count, so that a change of leader does not count two.
+// The rounds have the keys of the check of recovery, and the nodes take turns, because simultaneous
+// changes may conflict. The round with the fewest successes counts. A change of leader therefore
+// does not count two nodes, and neither do two shards, which a failover may move to one node.
 void TimeScaleProbe::count_serving_nodes(TimeScale& scale) {
   std::set<std::uint32_t> sizes;
   for (const std::uint32_t size : long_test_sizes) sizes.insert(plan_.long_test_nodes(size));
+  const Duration round_length = scale.unit / 2;
   std::vector<HuntCase> probes;
   for (const std::uint32_t size : sizes) {
     HuntCase& probe = probes.emplace_back(blank_probe(size));
     probe.warm_up = calm_warm_up_units * scale.unit;
     probe.scenario.operations.emplace();
     for (std::uint32_t turn = 0; turn < calm_rounds * size; ++turn) {
-      ask_for_change(probe, scale.unit * turn / (2 * size), turn % size);
+      ask_for_change(probe, round_length * turn / size, turn % size,
+                     first_recovery_key + turn / size);
     }
     give_clients(probe, calm_rounds);
     probe.time_limit = shortest_time_limit(probe.scenario);
   }
-  const std::vector<std::vector<Success>> successes = run(probes);
+  const std::vector<TestOutcome> outcomes = run(probes);
   for (std::size_t i = 0; i < probes.size(); ++i) {
-    std::vector<std::uint32_t> accepted(probes[i].nodes);
-    for (const Success& success : successes[i]) ++accepted[success.node];
-    scale.serving_nodes[probes[i].nodes] =
-        static_cast<std::uint32_t>(std::ranges::count(accepted, calm_rounds));
+    std::array<std::uint32_t, calm_rounds> accepted{};
+    for (const Success& success : outcomes[i].successes) {
+      const auto round = static_cast<std::size_t>(success.invoked / round_length);
+      if (round < accepted.size()) ++accepted[round];
+    }
+    scale.serving_nodes[probes[i].nodes] = std::min(std::ranges::min(accepted), probes[i].nodes);
   }
 }
 
 std::optional<TimeScale> TimeScaleProbe::measure() {
   const HuntCase first = blank_probe(std::min(plan_.nodes_most, probe_nodes));
-  const std::optional<Duration> start = longest_wait({first});
+  const std::optional<Duration> start = wait_for_successes({first}).longest;
   if (!start) return std::nullopt;
   // The probes have one seed, so the same node leads in each, and one of them isolates it.
   std::vector<HuntCase> probes;
@@ -139,10 +151,11 @@ std::optional<TimeScale> TimeScaleProbe::measure() {
     isolate(probes.emplace_back(first), node);
     probes.back().warm_up = 2 * *start;
   }
-  const std::optional<Duration> failover = longest_wait(std::move(probes));
+  const auto [failover, indispensable] = wait_for_successes(std::move(probes));
   TimeScale scale{.start = *start,
                   .unit = std::max({time_scale_min, *start, failover.value_or(Duration::zero())}),
-                  .has_failover = failover ? *failover > first_probe_gap : first.nodes > 1};
+                  .has_failover = failover ? *failover > first_probe_gap : first.nodes > 1,
+                  .indispensable_nodes = indispensable};
   if (!plan_.faults.empty() && plan_.workload != Workload::echo) count_serving_nodes(scale);
   return scale;
 }

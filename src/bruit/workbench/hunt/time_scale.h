@@ -24,9 +24,14 @@ class TimeScaleProbe {
   std::optional<TimeScale> measure();
 
  private:
+  struct Waits {
+    std::optional<Duration> longest;     // until the first success, of the probes that had one
+    std::vector<std::uint32_t> in_vain;  // the isolated nodes of those that ended without any
+  };
+
   HuntCase blank_probe(std::uint32_t nodes) const;
-  std::vector<std::vector<Success>> run(std::span<const HuntCase> probes);
-  std::optional<Duration> longest_wait(std::vector<HuntCase> probes);
+  std::vector<TestOutcome> run(std::span<const HuntCase> probes);
+  Waits wait_for_successes(std::vector<HuntCase> probes);
   void count_serving_nodes(TimeScale& scale);
 
   const HuntPlan& plan_;

@@ -16,6 +16,7 @@
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/warnings/outages.h"
+#include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
@@ -37,9 +38,10 @@ std::vector<Success> successes_in(const History& history, const HuntCase& test) 
   const Cluster cluster{.nodes = test.nodes, .concurrency = test.clients};
   const std::string_view change = to_string(change_of(test.workload, 0).verb);
   std::vector<Success> successes;
-  for (const Op& op : history.ops) {
-    if (op.type != OpType::ok || (op.f != change && op.f != to_string(Verb::cas))) continue;
-    successes.push_back({cluster.node_of(op.process), op.time});
+  for (const ClientCall& call : client_calls_of(history, cluster)) {
+    const Op& op = *call.completion;
+    if (!call.is_ok() || (op.f != change && op.f != to_string(Verb::cas))) continue;
+    successes.push_back({call.node, op.time, call.invocation->time});
   }
   return successes;
 }
@@ -104,7 +106,8 @@ TestOutcome describe_run(StoredTest& stored) {
       .link_effects = stored.link_effects,
       .is_repeatable = stored.is_repeatable,
       .why_not_repeatable = stored.obstacles.empty() ? std::string() : stored.obstacles.back(),
-      .shared_files = std::move(stored.shared_files)};
+      .shared_files = std::move(stored.shared_files),
+      .has_ended_early = end != nullptr};
   for (const Verdict::Finding& finding : verdict.findings) {
     if (finding.severity != Severity::warning) continue;
     outcome.warnings.emplace(finding.kind, finding.text.front());
