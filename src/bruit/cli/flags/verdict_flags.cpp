@@ -13,6 +13,27 @@
 #include "bruit/workbench/warnings/conduct.h"
 
 namespace bruit::cli {
+namespace {
+
+// For a check that asks every node, and expects `count` of them to succeed.
+void expect_enough_nodes(const workbench::TestOptions& test, const char* check_flag,
+                         const char* count_flag, std::uint32_t count) {
+  const std::string nodes = workbench::count_of(test.nodes.size(), "node");
+  if (count > test.nodes.size()) {
+    throw CLI::ValidationError(count_flag, "the cluster has only " + nodes);
+  }
+  if (test.concurrency < test.nodes.size()) {
+    throw CLI::ValidationError(
+        check_flag,
+        fmt::format("each of the {} needs a client. Use --concurrency 1n or more", nodes));
+  }
+}
+
+workbench::Duration rounded_seconds(double seconds) {
+  return std::chrono::round<workbench::Duration>(std::chrono::duration<double>(seconds));
+}
+
+}  // namespace
 
 void VerdictFlags::add_to(CLI::App& app) {
   constexpr double recovery_seconds_min = 0.001;
@@ -41,6 +62,17 @@ void VerdictFlags::add_to(CLI::App& app) {
       ->check(whole_number(1, workbench::node_count_max))
       ->needs(recovery)
       ->default_str("1");
+  CLI::Option* const reads =
+      app.add_option("--expect-reads", read_seconds_,
+                     "At the end of the test, repeat a read of acknowledged data, and fail if the "
+                     "cluster does not answer it within this time (a bare number is in seconds)")
+          ->transform(optional_unit(std::chrono::seconds(1)))
+          ->check(decimal_number(Bound::from, recovery_seconds_min, recovery_seconds_max));
+  app.add_option("--reading-nodes", reading_nodes_,
+                 "With --expect-reads, require N nodes to answer the read")
+      ->check(whole_number(1, workbench::node_count_max))
+      ->needs(reads)
+      ->default_str("1");
   app.add_option(
          "--event-limit", event_limit_,
          "In virtual time, stop the test as inconclusive if it has more than N events, such "
@@ -56,22 +88,20 @@ void VerdictFlags::apply_to(workbench::TestOptions& test) const {
   if (event_limit_ && !test.virtual_time) {
     workbench::say("note: --event-limit has no effect without --bin and --virtual-time\n");
   }
-  if (recovery_seconds_) apply_recovery_to(test);
-}
-
-void VerdictFlags::apply_recovery_to(workbench::TestOptions& test) const {
-  const std::string nodes = workbench::count_of(test.nodes.size(), "node");
-  if (serving_nodes_ > test.nodes.size()) {
-    throw CLI::ValidationError("--serving-nodes", "the cluster has only " + nodes);
+  if (recovery_seconds_) {
+    expect_enough_nodes(test, "--expect-recovery", "--serving-nodes", serving_nodes_);
+    test.expected_recovery = rounded_seconds(*recovery_seconds_);
+    test.serving_nodes = serving_nodes_;
   }
-  if (test.concurrency < test.nodes.size()) {
-    throw CLI::ValidationError(
-        "--expect-recovery",
-        fmt::format("each of the {} needs a client. Use --concurrency 1n or more", nodes));
+  if (!read_seconds_) return;
+  if (!can_read_back(test.workload)) {
+    throw CLI::ValidationError("--expect-reads",
+                               fmt::format("the workload {} has no read to repeat. Remove the flag",
+                                           to_string(test.workload)));
   }
-  test.expected_recovery =
-      std::chrono::round<workbench::Duration>(std::chrono::duration<double>(*recovery_seconds_));
-  test.serving_nodes = serving_nodes_;
+  expect_enough_nodes(test, "--expect-reads", "--reading-nodes", reading_nodes_);
+  test.expected_reads = rounded_seconds(*read_seconds_);
+  test.reading_nodes = reading_nodes_;
 }
 
 }  // namespace bruit::cli

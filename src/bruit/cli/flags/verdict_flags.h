@@ -19,13 +19,13 @@ class VerdictFlags {
   void apply_to(workbench::TestOptions& test) const;
 
  private:
-  void apply_recovery_to(workbench::TestOptions& test) const;
-
   bool allows_failures_ = false;
   bool requires_proof_ = false;
   std::vector<std::string> fails_on_;
   std::optional<double> recovery_seconds_;
   std::uint32_t serving_nodes_ = 1;
+  std::optional<double> read_seconds_;
+  std::uint32_t reading_nodes_ = 1;
   std::optional<std::uint64_t> event_limit_;
 };
 

@@ -61,6 +61,11 @@ KeptRun keep_run(const HuntConclusion& hunt, const workbench::HuntCase& test, co
   return {command, workbench::report::write_report(run)};
 }
 
+std::string_view describe_stop(const workbench::TestOutcome& stopped) {
+  if (stopped.is_runaway) return "ran away";
+  return stopped.has_unread_data ? "could not read its data" : "was stopped";
+}
+
 int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   const workbench::HuntProgress& progress = hunt.result.progress;
   const bool is_inconclusive = hunt.result.is_inconclusive();
@@ -75,7 +80,7 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
     say_to(out,
            "\nThe first test that {} has {}.\n{}\nThis command runs it again:\n\n  "
            "{}\n\nReport: {}\n",
-           stopped.is_runaway ? "ran away" : "was stopped", in_words(workbench::size_of(test)),
+           describe_stop(stopped), in_words(workbench::size_of(test)),
            workbench::capitalised(stopped.why), kept.command, kept.report.string());
   }
   return is_inconclusive || hunt.was_interrupted ? exit_unknown : exit_valid;
@@ -134,7 +139,7 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
 }  // namespace
 
 bool HuntConclusion::keeps_run() const {
-  return result.find || (result.progress.stopped && (result.is_inconclusive() || was_interrupted));
+  return result.find || result.has_stopped_test();
 }
 
 int HuntConclusion::print(std::FILE* out) const {

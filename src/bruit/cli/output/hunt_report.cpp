@@ -258,6 +258,12 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);
   }
+  if (progress.with_unread_data > 0) {
+    text += fmt::format(
+        "The last reads of {} failed. That is no finding after a fault of clocks, after a crash of "
+        "a node without a directory, in a challenge or outside virtual time.\n",
+        workbench::count_of(progress.with_unread_data, "test"));
+  }
   if (progress.runs <= 2 * progress.undecided) {
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
   }
@@ -329,9 +335,10 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   whole["aimed_crashes"] = progress.aimed_crashes;
   whole["crossing_tests"] = progress.crossing_tests;
   whole["runaways"] = progress.runaways;
+  whole["with_unread_data"] = progress.with_unread_data;
   whole["gaps"] = boost::json::array(progress.gaps.begin(), progress.gaps.end());
   whole["ignored"] = boost::json::object(progress.ignored.begin(), progress.ignored.end());
-  if (progress.stopped && !result.find && result.is_inconclusive()) {
+  if (result.has_stopped_test()) {
     whole["stopped_run"] = progress.stopped->outcome.folder.string();
   }
   if (progress.time_scale) {

@@ -197,10 +197,6 @@ std::vector<Futility> futile_operations(const StatsResult& result, const History
     // Guess: a workload like lin-kv has one success in ten swaps.
     constexpr std::uint64_t few = 30;
     const bool may_be_chance = counts.total() < few && 2 * right > tries;
-    if (may_be_chance) {
-      text +=
-          " So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
-    }
     futile.push_back(
         {.f = f, .text = std::move(text), .example = shown.index, .may_be_chance = may_be_chance});
   }
@@ -211,6 +207,7 @@ Sentences reasons_of(const StatsResult& result, const History& history, const Sp
   Sentences sentences;
   for (Futility& futility : futile_operations(result, history, speakers)) {
     sentences.push_back(std::move(futility.text));
+    if (futility.may_be_chance) sentences.back() += fmt::format(" {}", advice_on_chance);
   }
   return sentences;
 }

@@ -41,9 +41,11 @@ struct Futility {
   std::uint64_t example = 0;   // the index of that answer
   bool may_be_chance = false;  // so few attempts can all fail on a correct node
 };
+inline constexpr std::string_view advice_on_chance =
+    "So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
 std::vector<Futility> futile_operations(const StatsResult& result, const History& history,
                                         const Speakers& speakers);
-// Their texts.
+// Their texts, with that advice where it applies.
 Sentences reasons_of(const StatsResult& result, const History& history, const Speakers& speakers);
 
 Sentences reasons_of(const AvailabilityResult& result, const AvailabilityGoal& goal);

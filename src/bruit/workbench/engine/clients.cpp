@@ -152,6 +152,13 @@ void Clients::on_final_due(std::uint32_t index, Time now) {
   invoke(index, std::move(operation), true, now);
 }
 
+bool Clients::repeat_final_read_if_idle(std::uint32_t worker, Time now) {
+  if (workers_[worker].busy) return false;
+  workers_[worker].final_steps = 0;
+  plan_final(worker, now);
+  return true;
+}
+
 void Clients::invoke(std::uint32_t index, Operation operation, bool final, Time now) {
   Worker& worker = workers_[index];
   if (worker.client < 0) {

@@ -52,6 +52,8 @@ class Clients {
   // What each worker does at the end: one read in most workloads.
   void start_final_reads(Time now);
   void on_final_due(std::uint32_t worker, Time now);
+  // After the final reads of a workload in which each is one request. Returns whether it was sent.
+  bool repeat_final_read_if_idle(std::uint32_t worker, Time now);
 
   // The number of a client that nobody else has, for whoever else must talk to a node.
   std::uint32_t open_client();

@@ -38,6 +38,8 @@ std::string_view to_string(Phase phase) {
       return "recovery";
     case Phase::final_reads:
       return "final reads";
+    case Phase::read_back:
+      return "waiting for the cluster to answer a read";
     case Phase::done:
       return "done";
   }
@@ -154,6 +156,8 @@ void Engine::dispatch(const Event& event, Time now) {
         end_recovery(now);
       } else if (phase_ == Phase::recovery_check) {
         check_recovery(now);
+      } else if (phase_ == Phase::read_back) {
+        continue_read_back(now);
       } else if (phase_ == Phase::warm_up) {
         enter(Phase::load, now);
       } else if (phase_ == Phase::load) {
@@ -207,7 +211,10 @@ void Engine::advance(Time now) {
     case Phase::quiet:
       break;
     case Phase::final_reads:
-      if (clients_.idle()) enter(Phase::done, now);
+      if (clients_.idle()) prepare_read_back(now);
+      break;
+    case Phase::read_back:
+      if (clients_.idle() && read_back_->is_over()) enter(Phase::done, now);
       break;
     case Phase::done:
       break;
@@ -254,6 +261,10 @@ void Engine::enter(Phase phase, Time now) {
       clients_.start_final_reads(now);
       advance(now);
       break;
+    case Phase::read_back:
+      nemesis_.finish(now);
+      continue_read_back(now);
+      break;
     case Phase::done:
       break;
   }
@@ -267,7 +278,21 @@ void Engine::check_recovery(Time now) {
 }
 
 void Engine::prepare_final_reads(Time now) {
-  enter(has_final_reads(options_.workload) ? Phase::quiet : Phase::done, now);
+  has_final_reads(options_.workload) ? enter(Phase::quiet, now) : prepare_read_back(now);
+}
+
+// A cluster that did not recover has already had its time.
+void Engine::prepare_read_back(Time now) {
+  const bool is_down = recovery_check_ && recovery_check_->serving() < options_.serving_nodes;
+  if (!options_.expected_reads || is_down) return enter(Phase::done, now);
+  read_back_.emplace(options_, clients_, history_, scenario(), final_reads_from_, now);
+  enter(read_back_->is_over() ? Phase::done : Phase::read_back, now);
+}
+
+void Engine::continue_read_back(Time now) {
+  if (finished() || read_back_->is_over()) return advance(now);
+  queue_.push(read_back_->step(now), EventKind::phase, 0,
+              static_cast<std::uint64_t>(Phase::read_back));
 }
 
 void Engine::extend_recovery(Duration extension_max, std::function<bool()> has_converged) {

@@ -25,6 +25,7 @@
 #include "bruit/workbench/basics/event_queue.h"
 #include "bruit/workbench/engine/clients.h"
 #include "bruit/workbench/engine/propagation.h"
+#include "bruit/workbench/engine/read_back.h"
 #include "bruit/workbench/engine/recovery_check.h"
 #include "bruit/workbench/engine/start_up.h"
 #include "bruit/workbench/faults/fault_state.h"
@@ -49,6 +50,7 @@ enum class Phase : std::uint8_t {
   recovery_check,
   quiet,
   final_reads,
+  read_back,
   done
 };
 
@@ -145,6 +147,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   std::optional<std::size_t> final_reads_from() const { return final_reads_from_; }
   // Set once the check of TestOptions::expected_recovery has begun.
   const std::optional<RecoveryCheck>& recovery_check() const { return recovery_check_; }
+  // Set once the check of TestOptions::expected_reads has begun.
+  const std::optional<ReadBack>& read_back() const { return read_back_; }
   // The faults, as generated or given.
   const Scenario& scenario() const { return nemesis_.scenario(); }
   Progress progress(Time now) const;
@@ -196,6 +200,8 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void check_recovery(Time now);
   void prepare_final_reads(Time now);
   void end_recovery(Time now);
+  void prepare_read_back(Time now);
+  void continue_read_back(Time now);
   bool is_new_at(std::uint32_t node, ElementId element);
   void tick(std::uint32_t node, Time now);
 
@@ -224,6 +230,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   std::vector<Ticks> ticks_;  // by node
   std::optional<EarlyEnd> early_end_;
   std::optional<RecoveryCheck> recovery_check_;
+  std::optional<ReadBack> read_back_;
   std::optional<std::size_t> final_reads_from_;
   struct Extension {
     Duration max{};

@@ -76,6 +76,7 @@ class Judge {
       judge_successes(futile, /*by_chance=*/false);
       judge_history();
       if (evidence_.recovery != nullptr) judge_recovery(*evidence_.recovery);
+      if (evidence_.read_back != nullptr) judge_read_back(*evidence_.read_back);
       judge_availability();
       judge_invariants();
       judge_successes(futile, /*by_chance=*/true);
@@ -126,6 +127,11 @@ class Judge {
     for (const Futility& each : futile) {
       if (each.may_be_chance != by_chance) continue;
       Sentences text{each.text};
+      if (by_chance && policy_.requires_proof) {
+        text.emplace_back(advice_on_chance);  // A search quotes only the first sentence.
+      } else if (by_chance) {
+        text.front() += fmt::format(" {}", advice_on_chance);
+      }
       if (explain_failures(evidence_.outages, each.f, evidence_.history, cluster_of(options_))) {
         text.push_back(fmt::format(
             "An injected fault had killed or paused every node that was sent `{}`{}, so these "
@@ -222,6 +228,30 @@ class Judge {
     finding.time = heal;
   }
 
+  void judge_read_back(const ReadBack& check) {
+    if (!check.has_failed()) return;
+    std::vector<std::string> silent;
+    std::vector<Citation> cited;
+    for (std::size_t node = 0; node < check.nodes().size(); ++node) {
+      if (check.nodes()[node].has_answered) continue;
+      silent.push_back(options_.nodes[node]);
+      cited.push_back({.index = check.nodes()[node].last_entry});
+    }
+    const Duration began = check.began() - evidence_.load_began;
+    Verdict::Finding& finding = add(
+        finding_kinds::unreadable_data, Severity::violation,
+        {fmt::format("Acknowledged data cannot be read: no fault was active {}, and {} later {} "
+                     "had still answered no read.",
+                     at_time(began), core::format_duration(*options_.expected_reads),
+                     enumerate(silent)),
+         fmt::format("The last read on {} ended with {}.", silent.front(),
+                     excerpt(to_string(evidence_.history.ops[cited.front().index].error))),
+         fmt::format("The test expects {} to answer, and {} did.",
+                     count_of(options_.reading_nodes, "node"), check.reading())});
+    finding.operations = named(cited);
+    finding.time = began;
+  }
+
   void judge_availability() {
     const CheckerResults& checked = evidence_.checked;
     if (checked.availability.validity == Validity::valid) return;
@@ -248,9 +278,22 @@ class Judge {
     add("broken-invariant", Severity::violation, std::move(text)).time = broken.front().at;
   }
 
+  // The checker of sets is content with the reads during the load.
+  bool is_final_set_unread() const {
+    if (!evidence_.checked.workload.set_full || !evidence_.final_reads_from) return false;
+    const std::span<const Op> ops = evidence_.history.ops;
+    const auto is_ok = [](const Op& op) { return op.type == OpType::ok; };
+    return std::ranges::none_of(ops.subspan(*evidence_.final_reads_from), is_ok) &&
+           std::ranges::any_of(ops, [&](const Op& op) { return is_ok(op) && is_addition(op); });
+  }
+
   void note_unchecked_operations() {
     if (was_nothing_compared(options_.workload, evidence_.history)) {
-      add("no-final-read", Severity::note, {"No final read succeeded, so no sum was compared."});
+      add(finding_kinds::no_final_read, Severity::note,
+          {"No final read succeeded, so no sum was compared."});
+    } else if (is_final_set_unread()) {
+      add(finding_kinds::no_final_read, Severity::note,
+          {"No final read succeeded, so nothing shows that the nodes have kept their values."});
     }
     for (const auto& [f, counts] : evidence_.checked.stats.by_f) {
       if (counts.ok > 0 || !policy_.allows_failures) continue;
@@ -377,8 +420,8 @@ std::vector<std::string> violation_kind_names() {
   std::vector<std::string> names = breach_names();
   for (const std::string_view kind :
        {kinds::lost_value, kinds::wrong_echo, kinds::duplicate_id, kinds::wrong_sum,
-        kinds::not_linearizable, kinds::no_success, kinds::no_recovery, kinds::unavailable,
-        kinds::node_failure, kinds::start_timeout}) {
+        kinds::not_linearizable, kinds::no_success, kinds::no_recovery, kinds::unreadable_data,
+        kinds::unavailable, kinds::node_failure, kinds::start_timeout}) {
     names.emplace_back(kind);
   }
   for (std::size_t i = 0; i < txn::anomaly_count; ++i) {

@@ -123,6 +123,7 @@ HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number) {
   const bool cuts_power =
       plan.allows(HuntFault::power_cut) && (!plan.allows(HuntFault::kill) || random.chance(0.75));
   crash_at(plan, test, begin, all_nodes_of(test), cuts_power);
+  expect_reads(plan, test);
   return test;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <variant>
 
 #include "bruit/workbench/basics/phrases.h"
@@ -115,7 +116,12 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   if (outcome.never_began) ++progress.never_began;
   if (progress.why_undecided.empty() && !outcome.is_runaway) progress.why_undecided = outcome.why;
   if (outcome.is_runaway) ++progress.runaways;
-  const bool is_first_of_its_kind = outcome.is_runaway ? progress.runaways == 1 : !progress.stopped;
+  if (outcome.has_unread_data) ++progress.with_unread_data;
+  const auto rank = [](const TestOutcome& kept) {
+    return std::pair(kept.is_runaway, kept.has_unread_data);
+  };
+  const bool is_first_of_its_kind =
+      !progress.stopped || rank(outcome) > rank(progress.stopped->outcome);
   if (is_first_of_its_kind && !outcome.folder.empty() && !outcome.never_began) {
     progress.stopped = {test, outcome};
   }

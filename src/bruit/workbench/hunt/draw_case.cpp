@@ -11,7 +11,6 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/draw_faults.h"
 
@@ -54,9 +53,6 @@ constexpr std::array frequent_settings{HuntFault::preempt, HuntFault::doubled, H
 constexpr std::array frequent_events{HuntFault::cut, HuntFault::hold, HuntFault::kill,
                                      HuntFault::power_cut};
 constexpr double other_kind_share = 0.2;  // of the long tests
-// A correct node with an unlimited backoff needs about as long to recover as its faults lasted.
-constexpr int recovery_units = 100;
-constexpr Duration recovery_wait_min = seconds(60);
 
 HuntTime time_of_test(const HuntPlan& plan, std::uint64_t number) {
   if (!plan.virtual_time) return HuntTime::usual;
@@ -289,17 +285,14 @@ class LongDrawing {
     if (has_keys(test_.workload)) test_.keys = keys;
   }
 
-  // A correct cluster may stay down if a node has lost its state or its sense of time. The changes
-  // of the check can repair a lost value before the final reads, so half of those tests omit it.
+  // The changes of the check can repair a lost value before the final reads, so half of those tests
+  // omit it.
   void expect_recovery() {
     const auto& serving = plan_.time_scale->serving_nodes;
     const auto found = serving.find(test_.nodes);
-    const bool can_heal = !has_fault<StepClock, SetClockRate>(test_.scenario) &&
-                          (plan_.has_directories || !has_fault<Kill>(test_.scenario));
-    if (found == serving.end() || found->second == 0 || !can_heal) return;
+    if (found == serving.end() || found->second == 0 || !must_recover(plan_, test_)) return;
     if (has_final_reads(test_.workload) && random_.chance(0.5)) return;
-    const Duration wait = std::max({recovery_units * unit_, recovery_wait_min, 2 * end_});
-    test_.expected_recovery = {std::chrono::ceil<seconds>(wait), found->second};
+    test_.expected_recovery = {recovery_wait(plan_, end_), found->second};
   }
 
   const HuntPlan& plan_;
@@ -318,8 +311,10 @@ class LongDrawing {
 }  // namespace
 
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {
-  if (is_long_test(plan, number)) return LongDrawing(plan, number).run();
-  return ShortDrawing(plan, number).run();
+  HuntCase test = is_long_test(plan, number) ? LongDrawing(plan, number).run()
+                                             : ShortDrawing(plan, number).run();
+  expect_reads(plan, test);
+  return test;
 }
 
 }  // namespace bruit::workbench

@@ -84,7 +84,7 @@ inline bool has_run_out(Duration spent, Duration time, std::uint64_t tests,
   return spent >= time && (tests >= tests_min || spent / time_extension_max >= time);
 }
 
-// A test that did not end by itself.
+// A test without a verdict that is worth keeping.
 struct StoppedTest {
   HuntCase test;
   TestOutcome outcome;
@@ -127,7 +127,9 @@ struct HuntProgress {
   std::uint64_t crossing_tests = 0;
   std::uint64_t checked_recovery = 0;
   std::uint64_t runaways = 0;
-  // The first runaway, or else the first test that was still running when the search ended.
+  std::uint64_t with_unread_data = 0;  // as in TestOutcome
+  // The first runaway, or else the first test with unread data, or else the first one that was
+  // still running when the search ended.
   std::optional<StoppedTest> stopped;
   // Sentences on what the search has tried too seldom to claim that it found nothing (coverage.h).
   std::vector<std::string> gaps;
@@ -159,6 +161,10 @@ struct HuntResult {
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
   bool is_inconclusive() const {
     return is_mostly_undecided() || !progress.why_unchecked.empty() || !progress.gaps.empty();
+  }
+  // Whether `progress.stopped` belongs to the result.
+  bool has_stopped_test() const {
+    return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);
   }
 };
 

@@ -103,6 +103,8 @@ TestOptions options_of(const HuntCase& test) {
     options.expected_recovery = test.expected_recovery->within;
     options.serving_nodes = test.expected_recovery->serving_nodes;
   }
+  options.expected_reads = test.expected_reads;
+  if (test.do_all_nodes_read) options.reading_nodes = test.nodes;
   return options;
 }
 
@@ -141,6 +143,12 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   if (const auto& recovery = test.expected_recovery) {
     flags.insert(flags.end(), {"--expect-recovery", core::format_duration(recovery->within),
                                "--serving-nodes", std::to_string(recovery->serving_nodes)});
+  }
+  if (test.expected_reads) {
+    flags.insert(flags.end(), {"--expect-reads", core::format_duration(*test.expected_reads)});
+    if (test.do_all_nodes_read && test.nodes > 1) {
+      flags.insert(flags.end(), {"--reading-nodes", std::to_string(test.nodes)});
+    }
   }
   if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");

@@ -54,6 +54,8 @@ struct HuntCase {
     friend bool operator==(const Recovery&, const Recovery&) = default;
   };
   std::optional<Recovery> expected_recovery{};  // for --expect-recovery
+  std::optional<Duration> expected_reads{};     // for --expect-reads
+  bool do_all_nodes_read = false;               // Otherwise one node suffices for that check.
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }

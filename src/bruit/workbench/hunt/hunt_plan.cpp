@@ -1,6 +1,7 @@
 #include "bruit/workbench/hunt/hunt_plan.h"
 
 #include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
@@ -44,6 +45,30 @@ Duration time_unit(const HuntPlan& plan) {
 Duration client_patience(const HuntPlan& plan) {
   constexpr int units = 6;
   return std::max(client_timeout, units * time_unit(plan));
+}
+
+bool must_recover(const HuntPlan& plan, const HuntCase& test) {
+  return !has_fault<StepClock, SetClockRate>(test.scenario) &&
+         (plan.has_directories || !has_fault<Kill>(test.scenario));
+}
+
+// A correct node with an unlimited backoff needs about as long to recover as its faults lasted.
+Duration recovery_wait(const HuntPlan& plan, Duration faults_length) {
+  constexpr int units = 100;
+  constexpr Duration wait_min = std::chrono::seconds(60);
+  return std::chrono::ceil<std::chrono::seconds>(
+      std::max({units * time_unit(plan), wait_min, 2 * faults_length}));
+}
+
+// With keys the check adds a read to the test, which is worth its time only after a crash.
+void expect_reads(const HuntPlan& plan, HuntCase& test) {
+  const bool repeats_final_reads = has_final_reads(test.workload);
+  if (test.time != HuntTime::virtual_time || plan.challenge || !can_read_back(test.workload) ||
+      !must_recover(plan, test) || (!repeats_final_reads && !has_fault<Kill>(test.scenario))) {
+    return;
+  }
+  test.expected_reads = recovery_wait(plan, test.time_limit);
+  test.do_all_nodes_read = plan.time_scale && plan.time_scale->do_all_nodes_read;
 }
 
 HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {

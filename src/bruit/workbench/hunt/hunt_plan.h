@@ -76,6 +76,7 @@ struct TimeScale {
   std::map<std::uint32_t, std::uint32_t> serving_nodes{};
   // The nodes, of `probe_nodes`, without which the others accepted no change for `probe_time_max`.
   std::vector<std::uint32_t> indispensable_nodes{};
+  bool do_all_nodes_read = false;  // every node answered its final read while there was no fault
 
   // Whether short tests mostly end before the cluster has recovered from a fault.
   bool is_slow() const { return unit > std::chrono::milliseconds(250); }
@@ -128,6 +129,14 @@ Duration time_unit(const HuntPlan& plan);
 // How long clients wait in a test that lasts some units. One that gives up early learns nothing of
 // a late reply.
 Duration client_patience(const HuntPlan& plan);
+
+// Whether a correct cluster must recover from the faults of the test. It may stay down if a node
+// has lost its state or its sense of time.
+bool must_recover(const HuntPlan& plan, const HuntCase& test);
+// How long a check waits for a cluster whose faults have lasted for `faults_length`.
+Duration recovery_wait(const HuntPlan& plan, Duration faults_length);
+// Makes a complete test check that its data can be read in the end, if that can be expected.
+void expect_reads(const HuntPlan& plan, HuntCase& test);
 
 // Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The
 // name must be that of a single challenge.

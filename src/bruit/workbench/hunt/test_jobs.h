@@ -69,6 +69,9 @@ struct TestOutcome {
   bool is_runaway = false;
   bool lacks_recovery = false;  // HuntCase::expected_recovery was not met
   bool has_ended_early = false;
+  std::uint32_t reading_nodes = 0;  // of a probe: how many nodes answered a final read
+  // It is undecided because its last reads failed, and it had no HuntCase::expected_reads.
+  bool has_unread_data = false;
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -131,7 +131,9 @@ void TimeScaleProbe::count_serving_nodes(TimeScale& scale) {
     probe.time_limit = shortest_time_limit(probe.scenario);
   }
   const std::vector<TestOutcome> outcomes = run(probes);
+  scale.do_all_nodes_read = true;
   for (std::size_t i = 0; i < probes.size(); ++i) {
+    if (outcomes[i].reading_nodes < probes[i].nodes) scale.do_all_nodes_read = false;
     std::array<std::uint32_t, calm_rounds> accepted{};
     for (const Success& success : outcomes[i].successes) {
       const auto round = static_cast<std::size_t>(success.invoked / round_length);

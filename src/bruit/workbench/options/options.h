@@ -38,6 +38,11 @@ constexpr std::uint32_t fewest_clients_per_node(Workload workload) {
 constexpr bool has_transactions(Workload workload) {
   return workload == Workload::txn_list_append || workload == Workload::txn_rw_register;
 }
+// One request reads what a client has stored. A log needs a series of polls.
+constexpr bool can_read_back(Workload workload) {
+  return workload != Workload::echo && workload != Workload::unique_ids &&
+         workload != Workload::kafka;
+}
 // After the load the network heals, nodes recover, and then each client reads once more.
 constexpr bool has_final_reads(Workload workload) {
   switch (workload) {
@@ -230,6 +235,10 @@ struct TestOptions {
   std::uint32_t serving_nodes = 1;
   // In virtual time: the test is stopped if it has more events within one `event_window`.
   std::optional<std::uint64_t> event_limit{};
+  // If set, `reading_nodes` nodes must answer a read of acknowledged data within this time at the
+  // end of the test (engine/read_back.h). It needs can_read_back().
+  std::optional<Duration> expected_reads{};
+  std::uint32_t reading_nodes = 1;
 
   bool may_have_journals() const { return journal_sync || random_options; }
 };

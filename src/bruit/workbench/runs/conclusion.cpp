@@ -71,6 +71,8 @@ class Conclusion {
                       .is_repeatable = virtual_time && virtual_time->obstacles.empty(),
                       .observations = observations_};
     if (engine_.recovery_check()) evidence.recovery = &*engine_.recovery_check();
+    if (engine_.read_back()) evidence.read_back = &*engine_.read_back();
+    evidence.final_reads_from = engine_.final_reads_from();
     if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
@@ -174,6 +176,10 @@ class Conclusion {
       extra.set("recovery",
                 Edn::map({{"valid?", verdict.find(finding_kinds::no_recovery) == nullptr},
                           {"serving-nodes", check->serving()}}));
+    }
+    if (const auto& check = engine_.read_back(); check && !engine_.early_end()) {
+      extra.set("read-back",
+                Edn::map({{"valid?", !check->has_failed()}, {"reading-nodes", check->reading()}}));
     }
     EdnVector doubts;
     for (const Verdict::Finding& each : observations_) {

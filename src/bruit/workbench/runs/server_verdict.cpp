@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/check/check_result.h"
 #include "bruit/workbench/history/cluster.h"
 
 namespace bruit::workbench {
@@ -56,17 +57,24 @@ std::optional<Verdict::Finding> observe_servers(const Engine& engine,
                                                 const std::optional<VirtualTimeReport>& report) {
   const TestOptions& options = engine.options();
   if (options.server.empty() || engine.early_end() || !report) return {};
-  const auto finding = [](Severity severity, std::string text) {
-    return Verdict::Finding{
-        .kind = "silent-servers", .severity = severity, .text = {std::move(text)}};
+  const auto finding = [](Severity severity, Sentences text) {
+    return Verdict::Finding{.kind = std::string(finding_kinds::silent_servers),
+                            .severity = severity,
+                            .text = std::move(text)};
+  };
+  // Advice is a sentence of its own, because a search quotes only the first, and lacks these flags.
+  const auto advice = [&](std::string_view flag) {
+    return fmt::format("If they need more time, raise {}.",
+                       engine.read_back() ? "--expect-reads" : flag);
   };
   const std::optional<std::size_t> from = engine.final_reads_from();
   if (const auto crash = from ? std::nullopt : find_unchecked_crash(engine)) {
     return finding(
         crash->is_first ? Severity::doubt : Severity::note,
-        fmt::format("No operation succeeded after the crash {}, so nothing shows that the "
-                    "servers have kept their data. If they need more time, raise --time-limit.",
-                    at_time(crash->at)));
+        {fmt::format("No operation succeeded after the crash {}, so nothing shows that the "
+                     "servers have kept their data.",
+                     at_time(crash->at)),
+         advice("--time-limit")});
   }
   const auto successes = successes_by_node(
       std::span(engine.history().ops).subspan(from.value_or(0)), cluster_of(options));
@@ -81,13 +89,12 @@ std::optional<Verdict::Finding> observe_servers(const Engine& engine,
   if (from && silent.size() == successes.size()) {
     return finding(
         Severity::doubt,
-        "Every final read failed, so nothing shows that the servers have kept their data. If "
-        "they need more time, raise --recovery." +
-            last_words);
+        {"Every final read failed, so nothing shows that the servers have kept their data.",
+         advice("--recovery") + last_words});
   }
   return finding(Severity::note,
-                 fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
-                             enumerate(silent), last_words));
+                 {fmt::format("No {} succeeded on {}.{}", from ? "final read" : "operation",
+                              enumerate(silent), last_words)});
 }
 
 }  // namespace bruit::workbench

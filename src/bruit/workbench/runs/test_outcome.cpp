@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -44,6 +45,16 @@ std::vector<Success> successes_in(const History& history, const HuntCase& test) 
     successes.push_back({call.node, op.time, call.invocation->time});
   }
   return successes;
+}
+
+// A probe asks only for changes, so each of its reads is a final one.
+std::uint32_t reading_nodes_in(const History& history, const HuntCase& probe) {
+  const Cluster cluster{.nodes = probe.nodes, .concurrency = probe.clients};
+  std::set<std::uint32_t> nodes;
+  for (const Op& op : history.ops) {
+    if (op.type == OpType::ok && op.f == "read") nodes.insert(cluster.node_of(op.process));
+  }
+  return static_cast<std::uint32_t>(nodes.size());
 }
 
 // What a client never got may only look lost. Returns a further line for the reason, or nothing.
@@ -137,6 +148,20 @@ void describe_stop(const Verdict& verdict, TestOutcome& outcome) {
   }
 }
 
+// Nothing shows what such a test has left on its nodes, so it is no evidence for them.
+void describe_unread_data(const Verdict& verdict, TestOutcome& outcome) {
+  const auto doubt = [&](std::string_view kind) {
+    const Verdict::Finding* const finding = verdict.find(kind);
+    return finding != nullptr && finding->severity == Severity::doubt ? finding : nullptr;
+  };
+  const Verdict::Finding* unread = verdict.find(finding_kinds::no_final_read);
+  if (unread == nullptr) unread = doubt(finding_kinds::silent_servers);
+  if (unread == nullptr || doubt(finding_kinds::no_success) != nullptr) return;
+  outcome.kind = TestOutcome::Kind::undecided;
+  outcome.has_unread_data = true;
+  outcome.why = unread->text.front();
+}
+
 void add_violations(const Verdict& verdict, std::span<const std::string> ignored,
                     TestOutcome& outcome) {
   for (const std::string& kind : verdict.violation_kinds()) {
@@ -165,15 +190,19 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   TestOutcome outcome = describe_run(*stored);
   const Verdict& verdict = stored->verdict;
   if (test.is_probe || test.aim == HuntCase::Aim::pilot) {
-    outcome.successes = successes_in(history_in(run), test);
+    const History history = history_in(run);
+    outcome.successes = successes_in(history, test);
+    if (test.is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
   }
   if (test.is_probe) return outcome;
   add_violations(verdict, ignored, outcome);
   if (outcome.mistakes.empty()) {
     const Verdict::Finding* const end = verdict.early_end();
     if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
+    if (!test.expected_reads) describe_unread_data(verdict, outcome);
     describe_stop(verdict, outcome);
-    if (outcome.is_runaway || (end != nullptr && end->kind == finding_kinds::interrupted)) {
+    if (outcome.is_runaway || outcome.has_unread_data ||
+        (end != nullptr && end->kind == finding_kinds::interrupted)) {
       outcome.folder = run;
     }
     return outcome;

@@ -172,8 +172,8 @@ Sentences set_reasons(const SetFullResult& result, const History& history,
   if (result.validity == Validity::valid) return {};
   if (result.validity == Validity::unknown) {
     if (result.attempt_count == 0)
-      return {
-          "The test is inconclusive: no value was added. Use a longer test or a higher --rate."};
+      return {"The test is inconclusive: no value was added.",
+              "Use a longer test or a higher --rate."};
     return {"The test is inconclusive: no read confirmed any value. Check that reads succeed."};
   }
   std::vector<std::string> lost;
