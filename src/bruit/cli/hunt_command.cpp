@@ -1,7 +1,6 @@
 // bruit hunt: small tests of a program, many at once, until one breaks it; then the smallest one
 // that does.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -211,9 +210,11 @@ struct HuntCommand {
                                     .plan = plan,
                                     .jobs = *running,
                                     .folder = folder.path(),
-                                    .is_strict = strict,
-                                    .was_interrupted = heed_interrupts(),
-                                    .was_shrinking_wanted = bounds.wants_shrinking()};
+                                    .given = {.is_strict = strict,
+                                              .wants_shrinking = bounds.wants_shrinking(),
+                                              .has_program = !hunts_strategy(),
+                                              .has_one_job = jobs == 1,
+                                              .shrinking_bounds = bounds.shrinking_flags()}};
     if (conclusion.keeps_run()) folder.keep();
     const std::chrono::duration<double> took = steady_clock::now() - began;
     const int code = conclusion.print(out);
@@ -378,12 +379,7 @@ struct HuntCommand {
                  result.find->outcome.folder.string();
     } else if (result.is_inconclusive()) {
       test.outcome = JunitCase::Outcome::unknown;
-      const HuntProgress& progress = result.progress;
-      test.why = fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
-      if (!progress.gaps.empty()) test.why = fmt::to_string(fmt::join(progress.gaps, "\n"));
-      if (!progress.why_unchecked.empty()) test.why = progress.why_unchecked;
-      if (progress.runs == progress.undecided) test.why = "every run was inconclusive";
-      if (progress.runs == 0) test.why = "no test finished";
+      test.why = describe_doubt(result);
     }
     write_text("--junit", junit_file, junit_xml("bruit hunt", {&test, 1}));
   }

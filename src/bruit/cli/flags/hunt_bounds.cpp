@@ -60,6 +60,12 @@ bool HuntBounds::wants_shrinking() const {
   return shrinking_time_ != std::chrono::nanoseconds::zero() && shrinking_tests_ != 0U;
 }
 
+std::string_view HuntBounds::shrinking_flags() const {
+  const PhaseBound bound = shrinking(/*has_server=*/false);
+  if (!bound.time) return "--shrink-tests";
+  return bound.tests_max ? "--shrink-for and --shrink-tests" : "--shrink-for";
+}
+
 std::optional<std::chrono::nanoseconds> HuntBounds::total_time(bool has_server) const {
   const PhaseBound first = search(has_server);
   const PhaseBound second = shrinking(has_server);

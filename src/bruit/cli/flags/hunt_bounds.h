@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "bruit/workbench/hunt/hunt.h"
 
@@ -18,6 +19,8 @@ class HuntBounds {
   // Only counts bound the search, so it must not depend on the speed of the machine.
   bool is_counted() const { return tests_ && !time_; }
   bool wants_shrinking() const;
+  // The flags whose values bound the shrinking, given or not.
+  std::string_view shrinking_flags() const;
   // The first line that `hunt` prints.
   std::string describe(std::uint64_t seed, bool has_server) const;
   // The limits for a hunt that begins now. The caller keeps `progress` up to date, and alive.

@@ -1,5 +1,7 @@
 #include "bruit/cli/output/hunt_conclusion.h"
 
+#include <fmt/format.h>
+
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -69,11 +71,12 @@ std::string_view describe_stop(const workbench::TestOutcome& stopped) {
 int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   const workbench::HuntProgress& progress = hunt.result.progress;
   const bool is_inconclusive = hunt.result.is_inconclusive();
-  const std::string_view outcome = hunt.was_interrupted ? "Interrupted; nothing found in"
-                                   : is_inconclusive    ? "The search is inconclusive after"
-                                                        : "Nothing found in";
+  const std::string_view outcome = hunt.result.was_interrupted ? "Interrupted; nothing found in"
+                                   : is_inconclusive ? "The search is inconclusive after"
+                                                     : "Nothing found in";
   say_to(out, "{} {}.\n{}", outcome, workbench::count_of(progress.runs, "run"),
-         what_was_tried(progress, hunt.plan) + describe_warnings(progress, hunt.is_strict));
+         what_was_tried(hunt.result, hunt.plan, hunt.given) +
+             describe_warnings(progress, hunt.given.is_strict));
   if (hunt.keeps_run()) {
     const auto& [test, stopped] = *progress.stopped;
     const KeptRun kept = keep_run(hunt, test, stopped.folder);
@@ -83,7 +86,7 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
            describe_stop(stopped), in_words(workbench::size_of(test)),
            workbench::capitalised(stopped.why), kept.command, kept.report.string());
   }
-  return is_inconclusive || hunt.was_interrupted ? exit_unknown : exit_valid;
+  return is_inconclusive ? exit_unknown : exit_valid;
 }
 
 int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, std::FILE* out) {
@@ -116,10 +119,12 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
            "wrong, or needed more than {} to recover.\n",
            core::format_duration(find.test.recovery));
   }
-  if (hunt.result.progress.is_shrinking_cut_short && hunt.was_shrinking_wanted) {
+  if (hunt.result.progress.is_shrinking_cut_short && hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
-           hunt.was_interrupted ? "" : " To let it go on, raise --shrink-for or --shrink-tests.");
-  } else if (!hunt.was_shrinking_wanted) {
+           hunt.result.was_interrupted
+               ? ""
+               : fmt::format(" To let it go on, raise {}.", hunt.given.shrinking_bounds));
+  } else if (!hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
   say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n", describe_conditions(find.test),

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "bruit/cli/output/hunt_report.h"
 #include "bruit/workbench/hunt/hunt.h"
 
 namespace bruit::cli {
@@ -13,11 +14,9 @@ struct HuntConclusion {
   const workbench::HuntPlan& plan;
   const workbench::TestJobs& jobs;
   std::filesystem::path folder;  // of all its tests
-  bool is_strict = false;
-  bool was_interrupted = false;
-  bool was_shrinking_wanted = true;
+  HuntFlagsGiven given{};
 
-  // Whether a run in `folder` shows the result: a failure, or what made the search inconclusive.
+  // Whether a run in `folder` shows the result: a failure, or a test without a verdict.
   bool keeps_run() const;
   // Deletes the other runs, and returns the exit status.
   int print(std::FILE* out) const;

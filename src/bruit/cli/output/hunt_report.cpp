@@ -1,6 +1,7 @@
 #include "bruit/cli/output/hunt_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -128,6 +129,18 @@ std::string describe_intolerance(const workbench::TimeScale& scale) {
       core::format_duration(workbench::probe_time_max));
 }
 
+std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFlagsGiven& given) {
+  if (plan.challenge || plan.sockets || plan.allows(HuntFault::kill) ||
+      plan.allows(HuntFault::power_cut)) {
+    return {};
+  }
+  return fmt::format(
+      "No node was killed. If the program stores its state, test that with --kinds kill.{}\n",
+      given.has_program && !plan.has_directories
+          ? " An argument {node} gives each node a directory for it."
+          : "");
+}
+
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
   return std::chrono::duration<double>(progress.spent[static_cast<std::size_t>(phase)]).count();
 }
@@ -234,10 +247,15 @@ std::string describe_time(const HuntProgress& progress) {
                      progress.with_real_threads);
 }
 
-std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
+std::string what_was_tried(const workbench::HuntResult& result, const workbench::HuntPlan& plan,
+                           const HuntFlagsGiven& given) {
+  const HuntProgress& progress = result.progress;
   if (progress.runs == 0) {
-    return "No test finished, because the machine is busy or the nodes are slow. Try a longer "
-           "--for, or --jobs 1.\n";
+    if (result.was_interrupted) return "No test had finished.\n";
+    return fmt::format(
+        "No test finished, because the machine is busy or the nodes are slow. Try a longer "
+        "--for{}.\n",
+        given.has_one_job ? "" : ", or --jobs 1");
   }
   const std::string why = progress.why_undecided.substr(0, progress.why_undecided.find('\n'));
   if (progress.never_began == progress.runs) {
@@ -280,13 +298,21 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  if (!plan.challenge && !plan.sockets && !plan.allows(HuntFault::kill) &&
-      !plan.allows(HuntFault::power_cut)) {
-    text +=
-        "No node was killed. If the program stores its state, test that with --kinds kill. An "
-        "argument {node} gives each node a directory for it.\n";
+  return text + describe_missing_kills(plan, given);
+}
+
+std::string describe_doubt(const workbench::HuntResult& result) {
+  const HuntProgress& progress = result.progress;
+  if (result.was_interrupted) {
+    const std::string text =
+        "the search was interrupted after " + workbench::count_of(progress.runs, "run");
+    return progress.stopped ? text + "\n" + progress.stopped->outcome.why : text;
   }
-  return text;
+  if (progress.runs == 0) return "no test finished";
+  if (progress.runs == progress.undecided) return "every run was inconclusive";
+  if (!progress.why_unchecked.empty()) return progress.why_unchecked;
+  if (!progress.gaps.empty()) return fmt::to_string(fmt::join(progress.gaps, "\n"));
+  return fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
 }
 
 std::string describe_warnings(const HuntProgress& progress, bool is_strict) {
@@ -347,6 +373,7 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
     whole["indispensable_nodes"] = boost::json::array(names.begin(), names.end());
   }
   whole["inconclusive"] = result.find ? result.find->is_doubtful : result.is_inconclusive();
+  whole["interrupted"] = result.was_interrupted;
   boost::json::object warnings;
   for (const auto& entry : progress.warnings) {
     warnings[entry.first] =

@@ -3,10 +3,21 @@
 
 #include <boost/json/object.hpp>
 #include <string>
+#include <string_view>
 
 #include "bruit/workbench/hunt/hunt.h"
 
 namespace bruit::cli {
+
+// What the command line has chosen. Advice must not name a flag that is already given, that would
+// have no effect, or that the command would refuse.
+struct HuntFlagsGiven {
+  bool is_strict = false;
+  bool wants_shrinking = true;
+  bool has_program = true;
+  bool has_one_job = false;
+  std::string_view shrinking_bounds = "--shrink-for";  // the flags that can end the shrinking
+};
 
 // "2 nodes, 3 operations, 1 fault"
 std::string in_words(const workbench::HuntSize& size);
@@ -18,8 +29,10 @@ std::string describe_conditions(const workbench::HuntCase& test);
 
 // Of a hunt that found nothing: how many tests had which faults, which messages these met, and what
 // was left out. Sentences and a table, each line with its end.
-std::string what_was_tried(const workbench::HuntProgress& progress,
-                           const workbench::HuntPlan& plan);
+std::string what_was_tried(const workbench::HuntResult& result, const workbench::HuntPlan& plan,
+                           const HuntFlagsGiven& given);
+// Why a search without a finding is inconclusive, for a report that has room for little.
+std::string describe_doubt(const workbench::HuntResult& result);
 // One example of each kind of warning; empty if there was none. `is_strict`: --strict was given.
 std::string describe_warnings(const workbench::HuntProgress& progress, bool is_strict);
 

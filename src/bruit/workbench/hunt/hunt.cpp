@@ -29,12 +29,12 @@ class Hunt {
         const std::set<std::string>& shared = trials_.shared_files();
         find->outcome.shared_files.assign(shared.begin(), shared.end());
         find->is_doubtful = !shared.empty();
-        return {trials_.progress(), find};
+        return {trials_.progress(), find, trials_.is_interrupted()};
       }
       if (trials_.must_stop()) break;
       trials_.progress().smallest.reset();
     }
-    return {trials_.progress(), doubtful_};
+    return {trials_.progress(), doubtful_, trials_.is_interrupted()};
   }
 
  private:

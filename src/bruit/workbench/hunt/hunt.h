@@ -156,11 +156,13 @@ struct HuntFind {
 struct HuntResult {
   HuntProgress progress;
   std::optional<HuntFind> find;  // nothing: no test failed
+  bool was_interrupted = false;
 
   // Whether finding nothing says little, because at most half of the tests had a verdict.
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
   bool is_inconclusive() const {
-    return is_mostly_undecided() || !progress.why_unchecked.empty() || !progress.gaps.empty();
+    return was_interrupted || is_mostly_undecided() || !progress.why_unchecked.empty() ||
+           !progress.gaps.empty();
   }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {

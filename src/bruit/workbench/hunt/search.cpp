@@ -33,7 +33,7 @@ std::optional<FailedTest> HuntSearch::run() {
     }
     if (!is_hopeless()) await_last_tests();
   } while (!is_over());
-  if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) stop_last_tests();
+  if (!smallest_ && !is_hopeless()) stop_last_tests();
   if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) conclude();
   trials_.cancel();
   sequence_.rewind();
@@ -75,7 +75,11 @@ void HuntSearch::probe() {
   trials_.cancel();
   sequence_.rewind(limits_.tests_before_probes);
   has_probed_ = true;
-  plan_.time_scale = TimeScaleProbe(plan_, trials_).measure();
+  TimeScaleProbe probes(plan_, trials_);
+  plan_.time_scale = probes.measure();
+  if (const auto& runaway = probes.runaway()) {
+    coverage_.add(runaway->test, runaway->outcome, progress_);
+  }
   if (plan_.time_scale) plan_.time_scale->follows_inconclusive_test = may_be_unready();
   if (is_slow_to_start() && progress_.runaways == 0) {
     progress_ = {};
@@ -154,15 +158,14 @@ void HuntSearch::await_last_tests() {
   }
 }
 
-// A test in virtual time ends quickly unless its nodes are stuck or run away. An interrupted test
-// still writes its files, which show why.
+// Some test is running at the moment of every interrupt. That alone says nothing about the nodes,
+// unless no test has ended before.
 void HuntSearch::stop_last_tests() {
-  trials_.interrupt();
-  const auto end = Trials::Clock::now() + limits_.last_tests / 3;
-  while (trials_.pending_in_virtual_time() > 0 && !smallest_ && !trials_.must_stop() &&
-         Trials::Clock::now() < end) {
-    std::optional<Trial> trial = trials_.next();
-    if (trial) trial->outcome.why_real_time.clear();  // no time is left for that
+  for (Trial& trial : trials_.stop_running_tests()) {
+    if (trials_.is_interrupted() && trial.outcome.was_merely_stopped && progress_.runs > 0) {
+      continue;
+    }
+    trial.outcome.why_real_time.clear();  // no time is left for that
     take(std::move(trial));
   }
 }

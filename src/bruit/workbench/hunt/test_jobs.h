@@ -72,6 +72,8 @@ struct TestOutcome {
   std::uint32_t reading_nodes = 0;  // of a probe: how many nodes answered a final read
   // It is undecided because its last reads failed, and it had no HuntCase::expected_reads.
   bool has_unread_data = false;
+  // TestJobs::interrupt() has ended it, and nothing suggests that it would not have ended anyway.
+  bool was_merely_stopped = false;
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -85,6 +85,9 @@ std::vector<TestOutcome> TimeScaleProbe::run(std::span<const HuntCase> probes) {
     }
     if (auto trial = trials_.next()) outcomes[trial->tag] = std::move(trial->outcome);
   }
+  for (Trial& trial : trials_.stop_running_tests()) {
+    if (trial.outcome.is_runaway) runaway_ = std::move(trial);
+  }
   trials_.cancel();
   return outcomes;
 }

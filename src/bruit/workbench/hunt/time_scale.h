@@ -22,6 +22,8 @@ class TimeScaleProbe {
 
   // Returns nothing if no operation succeeds within half a minute without faults.
   std::optional<TimeScale> measure();
+  // A probe whose messages were multiplying when the hunt had to stop it.
+  const std::optional<Trial>& runaway() const { return runaway_; }
 
  private:
   struct Waits {
@@ -36,6 +38,7 @@ class TimeScaleProbe {
 
   const HuntPlan& plan_;
   Trials& trials_;
+  std::optional<Trial> runaway_;
 };
 
 }  // namespace bruit::workbench

@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "bruit/workbench/hunt/hunt.h"
 #include "bruit/workbench/hunt/test_jobs.h"
@@ -57,8 +58,9 @@ class Trials {
   std::optional<Trial> next();
   // From now on, next() returns outcomes as they come. cancel() restores the order.
   void give_up_order() { is_ordered_ = false; }
-  // See TestJobs::interrupt().
-  void interrupt() { jobs_.interrupt(); }
+  // Interrupts the tests in virtual time, and returns those that end within a moment. Such a test
+  // ends quickly by itself unless its nodes are stuck or run away, and its files then show why.
+  std::vector<Trial> stop_running_tests();
   // Drops all tests that next() has not returned.
   void cancel();
 

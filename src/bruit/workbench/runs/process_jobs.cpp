@@ -251,7 +251,8 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
   TestOutcome outcome{
       .kind = TestOutcome::Kind::undecided,
       .why = fmt::format("it {}: {}", job.process.how_it_ended(), last_line(job.said)),
-      .folder = {}};
+      .folder = {},
+      .was_merely_stopped = job.was_stopped};
   if (left_results) outcome = outcome_in(run, job.test, options_.ignored);
   has_run_ = has_run_ || left_results;
   // What is left there takes room and nothing else.

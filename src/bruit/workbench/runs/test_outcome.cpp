@@ -145,6 +145,7 @@ void describe_stop(const Verdict& verdict, TestOutcome& outcome) {
   } else if (verdict.find(finding_kinds::interrupted) != nullptr) {
     const Verdict::Finding* const messages = verdict.find(finding_kinds::many_messages);
     outcome.why = std::string(still_running) + (messages ? "\n" + messages->text.front() : "");
+    outcome.was_merely_stopped = messages == nullptr;
   }
 }
 
@@ -194,7 +195,11 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
     outcome.successes = successes_in(history, test);
     if (test.is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
   }
-  if (test.is_probe) return outcome;
+  if (test.is_probe) {
+    describe_stop(verdict, outcome);
+    if (outcome.is_runaway) outcome.folder = run;
+    return outcome;
+  }
   add_violations(verdict, ignored, outcome);
   if (outcome.mistakes.empty()) {
     const Verdict::Finding* const end = verdict.early_end();
