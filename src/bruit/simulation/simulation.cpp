@@ -25,6 +25,7 @@
 #include "bruit/workbench/simulator/explore.h"
 #include "bruit/workbench/simulator/shrink.h"
 #include "bruit/workbench/simulator/simulation_batch.h"
+#include "bruit/workbench/warnings/conduct.h"
 #include "bruit/workbench/workloads/txn_generator.h"
 
 namespace bruit::simulation {
@@ -87,6 +88,10 @@ void check(const Simulation& simulation) {
   if (const auto* fraction = std::get_if<AvailabilityFraction>(&simulation.availability)) {
     require_probability(fraction->at_least, "availability");
   }
+  for (const std::string& kind : simulation.fails_on) {
+    require(std::ranges::count(workbench::breach_names(), kind) > 0,
+            fmt::format("fails_on: {} is not a kind of warning, such as empty-read", kind));
+  }
 }
 
 // Those of lin-kv work in groups of two a node.
@@ -115,6 +120,9 @@ workbench::SimulationOptions options_of(const Simulation& simulation, std::uint6
   test.nemesis_kill = simulation.kills;
   test.nemesis_pause = simulation.pauses;
   test.strict = simulation.strict;
+  test.fails_on = simulation.fails_on;
+  test.allows_failures = simulation.allows_failures;
+  test.requires_proof = simulation.requires_proof;
   test.faults = simulation.faults;
   test.nemesis_interval = simulation.fault_interval;
   test.availability = simulation.availability;
@@ -156,6 +164,9 @@ SmallCase small_case(const Simulation& simulation, const workbench::TestOptions&
   small.simulation.clients = test.concurrency;
   small.simulation.time_limit = test.time_limit;
   small.simulation.network = test.network;
+  small.simulation.fails_on = test.fails_on;
+  small.simulation.allows_failures = test.allows_failures;
+  small.simulation.requires_proof = test.requires_proof;
   small.simulation.schedule = to_text(*test.scenario, test.nodes);
   return small;
 }
@@ -181,7 +192,8 @@ Explored after_usual_test(const Simulation& searched, std::uint64_t runs) {
                          .nodes = searched.nodes,
                          .strict = searched.strict,
                          .consistency_models = searched.consistency_models,
-                         .node = searched.node};
+                         .node = searched.node,
+                         .fails_on = searched.fails_on};
   return {.runs = runs + 1, .smallest = usual.shrink(0)};
 }
 
@@ -260,7 +272,7 @@ Explored Simulation::hunt(const Hunt& hunt) const {
   if (!result.find) return after_usual_test(*this, result.progress.runs);
   Explored explored{.runs = result.progress.runs, .smallest = {}};
   const workbench::HuntCase& test = result.find->test;
-  workbench::TestOptions options = workbench::options_of(test);
+  workbench::TestOptions options = tests.options_for(test).test;
   options.scenario = std::make_shared<const workbench::Scenario>(test.scenario);
   explored.smallest = small_case(*this, options, result.find->outcome.why);
   Simulation& small = explored.smallest->simulation;
@@ -324,6 +336,9 @@ std::ostream& operator<<(std::ostream& out, const SmallCase& found) {
       "{}, {}, time limit {} s, seed {}: {}", workbench::count_of(found.simulation.nodes, "node"),
       workbench::count_of(found.simulation.clients, "client"),
       workbench::seconds_of(found.simulation.time_limit), found.seed, found.what);
+  if (!found.simulation.fails_on.empty()) {
+    comment += "\nfails_on: " + workbench::enumerate(found.simulation.fails_on);
+  }
   for (const auto& sentence : found.story) comment += "\n" + sentence;
   std::istringstream lines(comment);
   for (std::string line; std::getline(lines, line);) out << "# " << line << '\n';

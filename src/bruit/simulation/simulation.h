@@ -146,6 +146,11 @@ struct Simulation {
   AvailabilityGoal availability{};  // how many operations must succeed
   std::string consistency_models = "strict-serializable";  // of transactions
   maelstrom::NodeOptions node{};                           // seed and log are set here
+  // As --fail-on, --allow-failures and --require-proof of `bruit test` (docs/workbench/results.md).
+  // hunt() chooses them for each of its tests, and sets them in the SmallCase that it returns.
+  std::vector<std::string> fails_on{};  // kinds of warnings that fail a run, such as "empty-read"
+  bool allows_failures = false;         // one successful operation is enough
+  bool requires_proof = false;          // a run that only lacks evidence is undecided
 
   // All of these throw std::invalid_argument if the options make no sense, with a message for
   // people. A run is a function of the options and its seed.

@@ -212,15 +212,16 @@ TEST(Shrink, KeepsFaultsOfSingleMessagesBetweenTheNodesThatStay) {
 
 TEST(Failure, IsTheFirstInvariantThatWasBroken) {
   SimulationResult result;
-  result.validity = Validity::valid;
+  auto& findings = result.verdict.findings;
   EXPECT_FALSE(failure_of(result).has_value());
-  result.validity = Validity::unknown;
+  findings.push_back({.kind = "unchecked-history", .severity = Severity::doubt});
+  findings.push_back({.kind = "phantom", .severity = Severity::warning});
   EXPECT_FALSE(failure_of(result).has_value());
-  result.validity = Validity::invalid;
+  findings.push_back({.kind = "no-success", .severity = Severity::violation});
   EXPECT_EQ(to_string(*failure_of(result)), "too few succeeded");
-  result.has_breach = true;
+  findings.push_back({.kind = "phantom", .severity = Severity::violation});
   EXPECT_EQ(to_string(*failure_of(result)), "against the rules");
-  result.validity_of_answers = Validity::invalid;
+  findings.push_back({.kind = "lost-value", .severity = Severity::violation});
   EXPECT_EQ(to_string(*failure_of(result)), "invalid");
   result.invariants.counts[static_cast<std::size_t>(Invariant::silence)] = 2;
   EXPECT_EQ(to_string(*failure_of(result)), "silence");

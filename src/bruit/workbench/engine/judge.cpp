@@ -73,13 +73,14 @@ class Judge {
     } else {
       const std::vector<Futility> futile =
           futile_operations(evidence_.checked.stats, evidence_.history, speakers_);
-      judge_successes(futile, /*by_chance=*/false);
+      const bool is_due_to_outages = doubt_outages(futile);
+      if (!is_due_to_outages) judge_successes(futile, /*by_chance=*/false);
       judge_history();
       if (evidence_.recovery != nullptr) judge_recovery(*evidence_.recovery);
       if (evidence_.read_back != nullptr) judge_read_back(*evidence_.read_back);
       judge_availability();
       judge_invariants();
-      judge_successes(futile, /*by_chance=*/true);
+      if (!is_due_to_outages) judge_successes(futile, /*by_chance=*/true);
       note_unchecked_operations();
     }
     judge_conduct();
@@ -118,6 +119,34 @@ class Judge {
            });
   }
 
+  bool do_outages_explain(const Futility& futility) const {
+    return explain_failures(evidence_.outages, futility.f, evidence_.history, cluster_of(options_));
+  }
+
+  // Returns whether the policy excuses all of `futile`, because the test's own faults explain it.
+  bool doubt_outages(const std::vector<Futility>& futile) {
+    const auto is_explained = [this](const Futility& each) { return do_outages_explain(each); };
+    if (!policy_.excuses_bad_luck || futile.empty() || !std::ranges::all_of(futile, is_explained)) {
+      return false;
+    }
+    add(finding_kinds::no_success, Severity::doubt,
+        {fmt::format(
+            "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
+            futile.front().f,
+            options_.may_have_journals() ? ", or could not write to their disks" : "")});
+    return true;
+  }
+
+  Severity severity_of(const std::vector<Futility>& futile, bool by_chance) const {
+    if (policy_.requires_proof && by_chance &&
+        (evidence_.checked.stats.all.ok > 0 || are_refusals_right(futile))) {
+      return Severity::note;
+    }
+    const bool is_bad_luck =
+        policy_.excuses_bad_luck && std::ranges::all_of(futile, &Futility::may_be_chance);
+    return is_bad_luck ? Severity::doubt : without_proof();
+  }
+
   // What is certainly wrong is reported first, and what may be chance last.
   void judge_successes(const std::vector<Futility>& futile, bool by_chance) {
     const StatsResult& stats = evidence_.checked.stats;
@@ -132,17 +161,15 @@ class Judge {
       } else if (by_chance) {
         text.front() += fmt::format(" {}", advice_on_chance);
       }
-      if (explain_failures(evidence_.outages, each.f, evidence_.history, cluster_of(options_))) {
+      if (do_outages_explain(each)) {
         text.push_back(fmt::format(
             "An injected fault had killed or paused every node that was sent `{}`{}, so these "
             "failures do not indicate a bug.",
             each.f, evidence_.outages.of_disks.empty() ? "" : ", or corrupted its disk"));
       }
-      const bool is_excused =
-          policy_.requires_proof && by_chance && (stats.all.ok > 0 || are_refusals_right(futile));
       const Citation example{.index = each.example};
-      add(finding_kinds::no_success, is_excused ? Severity::note : without_proof(), std::move(text))
-          .operations = named({&example, 1});
+      add(finding_kinds::no_success, severity_of(futile, by_chance), std::move(text)).operations =
+          named({&example, 1});
     }
   }
 
@@ -155,14 +182,25 @@ class Judge {
     return true;
   }
 
+  bool is_excused_loss(ElementId element) const {
+    return policy_.excuses_unavoidable_losses && evidence_.is_unavoidable_loss(element);
+  }
+
+  // If the policy excuses every loss, the invariants have still seen whether the nodes agreed.
+  void judge_lost_values(CheckResult result) {
+    std::erase_if(result.set_full->lost, [this](ElementId lost) { return is_excused_loss(lost); });
+    if (!result.set_full->lost.empty()) add_history_findings(result, Severity::violation);
+  }
+
   void judge_history() {
     const CheckResult& result = evidence_.checked.workload;
     if (result.validity == Validity::valid) return;
+    if (result.set_full && !result.set_full->lost.empty()) return judge_lost_values(result);
     if (result.validity == Validity::unknown) {
-      add("unchecked-history", Severity::doubt,
+      add(finding_kinds::unchecked_history, Severity::doubt,
           reasons_of(options_.workload, result, evidence_.history, speakers_));
     } else if (result.lacks_dependencies) {
-      add_history_findings(result, without_proof());
+      add_history_findings(result, policy_.excuses_bad_luck ? Severity::doubt : without_proof());
     } else if (options_.workload == Workload::echo && policy_.requires_proof &&
                evidence_.has_faults) {
       // A node that the test killed or paused could not reply.
@@ -342,6 +380,9 @@ class Judge {
   void add_loss_on_one_node(const KindOfFinding& kind) {
     if (evidence_.early_end || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const History& history = evidence_.history;
+    for (ElementId element = 0; element < history.elements.size(); ++element) {
+      if (history.elements.text(element) == kind.example && is_excused_loss(element)) return;
+    }
     const std::uint32_t node = kind.nodes.front();
     std::vector<Citation> cited;
     const auto cite_first = [&](const auto& matches) {
@@ -413,6 +454,26 @@ Policy policy_of(const TestOptions& options) {
                 .requires_proof = options.requires_proof};
   if (!options.server.empty()) policy.fails_on.emplace_back(finding_kinds::empty_read);
   return policy;
+}
+
+CheckerResults check_run(const Engine& engine) {
+  const TestOptions& options = engine.options();
+  CheckerResults checked = check_workload(options.workload, engine.history(), engine.net(),
+                                          options.availability, options.consistency_models);
+  checked.stats.allows_failures = options.allows_failures;
+  return checked;
+}
+
+Evidence evidence_of(const Engine& engine, const CheckerResults& checked) {
+  return {.options = engine.options(),
+          .history = engine.history(),
+          .checked = checked,
+          .early_end = engine.early_end(),
+          .load_began = engine.started_at(),
+          .recovery = engine.recovery_check() ? &*engine.recovery_check() : nullptr,
+          .read_back = engine.read_back() ? &*engine.read_back() : nullptr,
+          .final_reads_from = engine.final_reads_from(),
+          .has_faults = !engine.scenario().faults.empty()};
 }
 
 std::vector<std::string> violation_kind_names() {

@@ -1,9 +1,11 @@
 // The one judge of a run: a pure function from its evidence and a policy to its verdict.
 //
 // The policy consists of flags of `bruit test`. `bruit hunt` has no rule of its own for one run. It
-// passes flags and prints the same flags, so its command gives its verdict.
+// passes flags and prints the same flags, so its command gives its verdict. Simulations have
+// the same judge.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -24,6 +26,12 @@ struct Policy {
   std::vector<std::string> fails_on{};  // --fail-on: the warnings of these kinds are
   bool allows_failures = false;         // --allow-failures: one successful operation is enough
   bool requires_proof = false;          // --require-proof: missing evidence is no violation
+  // Only simulations have the next two, which no flag sets.
+  // A value of Evidence::is_unavoidable_loss does not count as lost.
+  bool excuses_unavoidable_losses = false;
+  // A run is inconclusive instead of invalid if its transactions have no dependency, or if chance
+  // or its own faults explain each kind of operation that never succeeded.
+  bool excuses_bad_luck = false;
 
   bool fails(Conduct conduct) const;
 };
@@ -48,7 +56,15 @@ struct Evidence {
   Sentences stale_cause{};     // as in stale_cause.h
   // The doubts and notes of the program that drove the test.
   std::vector<Verdict::Finding> observations{};
+  // Whether no node could have saved the value: it died with its only holder, or lies in a gap
+  // that the retention allows. Set if the policy excuses such losses.
+  std::function<bool(ElementId)> is_unavoidable_loss{};
 };
+
+// Runs the checkers that the options of the finished engine ask for.
+CheckerResults check_run(const Engine& engine);
+// The evidence that every run has. The caller adds what its own observers have seen.
+Evidence evidence_of(const Engine& engine, const CheckerResults& checked);
 
 // Every kind that a violation in a test of programs can have. Some are given twice.
 std::vector<std::string> violation_kind_names();

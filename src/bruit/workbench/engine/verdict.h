@@ -31,6 +31,7 @@ inline constexpr std::string_view duplicate_id = "duplicate-id";
 inline constexpr std::string_view wrong_sum = "wrong-sum";
 inline constexpr std::string_view not_linearizable = "not-linearizable";
 inline constexpr std::string_view empty_read = "empty-read";
+inline constexpr std::string_view unchecked_history = "unchecked-history";
 inline constexpr std::string_view no_success = "no-success";
 inline constexpr std::string_view no_recovery = "no-recovery";
 inline constexpr std::string_view unreadable_data = "unreadable-data";

@@ -52,6 +52,28 @@ Scenario whole_scenario(const HuntCase& test) {
   return scenario;
 }
 
+// How a test of a search is judged. A correct node may fail every operation of one kind under
+// faults, and among the few operations of a shrunk test of keys.
+void set_policy(const HuntCase& test, TestOptions& options) {
+  options.requires_proof = true;
+  const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
+  options.allows_failures = !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);
+  // Maelstrom's check of linearizability ignores a read that finds no value.
+  if (test.workload == Workload::lin_kv) options.fails_on = {"empty-read"};
+  // Its check of sets misses a value that one node lacks, unless that node is read last.
+  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
+    options.fails_on = {"last-read-lacks"};
+  }
+}
+
+void add_policy_flags(const HuntCase& test, std::vector<std::string>& flags) {
+  TestOptions policy;
+  set_policy(test, policy);
+  if (policy.requires_proof) flags.emplace_back("--require-proof");
+  if (policy.allows_failures) flags.emplace_back("--allow-failures");
+  for (const std::string& kind : policy.fails_on) flags.insert(flags.end(), {"--fail-on", kind});
+}
+
 }  // namespace
 
 bool ends(const Fault& end, const Fault& begin) { return std::visit(EndOf{end}, begin); }
@@ -105,6 +127,7 @@ TestOptions options_of(const HuntCase& test) {
   }
   options.expected_reads = test.expected_reads;
   if (test.do_all_nodes_read) options.reading_nodes = test.nodes;
+  set_policy(test, options);
   return options;
 }
 
@@ -152,6 +175,7 @@ std::vector<std::string> flags_of(const HuntCase& test) {
   }
   if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
+  add_policy_flags(test, flags);
   return flags;
 }
 

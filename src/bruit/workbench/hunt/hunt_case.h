@@ -86,6 +86,7 @@ std::size_t weight_of(const HuntCase& test);
 // again. Servers get more, because they detect failures by timeouts of many seconds.
 Duration full_recovery(const HuntCase& test);
 
+// They include the policy by which the test is judged, as the flags below do.
 TestOptions options_of(const HuntCase& test);
 
 // Whether it knows --key-count.

@@ -53,26 +53,16 @@ class Conclusion {
  private:
   void conclude(TestRun& run, EdnMap extra, const Simulated* simulated) {
     const TestOptions& options = engine_.options();
-    CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
-                                            options.availability, options.consistency_models);
-    checked.stats.allows_failures = options.allows_failures;
+    CheckerResults checked = check_run(engine_);
     if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
     const std::vector<Finding> conduct = find_conduct(checked);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);
-    Evidence evidence{.options = options,
-                      .history = engine_.history(),
-                      .checked = checked,
-                      .early_end = run.early_end,
-                      .load_began = engine_.started_at(),
-                      .conduct = conduct,
-                      .outages = conduct_.outages(),
-                      .has_faults = !engine_.scenario().faults.empty(),
-                      .is_repeatable = virtual_time && virtual_time->obstacles.empty(),
-                      .observations = observations_};
-    if (engine_.recovery_check()) evidence.recovery = &*engine_.recovery_check();
-    if (engine_.read_back()) evidence.read_back = &*engine_.read_back();
-    evidence.final_reads_from = engine_.final_reads_from();
+    Evidence evidence = evidence_of(engine_, checked);
+    evidence.conduct = conduct;
+    evidence.outages = conduct_.outages();
+    evidence.is_repeatable = virtual_time && virtual_time->obstacles.empty();
+    evidence.observations = observations_;
     if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());

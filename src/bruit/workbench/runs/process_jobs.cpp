@@ -39,23 +39,6 @@ std::string last_line(std::string_view text) {
   return std::string(text.substr(text.rfind('\n') + 1));
 }
 
-// How `bruit test` must judge a test of a search. A correct node may fail every operation of one
-// kind under faults, and among the few operations of a shrunk test of keys.
-std::vector<std::string> policy_flags(const HuntCase& test) {
-  std::vector<std::string> flags{"--require-proof"};
-  const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
-  if (!test.scenario.faults.empty() || (test.scenario.operations && is_keyed)) {
-    flags.emplace_back("--allow-failures");
-  }
-  // Maelstrom's check of linearizability ignores a read that finds no value.
-  if (test.workload == Workload::lin_kv) flags.insert(flags.end(), {"--fail-on", "empty-read"});
-  // Its check of sets misses a value that one node lacks, unless that node is read last.
-  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
-    flags.insert(flags.end(), {"--fail-on", "last-read-lacks"});
-  }
-  return flags;
-}
-
 // An operation may be retransmitted for as long as a cut lasts. With sockets there is no real time
 // to fall back on, so the limit exceeds the 100,000 events that polling alone causes in a window.
 std::uint64_t usual_event_limit(const HuntCase& test) {
@@ -117,7 +100,7 @@ void ProcessJobs::cancel() {
 std::vector<std::string> ProcessJobs::command(const HuntCase& test,
                                               const fs::path& schedule) const {
   std::vector<std::string> words{"test"};
-  for (const auto& more : {flags_of(test), options_.flags, policy_flags(test)}) {
+  for (const auto& more : {flags_of(test), options_.flags}) {
     words.insert(words.end(), more.begin(), more.end());
   }
   if (test.time != HuntTime::usual) std::erase(words, "--skip-waiting");

@@ -42,6 +42,9 @@ SimulationOptions StrategyJobs::options_for(const HuntCase& test) const {
   options.test.journal_sync = nodes_.test.journal_sync;
   options.test.consistency_models = nodes_.test.consistency_models;
   options.test.strict = nodes_.test.strict;
+  for (const std::string& kind : nodes_.test.fails_on) {
+    if (std::ranges::count(options.test.fails_on, kind) == 0) options.test.fails_on.push_back(kind);
+  }
   options.test.recovery = std::max(test.recovery, recovery_needed(options));
   return options;
 }
@@ -64,8 +67,6 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
   // Nodes that break off, or stop the time for good, are no better than those that lose values.
   const auto failure = failure_of(result);
   if (!failure) return outcome;
-  // That no `cas` succeeded says nothing in so small a test.
-  if (failure->kind == FailureKind::Kind::unsuccessful) return outcome;
   outcome.kind = TestOutcome::Kind::failed;
   outcome.mistakes = {std::string(to_string(*failure))};
   outcome.why = describe_failure(result);

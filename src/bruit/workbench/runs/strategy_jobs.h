@@ -35,8 +35,10 @@ class StrategyJobs final : public TestJobs {
   std::vector<std::string> command(const HuntCase& test,
                                    const std::filesystem::path& schedule) const override;
 
- private:
+  // The simulation that runs and judges `test`.
   SimulationOptions options_for(const HuntCase& test) const;
+
+ private:
   TestOutcome run(const HuntCase& test) const;
 
   SimulationOptions nodes_;

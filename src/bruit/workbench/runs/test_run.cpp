@@ -140,12 +140,7 @@ TestRun run_simulated_test(const SimulationOptions& simulation, const std::files
 
   TestRun run;
   run.timing.launched = std::chrono::system_clock::now();
-  const auto host = make_host(simulation, engine.host_context());
-  if (host->tells_what_is_visible()) {
-    wait_for_sweep(simulation, invariants, *host, engine);
-  } else {
-    invariants.rely_on_clients();
-  }
+  const auto host = make_watched_host(simulation, engine, invariants);
   run_virtual(engine, *host, [&] {
     if (on_progress) on_progress(engine.progress(engine.now()));
     if (stop != nullptr && *stop) engine.end_early({EarlyEnd::Kind::interrupt, "a signal"});

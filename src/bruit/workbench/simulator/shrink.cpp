@@ -211,10 +211,20 @@ std::optional<FailureKind> failure_of(const SimulationResult& result) {
                          .invariant = static_cast<Invariant>(i)};
     }
   }
-  if (result.validity != Validity::invalid) return std::nullopt;
   using Kind = FailureKind::Kind;
-  if (result.validity_of_answers == Validity::invalid) return FailureKind{.kind = Kind::invalid};
-  return FailureKind{.kind = result.has_breach ? Kind::breach : Kind::unsuccessful};
+  std::optional<FailureKind> failure;
+  for (const Verdict::Finding& finding : result.verdict.findings) {
+    if (finding.severity != Severity::violation) continue;
+    if (warning_behind(finding, result.verdict) != nullptr) {
+      failure = {.kind = Kind::breach};
+    } else if (finding.kind != finding_kinds::no_success &&
+               finding.kind != finding_kinds::unavailable) {
+      return FailureKind{.kind = Kind::invalid};
+    } else if (!failure) {
+      failure = {.kind = Kind::unsuccessful};
+    }
+  }
+  return failure;
 }
 
 std::string_view to_string(const FailureKind& failure) {

@@ -1,20 +1,18 @@
 #include "bruit/workbench/simulator/simulation.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <stdexcept>
 #include <vector>
 
 #include "bruit/workbench/basics/quantile.h"
-#include "bruit/workbench/check/reasons.h"
 #include "bruit/workbench/check/set/set_full.h"
-#include "bruit/workbench/check/set/set_reasons.h"
-#include "bruit/workbench/check/table.h"
 #include "bruit/workbench/engine/findings.h"
+#include "bruit/workbench/engine/judge.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/virtual_time.h"
-#include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/simulator/host_members.h"
 #include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/trace_hash.h"
@@ -40,99 +38,57 @@ std::uint64_t count_broadcasts(const History& history) {
       }));
 }
 
-// A value that died with the only node that had it is no fault of the strategy, nor is one in a
-// reported gap. If all lost values are such, the invariants have still seen whether the nodes
-// agreed.
-void drop_dead(SetFullResult& result, const Invariants& invariants) {
-  if (result.lost.empty()) return;
-  std::erase_if(result.lost, [&](ElementId element) {
-    return invariants.has_died(element) || invariants.lies_in_gaps(element);
-  });
-  if (result.lost.empty()) result.validity = Validity::valid;
-}
-
-struct PartialVerdict {
-  Validity validity{};
-  Sentences reasons{};
-};
-
-// Of the workload's own checker.
-PartialVerdict judge_workload(const History& history, const Invariants& invariants,
-                              const TestOptions& test, const Speakers& speakers,
-                              SimulationResult& result) {
-  if (test.workload != Workload::broadcast && test.workload != Workload::g_set) {
-    const CheckResult checked = check_history(test.workload, history, test.consistency_models);
-    return {checked.lacks_dependencies ? Validity::unknown : checked.validity,
-            reasons_of(test.workload, checked, history, speakers)};
-  }
-  SetFullResult set_full = check_set_full(history);
-  drop_dead(set_full, invariants);
-  result.lost = set_full.lost.size();
-  result.stable = without_zero_point(set_full.stable_latencies);
-  if (set_full.validity == Validity::valid) return {set_full.validity};
-  return {set_full.validity, set_reasons(set_full, history, speakers)};
-}
-
-// The kinds of operations that never succeeded, if the faults explain each.
-std::vector<std::string> never_possible(const StatsResult& stats, const Engine& engine) {
+// They are needed only to explain a kind of operation that never succeeded.
+Outages scheduled_outages(const Engine& engine) {
   const TestOptions& test = engine.options();
-  std::vector<std::string> kinds;
-  if (stats.validity() != Validity::invalid) return kinds;
   FaultStretches faults{FaultState(test)};
   for (const auto& [at, fault] : engine.scenario().faults) faults.on_fault(fault, Time{at});
   faults.on_faults_over(Time{test.time_limit});
-  const Outages outages = outages_of(faults, Time{});
-  for (const auto& [f, counts] : stats.by_f) {
-    if (counts.ok > 0 || StatsResult::may_always_fail(f)) continue;
-    if (!explain_failures(outages, f, engine.history(), cluster_of(test))) return {};
-    kinds.push_back(f);
-  }
-  return kinds;
+  return outages_of(faults, Time{});
 }
 
-// Maelstrom's verdict and figures.
-void judge(const Engine& engine, const Invariants& invariants, const TestOptions& test,
-           SimulationResult& result) {
-  const History& history = engine.history();
-  const Speakers speakers(test);
-  const StatsResult stats = check_stats(history);
-  const AvailabilityResult availability = check_availability(history, test.availability);
-  const auto [validity, reasons] = judge_workload(history, invariants, test, speakers, result);
-  result.validity_of_answers = validity;
-  const std::vector<std::string> impossible = never_possible(stats, engine);
-  const std::vector<Futility> futile = futile_operations(stats, history, speakers);
-  const bool by_chance = !futile.empty() && std::ranges::all_of(futile, &Futility::may_be_chance);
-  const Validity of_stats = impossible.empty() && !by_chance ? stats.validity() : Validity::unknown;
-  result.validity = merge(merge(of_stats, validity), availability.validity);
-  if (result.validity == Validity::unknown && !impossible.empty()) {
-    result.why = fmt::format(
-        "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
-        impossible.front(), test.may_have_journals() ? ", or could not write to their disks" : "");
-  } else if (result.validity != Validity::valid) {
-    // Who cannot tell gives no reason for a failure.
-    for (const auto& [part, why] :
-         {PartialVerdict{validity, reasons},
-          PartialVerdict{of_stats, reasons_of(stats, history, speakers)},
-          PartialVerdict{availability.validity, reasons_of(availability, test.availability)}}) {
-      if (part == result.validity && result.why.empty() && !why.empty()) result.why = why.front();
-    }
+bool is_beyond_help(ElementId element, const Invariants& invariants) {
+  return invariants.has_died(element) || invariants.lies_in_gaps(element);
+}
+
+// `conduct` is null unless the policy fails a warning.
+Verdict verdict_of(const Engine& engine, const CheckerResults& checked,
+                   const Invariants& invariants, const ConductLog* conduct) {
+  const std::vector<Finding> warnings =
+      conduct == nullptr ? std::vector<Finding>() : findings_of(engine, *conduct);
+  Evidence evidence = evidence_of(engine, checked);
+  evidence.conduct = warnings;
+  if (checked.stats.validity() != Validity::valid) evidence.outages = scheduled_outages(engine);
+  evidence.is_repeatable = true;
+  evidence.is_unavoidable_loss = [&](ElementId lost) { return is_beyond_help(lost, invariants); };
+  Policy policy = policy_of(engine.options());
+  policy.excuses_unavoidable_losses = policy.excuses_bad_luck = true;
+  return judge(evidence, policy);
+}
+
+// The findings are in the order of their severity. The advice on a doubt belongs to its reason.
+std::string first_reason_of(const Verdict& verdict) {
+  for (const Verdict::Finding& finding : verdict.findings) {
+    if (finding.severity > Severity::doubt) break;
+    if (const auto* warning = warning_behind(finding, verdict)) return warning->text.front();
+    if (finding.text.empty()) continue;
+    return finding.kind == finding_kinds::unchecked_history
+               ? fmt::to_string(fmt::join(finding.text, " "))
+               : finding.text.front();
   }
-  result.operations = check_net(history, engine.net()).operation_count;
-  result.broadcasts = count_broadcasts(history);
+  return {};
+}
+
+void add_figures(const Engine& engine, const CheckerResults& checked, const Invariants& invariants,
+                 SimulationResult& result) {
+  if (const std::optional<SetFullResult>& values = checked.workload.set_full) {
+    result.lost = static_cast<std::size_t>(std::ranges::count_if(
+        values->lost, [&](ElementId lost) { return !is_beyond_help(lost, invariants); }));
+    result.stable = without_zero_point(values->stable_latencies);
+  }
+  result.operations = checked.net.operation_count;
+  result.broadcasts = count_broadcasts(engine.history());
   result.propagation = quantiles(engine.propagation().sorted(), simulation_points);
-}
-
-// What `bruit test` only warns of.
-void judge_strictly(const Engine& engine, const ConductLog& conduct, SimulationResult& result) {
-  for (const Finding& finding : findings_of(engine, conduct)) {
-    if (!is_breach(finding.conduct)) continue;
-    result.has_breach = true;
-    if (result.validity != Validity::invalid) {
-      result.why = describe(finding, engine.options().nodes);
-    }
-    result.validity = Validity::invalid;
-    return;
-  }
 }
 
 }  // namespace
@@ -146,6 +102,26 @@ std::unique_ptr<SimulatedHost> make_host(const SimulationOptions& options, HostC
   return std::make_unique<InProcessHost>(
       options.strategy, static_cast<std::uint32_t>(options.test.nodes.size()), context,
       options.test.seed, options.factory, options.test.start_spread, pending);
+}
+
+std::unique_ptr<SimulatedHost> make_watched_host(const SimulationOptions& options, Engine& engine,
+                                                 Invariants& invariants) {
+  auto host = make_host(options, engine.host_context());
+  if (host->tells_what_is_visible()) {
+    wait_for_sweep(options, invariants, *host, engine);
+  } else {
+    invariants.rely_on_clients();
+  }
+  return host;
+}
+
+const Verdict::Finding* warning_behind(const Verdict::Finding& finding, const Verdict& verdict) {
+  const auto warning = std::ranges::find_if(verdict.findings, [&](const Verdict::Finding& other) {
+    return other.severity == Severity::warning && other.kind == finding.kind;
+  });
+  const bool is_behind =
+      finding.severity == Severity::violation && warning != verdict.findings.end();
+  return is_behind ? &*warning : nullptr;
 }
 
 std::string_view to_string(SimulationOutcome outcome) {
@@ -172,13 +148,10 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   logs.add(&invariants);
   logs.add(log);
   std::optional<ConductLog> conduct;
-  if (options.test.strict) logs.add(&conduct.emplace(options.test));
-  const auto host = make_host(options, engine.host_context());
-  if (host->tells_what_is_visible()) {
-    wait_for_sweep(options, invariants, *host, engine);
-  } else {
-    invariants.rely_on_clients();
+  if (options.test.strict || !options.test.fails_on.empty()) {
+    logs.add(&conduct.emplace(options.test));
   }
+  const auto host = make_watched_host(options, engine, invariants);
   run_virtual(engine, *host);
   const NodeStatistics nodes = host->statistics();
 
@@ -190,8 +163,17 @@ SimulationResult simulate(const SimulationOptions& options, EventLog* log) {
   result.trace_hash = hash.value();
   result.early_end = engine.early_end();
   result.recovery_extension = engine.recovery_extension();
-  if (!options.only_invariants) judge(engine, invariants, options.test, result);
-  if (conduct) judge_strictly(engine, *conduct, result);
+  if (options.only_invariants && !conduct) return result;
+  CheckerResults checked;
+  checked.workload.validity = Validity::valid;  // so that only the warnings count
+  if (!options.only_invariants) {
+    checked = check_run(engine);
+    add_figures(engine, checked, invariants, result);
+  }
+  result.verdict = verdict_of(engine, checked, invariants, conduct ? &*conduct : nullptr);
+  result.validity = result.verdict.validity();
+  if (options.only_invariants) result.validity = merge(result.validity, Validity::unknown);
+  result.why = first_reason_of(result.verdict);
   return result;
 }
 

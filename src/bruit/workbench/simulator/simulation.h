@@ -13,6 +13,7 @@
 #include "bruit/workbench/simulator/invariants/invariants.h"
 #include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/engine/engine.h"
+#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/simulator/in_process_host.h"
 #include "bruit/workbench/options/options.h"
 
@@ -43,6 +44,9 @@ struct SimulationOptions {
 
 // The nodes that the options ask for.
 std::unique_ptr<SimulatedHost> make_host(const SimulationOptions& options, HostContext& context);
+// The same nodes in `engine`, whose final reads then wait for what `invariants` still miss.
+std::unique_ptr<SimulatedHost> make_watched_host(const SimulationOptions& options, Engine& engine,
+                                                 Invariants& invariants);
 // Nodes as they are shipped: `strategy` and `factory` in our own program, with its lines and codec.
 std::unique_ptr<SimulatedHost> host_shipped_nodes(const SimulationOptions& options,
                                                   HostContext& context);
@@ -66,14 +70,11 @@ std::string_view to_string(SimulationOutcome outcome);
 
 struct SimulationResult {
   std::uint64_t seed = 0;
-  // Maelstrom's verdict, but for values that died, for operations of which none succeeded as the
-  // test itself had killed or frozen whoever was asked, or had spoilt its disk, or by chance, and
-  // for logs and transactions of which none came after another: they are no fault, and say nothing.
+  // The findings of engine/judge.h, under the policy of the test and the two excuses that a
+  // simulation adds to it. They omit the invariants.
+  Verdict verdict;
+  // That of `verdict`. With SimulationOptions::only_invariants it is never valid.
   Validity validity = Validity::unknown;
-  // The same of what was answered alone, whether or not every kind of operation ever succeeded.
-  Validity validity_of_answers = Validity::unknown;
-  // With TestOptions::strict: a node broke a rule (warnings/conduct.h), and so the run is invalid.
-  bool has_breach = false;
   std::uint64_t operations = 0;
   std::uint64_t broadcasts = 0;
   std::size_t lost = 0;  // values, by the set-full checker; without those that died or lie in gaps
@@ -97,6 +98,10 @@ struct SimulationResult {
   }
   bool passed() const { return outcome() == SimulationOutcome::passed; }
 };
+
+// The warning that a violation of the same kind refers to, as under --strict. Returns null for a
+// finding of any other sort.
+const Verdict::Finding* warning_behind(const Verdict::Finding& finding, const Verdict& verdict);
 
 // The first thing that went wrong in a run that did not pass, or why it says nothing, for people.
 std::string describe_failure(const SimulationResult& result);
