@@ -295,6 +295,7 @@ struct HuntCommand {
   workbench::HuntPlan make_plan() const {
     workbench::HuntPlan plan = plan_of_cluster();
     plan.sockets = sockets.has_sockets();
+    plan.has_servers = sockets.has_server();
     sockets.expect_room_for(
         std::max(plan.nodes_most, plan.long_test_nodes(workbench::long_test_sizes.back())));
     plan.has_real_threads = !bounds.is_counted();

@@ -159,7 +159,7 @@ HuntCase draw_crossing_transactions(const HuntPlan& plan, std::uint64_t number) 
   test.aim = HuntCase::Aim::crossing;
   test.clients = 3 * test.nodes;
   test.latency = crossing_latency;
-  if (plan.time_scale && plan.time_scale->needs_warm_up()) test.warm_up = 2 * time_unit(plan);
+  test.warm_up = short_warm_up(plan);
   auto& operations = test.scenario.operations.emplace();
   std::vector<std::uint32_t> nodes = all_nodes_of(test);
   for (std::int32_t round = 0; round < crossing_rounds; ++round) {

@@ -84,9 +84,7 @@ class ShortDrawing {
     test_ = blank_case(plan_, plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes());
     test_.seed = seed;
     test_.time = time_of_test(plan_, number_);
-    if (plan_.time_scale && plan_.time_scale->needs_warm_up()) {
-      test_.warm_up = 2 * plan_.time_scale->unit;
-    }
+    test_.warm_up = short_warm_up(plan_);
     test_.clients = test_.nodes * draw_clients();
     // What nobody else touches does not break.
     if (has_keys(plan_.workload)) test_.keys = pick_from(random_, {1U, 2U, test_.keys});

@@ -66,7 +66,7 @@ struct HuntLimits {
   // Everything ends then. The search and the shrinking end earlier, to leave time for what follows.
   std::optional<std::chrono::steady_clock::time_point> deadline{};
   // The time scale is measured after so many short tests, which find most bugs of simple nodes, or
-  // as soon as one is inconclusive.
+  // as soon as one is inconclusive. With servers it is measured first.
   std::uint64_t tests_before_probes = 24;
   // The search ends after so many tests, even if `search_is_over` is still false.
   std::optional<std::uint64_t> tests_max{};

@@ -42,6 +42,14 @@ Duration time_unit(const HuntPlan& plan) {
   return plan.time_scale ? plan.time_scale->unit : time_scale_min;
 }
 
+// No test precedes the probe of servers, so none can have shown that a brief delay matters.
+Duration short_warm_up(const HuntPlan& plan) {
+  const std::optional<TimeScale>& scale = plan.time_scale;
+  const bool is_needed =
+      scale && (scale->needs_warm_up() || (plan.has_servers && scale->has_delayed_start()));
+  return is_needed ? 2 * scale->unit : Duration::zero();
+}
+
 Duration client_patience(const HuntPlan& plan) {
   constexpr int units = 6;
   return std::max(client_timeout, units * time_unit(plan));

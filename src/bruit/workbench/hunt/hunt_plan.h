@@ -80,9 +80,11 @@ struct TimeScale {
 
   // Whether short tests mostly end before the cluster has recovered from a fault.
   bool is_slow() const { return unit > std::chrono::milliseconds(250); }
+  // Whether some of them could end before it is ready.
+  bool has_delayed_start() const { return start > std::chrono::milliseconds(20); }
   // Whether they would end before it is ready, or have done so.
   bool needs_warm_up() const {
-    if (follows_inconclusive_test && start > std::chrono::milliseconds(20)) return true;
+    if (follows_inconclusive_test && has_delayed_start()) return true;
     return is_slow() && start > std::chrono::milliseconds(100);
   }
 };
@@ -104,6 +106,8 @@ struct HuntPlan {
   // The nodes talk through sockets. All tests run in virtual time, and faults befall all packets of
   // a link instead of single messages.
   bool sockets = false;
+  // Each test starts servers, which is too costly to run tests before the time scale is known.
+  bool has_servers = false;
   // In virtual time, one test in `real_threads_every` has real threads, unless this is false.
   bool has_real_threads = true;
   bool syncs_first = true;            // as in HuntCase, for the tests in which a sync matters
@@ -126,6 +130,8 @@ struct HuntPlan {
 HuntCase blank_case(const HuntPlan& plan, std::uint32_t nodes);
 // The time scale of the plan, or the smallest one while it is unknown.
 Duration time_unit(const HuntPlan& plan);
+// The warm-up of a test that is not long. It is zero for a cluster that is ready at once.
+Duration short_warm_up(const HuntPlan& plan);
 // How long clients wait in a test that lasts some units. One that gives up early learns nothing of
 // a late reply.
 Duration client_patience(const HuntPlan& plan);

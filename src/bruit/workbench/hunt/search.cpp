@@ -67,13 +67,14 @@ bool HuntSearch::may_be_unready() const {
 
 bool HuntSearch::needs_probe() const {
   return plan_.virtual_time && !plan_.challenge && !has_probed_ &&
-         (may_be_unready() || sequence_.drawn() >= limits_.tests_before_probes);
+         (plan_.has_servers || may_be_unready() ||
+          sequence_.drawn() >= limits_.tests_before_probes);
 }
 
 // Tests that ended before the cluster was ready were no tests of it, so the search starts anew.
+// A probe that precedes all tests does not count against the time of the search either.
 void HuntSearch::probe() {
   trials_.cancel();
-  sequence_.rewind(limits_.tests_before_probes);
   has_probed_ = true;
   TimeScaleProbe probes(plan_, trials_);
   plan_.time_scale = probes.measure();
@@ -81,9 +82,11 @@ void HuntSearch::probe() {
     coverage_.add(runaway->test, runaway->outcome, progress_);
   }
   if (plan_.time_scale) plan_.time_scale->follows_inconclusive_test = may_be_unready();
-  if (is_slow_to_start() && progress_.runaways == 0) {
+  const bool is_first = ended_ == 0;
+  sequence_.rewind(is_first && !is_slow_to_start() ? 0 : limits_.tests_before_probes);
+  if ((is_first || is_slow_to_start()) && progress_.runaways == 0) {
     progress_ = {};
-    progress_.has_restarted = true;
+    progress_.has_restarted = !is_first;
     coverage_ = {};
     ended_ = 0;
   }
@@ -94,8 +97,8 @@ void HuntSearch::probe() {
 // Tests with real threads are few and do not repeat, so they always get the full time. So do all
 // tests if failures pile up, because only one of them is examined.
 void HuntSearch::fill() {
-  const bool has_begun = progress_.runs > progress_.never_began;
-  if (needs_probe() && has_begun && (may_be_unready() || trials_.pending_in_virtual_time() == 0)) {
+  const bool can_probe = progress_.runs > progress_.never_began || plan_.has_servers;
+  if (needs_probe() && can_probe && (may_be_unready() || trials_.pending_in_virtual_time() == 0)) {
     probe();
     if (is_over()) return;
   }
