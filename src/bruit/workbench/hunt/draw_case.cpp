@@ -84,6 +84,10 @@ class ShortDrawing {
     test_ = blank_case(plan_, plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes());
     test_.seed = seed;
     test_.time = time_of_test(plan_, number_);
+    // If every kind of the plan needs a link, a test that is to have faults gets a second node.
+    if (test_.nodes == 1 && !is_calm() && applicable_faults(plan_, test_).empty()) {
+      test_.nodes = std::min(2U, plan_.nodes_most);
+    }
     test_.warm_up = short_warm_up(plan_);
     test_.clients = test_.nodes * draw_clients();
     // What nobody else touches does not break.
@@ -94,14 +98,17 @@ class ShortDrawing {
     // An outage that outlasts a node's patience is affordable only in virtual time.
     FaultGenerator faults(plan_, test_, random_,
                           test_.time == HuntTime::virtual_time && number_ >= more_faults_after);
-    for (std::uint64_t left = draw_fault_count(); left > 0; --left) {
-      faults.add(pick_from(random_, plan_.faults));
+    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    for (std::uint64_t left = kinds.empty() ? 0 : draw_fault_count(); left > 0; --left) {
+      faults.add(pick_from(random_, kinds));
     }
     sort_by(test_.scenario.faults, &TimedFault::at);
     return std::move(test_);
   }
 
  private:
+  bool is_calm() const { return plan_.faults.empty() || number_ % calm_every == 0; }
+
   void use_cluster_of(const TestOptions& challenge) {
     test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
     test_.clients = challenge.concurrency;
@@ -133,7 +140,7 @@ class ShortDrawing {
   }
 
   std::uint64_t draw_fault_count() {
-    if (plan_.faults.empty() || number_ % calm_every == 0) return 0;
+    if (is_calm()) return 0;
     return 1 + random_.below(std::min(most_faults, 1 + number_ / more_faults_after));
   }
 
@@ -224,15 +231,16 @@ class LongDrawing {
 
   // The fewer kinds a plan has, the more tests have each. No test stays without a fault by chance.
   void add_other_kinds() {
-    if (plan_.faults.empty()) return;
-    const double share = std::max(other_kind_share, 1.0 / static_cast<double>(plan_.faults.size()));
-    for (const HuntFault kind : plan_.faults) {
+    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    if (kinds.empty()) return;
+    const double share = std::max(other_kind_share, 1.0 / static_cast<double>(kinds.size()));
+    for (const HuntFault kind : kinds) {
       const bool is_frequent =
           std::ranges::count(frequent_settings, kind) + std::ranges::count(frequent_events, kind) >
           0;
       if (!is_frequent && random_.chance(share)) add_kind(kind);
     }
-    if (test_.scenario.faults.empty()) add_kind(pick_from(random_, plan_.faults));
+    if (test_.scenario.faults.empty()) add_kind(pick_from(random_, kinds));
   }
 
   void add_kind(HuntFault kind) {

@@ -34,6 +34,11 @@ constexpr std::int64_t restart_slots = 16;  // of a phase
 // Below this time scale a node would be killed again before it has started.
 constexpr Duration scale_for_restart_series = milliseconds(500);
 
+bool can_affect(HuntFault kind, const HuntPlan& plan, const HuntCase& test) {
+  return (test.time == HuntTime::virtual_time || !needs_virtual_time(kind)) &&
+         (test.nodes > 1 || !plan.needs_peers(kind));
+}
+
 }  // namespace
 
 Duration share_of(Duration whole, double share) {
@@ -61,9 +66,14 @@ bool occurs_in_phases(HuntFault kind) {
   return false;
 }
 
+std::vector<HuntFault> applicable_faults(const HuntPlan& plan, const HuntCase& test) {
+  std::vector<HuntFault> kinds = plan.faults;
+  std::erase_if(kinds, [&](HuntFault kind) { return !can_affect(kind, plan, test); });
+  return kinds;
+}
+
 void FaultGenerator::add(HuntFault kind, const FaultPhase* phase) {
-  if (needs_virtual_time(kind) && test_.time != HuntTime::virtual_time) return;
-  if (needs_links(kind) && test_.nodes == 1) return;
+  if (!can_affect(kind, plan_, test_)) return;
   switch (kind) {
     case HuntFault::loss:
       return lose();

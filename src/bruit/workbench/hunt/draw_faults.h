@@ -45,6 +45,9 @@ struct FaultPhase {
 // In a long test, these kinds occur in its phases. The others last for the whole test.
 bool occurs_in_phases(HuntFault kind);
 
+// The kinds of the plan that can affect `test`, which has its cluster and its kind of time.
+std::vector<HuntFault> applicable_faults(const HuntPlan& plan, const HuntCase& test);
+
 class FaultGenerator {
  public:
   // References outlive the object. `test` has its cluster and its kind of time. Only a short test
