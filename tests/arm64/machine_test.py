@@ -53,7 +53,7 @@ class Hunt(MachineCase):
         words = shlex.split(re.search(r"^\$ bruit (hunt .*)", (ROOT / "README.md").read_text(), re.MULTILINE)[1])
         hunt = self.bruit(*(ROOT / word if "/" in word else word for word in words), status=1)
         self.assertIn("final reads is wrong", hunt.said)
-        self.assertIn("2 nodes, 1 operation, 1 fault. It fails in 10 of 10 runs", hunt.said)
+        self.assertIn("2 nodes, 1 operation, 1 fault. It fails in 2 of 2 runs", hunt.said)
         self.assertIn("--virtual-time", printed_command(hunt))
         self.assertIn("final reads is wrong", self.bruit(*printed_command(hunt), status=1).said)
 

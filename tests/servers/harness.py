@@ -124,7 +124,7 @@ class Case(unittest.TestCase):
         """Returns the results of a hunt whose printed command fails."""
         results = self.run_example("hunt", example, "--for", "10min", "--shrink-for", "2min", *flags, status=1,
                                    **options)
-        self.assertEqual((results["failed_again"], results["repeated"]), (10, 10))
+        self.assertEqual((results["failed_again"], results["repeated"]), (2, 2))
         command = next(line for line in self.output.splitlines() if line.startswith("  bruit test "))
         self.bruit(*shlex.split(command)[1:], status=1)
         return results

@@ -10,7 +10,7 @@ class Findings(Case):
     def find(self, *arguments):
         """Returns a hunt whose printed command fails with the same verdict."""
         run = self.bruit("hunt", "--for", "4min", "--shrink-for", "1min", *arguments, status=1)
-        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (10, 10))
+        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (2, 2))
         self.assertIn("--virtual-time", printed_command(run))
         self.assertIn(run.results["why"].splitlines()[0], self.bruit(*printed_command(run), status=1).said)
         return run

@@ -12,7 +12,7 @@ class Hunts(Case):
     def find(self, bug, *flags):
         run = self.bruit("hunt", "--for", "5min", "--shrink-for", "10s", "--seed", 1, *flags, *RAFT,
                          "--", "--data", "{node}", "--bug", bug, status=1)
-        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (10, 10))
+        self.assertEqual((run.results["failed_again"], run.results["repeated"]), (2, 2))
         command = printed_command(run)
         self.bruit(*command, status=1)
         self.bruit(*command[:command.index("--bug")])  # The command can confirm a fix.

@@ -1,5 +1,6 @@
 #include "bruit/workbench/hunt/hunt.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -77,7 +78,7 @@ class Hunt {
     trials_.begin(HuntProgress::Phase::count);
     Reruns reruns(trials_, {});
     Reruns::Tally full = reruns.repeat(patient, 1);
-    if (!full.outcome) full = reruns.repeat(patient, limits_.repetitions);
+    if (!full.outcome) full = reruns.repeat(patient, repetitions_for(found.outcome));
     if (full.outcome) {
       found = {std::move(patient), *std::move(full.outcome), found.found_after};
       return true;
@@ -110,7 +111,9 @@ class Hunt {
       const bool is_late = std::chrono::steady_clock::now() >= end;
       const HuntSize size = size_of(next.test);
       const auto enough = size.operations <= few_operations ? limits_.repetitions : limits_.sure;
-      if (best && (best->failed_again >= enough || is_late || trials_.must_stop())) break;
+      const bool is_sure =
+          best && (best->failed_again >= enough || best->failed_again == best->repeated);
+      if (is_sure || (best && (is_late || trials_.must_stop()))) break;
       if (counted == limits_.counted_most) break;
       if (best && size.weight() <= weight) continue;
       weight = size.weight();
@@ -130,8 +133,20 @@ class Hunt {
     return find;
   }
 
+  std::uint32_t repetitions_for(const TestOutcome& outcome) const {
+    return outcome.is_repeatable ? std::min(limits_.repetitions, limits_.repetitions_if_repeatable)
+                                 : limits_.repetitions;
+  }
+
+  // A test that passes once is not repeatable after all, so its rate of failure needs every run.
   HuntFind count_as_found(Reruns& reruns, FailedTest found) {
-    Reruns::Tally tally = reruns.repeat(found.test, limits_.repetitions);
+    Reruns::Tally tally = reruns.repeat(found.test, repetitions_for(found.outcome));
+    if (tally.failed < tally.runs || !tally.outcome || !tally.outcome->is_repeatable) {
+      Reruns::Tally more = reruns.repeat(found.test, limits_.repetitions - tally.runs);
+      tally.runs += more.runs;
+      tally.failed += more.failed;
+      if (more.outcome) tally.outcome = std::move(more.outcome);
+    }
     trials_.report();
     trials_.progress().smallest = size_of(found.test);
     if (tally.outcome) found.outcome = *std::move(tally.outcome);

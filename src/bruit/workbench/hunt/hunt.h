@@ -3,7 +3,7 @@
 //     search    small tests of many kinds, side by side, until one fails (search.h)
 //     shrink    everything that is a little smaller, side by side; the smallest that fails is next
 //               (shrinker.h)
-//     count     the smallest one again and again
+//     count     the smallest one twice if its runs are repeatable, and otherwise ten times
 //
 // In virtual time, the search also measures how long the cluster takes to become ready, and then
 // adds long tests in multiples of that time (time_scale.h).
@@ -74,6 +74,8 @@ struct HuntLimits {
   std::optional<std::uint64_t> shrinking_tests_max{};
   // Shrinking continues beyond its time until so many tests have ended, as has_run_out() says.
   std::uint64_t shrinking_tests_min = 0;
+  // So many of the repetitions suffice for a repeatable test, if they agree with each other.
+  std::uint32_t repetitions_if_repeatable = 2;
 };
 
 // Whether a phase is over that lasts for `time`, and longer while fewer than `tests_min` tests have

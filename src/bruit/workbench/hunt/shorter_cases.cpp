@@ -1,6 +1,7 @@
 #include "bruit/workbench/hunt/shorter_cases.h"
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 
 #include "bruit/workbench/faults/smaller_scenario.h"
@@ -121,6 +122,18 @@ std::vector<HuntCase> shorter_cases(const HuntCase& from) {
   add_with_one_key(from, cases);
   add_with_fewer_faults(from, cases);
   return cases;
+}
+
+// The failure may come from a timer after the last operation, so the load lasts until then.
+std::optional<HuntCase> cut_off_after(const HuntCase& test, Duration failed_at) {
+  using std::chrono::milliseconds;
+  const Duration end = std::chrono::floor<milliseconds>(failed_at) + milliseconds(1);
+  if (failed_at < Duration::zero() || end >= test.time_limit) return std::nullopt;
+  HuntCase cut = without_period(test, end, test.time_limit);
+  const Duration whole_seconds = std::chrono::ceil<std::chrono::seconds>(end);
+  cut.time_limit = std::max(cut.time_limit, std::min(test.time_limit, whole_seconds));
+  if (cut.scenario.operations->empty() || weight_of(cut) >= weight_of(test)) return std::nullopt;
+  return cut;
 }
 
 std::vector<HuntCase> first_shorter_cases(const HuntCase& from, std::uint32_t round) {

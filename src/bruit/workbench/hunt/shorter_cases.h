@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "bruit/workbench/hunt/hunt_case.h"
@@ -13,6 +14,10 @@ namespace bruit::workbench {
 
 // The operations of `from` are listed. Some of the candidates may equal it.
 std::vector<HuntCase> shorter_cases(const HuntCase& from);
+
+// `test` without what begins after `failed_at`. It runs in the same way up to that moment. Returns
+// nothing if that removes no operation or fault, or every operation. Its operations are listed.
+std::optional<HuntCase> cut_off_after(const HuntCase& test, Duration failed_at);
 
 // The candidates that are most likely to fail, for the first rounds of shrinking: beginnings of the
 // test, then its last phases with several seeds, then single keys. All are lighter than `from`.

@@ -28,9 +28,17 @@ HuntShrinker::HuntShrinker(const HuntPlan& plan, std::uint64_t next_drawn, Trial
       failed_{found},
       best_(found.listed()) {
   if (!found.outcome.lacks_recovery) best_.expected_recovery.reset();
-  guesses_ = near_named_operations(best_, found.outcome.named_operations, found.outcome.named_end);
-  guesses_.push_back(around_faults(best_));
   queue_.restart_from(best_);
+}
+
+// One run makes every later candidate cheaper, and replaces the round that tries the beginnings of
+// a long test.
+void HuntShrinker::cut_off() {
+  if (!found_.outcome.failed_at || !found_.outcome.is_repeatable || is_over()) return;
+  std::optional<HuntCase> cut = cut_off_after(best_, *found_.outcome.failed_at);
+  if (!cut) return;
+  try_out({*std::move(cut)});
+  is_cut_off_ = failed_.size() > 1;
 }
 
 bool HuntShrinker::is_over() const {
@@ -44,6 +52,10 @@ bool HuntShrinker::is_over() const {
 
 std::vector<FailedTest> HuntShrinker::run() {
   trials_.begin(HuntProgress::Phase::shrink);
+  cut_off();
+  const TestOutcome& outcome = found_.outcome;
+  guesses_ = near_named_operations(best_, outcome.named_operations, outcome.named_end);
+  guesses_.push_back(around_faults(best_));
   bool is_exhausted = false;  // It has tried every smaller test.
   for (std::uint32_t round = 0; round < trials_.limits().shrinking_rounds && !is_over(); ++round) {
     std::vector<HuntCase> tests = candidates(round);
@@ -66,7 +78,7 @@ std::size_t HuntShrinker::round_size() const {
 std::vector<HuntCase> HuntShrinker::candidates(std::uint32_t round) {
   std::vector<HuntCase> tests = std::exchange(guesses_, {});
   std::erase(tests, best_);
-  std::vector<HuntCase> others = first_shorter_cases(best_, round);
+  std::vector<HuntCase> others = first_shorter_cases(best_, is_cut_off_ ? round + 1 : round);
   const bool has_named_guesses = round == 0 && tests.size() > 1;
   if (others.empty() && !has_named_guesses) others = queue_.take(round_size());
   tests.insert(tests.begin(), others.begin(), others.end());

@@ -63,6 +63,8 @@ struct TestOutcome {
   // When the operations that the verdict names were invoked, and when the last of them ended.
   std::set<Duration> named_operations{};
   Duration named_end{};
+  // When its first violation was complete, if the verdict tells that. Later events cannot matter.
+  std::optional<Duration> failed_at{};
   // The kinds of its violations that the search passes over. They are not among `mistakes`.
   std::vector<std::string> ignored{};
   // It exceeded its budget of events, or was stopped while its messages multiplied.

@@ -175,10 +175,13 @@ void add_violations(const Verdict& verdict, std::span<const std::string> ignored
     outcome.mistakes.insert(family_of(finding.kind));
     outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
     outcome.lacks_recovery = outcome.lacks_recovery || finding.kind == finding_kinds::no_recovery;
+    std::optional<Duration> end = finding.time;
     for (const NamedOperation& operation : finding.operations) {
+      end = std::max(end, std::optional(operation.end()));
       outcome.named_operations.insert(operation.invoked);
       outcome.named_end = std::max(outcome.named_end, operation.end());
     }
+    if (end) outcome.failed_at = std::min(*end, outcome.failed_at.value_or(*end));
   }
 }
 
