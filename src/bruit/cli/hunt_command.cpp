@@ -357,9 +357,16 @@ struct HuntCommand {
       std::string text = fmt::format("{:.0f} s, {}", elapsed, workbench::count_of(now.runs, "run"));
       if (now.has_restarted) text += " since a warm-up was added";
       if (now.failed > 0) text += fmt::format(", {} failed", now.failed);
+      if (now.phase == HuntProgress::Phase::search && !now.awaited_test.empty()) {
+        text += fmt::format("; running {}", now.awaited_test);
+      }
       if (now.phase == HuntProgress::Phase::shrink) text += "; shrinking";
       if (now.phase == HuntProgress::Phase::count) text += "; rerunning";
-      if (now.smallest) text += ": " + in_words(*now.smallest);
+      if (now.smallest && now.phase != HuntProgress::Phase::search) {
+        text += ": " + in_words(*now.smallest);
+      } else if (now.smallest) {
+        text += "; the smallest failure has " + in_words(*now.smallest);
+      }
       line.show(text);
     });
   }

@@ -100,6 +100,8 @@ struct HuntWarning {
 struct HuntProgress {
   enum class Phase : std::uint8_t { search, shrink, count };
   Phase phase = Phase::search;
+  // The test whose outcome comes next, as kind_of_test() names it. Empty if none is running.
+  std::string_view awaited_test;
   std::array<std::chrono::steady_clock::duration, 3> spent{};  // by phase
   std::uint64_t runs = 0;                                      // that have ended
   std::uint64_t failed = 0;  // of the search; without a find: only with less time to recover

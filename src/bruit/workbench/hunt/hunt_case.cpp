@@ -76,6 +76,23 @@ void add_policy_flags(const HuntCase& test, std::vector<std::string>& flags) {
 
 }  // namespace
 
+std::string_view kind_of_test(const HuntCase& test) {
+  if (test.is_probe) return "a probe of the time scale";
+  if (test.time_scale) return "a long test";
+  if (test.time == HuntTime::real_threads) return "a test in real time";
+  switch (test.aim) {
+    case HuntCase::Aim::pilot:
+      return "the pilot of aimed crashes";
+    case HuntCase::Aim::crash:
+      return "an aimed crash";
+    case HuntCase::Aim::crossing:
+      return "a test of crossing transactions";
+    case HuntCase::Aim::none:
+      break;
+  }
+  return "a short test";
+}
+
 bool ends(const Fault& end, const Fault& begin) { return std::visit(EndOf{end}, begin); }
 
 bool is_end(const Fault& fault) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/faults/scenario.h"
@@ -72,6 +73,9 @@ struct HuntSize {
   std::size_t weight() const { return 10 * nodes + 3 * faults + operations; }
 };
 HuntSize size_of(const HuntCase& test);
+
+// "a long test", "a probe of the time scale", and so on.
+std::string_view kind_of_test(const HuntCase& test);
 
 // Whether `end` does nothing but end what `begin` began: a restart, after a kill of that node.
 bool ends(const Fault& end, const Fault& begin);

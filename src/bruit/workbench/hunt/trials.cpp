@@ -86,6 +86,10 @@ void Trials::note_time() {
 
 void Trials::report() {
   note_time();
+  auto awaited =
+      std::ranges::find_if(entries_, [](const Entry& entry) { return !entry.trial.is_beside; });
+  if (awaited == entries_.end()) awaited = entries_.begin();
+  progress_.awaited_test = entries_.empty() ? "" : kind_of_test(awaited->trial.test);
   if (on_progress_) on_progress_(progress_);
 }
 
