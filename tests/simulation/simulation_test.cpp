@@ -159,6 +159,12 @@ TEST(Simulation, FailsStrictlyForWhatIsOtherwiseAWarning) {
   EXPECT_THAT(runs.failed.front().what, HasSubstr("returned no value"));
   const Explored found = forgetful.hunt({.kill = true});
   EXPECT_FALSE(found.passed());
+
+  forgetful.strict = false;
+  const std::optional<SmallCase> small = forgetful.hunt({.kill = true}).smallest;
+  ASSERT_TRUE(small) << "a search fails an empty read by itself";
+  EXPECT_THAT(small->what, HasSubstr("returned no value"));
+  EXPECT_EQ(small->simulation.run(small->seed).what, small->what);
 }
 
 TEST(Simulation, NodesHaveADiskThatOutlivesThem) {

@@ -1,4 +1,8 @@
 """What the search of `bruit hunt` tries, and when it may say that it found nothing."""
+import json
+import signal
+import subprocess
+import time
 from pathlib import Path
 
 from harness import BRUIT, NODES, WRONG_NODES, Case, printed_command, python
@@ -20,9 +24,10 @@ class Kinds(Search):
         for kind, key in (("clock-step", "clock-step"), ("pause", "freeze"), ("loss", "loss")):
             with self.subTest(kind):
                 run = self.hunt("-w", "unique-ids", "--exact-node-count", 2, "--kinds", kind, *node("starts-slowly"),
-                                tests=10)
+                                tests=10, status=2 if kind == "loss" else 0)
                 self.assertGreater(run.results["long_tests"], 0)
-                self.assertGreater(2 * run.results["with_fault"][key], run.results["runs"])
+                self.assertGreater(2 * run.results["with_idle_fault" if kind == "loss" else "with_fault"][key],
+                                   run.results["runs"])
 
     def test_ids_from_the_wall_clock_are_found_after_a_slow_start(self):
         run = self.hunt("-w", "unique-ids", "--node-count", 1, "--kinds", "clock-step",
@@ -35,6 +40,23 @@ class Kinds(Search):
         self.assertEqual(run.results["gaps"],
                          ["No test with a verdict had the fault cut. It needs at least two nodes."])
         self.assertRegex(self.hunt(*flags, *node("chatters", 1), tests=20).said, "No test had loss, duplicate, hold")
+
+    def test_a_fault_of_links_counts_only_if_the_nodes_use_them(self):
+        flags = ["-w", "unique-ids", "--exact-node-count", 2, "--kinds"]
+        silent = self.hunt(*flags, "loss,pause", *node("chatters", 1000), tests=12, status=2)
+        self.assertEqual(silent.results["gaps"], [
+            "The fault loss met a message in no test with a verdict. The nodes sent nothing to each other."])
+        self.assertNotIn("with loss", silent.said)
+        self.hunt(*flags, "loss,cut", *node("chatters", 0.05), tests=16)
+
+    def test_each_fault_of_links_counts_the_messages_that_it_met(self):
+        for fault, key in (("loss 0.5", "lost"), ("duplicate 0.5", "duplicated"), ("stall n0 -> n1 300ms", "held"),
+                           ("stall n0 -> n1 1min", "held"), ("cut n0 -> n1", "cut"), ("reorder 1 20ms", "delayed")):
+            with self.subTest(fault):
+                run = self.virtual("-w", "unique-ids", "--node-count", 2, "--time-limit", 1, "--seed", 1,
+                                   *self.schedule(f"0s {fault}"), *node("chatters", 0.05))
+                self.assertEqual({name for name, count in run.results["link-effects"].items() if count},
+                                 {"between-nodes", key})
 
     def test_a_few_tests_are_not_enough(self):
         run = self.hunt("-w", "unique-ids", "--kinds", "none", *node("chatters", 1), tests=2, status=2)
@@ -114,6 +136,7 @@ class Recovery(Search):
         run = self.hunt("--exact-node-count", 3, "--kinds", "cut", *RAFT, tests=12)
         self.assertGreater(run.results["checked_recovery"], 5)
         self.assertLess(run.results["time_scale"], 0.7)
+        self.assertEqual(run.results["indispensable_nodes"], [])
 
     def test_a_cluster_without_directories_need_not_recover_from_a_kill(self):
         run = self.hunt("--exact-node-count", 3, "--kinds", "kill", "--ignore", "empty-read,not-linearizable", *RAFT,
@@ -122,8 +145,27 @@ class Recovery(Search):
 
     def test_a_node_may_rely_on_its_services_in_a_workload_with_final_reads(self):
         run = self.hunt("-w", "g-counter", "--exact-node-count", 2, "--kinds", "loss",
-                        *python(WRONG_NODES / "right_node.py", "shared"), tests=60, seed=2)
+                        *python(WRONG_NODES / "right_node.py", "shared"), tests=60, seed=2, status=2)
+        self.assertFalse(run.results["found"])
         self.assertGreater(run.results["checked_recovery"], 0)
+
+    def test_a_store_with_shards_recovers(self):
+        for workload, shift in ("lin-kv", 0), ("lin-kv", 1), ("txn-list-append", 2):
+            with self.subTest(workload, shift=shift):
+                run = self.hunt("-w", workload, "--exact-node-count", 3, "--kinds", "pause", *node("has-shards", shift),
+                                tests=36)
+                self.assertGreater(run.results["checked_recovery"], 0)
+
+    def test_each_node_of_a_store_with_shards_is_asked_for_a_key_of_its_own(self):
+        for shift in range(3):
+            self.virtual("-w", "lin-kv", "--node-count", 3, "--concurrency", 6, "--allow-failures", "--time-limit", 1,
+                         "--seed", 1, "--expect-recovery", 60, "--serving-nodes", 3, *node("has-shards", shift))
+
+    def test_a_cluster_that_needs_every_node_gets_a_note(self):
+        flags = ["-w", "unique-ids", "--exact-node-count", 3, "--kinds", "none"]
+        run = self.hunt(*flags, *node("needs-all", 0.1), tests=26)
+        self.assertIn("note: The cluster tolerated no cut of a single node", run.said)
+        self.assertEqual(run.results["indispensable_nodes"], ["n0", "n1", "n2"])
 
     def test_nodes_that_all_send_beats_have_no_leader(self):
         run = self.hunt("-w", "unique-ids", "--exact-node-count", 3, "--kinds", "cut", *node("stops-for-good", 0.25),
@@ -144,6 +186,73 @@ class Recovery(Search):
         self.recover("returns", wait="30s")
         self.recover("returns", wait="10s", status=1)
         self.assertIn("only 3 nodes", self.recover(wait=1, serving=4, status=254).said)
+
+
+class Reads(Search):
+    FOREVER = 1e9
+
+    def crash(self, workload, *arguments, **options):
+        return self.hunt("-w", workload, "--exact-node-count", 1, "--kinds", "kill",
+                         *node("blocks-reads", "{node}", *arguments), tests=8, **options)
+
+    def test_data_that_stays_unreadable_is_a_failure_in_each_workload(self):
+        for workload, *arguments in (("g-set",), ("g-set", "silently"), ("g-counter", "counter"), ("lin-kv",),
+                                     ("lin-kv", "silently"), ("txn-list-append",)):
+            with self.subTest(workload, arguments=arguments):
+                run = self.crash(workload, self.FOREVER, *arguments, status=1)
+                self.assertEqual(self.assert_one_verdict(run), ["unreadable-data"])
+
+    def test_data_that_becomes_readable_within_the_time_of_a_recovery_passes(self):
+        for workload in "g-set", "lin-kv":
+            with self.subTest(workload):
+                self.assertEqual(self.crash(workload, 50).results["undecided"], 0)
+
+    def test_a_test_without_that_check_is_kept_and_named(self):
+        run = self.hunt("-w", "g-set", "--exact-node-count", 1, "--kinds", "drift", "--ignore", "unreadable-data",
+                        *node("stops-reading"), tests=8, status=2)
+        self.assertIn("The first test that could not read its data", run.said)
+        self.assertTrue(Path(run.results["stopped_run"], "report.html").exists())
+
+    def test_the_flags_say_how_many_nodes_must_answer_and_when(self):
+        def read(wait, reading, status):
+            return self.virtual("-w", "lin-kv", "--node-count", 2, "--concurrency", 4, "--time-limit", 1, "--seed", 1,
+                                "--allow-failures", *self.schedule("0s client 0 write 7 1", "0.5s kill n1"),
+                                "--expect-reads", wait, "--reading-nodes", reading,
+                                *node("blocks-reads", "{node}", 20), status=status)
+        self.assertEqual(read(10, 2, status=1).results["read-back"], {"valid": False, "reading-nodes": 1})
+        read(10, 1, status=0)
+        read(30, 2, status=0)
+        self.assertIn("only 2 nodes", read(10, 3, status=254).said)
+        self.assertIn("no read to repeat", self.virtual("-w", "unique-ids", "--expect-reads", 1, *node("chatters", 1),
+                                                        status=254).said)
+
+
+class Interrupts(Search):
+    def interrupt(self, when, *arguments):
+        """Interrupts a search once a file matches `when`. Returns its output, and checks its reports."""
+        command = [BRUIT, "hunt", "-w", "unique-ids", "--kinds", "none", "--tests", 100_000, "--jobs", 1, "--seed", 1,
+                   "--json", "result.json", "--junit", "result.xml", *arguments]
+        with subprocess.Popen(list(map(str, command)), cwd=self.directory, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True) as hunt:
+            while hunt.poll() is None and not any(self.directory.glob(when)):
+                time.sleep(0.01)
+            hunt.send_signal(signal.SIGTERM)
+            said = hunt.communicate()[0]
+        self.assertEqual(hunt.returncode, 2, said)
+        results = json.loads((self.directory / "result.json").read_text())
+        self.assertEqual((results["inconclusive"], results["interrupted"]), (True, True))
+        self.assertRegex((self.directory / "result.xml").read_text(), "<(error|skipped).*was interrupted")
+        self.assertNotRegex(said, "--for|--jobs")
+        return said
+
+    def test_no_report_of_an_interrupted_search_is_clean(self):
+        self.interrupt("store/hunt/*/??", "--node-count", 1, *node("chatters", 1))
+        self.assertFalse((self.directory / "store").exists())
+
+    def test_the_test_that_was_running_away_is_explained(self):
+        said = self.interrupt("many", "--exact-node-count", 3, "--event-limit", 10**9,
+                              *node("leaks-timers", 0.01, self.directory / "many"))
+        self.assertIn("messages of the type `beat`", said)
 
 
 class Budget(Search):

@@ -46,7 +46,10 @@ def beat():
 
 
 def leaks_timers(request):
-    """Each beat of a peer starts one more repeating timer."""
+    """Each beat of a peer starts one more repeating timer. A second argument names a file that it creates once it has
+    many."""
+    if len(timers) == 1500 and ARGUMENTS[1:]:
+        open(ARGUMENTS[1], "w").close()
     if request["body"]["type"] == "beat":
         return after(float(ARGUMENTS[0]), lambda: beat())
     reply(request, id=unique_id(request))
@@ -98,13 +101,52 @@ def stops_for_good(request):
         reply(request, id=unique_id(request))
 
 
+def needs_all(request):
+    """Refuses requests while it misses the beats of any peer."""
+    if request["body"]["type"] == "beat":
+        state[request["src"]] = time.monotonic()
+    elif any(time.monotonic() - state.get(peer, STARTED) > 1.5 * float(ARGUMENTS[0]) for peer in peers):
+        reply(request, type="error", code=11)
+    else:
+        reply(request, id=unique_id(request))
+
+
+def stops_reading(request):
+    """A set without a disk, which refuses reads from its fifth addition on."""
+    if request["body"]["type"] == "read" and len(state.get("set", [])) >= 5:
+        return reply(request, type="error", code=11)
+    reply(request, **apply(request["body"]))
+
+
+def has_shards(request):
+    """A correct store of keys, in which the key k belongs to the node k + ARGUMENTS[0], modulo the number of nodes."""
+    body = request["body"]
+    keys = [step[1] for step in body["txn"]] if "txn" in body else [body["key"]]
+    is_owner = all(me == f"n{(key + int(ARGUMENTS[0])) % (len(peers) + 1)}" for key in keys)
+    reply(request, **(apply(body) if is_owner else {"type": "error", "code": 11}))
+
+
+def blocks_reads(request):
+    """It syncs each change. After a restart it refuses reads for ARGUMENTS[1] seconds, or with `silently` ignores
+    them."""
+    body = request["body"]
+    is_read = body["type"] == "read" or any(step[0] == "r" for step in body.get("txn", []))
+    if is_read and "restarted" in state and time.monotonic() - STARTED < float(ARGUMENTS[1]):
+        return None if "silently" in ARGUMENTS else reply(request, type="error", code=11)
+    print(json.dumps(body), file=journal, flush=True)
+    os.fdatasync(journal)
+    reply(request, **apply(body))
+
+
 def apply(body):
     """Carries out a request of any workload with a disk, and returns the fields of its reply."""
     kind = body["type"]
     if kind == "generate":
         state["id"] = state.get("id", 0) + 1
         return {"id": [me, state["id"]]}
-    if kind == "add":
+    if "delta" in body:
+        state["sum"] = state.get("sum", 0) + body["delta"]
+    elif kind == "add":
         state.setdefault("set", []).append(body["element"])
     elif kind == "txn":
         for step in body["txn"]:
@@ -114,7 +156,7 @@ def apply(body):
                 step[2] = list(state.get(step[1], []))
         return {"txn": body["txn"]}
     elif "key" not in body:
-        return {"value": state.get("set", [])}
+        return {"value": state.get("sum", 0) if "counter" in ARGUMENTS else state.get("set", [])}
     elif kind == "write":
         state[body["key"]] = body["value"]
     elif body["key"] not in state:
@@ -161,6 +203,8 @@ def open_journal():
             identity.write("a node")
     elif not os.path.getsize("identity"):
         sys.exit("the file identity is empty")
+    else:
+        state["restarted"] = True
     file = open("journal", "a+")
     file.seek(0)
     for line in file:
@@ -202,13 +246,13 @@ def receive():
         me = request["dest"]
         peers = [node for node in request["body"]["node_ids"] if node != me]
         reply(request)
-        if handle in (leaks_timers, chatters, bursts, stops_for_good):
+        if handle in (leaks_timers, chatters, bursts, stops_for_good, needs_all):
             after(float(ARGUMENTS[0]), lambda: beat())
 
 
 handle = globals()[KIND.replace("-", "_")]
 state, waiting = {}, []
-journal = open_journal() if handle is commits_groups else None
+journal = open_journal() if handle in (commits_groups, blocks_reads) else None
 while True:
     if handle is leaks_quietly and timers and timers[0][0] <= time.monotonic():
         heapq.heappop(timers)[2]()

@@ -80,7 +80,8 @@ TEST(DrawCase, EveryLongTestHasTheOneKindThatWasAskedFor) {
       for (std::uint64_t number = 0; number < 60; ++number) {
         const HuntCase test = draw_case(plan, number);
         if (!test.time_scale) continue;
-        SearchCoverage().add(test, {}, progress);
+        SearchCoverage().add(test, {.why = {}, .folder = {}, .link_effects = {1, 1, 1, 1, 1, 1}},
+                             progress);
         EXPECT_NO_THROW(parse_scenario(schedule_of(test), {numbered_nodes(test.nodes), test.clients,
                                                            test.time_limit, workload}));
       }
@@ -106,6 +107,27 @@ TEST(DrawCase, ExpectsARecoveryOnlyFromFaultsThatHeal) {
       EXPECT_EQ(test.expected_recovery->serving_nodes, test.nodes == 3 ? 1U : 5U);
     }
   }
+}
+
+TEST(DrawCase, GivesThreeShortTestsInFourAFaultThatCanApply) {
+  for (const std::uint32_t nodes_most : {1U, 3U}) {
+    HuntPlan plan = every_fault(Workload::g_set);
+    plan.nodes_most = nodes_most;
+    plan.faults = {HuntFault::loss, HuntFault::cut, HuntFault::power_cut};
+    if (nodes_most == 1) plan.faults.push_back(HuntFault::freeze);
+    for (std::uint64_t number = 0; number < 100; ++number) {
+      EXPECT_EQ(draw_case(plan, number).scenario.faults.empty(), number % 4 == 0) << number;
+    }
+  }
+}
+
+TEST(SearchCoverage, DoesNotCountThePauseOfACrashedNode) {
+  HuntCase test;
+  test.scenario.faults = {{{}, Kill{0}}, {{}, Pause{0}}};
+  HuntProgress progress;
+  SearchCoverage().add(test, {}, progress);
+  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(HuntFault::kill)], 1U);
+  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(HuntFault::freeze)], 0U);
 }
 
 TEST(DrawCase, ASyncPrecedesEveryPowerCutHoweverTheTestIsShrunk) {

@@ -53,6 +53,7 @@ class InstantJobs final : public TestJobs {
                          .mistakes = mistakes ? mistakes(test) : std::set<std::string>(),
                          .folder = {},
                          .never_began = never_begin,
+                         .link_effects = {1, 1, 1, 1, 1, 1},
                          .load = asked_in(test)}});
     if (amend) amend(test, running_.back().outcome);
     ++started;
@@ -497,6 +498,107 @@ TEST(Hunt, IsInconclusiveIfTheTestsOfARequestedFaultHadNoVerdict) {
   EXPECT_THAT(
       hunt(requested, counted(100), jobs).progress.gaps,
       testing::ElementsAre(testing::StartsWith("No test with a verdict had the fault pause")));
+}
+
+TEST(Hunt, CountsAFaultOfLinksOnlyIfItMetAMessage) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.link_effects = {.delayed = 1}; };
+  HuntPlan requested = plan();
+  requested.faults = {HuntFault::loss, HuntFault::slow, HuntFault::freeze};
+  const HuntResult offered = hunt(requested, counted(100), jobs);
+  EXPECT_FALSE(offered.is_inconclusive());
+  EXPECT_EQ(offered.progress.with_fault[static_cast<std::size_t>(HuntFault::loss)], 0U);
+  requested.are_faults_requested = true;
+  EXPECT_THAT(hunt(requested, counted(100), jobs).progress.gaps,
+              testing::ElementsAre("The fault loss met a message in no test with a verdict. The "
+                                   "nodes sent nothing to each other."));
+}
+
+TEST(Hunt, MeasuresTheTimeScaleOfServersFirstAndDiscardsNoTest) {
+  std::vector<bool> are_probes;
+  InstantJobs jobs([&](const HuntCase& test) {
+    are_probes.push_back(test.is_probe);
+    return Kind::passed;
+  });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
+    outcome.successes = {{0, std::chrono::seconds(1)}};
+  };
+  HuntPlan servers = virtual_plan();
+  servers.sockets = servers.has_servers = true;
+  std::set<std::string_view> awaited;
+  const HuntProgress progress = hunt(servers, counted(40), jobs, [&](const HuntProgress& now) {
+                                  awaited.insert(now.awaited_test);
+                                }).progress;
+  EXPECT_TRUE(std::ranges::is_sorted(are_probes, std::greater()));
+  EXPECT_EQ(std::ranges::count(are_probes, false), 40);
+  EXPECT_FALSE(progress.has_restarted);
+  EXPECT_THAT(awaited, testing::IsSupersetOf({"a probe of the time scale", "a long test"}));
+}
+
+TEST(Hunt, NamesTheNodesWithoutWhichTheOthersAcceptNoChange) {
+  const auto indispensable = [](bool ends_early) {
+    InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
+    jobs.amend = [&](const HuntCase& test, TestOutcome& outcome) {
+      const bool lacks_n1 = test.is_probe && has<CutLinks>(test) &&
+                            std::get<CutLinks>(test.scenario.faults[0].fault).links.sources[0] == 1;
+      if (!lacks_n1) outcome.successes = {{0, std::chrono::milliseconds(1)}};
+      outcome.has_ended_early = lacks_n1 && ends_early;
+    };
+    return hunt(virtual_plan(), counted(40), jobs).progress.time_scale.value().indispensable_nodes;
+  };
+  EXPECT_THAT(indispensable(false), testing::ElementsAre(1));
+  EXPECT_THAT(indispensable(true), testing::IsEmpty());
+}
+
+TEST(Hunt, CutsARepeatableTestOffAfterItsFailureAndRerunsItTwice) {
+  constexpr std::chrono::milliseconds failure(3);
+  std::vector<HuntCase> tests;
+  InstantJobs jobs([&](const HuntCase& test) {
+    tests.push_back(test);
+    return size_of(test).operations > 3 ? Kind::failed : Kind::passed;
+  });
+  jobs.amend = [&](const HuntCase&, TestOutcome& outcome) {
+    outcome.is_repeatable = outcome.rules_out_slowness = true;
+    outcome.failed_at = failure;
+  };
+  jobs.places = 1;
+  HuntLimits limits = counted(1);
+  limits.shrinking_tests_max = 1;
+  const HuntFind find = hunt(plan(), limits, jobs).find.value();
+  EXPECT_GT(size_of(tests.front()).operations, 4U);
+  EXPECT_EQ(find.test.scenario.operations.value().back().at, failure);
+  EXPECT_EQ(std::pair(find.failed_again, find.repeated), std::pair(2U, 2U));
+  EXPECT_EQ(tests.size(), 4U);
+}
+
+TEST(Hunt, RerunsATestTenTimesIfItOnlySeemedRepeatable) {
+  std::uint64_t runs = 0;
+  InstantJobs jobs([&](const HuntCase&) { return ++runs == 3 ? Kind::passed : Kind::failed; });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
+    outcome.is_repeatable = outcome.rules_out_slowness = true;
+  };
+  HuntLimits limits = counted(1);
+  limits.shrinking_tests_max = 0;
+  const HuntFind find = hunt(plan(), limits, jobs).find.value();
+  EXPECT_EQ(std::pair(find.failed_again, find.repeated), std::pair(9U, 10U));
+}
+
+TEST(Hunt, IsInconclusiveIfItIsInterruptedAndKeepsAProbeThatRanAway) {
+  InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
+  HuntLimits limits = counted(1000);
+  limits.stop = [&] { return jobs.started >= 100; };
+  EXPECT_TRUE(hunt(plan(), limits, jobs).is_inconclusive());
+
+  jobs.started = 99;
+  jobs.waits_in_vain = 1;
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
+    outcome = {.why = "beats", .folder = "kept", .is_runaway = true};
+  };
+  HuntPlan servers = virtual_plan();
+  servers.has_servers = true;
+  const HuntResult result = hunt(servers, limits, jobs);
+  ASSERT_TRUE(result.has_stopped_test());
+  EXPECT_TRUE(result.progress.stopped->test.is_probe);
 }
 
 TEST(Hunt, OneRunawayAmongManyTestsMakesItInconclusive) {

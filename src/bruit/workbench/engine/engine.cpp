@@ -290,7 +290,7 @@ void Engine::prepare_read_back(Time now) {
 }
 
 void Engine::continue_read_back(Time now) {
-  if (finished() || read_back_->is_over()) return advance(now);
+  if (finished() || (read_back_->is_over() && clients_.idle())) return advance(now);
   queue_.push(read_back_->step(now), EventKind::phase, 0,
               static_cast<std::uint64_t>(Phase::read_back));
 }

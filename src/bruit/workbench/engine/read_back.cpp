@@ -7,6 +7,7 @@
 
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/edn_fields.h"
+#include "bruit/workbench/warnings/outages.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 
 namespace bruit::workbench {
@@ -91,18 +92,23 @@ bool ReadBack::is_over() {
     if (op.process.is_nemesis()) continue;
     Node& node = nodes_[cluster_of(options_).node_of(op.process)];
     node.last_entry = op.index;
+    if (op.type != OpType::invoke) node.owes_reply = node.asked_at && is_timeout(op.error);
     node.has_answered =
         node.has_answered || (read_of_key_ ? answers_read(op) : op.type == OpType::ok);
   }
-  return !has_failed() || std::ranges::all_of(nodes_, [this](const Node& node) {
-    return node.has_answered || node.asked_at >= wait_;
+  // A request can be lost just after the faults. Its node is asked again even if enough others have
+  // answered, because it would otherwise seem to have fallen silent.
+  const bool has_enough = !has_failed();
+  return std::ranges::all_of(nodes_, [&](const Node& node) {
+    return node.has_answered || node.asked_at >= wait_ || (has_enough && !node.owes_reply);
   });
 }
 
 // The first client of a node has the node's number.
 Time ReadBack::step(Time now) {
   const Duration elapsed = now - began_;
-  for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
+  const bool needs_requests = !is_over();
+  for (std::uint32_t index = 0; needs_requests && index < nodes_.size(); ++index) {
     Node& node = nodes_[index];
     if (node.has_answered || node.asked_at >= wait_) continue;
     const bool has_asked = read_of_key_ ? clients_.invoke_if_idle(index, *read_of_key_, now)

@@ -25,6 +25,7 @@ class ReadBack {
     bool has_answered = false;
     std::uint64_t last_entry = 0;      // Op::index of the latest entry of its reads
     std::optional<Duration> asked_at;  // by this check, since it began
+    bool owes_reply = false;           // the latest of those requests has timed out
   };
 
   // The options have `expected_reads`, and all clients are idle. `final_reads_from` is as in

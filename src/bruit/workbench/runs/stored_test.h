@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/engine/verdict.h"
-#include "bruit/workbench/faults/link_effects.h"
+#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
 
 namespace bruit::workbench {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "bruit/core/time.h"
-#include "bruit/workbench/faults/link_effects.h"
+#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
