@@ -72,8 +72,8 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   const workbench::HuntProgress& progress = hunt.result.progress;
   const bool is_inconclusive = hunt.result.is_inconclusive();
   const std::string_view outcome = hunt.result.was_interrupted ? "Interrupted; nothing found in"
-                                   : is_inconclusive ? "The search is inconclusive after"
-                                                     : "Nothing found in";
+                                   : is_inconclusive           ? "The search is inconclusive after"
+                                                               : "Nothing found in";
   say_to(out, "{} {}.\n{}", outcome, workbench::count_of(progress.runs, "run"),
          what_was_tried(hunt.result, hunt.plan, hunt.given) +
              describe_warnings(progress, hunt.given.is_strict));
@@ -143,9 +143,7 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
 
 }  // namespace
 
-bool HuntConclusion::keeps_run() const {
-  return result.find || result.has_stopped_test();
-}
+bool HuntConclusion::keeps_run() const { return result.find || result.has_stopped_test(); }
 
 int HuntConclusion::print(std::FILE* out) const {
   return result.find ? print_failure(*this, *result.find, out) : print_nothing_found(*this, out);

@@ -185,7 +185,7 @@ void HuntSearch::conclude() {
   if (is_repeating_) {
     progress_.why_unchecked = "the test that left virtual time did not finish in real time";
   } else if (lacks_real_time_verdicts()) {
-    progress_.why_unchecked = 
+    progress_.why_unchecked =
         "only " + count_of(verdicts_in_real_time_, "test") + " passed in real time. " + remedy;
   } else if (is_slow_to_start() && progress_.long_tests == 0) {
     progress_.why_unchecked = "the cluster needs long tests, and none ended. " + remedy;

@@ -40,7 +40,7 @@ class HuntShrinker {
   std::uint64_t runs_before_;
   std::vector<FailedTest> failed_;  // in the order in which they were found
   HuntCase best_;
-  bool is_cut_off_ = false;  // `best_` has ended shortly after its failure from the start
+  bool is_cut_off_ = false;        // `best_` has ended shortly after its failure from the start
   std::vector<HuntCase> guesses_;  // They are tried beside what the queue has.
   ShrinkQueue queue_;
 };

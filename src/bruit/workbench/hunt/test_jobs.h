@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
-#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
+#include "bruit/workbench/network/link_effects.h"
 
 namespace bruit::workbench {
 

@@ -45,8 +45,8 @@ std::optional<Trial> Trials::next() {
 std::vector<Trial> Trials::stop_running_tests() {
   give_up_order();
   jobs_.interrupt();
-  const auto end =
-      std::min(Clock::now() + limits_.last_tests / 3, limits_.deadline.value_or(Clock::time_point::max()));
+  const auto end = std::min(Clock::now() + limits_.last_tests / 3,
+                            limits_.deadline.value_or(Clock::time_point::max()));
   std::vector<Trial> stopped;
   while (pending_in_virtual_time() > 0 && Clock::now() < end) {
     if (std::optional<Trial> trial = next()) stopped.push_back(*std::move(trial));

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "bruit/workbench/engine/verdict.h"
-#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
+#include "bruit/workbench/network/link_effects.h"
 
 namespace bruit::workbench {
 

@@ -207,7 +207,8 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   if (outcome.mistakes.empty()) {
     const Verdict::Finding* const end = verdict.early_end();
     if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
-    if (can_read_back(test.workload) && !test.expected_reads) describe_unread_data(verdict, outcome);
+    if (can_read_back(test.workload) && !test.expected_reads)
+      describe_unread_data(verdict, outcome);
     describe_stop(verdict, outcome);
     if (outcome.is_runaway || outcome.has_unread_data ||
         (end != nullptr && end->kind == finding_kinds::interrupted)) {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "bruit/core/time.h"
-#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/history/edn.h"
+#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {

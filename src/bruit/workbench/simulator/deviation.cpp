@@ -408,14 +408,13 @@ std::string Deviations::describe(
             },
             [&](const LinksCut& cut) {
               const CutShape& shape = shapes_[cut.shape];
-              return fmt::format("{}{} for {}, from just before {} would arrive, at {}{}",
-                                 shape.what, shape.isolates_node ? "" : " is cut",
-                                 text_of(cut.lasts), name(cut.first_lost),
-                                 text_of(deviation.at + just),
-                                 shape.heals.empty()
-                                     ? ""
-                                     : fmt::format("; {} heals first, the rest {} later",
-                                                   shape.heals, text_of(rest_heals_after)));
+              return fmt::format(
+                  "{}{} for {}, from just before {} would arrive, at {}{}", shape.what,
+                  shape.isolates_node ? "" : " is cut", text_of(cut.lasts), name(cut.first_lost),
+                  text_of(deviation.at + just),
+                  shape.heals.empty() ? ""
+                                      : fmt::format("; {} heals first, the rest {} later",
+                                                    shape.heals, text_of(rest_heals_after)));
             },
             [&](const NodeDies& death) {
               return fmt::format("n{} is killed {}{}, and restarts {}", death.moment.node,

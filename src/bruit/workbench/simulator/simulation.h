@@ -10,12 +10,12 @@
 #include <string_view>
 
 #include "bruit/core/strategy_options.h"
-#include "bruit/workbench/simulator/invariants/invariants.h"
 #include "bruit/workbench/check/validity.h"
 #include "bruit/workbench/engine/engine.h"
 #include "bruit/workbench/engine/verdict.h"
-#include "bruit/workbench/simulator/in_process_host.h"
 #include "bruit/workbench/options/options.h"
+#include "bruit/workbench/simulator/in_process_host.h"
+#include "bruit/workbench/simulator/invariants/invariants.h"
 
 namespace bruit::workbench {
 

@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "bruit/workbench/faults/fault_state.h"
-#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/faults/message_fates.h"
+#include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/trace/event_log.h"
 
 namespace bruit::workbench {

@@ -258,8 +258,7 @@ class Writer {
     const Slot& slot = logs_.log(key_id)[index];
     add("  Key {}, offset {}:", key(key_id), slot.offset);
     for (const MessageId message : slot.messages) {
-      add("    {} saw message {} there.", op(first_sighting(message, slot.offset)),
-          value(message));
+      add("    {} saw message {} there.", op(first_sighting(message, slot.offset)), value(message));
     }
   }
   OpId first_sighting(MessageId message, std::int64_t offset) const {

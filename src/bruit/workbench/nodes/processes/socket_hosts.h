@@ -11,8 +11,8 @@
 
 #include "bruit/platform/sandbox.h"
 #include "bruit/workbench/basics/random.h"
-#include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/network/link_effects.h"
+#include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
 #include "bruit/workbench/nodes/processes/traffic_log.h"
 
