@@ -16,7 +16,7 @@ file(GLOB rooms CONFIGURE_DEPENDS
   "${source}/workbench/engine/*.cpp" "${source}/workbench/warnings/*.cpp" "${source}/workbench/trace/*.cpp")
 file(GLOB_RECURSE invariants CONFIGURE_DEPENDS "${source}/workbench/simulator/invariants/*.cpp")
 list(FILTER rooms EXCLUDE REGEX
-  "/(library_host|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|verdict|judge|named_operation|timed_log|headline|stale_cause)\\.cpp$")
+  "/(library_host|lines|parallel|store|run_settings|compressed_input|txn_.*|trace_detection|trace_reader|trace_writer|body_writer|packet_printer|timed_log|headline|stale_cause)\\.cpp$")
 add_executable(bruit ${core} ${rooms} ${invariants}
   module.cpp members.cpp workloads.cpp boost_json.cpp "${source}/workbench/simulator/members/cluster_options.cpp"
   "${source}/maelstrom/numbers/decimal.cpp" "${source}/maelstrom/errors.cpp" "${source}/maelstrom/json.cpp"
@@ -28,6 +28,7 @@ add_executable(bruit ${core} ${rooms} ${invariants}
   "${source}/workbench/check/stats.cpp" "${source}/workbench/check/set/set_full.cpp"
   "${source}/workbench/check/set/set_reasons.cpp" "${source}/workbench/check/set/mistaken_kind.cpp"
   "${source}/workbench/check/objects/echo.cpp" "${source}/workbench/check/objects/unique_ids.cpp"
+  "${source}/workbench/warnings/programs/client_calls.cpp"
   "${source}/workbench/workloads/broadcast.cpp" "${source}/workbench/workloads/workload_rules.cpp")
 set_target_properties(bruit PROPERTIES SUFFIX .wasm UNITY_BUILD ON)
 include("${source}/../../cmake/BruitUnite.cmake")

@@ -4,6 +4,9 @@
 #include "bruit/workbench/workloads/workloads.h"
 
 #include "bruit/core/check.h"
+#include "bruit/workbench/check/model_remark.h"
+#include "bruit/workbench/check/register/empty_read.h"
+#include "bruit/workbench/check/set/set_reasons.h"
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/workloads/broadcast.h"
 
@@ -14,12 +17,28 @@ std::unique_ptr<WorkloadRules> make_workload(const TestOptions& options, Element
   return std::make_unique<BroadcastRules>(elements);
 }
 
-CheckResult check_history(Workload, const History&, std::string_view) {
+// The page shows no map of results.
+CheckResult check_history(Workload, const History& history, std::string_view) {
+  CheckResult result;
+  result.validity = result.set_full.emplace(check_set_full(history)).validity;
+  return result;
+}
+
+// A value that is missing from a set may still arrive.
+CheckResult find_proofs(Workload, const History&, std::string_view) { return {}; }
+
+Sentences reasons_of(Workload, const CheckResult& result, const History& history,
+                     const Speakers& speakers) {
+  return set_reasons(*result.set_full, history, speakers);
+}
+
+// The judge calls the next two only for other workloads.
+std::string remark_on_models(std::string_view) {
   BRUIT_CHECK(false);
   return {};
 }
 
-Sentences reasons_of(Workload, const CheckResult&, const History&, const Speakers&) {
+std::optional<std::string> describe_empty_read(const History&, const Speakers&) {
   BRUIT_CHECK(false);
   return {};
 }
