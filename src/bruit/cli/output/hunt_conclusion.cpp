@@ -1,5 +1,7 @@
 #include "bruit/cli/output/hunt_conclusion.h"
 
+#include <fmt/format.h>
+
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -61,24 +63,30 @@ KeptRun keep_run(const HuntConclusion& hunt, const workbench::HuntCase& test, co
   return {command, workbench::report::write_report(run)};
 }
 
+std::string_view describe_stop(const workbench::TestOutcome& stopped) {
+  if (stopped.is_runaway) return "ran away";
+  return stopped.has_unread_data ? "could not read its data" : "was stopped";
+}
+
 int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   const workbench::HuntProgress& progress = hunt.result.progress;
   const bool is_inconclusive = hunt.result.is_inconclusive();
-  const std::string_view outcome = hunt.was_interrupted ? "Interrupted; nothing found in"
-                                   : is_inconclusive    ? "The search is inconclusive after"
-                                                        : "Nothing found in";
+  const std::string_view outcome = hunt.result.was_interrupted ? "Interrupted; nothing found in"
+                                   : is_inconclusive           ? "The search is inconclusive after"
+                                                               : "Nothing found in";
   say_to(out, "{} {}.\n{}", outcome, workbench::count_of(progress.runs, "run"),
-         what_was_tried(progress, hunt.plan) + describe_warnings(progress, hunt.is_strict));
+         what_was_tried(hunt.result, hunt.plan, hunt.given) +
+             describe_warnings(progress, hunt.given.is_strict));
   if (hunt.keeps_run()) {
     const auto& [test, stopped] = *progress.stopped;
     const KeptRun kept = keep_run(hunt, test, stopped.folder);
     say_to(out,
            "\nThe first test that {} has {}.\n{}\nThis command runs it again:\n\n  "
            "{}\n\nReport: {}\n",
-           stopped.is_runaway ? "ran away" : "was stopped", in_words(workbench::size_of(test)),
+           describe_stop(stopped), in_words(workbench::size_of(test)),
            workbench::capitalised(stopped.why), kept.command, kept.report.string());
   }
-  return is_inconclusive || hunt.was_interrupted ? exit_unknown : exit_valid;
+  return is_inconclusive ? exit_unknown : exit_valid;
 }
 
 int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, std::FILE* out) {
@@ -111,10 +119,12 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
            "wrong, or needed more than {} to recover.\n",
            core::format_duration(find.test.recovery));
   }
-  if (hunt.result.progress.is_shrinking_cut_short && hunt.was_shrinking_wanted) {
+  if (hunt.result.progress.is_shrinking_cut_short && hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was cut short, so a smaller test may fail too.{}\n",
-           hunt.was_interrupted ? "" : " To let it go on, raise --shrink-for or --shrink-tests.");
-  } else if (!hunt.was_shrinking_wanted) {
+           hunt.result.was_interrupted
+               ? ""
+               : fmt::format(" To let it go on, raise {}.", hunt.given.shrinking_bounds));
+  } else if (!hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
   say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n", describe_conditions(find.test),
@@ -133,9 +143,7 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
 
 }  // namespace
 
-bool HuntConclusion::keeps_run() const {
-  return result.find || (result.progress.stopped && (result.is_inconclusive() || was_interrupted));
-}
+bool HuntConclusion::keeps_run() const { return result.find || result.has_stopped_test(); }
 
 int HuntConclusion::print(std::FILE* out) const {
   return result.find ? print_failure(*this, *result.find, out) : print_nothing_found(*this, out);

@@ -1,6 +1,7 @@
 #include "bruit/cli/output/hunt_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -13,6 +14,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/conditions.h"
+#include "bruit/workbench/hunt/coverage.h"
 
 namespace bruit::cli {
 namespace {
@@ -79,13 +81,21 @@ std::string enumerate_all(const std::vector<std::string>& items, std::string_vie
 std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   std::vector<std::string> untried;
+  std::vector<std::string> idle;
   for (const HuntFault fault : workbench::all_hunt_faults) {
-    const std::uint64_t count = progress.with_fault[static_cast<std::size_t>(fault)];
-    if (count > 0) text += fmt::format(", {} with {}", count, help_name_of(fault));
-    if (count == 0 && plan.allows(fault)) untried.push_back(help_name_of(fault));
+    const auto index = static_cast<std::size_t>(fault);
+    if (progress.with_fault[index] > 0) {
+      text += fmt::format(", {} with {}", progress.with_fault[index], help_name_of(fault));
+    } else if (plan.allows(fault) && !plan.are_faults_requested) {
+      const bool was_idle = progress.with_idle_fault[index] > 0 && acts_on_messages(fault);
+      (was_idle ? idle : untried).push_back(help_name_of(fault));
+    }
   }
-  if (untried.empty() || plan.are_faults_requested) return text + ".\n";
-  return fmt::format("{}.\nNo test had {}.\n", text, enumerate_all(untried, "or"));
+  text += ".\n";
+  if (!untried.empty()) text += fmt::format("No test had {}.\n", enumerate_all(untried, "or"));
+  if (idle.empty()) return text;
+  return text + fmt::format("No {} met the fault {}.\n", plan.sockets ? "packet" : "message",
+                            enumerate_all(idle, "or"));
 }
 
 std::string describe_aims(const HuntProgress& progress) {
@@ -97,6 +107,38 @@ std::string describe_aims(const HuntProgress& progress) {
     if (count > 0) text += fmt::format("{} {}.\n", workbench::count_of(count, "test"), what);
   }
   return text;
+}
+
+std::vector<std::string> indispensable_nodes_of(const workbench::TimeScale& scale) {
+  const std::vector<std::string> all = workbench::numbered_nodes(workbench::probe_nodes);
+  std::vector<std::string> names;
+  for (const std::uint32_t node : scale.indispensable_nodes) names.push_back(all[node]);
+  return names;
+}
+
+// A cluster that stops during a cut does nothing wrong in that time, so its tests pass.
+std::string describe_intolerance(const workbench::TimeScale& scale) {
+  const std::vector<std::string> names = indispensable_nodes_of(scale);
+  if (names.empty()) return {};
+  const bool are_all = names.size() == workbench::probe_nodes;
+  return fmt::format(
+      "note: The cluster {}: while {} was cut off, the other nodes accepted no change for {}. That "
+      "is a bug only if it promises to stay available.\n",
+      are_all ? "tolerated no cut of a single node" : "did not tolerate every cut of a single node",
+      are_all ? fmt::format("any one of {} nodes", names.size()) : enumerate_all(names, "or"),
+      core::format_duration(workbench::probe_time_max));
+}
+
+std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFlagsGiven& given) {
+  if (plan.challenge || plan.sockets || plan.allows(HuntFault::kill) ||
+      plan.allows(HuntFault::power_cut)) {
+    return {};
+  }
+  return fmt::format(
+      "No node was killed. If the program stores its state, test that with --kinds kill.{}\n",
+      given.has_program && !plan.has_directories
+          ? " An argument {node} gives each node a directory for it."
+          : "");
 }
 
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
@@ -205,10 +247,15 @@ std::string describe_time(const HuntProgress& progress) {
                      progress.with_real_threads);
 }
 
-std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
+std::string what_was_tried(const workbench::HuntResult& result, const workbench::HuntPlan& plan,
+                           const HuntFlagsGiven& given) {
+  const HuntProgress& progress = result.progress;
   if (progress.runs == 0) {
-    return "No test finished, because the machine is busy or the nodes are slow. Try a longer "
-           "--for, or --jobs 1.\n";
+    if (result.was_interrupted) return "No test had finished.\n";
+    return fmt::format(
+        "No test finished, because the machine is busy or the nodes are slow. Try a longer "
+        "--for{}.\n",
+        given.has_one_job ? "" : ", or --jobs 1");
   }
   const std::string why = progress.why_undecided.substr(0, progress.why_undecided.find('\n'));
   if (progress.never_began == progress.runs) {
@@ -222,11 +269,18 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
                         core::format_duration(progress.time_scale->unit),
                         workbench::count_of(progress.long_tests, "test") +
                             (progress.long_tests == 1 ? " was" : " were"));
+    text += describe_intolerance(*progress.time_scale);
   }
   text += describe_aims(progress) + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
                         why.empty() ? "." : ". For example: ", why);
+  }
+  if (progress.with_unread_data > 0) {
+    text += fmt::format(
+        "The last reads of {} failed. That is no finding after a fault of clocks, after a crash of "
+        "a node without a directory, in a challenge or outside virtual time.\n",
+        workbench::count_of(progress.with_unread_data, "test"));
   }
   if (progress.runs <= 2 * progress.undecided) {
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
@@ -244,13 +298,21 @@ std::string what_was_tried(const HuntProgress& progress, const workbench::HuntPl
         "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  if (!plan.challenge && !plan.sockets && !plan.allows(HuntFault::kill) &&
-      !plan.allows(HuntFault::power_cut)) {
-    text +=
-        "No node was killed. If the program stores its state, test that with --kinds kill. An "
-        "argument {node} gives each node a directory for it.\n";
+  return text + describe_missing_kills(plan, given);
+}
+
+std::string describe_doubt(const workbench::HuntResult& result) {
+  const HuntProgress& progress = result.progress;
+  if (result.was_interrupted) {
+    const std::string text =
+        "the search was interrupted after " + workbench::count_of(progress.runs, "run");
+    return progress.stopped ? text + "\n" + progress.stopped->outcome.why : text;
   }
-  return text;
+  if (progress.runs == 0) return "no test finished";
+  if (progress.runs == progress.undecided) return "every run was inconclusive";
+  if (!progress.why_unchecked.empty()) return progress.why_unchecked;
+  if (!progress.gaps.empty()) return fmt::to_string(fmt::join(progress.gaps, "\n"));
+  return fmt::format("{} of {} runs were inconclusive", progress.undecided, progress.runs);
 }
 
 std::string describe_warnings(const HuntProgress& progress, bool is_strict) {
@@ -269,8 +331,10 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                               const workbench::HuntPlan& plan) {
   const HuntProgress& progress = result.progress;
   boost::json::object faults;
+  boost::json::object idle_faults;
   for (const HuntFault fault : workbench::all_hunt_faults) {
     faults[to_string(fault)] = progress.with_fault[static_cast<std::size_t>(fault)];
+    idle_faults[to_string(fault)] = progress.with_idle_fault[static_cast<std::size_t>(fault)];
   }
   boost::json::object messages;
   for (const auto& entry : progress.fates) {
@@ -291,20 +355,25 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
                             {"messages", std::move(messages)},
                             {"seconds", seconds_of(progress, HuntProgress::Phase::search)},
                             {"found", result.find.has_value()}};
+  whole["with_idle_fault"] = std::move(idle_faults);
   whole["long_tests"] = progress.long_tests;
   whole["checked_recovery"] = progress.checked_recovery;
   whole["aimed_crashes"] = progress.aimed_crashes;
   whole["crossing_tests"] = progress.crossing_tests;
   whole["runaways"] = progress.runaways;
+  whole["with_unread_data"] = progress.with_unread_data;
   whole["gaps"] = boost::json::array(progress.gaps.begin(), progress.gaps.end());
   whole["ignored"] = boost::json::object(progress.ignored.begin(), progress.ignored.end());
-  if (progress.stopped && !result.find && result.is_inconclusive()) {
+  if (result.has_stopped_test()) {
     whole["stopped_run"] = progress.stopped->outcome.folder.string();
   }
   if (progress.time_scale) {
     whole["time_scale"] = std::chrono::duration<double>(progress.time_scale->unit).count();
+    const std::vector<std::string> names = indispensable_nodes_of(*progress.time_scale);
+    whole["indispensable_nodes"] = boost::json::array(names.begin(), names.end());
   }
   whole["inconclusive"] = result.find ? result.find->is_doubtful : result.is_inconclusive();
+  whole["interrupted"] = result.was_interrupted;
   boost::json::object warnings;
   for (const auto& entry : progress.warnings) {
     warnings[entry.first] =

@@ -16,7 +16,6 @@
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/check/txn/anomaly.h"
 #include "bruit/workbench/history/cluster.h"
-#include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::workbench {
 namespace {
@@ -41,7 +40,7 @@ std::vector<std::string> kinds_of_violation(Workload workload, const CheckResult
     case Workload::txn_rw_register:
       break;
   }
-  std::vector<std::string> kinds = mistakes_in(result.map);
+  std::vector<std::string> kinds = result.anomalies;
   std::ranges::stable_partition(kinds,
                                 [&](const auto& kind) { return kind == result.example.anomaly(); });
   if (kinds.empty()) kinds.emplace_back("empty-transaction-graph");
@@ -54,11 +53,7 @@ bool may_be_slowness(std::string_view kind, Workload workload, const CheckResult
   if (kind != finding_kinds::wrong_sum) {
     return kind == finding_kinds::lost_value || kind == "unseen" || kind == "lost-write";
   }
-  const auto intervals = edn_items(result.map.at("acceptable"));
-  if (workload != Workload::g_counter || intervals.empty()) return true;
-  const std::int64_t highest = edn_integer(&edn_items(&intervals.back()).back());
-  return std::ranges::none_of(edn_items(result.map.at("final-reads")),
-                              [highest](const Edn& sum) { return edn_integer(&sum) > highest; });
+  return workload != Workload::g_counter || !result.exceeds_every_sum;
 }
 
 // These warnings rest on the run as a whole, so later operations could undo them.
@@ -78,12 +73,14 @@ class Judge {
     } else {
       const std::vector<Futility> futile =
           futile_operations(evidence_.checked.stats, evidence_.history, speakers_);
-      judge_successes(futile, /*by_chance=*/false);
+      const bool is_due_to_outages = doubt_outages(futile);
+      if (!is_due_to_outages) judge_successes(futile, /*by_chance=*/false);
       judge_history();
       if (evidence_.recovery != nullptr) judge_recovery(*evidence_.recovery);
+      if (evidence_.read_back != nullptr) judge_read_back(*evidence_.read_back);
       judge_availability();
       judge_invariants();
-      judge_successes(futile, /*by_chance=*/true);
+      if (!is_due_to_outages) judge_successes(futile, /*by_chance=*/true);
       note_unchecked_operations();
     }
     judge_conduct();
@@ -122,6 +119,34 @@ class Judge {
            });
   }
 
+  bool do_outages_explain(const Futility& futility) const {
+    return explain_failures(evidence_.outages, futility.f, evidence_.history, cluster_of(options_));
+  }
+
+  // Returns whether the policy excuses all of `futile`, because the test's own faults explain it.
+  bool doubt_outages(const std::vector<Futility>& futile) {
+    const auto is_explained = [this](const Futility& each) { return do_outages_explain(each); };
+    if (!policy_.excuses_bad_luck || futile.empty() || !std::ranges::all_of(futile, is_explained)) {
+      return false;
+    }
+    add(finding_kinds::no_success, Severity::doubt,
+        {fmt::format(
+            "No `{}` succeeded, because the nodes that received it were killed or paused{}.",
+            futile.front().f,
+            options_.may_have_journals() ? ", or could not write to their disks" : "")});
+    return true;
+  }
+
+  Severity severity_of(const std::vector<Futility>& futile, bool by_chance) const {
+    if (policy_.requires_proof && by_chance &&
+        (evidence_.checked.stats.all.ok > 0 || are_refusals_right(futile))) {
+      return Severity::note;
+    }
+    const bool is_bad_luck =
+        policy_.excuses_bad_luck && std::ranges::all_of(futile, &Futility::may_be_chance);
+    return is_bad_luck ? Severity::doubt : without_proof();
+  }
+
   // What is certainly wrong is reported first, and what may be chance last.
   void judge_successes(const std::vector<Futility>& futile, bool by_chance) {
     const StatsResult& stats = evidence_.checked.stats;
@@ -131,17 +156,20 @@ class Judge {
     for (const Futility& each : futile) {
       if (each.may_be_chance != by_chance) continue;
       Sentences text{each.text};
-      if (explain_failures(evidence_.outages, each.f, evidence_.history, cluster_of(options_))) {
+      if (by_chance && policy_.requires_proof) {
+        text.emplace_back(advice_on_chance);  // A search quotes only the first sentence.
+      } else if (by_chance) {
+        text.front() += fmt::format(" {}", advice_on_chance);
+      }
+      if (do_outages_explain(each)) {
         text.push_back(fmt::format(
             "An injected fault had killed or paused every node that was sent `{}`{}, so these "
             "failures do not indicate a bug.",
             each.f, evidence_.outages.of_disks.empty() ? "" : ", or corrupted its disk"));
       }
-      const bool is_excused =
-          policy_.requires_proof && by_chance && (stats.all.ok > 0 || are_refusals_right(futile));
       const Citation example{.index = each.example};
-      add(finding_kinds::no_success, is_excused ? Severity::note : without_proof(), std::move(text))
-          .operations = named({&example, 1});
+      add(finding_kinds::no_success, severity_of(futile, by_chance), std::move(text)).operations =
+          named({&example, 1});
     }
   }
 
@@ -149,19 +177,30 @@ class Judge {
   bool judge_proofs() {
     const CheckResult proofs =
         find_proofs(options_.workload, evidence_.history, options_.consistency_models);
-    if (proofs.validity != Validity::invalid || judged_nothing(proofs.map)) return false;
+    if (proofs.validity != Validity::invalid || proofs.lacks_dependencies) return false;
     add_history_findings(proofs, Severity::violation);
     return true;
+  }
+
+  bool is_excused_loss(ElementId element) const {
+    return policy_.excuses_unavoidable_losses && evidence_.is_unavoidable_loss(element);
+  }
+
+  // If the policy excuses every loss, the invariants have still seen whether the nodes agreed.
+  void judge_lost_values(CheckResult result) {
+    std::erase_if(result.set_full->lost, [this](ElementId lost) { return is_excused_loss(lost); });
+    if (!result.set_full->lost.empty()) add_history_findings(result, Severity::violation);
   }
 
   void judge_history() {
     const CheckResult& result = evidence_.checked.workload;
     if (result.validity == Validity::valid) return;
+    if (result.set_full && !result.set_full->lost.empty()) return judge_lost_values(result);
     if (result.validity == Validity::unknown) {
-      add("unchecked-history", Severity::doubt,
+      add(finding_kinds::unchecked_history, Severity::doubt,
           reasons_of(options_.workload, result, evidence_.history, speakers_));
-    } else if (judged_nothing(result.map)) {
-      add_history_findings(result, without_proof());
+    } else if (result.lacks_dependencies) {
+      add_history_findings(result, policy_.excuses_bad_luck ? Severity::doubt : without_proof());
     } else if (options_.workload == Workload::echo && policy_.requires_proof &&
                evidence_.has_faults) {
       // A node that the test killed or paused could not reply.
@@ -227,6 +266,30 @@ class Judge {
     finding.time = heal;
   }
 
+  void judge_read_back(const ReadBack& check) {
+    if (!check.has_failed()) return;
+    std::vector<std::string> silent;
+    std::vector<Citation> cited;
+    for (std::size_t node = 0; node < check.nodes().size(); ++node) {
+      if (check.nodes()[node].has_answered) continue;
+      silent.push_back(options_.nodes[node]);
+      cited.push_back({.index = check.nodes()[node].last_entry});
+    }
+    const Duration began = check.began() - evidence_.load_began;
+    Verdict::Finding& finding = add(
+        finding_kinds::unreadable_data, Severity::violation,
+        {fmt::format("Acknowledged data cannot be read: no fault was active {}, and {} later {} "
+                     "had still answered no read.",
+                     at_time(began), core::format_duration(*options_.expected_reads),
+                     enumerate(silent)),
+         fmt::format("The last read on {} ended with {}.", silent.front(),
+                     excerpt(to_string(evidence_.history.ops[cited.front().index].error))),
+         fmt::format("The test expects {} to answer, and {} did.",
+                     count_of(options_.reading_nodes, "node"), check.reading())});
+    finding.operations = named(cited);
+    finding.time = began;
+  }
+
   void judge_availability() {
     const CheckerResults& checked = evidence_.checked;
     if (checked.availability.validity == Validity::valid) return;
@@ -253,9 +316,22 @@ class Judge {
     add("broken-invariant", Severity::violation, std::move(text)).time = broken.front().at;
   }
 
+  // The checker of sets is content with the reads during the load.
+  bool is_final_set_unread() const {
+    if (!evidence_.checked.workload.set_full || !evidence_.final_reads_from) return false;
+    const std::span<const Op> ops = evidence_.history.ops;
+    const auto is_ok = [](const Op& op) { return op.type == OpType::ok; };
+    return std::ranges::none_of(ops.subspan(*evidence_.final_reads_from), is_ok) &&
+           std::ranges::any_of(ops, [&](const Op& op) { return is_ok(op) && is_addition(op); });
+  }
+
   void note_unchecked_operations() {
     if (was_nothing_compared(options_.workload, evidence_.history)) {
-      add("no-final-read", Severity::note, {"No final read succeeded, so no sum was compared."});
+      add(finding_kinds::no_final_read, Severity::note,
+          {"No final read succeeded, so no sum was compared."});
+    } else if (is_final_set_unread()) {
+      add(finding_kinds::no_final_read, Severity::note,
+          {"No final read succeeded, so nothing shows that the nodes have kept their values."});
     }
     for (const auto& [f, counts] : evidence_.checked.stats.by_f) {
       if (counts.ok > 0 || !policy_.allows_failures) continue;
@@ -304,6 +380,9 @@ class Judge {
   void add_loss_on_one_node(const KindOfFinding& kind) {
     if (evidence_.early_end || verdict_.find(finding_kinds::lost_value) != nullptr) return;
     const History& history = evidence_.history;
+    for (ElementId element = 0; element < history.elements.size(); ++element) {
+      if (history.elements.text(element) == kind.example && is_excused_loss(element)) return;
+    }
     const std::uint32_t node = kind.nodes.front();
     std::vector<Citation> cited;
     const auto cite_first = [&](const auto& matches) {
@@ -377,13 +456,33 @@ Policy policy_of(const TestOptions& options) {
   return policy;
 }
 
+CheckerResults check_run(const Engine& engine) {
+  const TestOptions& options = engine.options();
+  CheckerResults checked = check_workload(options.workload, engine.history(), engine.net(),
+                                          options.availability, options.consistency_models);
+  checked.stats.allows_failures = options.allows_failures;
+  return checked;
+}
+
+Evidence evidence_of(const Engine& engine, const CheckerResults& checked) {
+  return {.options = engine.options(),
+          .history = engine.history(),
+          .checked = checked,
+          .early_end = engine.early_end(),
+          .load_began = engine.started_at(),
+          .recovery = engine.recovery_check() ? &*engine.recovery_check() : nullptr,
+          .read_back = engine.read_back() ? &*engine.read_back() : nullptr,
+          .final_reads_from = engine.final_reads_from(),
+          .has_faults = !engine.scenario().faults.empty()};
+}
+
 std::vector<std::string> violation_kind_names() {
   namespace kinds = finding_kinds;
   std::vector<std::string> names = breach_names();
   for (const std::string_view kind :
        {kinds::lost_value, kinds::wrong_echo, kinds::duplicate_id, kinds::wrong_sum,
-        kinds::not_linearizable, kinds::no_success, kinds::no_recovery, kinds::unavailable,
-        kinds::node_failure, kinds::start_timeout}) {
+        kinds::not_linearizable, kinds::no_success, kinds::no_recovery, kinds::unreadable_data,
+        kinds::unavailable, kinds::node_failure, kinds::start_timeout}) {
     names.emplace_back(kind);
   }
   for (std::size_t i = 0; i < txn::anomaly_count; ++i) {

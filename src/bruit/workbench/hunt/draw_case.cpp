@@ -11,7 +11,6 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/draw_faults.h"
 
@@ -54,9 +53,6 @@ constexpr std::array frequent_settings{HuntFault::preempt, HuntFault::doubled, H
 constexpr std::array frequent_events{HuntFault::cut, HuntFault::hold, HuntFault::kill,
                                      HuntFault::power_cut};
 constexpr double other_kind_share = 0.2;  // of the long tests
-// A correct node with an unlimited backoff needs about as long to recover as its faults lasted.
-constexpr int recovery_units = 100;
-constexpr Duration recovery_wait_min = seconds(60);
 
 HuntTime time_of_test(const HuntPlan& plan, std::uint64_t number) {
   if (!plan.virtual_time) return HuntTime::usual;
@@ -88,9 +84,11 @@ class ShortDrawing {
     test_ = blank_case(plan_, plan_.has_fixed_node_count ? plan_.nodes_most : draw_nodes());
     test_.seed = seed;
     test_.time = time_of_test(plan_, number_);
-    if (plan_.time_scale && plan_.time_scale->needs_warm_up()) {
-      test_.warm_up = 2 * plan_.time_scale->unit;
+    // If every kind of the plan needs a link, a test that is to have faults gets a second node.
+    if (test_.nodes == 1 && !is_calm() && applicable_faults(plan_, test_).empty()) {
+      test_.nodes = std::min(2U, plan_.nodes_most);
     }
+    test_.warm_up = short_warm_up(plan_);
     test_.clients = test_.nodes * draw_clients();
     // What nobody else touches does not break.
     if (has_keys(plan_.workload)) test_.keys = pick_from(random_, {1U, 2U, test_.keys});
@@ -100,14 +98,17 @@ class ShortDrawing {
     // An outage that outlasts a node's patience is affordable only in virtual time.
     FaultGenerator faults(plan_, test_, random_,
                           test_.time == HuntTime::virtual_time && number_ >= more_faults_after);
-    for (std::uint64_t left = draw_fault_count(); left > 0; --left) {
-      faults.add(pick_from(random_, plan_.faults));
+    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    for (std::uint64_t left = kinds.empty() ? 0 : draw_fault_count(); left > 0; --left) {
+      faults.add(pick_from(random_, kinds));
     }
     sort_by(test_.scenario.faults, &TimedFault::at);
     return std::move(test_);
   }
 
  private:
+  bool is_calm() const { return plan_.faults.empty() || number_ % calm_every == 0; }
+
   void use_cluster_of(const TestOptions& challenge) {
     test_.nodes = static_cast<std::uint32_t>(challenge.nodes.size());
     test_.clients = challenge.concurrency;
@@ -139,7 +140,7 @@ class ShortDrawing {
   }
 
   std::uint64_t draw_fault_count() {
-    if (plan_.faults.empty() || number_ % calm_every == 0) return 0;
+    if (is_calm()) return 0;
     return 1 + random_.below(std::min(most_faults, 1 + number_ / more_faults_after));
   }
 
@@ -230,15 +231,16 @@ class LongDrawing {
 
   // The fewer kinds a plan has, the more tests have each. No test stays without a fault by chance.
   void add_other_kinds() {
-    if (plan_.faults.empty()) return;
-    const double share = std::max(other_kind_share, 1.0 / static_cast<double>(plan_.faults.size()));
-    for (const HuntFault kind : plan_.faults) {
+    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    if (kinds.empty()) return;
+    const double share = std::max(other_kind_share, 1.0 / static_cast<double>(kinds.size()));
+    for (const HuntFault kind : kinds) {
       const bool is_frequent =
           std::ranges::count(frequent_settings, kind) + std::ranges::count(frequent_events, kind) >
           0;
       if (!is_frequent && random_.chance(share)) add_kind(kind);
     }
-    if (test_.scenario.faults.empty()) add_kind(pick_from(random_, plan_.faults));
+    if (test_.scenario.faults.empty()) add_kind(pick_from(random_, kinds));
   }
 
   void add_kind(HuntFault kind) {
@@ -289,17 +291,14 @@ class LongDrawing {
     if (has_keys(test_.workload)) test_.keys = keys;
   }
 
-  // A correct cluster may stay down if a node has lost its state or its sense of time. The changes
-  // of the check can repair a lost value before the final reads, so half of those tests omit it.
+  // The changes of the check can repair a lost value before the final reads, so half of those tests
+  // omit it.
   void expect_recovery() {
     const auto& serving = plan_.time_scale->serving_nodes;
     const auto found = serving.find(test_.nodes);
-    const bool can_heal = !has_fault<StepClock, SetClockRate>(test_.scenario) &&
-                          (plan_.has_directories || !has_fault<Kill>(test_.scenario));
-    if (found == serving.end() || found->second == 0 || !can_heal) return;
+    if (found == serving.end() || found->second == 0 || !must_recover(plan_, test_)) return;
     if (has_final_reads(test_.workload) && random_.chance(0.5)) return;
-    const Duration wait = std::max({recovery_units * unit_, recovery_wait_min, 2 * end_});
-    test_.expected_recovery = {std::chrono::ceil<seconds>(wait), found->second};
+    test_.expected_recovery = {recovery_wait(plan_, end_), found->second};
   }
 
   const HuntPlan& plan_;
@@ -318,8 +317,10 @@ class LongDrawing {
 }  // namespace
 
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {
-  if (is_long_test(plan, number)) return LongDrawing(plan, number).run();
-  return ShortDrawing(plan, number).run();
+  HuntCase test = is_long_test(plan, number) ? LongDrawing(plan, number).run()
+                                             : ShortDrawing(plan, number).run();
+  expect_reads(plan, test);
+  return test;
 }
 
 }  // namespace bruit::workbench

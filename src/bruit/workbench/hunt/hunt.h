@@ -3,7 +3,7 @@
 //     search    small tests of many kinds, side by side, until one fails (search.h)
 //     shrink    everything that is a little smaller, side by side; the smallest that fails is next
 //               (shrinker.h)
-//     count     the smallest one again and again
+//     count     the smallest one twice if its runs are repeatable, and otherwise ten times
 //
 // In virtual time, the search also measures how long the cluster takes to become ready, and then
 // adds long tests in multiples of that time (time_scale.h).
@@ -26,6 +26,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/faults/message_fates.h"
@@ -65,7 +66,7 @@ struct HuntLimits {
   // Everything ends then. The search and the shrinking end earlier, to leave time for what follows.
   std::optional<std::chrono::steady_clock::time_point> deadline{};
   // The time scale is measured after so many short tests, which find most bugs of simple nodes, or
-  // as soon as one is inconclusive.
+  // as soon as one is inconclusive. With servers it is measured first.
   std::uint64_t tests_before_probes = 24;
   // The search ends after so many tests, even if `search_is_over` is still false.
   std::optional<std::uint64_t> tests_max{};
@@ -73,6 +74,8 @@ struct HuntLimits {
   std::optional<std::uint64_t> shrinking_tests_max{};
   // Shrinking continues beyond its time until so many tests have ended, as has_run_out() says.
   std::uint64_t shrinking_tests_min = 0;
+  // So many of the repetitions suffice for a repeatable test, if they agree with each other.
+  std::uint32_t repetitions_if_repeatable = 2;
 };
 
 // Whether a phase is over that lasts for `time`, and longer while fewer than `tests_min` tests have
@@ -83,7 +86,7 @@ inline bool has_run_out(Duration spent, Duration time, std::uint64_t tests,
   return spent >= time && (tests >= tests_min || spent / time_extension_max >= time);
 }
 
-// A test that did not end by itself.
+// A test without a verdict that is worth keeping.
 struct StoppedTest {
   HuntCase test;
   TestOutcome outcome;
@@ -97,6 +100,8 @@ struct HuntWarning {
 struct HuntProgress {
   enum class Phase : std::uint8_t { search, shrink, count };
   Phase phase = Phase::search;
+  // The test whose outcome comes next, as kind_of_test() names it. Empty if none is running.
+  std::string_view awaited_test;
   std::array<std::chrono::steady_clock::duration, 3> spent{};  // by phase
   std::uint64_t runs = 0;                                      // that have ended
   std::uint64_t failed = 0;  // of the search; without a find: only with less time to recover
@@ -113,7 +118,10 @@ struct HuntProgress {
   std::uint64_t undecided = 0;
   std::uint64_t never_began = 0;  // of these: nodes did not get as far as the first operation
   std::string why_undecided;      // the first of them that gave a reason
-  std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};  // of the search, by kind
+  // Tests of the search by kind of fault: those in which it met a message or struck a running node,
+  // and those that had it in vain.
+  std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};
+  std::array<std::uint64_t, all_hunt_faults.size()> with_idle_fault{};
   std::uint64_t without_faults = 0;
   MessageFates fates;                            // of the search: what its faults met
   std::optional<HuntSize> smallest;              // that fails
@@ -123,10 +131,19 @@ struct HuntProgress {
   std::uint64_t crossing_tests = 0;
   std::uint64_t checked_recovery = 0;
   std::uint64_t runaways = 0;
-  // The first runaway, or else the first test that was still running when the search ended.
+  std::uint64_t with_unread_data = 0;  // as in TestOutcome
+  // The first runaway, or else the first test with unread data, or else the first one that was
+  // still running when the search ended.
   std::optional<StoppedTest> stopped;
   // Sentences on what the search has tried too seldom to claim that it found nothing (coverage.h).
   std::vector<std::string> gaps;
+  // The search has ended at its count of tests, so more time would not have extended it.
+  bool has_used_all_tests = false;
+
+  // Advice on the bound that has ended the search, without a full stop.
+  std::string_view how_to_search_longer() const {
+    return has_used_all_tests ? "Search with more tests" : "Search longer, with --for";
+  }
 };
 
 struct HuntFind {
@@ -143,11 +160,17 @@ struct HuntFind {
 struct HuntResult {
   HuntProgress progress;
   std::optional<HuntFind> find;  // nothing: no test failed
+  bool was_interrupted = false;
 
   // Whether finding nothing says little, because at most half of the tests had a verdict.
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
   bool is_inconclusive() const {
-    return is_mostly_undecided() || !progress.why_unchecked.empty() || !progress.gaps.empty();
+    return was_interrupted || is_mostly_undecided() || !progress.why_unchecked.empty() ||
+           !progress.gaps.empty();
+  }
+  // Whether `progress.stopped` belongs to the result.
+  bool has_stopped_test() const {
+    return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);
   }
 };
 

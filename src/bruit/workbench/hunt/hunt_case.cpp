@@ -52,7 +52,46 @@ Scenario whole_scenario(const HuntCase& test) {
   return scenario;
 }
 
+// How a test of a search is judged. A correct node may fail every operation of one kind under
+// faults, and among the few operations of a shrunk test of keys.
+void set_policy(const HuntCase& test, TestOptions& options) {
+  options.requires_proof = true;
+  const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
+  options.allows_failures = !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);
+  // Maelstrom's check of linearizability ignores a read that finds no value.
+  if (test.workload == Workload::lin_kv) options.fails_on = {"empty-read"};
+  // Its check of sets misses a value that one node lacks, unless that node is read last.
+  if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
+    options.fails_on = {"last-read-lacks"};
+  }
+}
+
+void add_policy_flags(const HuntCase& test, std::vector<std::string>& flags) {
+  TestOptions policy;
+  set_policy(test, policy);
+  if (policy.requires_proof) flags.emplace_back("--require-proof");
+  if (policy.allows_failures) flags.emplace_back("--allow-failures");
+  for (const std::string& kind : policy.fails_on) flags.insert(flags.end(), {"--fail-on", kind});
+}
+
 }  // namespace
+
+std::string_view kind_of_test(const HuntCase& test) {
+  if (test.is_probe) return "a probe of the time scale";
+  if (test.time_scale) return "a long test";
+  if (test.time == HuntTime::real_threads) return "a test in real time";
+  switch (test.aim) {
+    case HuntCase::Aim::pilot:
+      return "the pilot of aimed crashes";
+    case HuntCase::Aim::crash:
+      return "an aimed crash";
+    case HuntCase::Aim::crossing:
+      return "a test of crossing transactions";
+    case HuntCase::Aim::none:
+      break;
+  }
+  return "a short test";
+}
 
 bool ends(const Fault& end, const Fault& begin) { return std::visit(EndOf{end}, begin); }
 
@@ -103,6 +142,9 @@ TestOptions options_of(const HuntCase& test) {
     options.expected_recovery = test.expected_recovery->within;
     options.serving_nodes = test.expected_recovery->serving_nodes;
   }
+  options.expected_reads = test.expected_reads;
+  if (test.do_all_nodes_read) options.reading_nodes = test.nodes;
+  set_policy(test, options);
   return options;
 }
 
@@ -142,8 +184,15 @@ std::vector<std::string> flags_of(const HuntCase& test) {
     flags.insert(flags.end(), {"--expect-recovery", core::format_duration(recovery->within),
                                "--serving-nodes", std::to_string(recovery->serving_nodes)});
   }
+  if (test.expected_reads) {
+    flags.insert(flags.end(), {"--expect-reads", core::format_duration(*test.expected_reads)});
+    if (test.do_all_nodes_read && test.nodes > 1) {
+      flags.insert(flags.end(), {"--reading-nodes", std::to_string(test.nodes)});
+    }
+  }
   if (test.time_scale) flags.insert(flags.end(), {"--network", "ideal"});
   if (test.time == HuntTime::virtual_time) flags.emplace_back("--virtual-time");
+  add_policy_flags(test, flags);
   return flags;
 }
 

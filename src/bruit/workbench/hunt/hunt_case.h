@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bruit/workbench/faults/scenario.h"
@@ -54,6 +55,8 @@ struct HuntCase {
     friend bool operator==(const Recovery&, const Recovery&) = default;
   };
   std::optional<Recovery> expected_recovery{};  // for --expect-recovery
+  std::optional<Duration> expected_reads{};     // for --expect-reads
+  bool do_all_nodes_read = false;               // Otherwise one node suffices for that check.
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }
@@ -71,6 +74,9 @@ struct HuntSize {
 };
 HuntSize size_of(const HuntCase& test);
 
+// "a long test", "a probe of the time scale", and so on.
+std::string_view kind_of_test(const HuntCase& test);
+
 // Whether `end` does nothing but end what `begin` began: a restart, after a kill of that node.
 bool ends(const Fault& end, const Fault& begin);
 // Whether the fault only ends others.
@@ -84,6 +90,7 @@ std::size_t weight_of(const HuntCase& test);
 // again. Servers get more, because they detect failures by timeouts of many seconds.
 Duration full_recovery(const HuntCase& test);
 
+// They include the policy by which the test is judged, as the flags below do.
 TestOptions options_of(const HuntCase& test);
 
 // Whether it knows --key-count.

@@ -61,6 +61,10 @@ inline constexpr std::array<std::uint32_t, 3> long_test_sizes{3, 3, 5};
 // A shorter phase would end before a restarted node has started.
 inline constexpr Duration time_scale_min = std::chrono::milliseconds(200);
 
+// The cluster whose failover is measured, and how long a probe waits for a success.
+inline constexpr std::uint32_t probe_nodes = 3;
+inline constexpr std::chrono::seconds probe_time_max(30);
+
 // What time_scale.h has measured.
 struct TimeScale {
   Duration start{};  // until the first operation succeeds
@@ -68,14 +72,19 @@ struct TimeScale {
   bool follows_inconclusive_test = false;
   // The loss of a node interrupts the service of the others, or the cluster is too small to tell.
   bool has_failover = true;
-  // By the size of the cluster: how many nodes accept changes while there is no fault.
+  // By the size of the cluster: how many nodes accept the change of a key while there is no fault.
   std::map<std::uint32_t, std::uint32_t> serving_nodes{};
+  // The nodes, of `probe_nodes`, without which the others accepted no change for `probe_time_max`.
+  std::vector<std::uint32_t> indispensable_nodes{};
+  bool do_all_nodes_read = false;  // every node answered its final read while there was no fault
 
   // Whether short tests mostly end before the cluster has recovered from a fault.
   bool is_slow() const { return unit > std::chrono::milliseconds(250); }
+  // Whether some of them could end before it is ready.
+  bool has_delayed_start() const { return start > std::chrono::milliseconds(20); }
   // Whether they would end before it is ready, or have done so.
   bool needs_warm_up() const {
-    if (follows_inconclusive_test && start > std::chrono::milliseconds(20)) return true;
+    if (follows_inconclusive_test && has_delayed_start()) return true;
     return is_slow() && start > std::chrono::milliseconds(100);
   }
 };
@@ -97,6 +106,8 @@ struct HuntPlan {
   // The nodes talk through sockets. All tests run in virtual time, and faults befall all packets of
   // a link instead of single messages.
   bool sockets = false;
+  // Each test starts servers, which is too costly to run tests before the time scale is known.
+  bool has_servers = false;
   // In virtual time, one test in `real_threads_every` has real threads, unless this is false.
   bool has_real_threads = true;
   bool syncs_first = true;            // as in HuntCase, for the tests in which a sync matters
@@ -104,6 +115,11 @@ struct HuntPlan {
   bool are_faults_requested = false;  // the user named each of `faults`
 
   bool allows(HuntFault kind) const { return std::ranges::count(faults, kind) > 0; }
+  // Whether the kind has no effect on a single node. A delay also affects the messages of services,
+  // but a host with sockets talks to itself without one.
+  bool needs_peers(HuntFault kind) const {
+    return needs_links(kind) || (sockets && (kind == HuntFault::slow || kind == HuntFault::order));
+  }
   // The node count of a long test that would have `wanted` nodes if it were free to choose.
   std::uint32_t long_test_nodes(std::uint32_t wanted) const {
     return has_fixed_node_count ? nodes_most : std::min(wanted, long_test_nodes_max);
@@ -114,9 +130,19 @@ struct HuntPlan {
 HuntCase blank_case(const HuntPlan& plan, std::uint32_t nodes);
 // The time scale of the plan, or the smallest one while it is unknown.
 Duration time_unit(const HuntPlan& plan);
+// The warm-up of a test that is not long. It is zero for a cluster that is ready at once.
+Duration short_warm_up(const HuntPlan& plan);
 // How long clients wait in a test that lasts some units. One that gives up early learns nothing of
 // a late reply.
 Duration client_patience(const HuntPlan& plan);
+
+// Whether a correct cluster must recover from the faults of the test. It may stay down if a node
+// has lost its state or its sense of time.
+bool must_recover(const HuntPlan& plan, const HuntCase& test);
+// How long a check waits for a cluster whose faults have lasted for `faults_length`.
+Duration recovery_wait(const HuntPlan& plan, Duration faults_length);
+// Makes a complete test check that its data can be read in the end, if that can be expected.
+void expect_reads(const HuntPlan& plan, HuntCase& test);
 
 // Returns a plan that stays within a challenge such as "5c": its workload, cluster and faults. The
 // name must be that of a single challenge.

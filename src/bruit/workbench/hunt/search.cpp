@@ -33,7 +33,7 @@ std::optional<FailedTest> HuntSearch::run() {
     }
     if (!is_hopeless()) await_last_tests();
   } while (!is_over());
-  if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) stop_last_tests();
+  if (!smallest_ && !is_hopeless()) stop_last_tests();
   if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) conclude();
   trials_.cancel();
   sequence_.rewind();
@@ -67,19 +67,26 @@ bool HuntSearch::may_be_unready() const {
 
 bool HuntSearch::needs_probe() const {
   return plan_.virtual_time && !plan_.challenge && !has_probed_ &&
-         (may_be_unready() || sequence_.drawn() >= limits_.tests_before_probes);
+         (plan_.has_servers || may_be_unready() ||
+          sequence_.drawn() >= limits_.tests_before_probes);
 }
 
 // Tests that ended before the cluster was ready were no tests of it, so the search starts anew.
+// A probe that precedes all tests does not count against the time of the search either.
 void HuntSearch::probe() {
   trials_.cancel();
-  sequence_.rewind(limits_.tests_before_probes);
   has_probed_ = true;
-  plan_.time_scale = TimeScaleProbe(plan_, trials_).measure();
+  TimeScaleProbe probes(plan_, trials_);
+  plan_.time_scale = probes.measure();
+  if (const auto& runaway = probes.runaway()) {
+    coverage_.add(runaway->test, runaway->outcome, progress_);
+  }
   if (plan_.time_scale) plan_.time_scale->follows_inconclusive_test = may_be_unready();
-  if (is_slow_to_start() && progress_.runaways == 0) {
+  const bool is_first = ended_ == 0;
+  sequence_.rewind(is_first && !is_slow_to_start() ? 0 : limits_.tests_before_probes);
+  if ((is_first || is_slow_to_start()) && progress_.runaways == 0) {
     progress_ = {};
-    progress_.has_restarted = true;
+    progress_.has_restarted = !is_first;
     coverage_ = {};
     ended_ = 0;
   }
@@ -90,8 +97,8 @@ void HuntSearch::probe() {
 // Tests with real threads are few and do not repeat, so they always get the full time. So do all
 // tests if failures pile up, because only one of them is examined.
 void HuntSearch::fill() {
-  const bool has_begun = progress_.runs > progress_.never_began;
-  if (needs_probe() && has_begun && (may_be_unready() || trials_.pending_in_virtual_time() == 0)) {
+  const bool can_probe = progress_.runs > progress_.never_began || plan_.has_servers;
+  if (needs_probe() && can_probe && (may_be_unready() || trials_.pending_in_virtual_time() == 0)) {
     probe();
     if (is_over()) return;
   }
@@ -154,15 +161,14 @@ void HuntSearch::await_last_tests() {
   }
 }
 
-// A test in virtual time ends quickly unless its nodes are stuck or run away. An interrupted test
-// still writes its files, which show why.
+// Some test is running at the moment of every interrupt. That alone says nothing about the nodes,
+// unless no test has ended before.
 void HuntSearch::stop_last_tests() {
-  trials_.interrupt();
-  const auto end = Trials::Clock::now() + limits_.last_tests / 3;
-  while (trials_.pending_in_virtual_time() > 0 && !smallest_ && !trials_.must_stop() &&
-         Trials::Clock::now() < end) {
-    std::optional<Trial> trial = trials_.next();
-    if (trial) trial->outcome.why_real_time.clear();  // no time is left for that
+  for (Trial& trial : trials_.stop_running_tests()) {
+    if (trials_.is_interrupted() && trial.outcome.was_merely_stopped && progress_.runs > 0) {
+      continue;
+    }
+    trial.outcome.why_real_time.clear();  // no time is left for that
     take(std::move(trial));
   }
 }
@@ -172,15 +178,17 @@ void HuntSearch::conclude() {
   progress_.runs += unfinished;
   progress_.undecided += unfinished;
   if (unfinished > 0 && progress_.why_undecided.empty()) progress_.why_undecided = still_running;
+  progress_.has_used_all_tests = limits_.tests_max && ended_ >= *limits_.tests_max;
+  const std::string remedy(progress_.how_to_search_longer());
   progress_.gaps = coverage_.gaps(plan_, progress_);
   if (!progress_.why_unchecked.empty()) return;
   if (is_repeating_) {
     progress_.why_unchecked = "the test that left virtual time did not finish in real time";
   } else if (lacks_real_time_verdicts()) {
-    progress_.why_unchecked = "only " + count_of(verdicts_in_real_time_, "test") +
-                              " passed in real time. Use a longer --for";
+    progress_.why_unchecked =
+        "only " + count_of(verdicts_in_real_time_, "test") + " passed in real time. " + remedy;
   } else if (is_slow_to_start() && progress_.long_tests == 0) {
-    progress_.why_unchecked = "the cluster needs long tests, and none ended. Use a longer --for";
+    progress_.why_unchecked = "the cluster needs long tests, and none ended. " + remedy;
   }
 }
 

@@ -14,13 +14,15 @@
 
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
+#include "bruit/workbench/network/link_effects.h"
 
 namespace bruit::workbench {
 
-// A change that succeeded. Its time counts from the start of the load.
+// A change that succeeded. Its times count from the start of the load.
 struct Success {
   std::uint32_t node = 0;  // that was asked
   Duration completed{};
+  Duration invoked{};
 };
 
 struct TestOutcome {
@@ -41,6 +43,7 @@ struct TestOutcome {
   // little for a moment of its own now and then.
   bool has_timers() const { return waited_for_timers > std::chrono::milliseconds(200); }  // guess
   MessageFates fates{};  // what nodes sent, and which faults it met
+  LinkEffects link_effects{};
   // What clients asked, if it failed and its operations were drawn.
   std::vector<TimedOperation> load{};
   // The protocol violations that --strict would fail: one example for each kind.
@@ -60,11 +63,19 @@ struct TestOutcome {
   // When the operations that the verdict names were invoked, and when the last of them ended.
   std::set<Duration> named_operations{};
   Duration named_end{};
+  // When its first violation was complete, if the verdict tells that. Later events cannot matter.
+  std::optional<Duration> failed_at{};
   // The kinds of its violations that the search passes over. They are not among `mistakes`.
   std::vector<std::string> ignored{};
   // It exceeded its budget of events, or was stopped while its messages multiplied.
   bool is_runaway = false;
   bool lacks_recovery = false;  // HuntCase::expected_recovery was not met
+  bool has_ended_early = false;
+  std::uint32_t reading_nodes = 0;  // of a probe: how many nodes answered a final read
+  // It is undecided because its last reads failed, and it had no HuntCase::expected_reads.
+  bool has_unread_data = false;
+  // TestJobs::interrupt() has ended it, and nothing suggests that it would not have ended anyway.
+  bool was_merely_stopped = false;
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -42,6 +42,18 @@ std::optional<Trial> Trials::next() {
   return take_ready();
 }
 
+std::vector<Trial> Trials::stop_running_tests() {
+  give_up_order();
+  jobs_.interrupt();
+  const auto end = std::min(Clock::now() + limits_.last_tests / 3,
+                            limits_.deadline.value_or(Clock::time_point::max()));
+  std::vector<Trial> stopped;
+  while (pending_in_virtual_time() > 0 && Clock::now() < end) {
+    if (std::optional<Trial> trial = next()) stopped.push_back(*std::move(trial));
+  }
+  return stopped;
+}
+
 void Trials::cancel() {
   jobs_.cancel();
   entries_.clear();
@@ -74,6 +86,10 @@ void Trials::note_time() {
 
 void Trials::report() {
   note_time();
+  auto awaited =
+      std::ranges::find_if(entries_, [](const Entry& entry) { return !entry.trial.is_beside; });
+  if (awaited == entries_.end()) awaited = entries_.begin();
+  progress_.awaited_test = entries_.empty() ? "" : kind_of_test(awaited->trial.test);
   if (on_progress_) on_progress_(progress_);
 }
 

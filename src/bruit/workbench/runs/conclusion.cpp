@@ -53,30 +53,22 @@ class Conclusion {
  private:
   void conclude(TestRun& run, EdnMap extra, const Simulated* simulated) {
     const TestOptions& options = engine_.options();
-    CheckerResults checked = check_workload(options.workload, engine_.history(), engine_.net(),
-                                            options.availability, options.consistency_models);
-    checked.stats.allows_failures = options.allows_failures;
+    CheckerResults checked = check_run(engine_);
     if (simulated != nullptr) find_dead(checked.workload.set_full, simulated->checker);
     const std::vector<Finding> conduct = find_conduct(checked);
     const std::optional<VirtualTimeReport>& virtual_time = run.timing.virtual_time;
     observe(virtual_time);
-    Evidence evidence{.options = options,
-                      .history = engine_.history(),
-                      .checked = checked,
-                      .early_end = run.early_end,
-                      .load_began = engine_.started_at(),
-                      .conduct = conduct,
-                      .outages = conduct_.outages(),
-                      .has_faults = !engine_.scenario().faults.empty(),
-                      .is_repeatable = virtual_time && virtual_time->obstacles.empty(),
-                      .observations = observations_};
-    if (engine_.recovery_check()) evidence.recovery = &*engine_.recovery_check();
+    Evidence evidence = evidence_of(engine_, checked);
+    evidence.conduct = conduct;
+    evidence.outages = conduct_.outages();
+    evidence.is_repeatable = virtual_time && virtual_time->obstacles.empty();
+    evidence.observations = observations_;
     if (simulated != nullptr) evidence.broken_invariants = simulated->invariants.told;
     if (sees_all_messages()) {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
     run.verdict = judge(evidence, policy_of(options));
-    run.words = checked.workload.words;
+    run.words = checked.workload.paragraphs.text();
     run.headline = headline_of(checked, run.verdict.validity());
     if (const auto* challenge = find_in_series(recording_.challenge)) {
       run.verdict.missed = missed_limits(run.headline, challenge->limits);
@@ -161,7 +153,10 @@ class Conclusion {
       const bool failed = verdict.early_end()->severity == Severity::violation;
       extra.set("early-end", Edn::map({{"valid?", failed ? Edn(false) : Edn::keyword("unknown")},
                                        {"reason", early_end->reason}}));
-      if (early_end->kind == EarlyEnd::Kind::abandoned) extra.set("needs-real-time?", true);
+      if (early_end->kind == EarlyEnd::Kind::abandoned) {
+        extra.set("needs-real-time?", true);
+        extra.set("needs-real-time-because", early_end->cause);
+      }
     }
     const Verdict::Finding* const empty_read = verdict.find(finding_kinds::empty_read);
     if (!options.server.empty() && empty_read != nullptr) {
@@ -171,6 +166,10 @@ class Conclusion {
       extra.set("recovery",
                 Edn::map({{"valid?", verdict.find(finding_kinds::no_recovery) == nullptr},
                           {"serving-nodes", check->serving()}}));
+    }
+    if (const auto& check = engine_.read_back(); check && !engine_.early_end()) {
+      extra.set("read-back",
+                Edn::map({{"valid?", !check->has_failed()}, {"reading-nodes", check->reading()}}));
     }
     EdnVector doubts;
     for (const Verdict::Finding& each : observations_) {

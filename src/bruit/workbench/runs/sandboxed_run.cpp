@@ -26,8 +26,11 @@ class SandboxedRun {
         host_(program, engine.options(), log_folder, engine.host_context(),
               {.should_stop = [this] { return is_interrupted() || engine_.early_end(); },
                .give_up =
-                   [this](std::uint32_t node, std::string reason) {
-                     engine_.end_early({EarlyEnd::Kind::abandoned, std::move(reason), node});
+                   [this](std::uint32_t node, std::string cause, std::string reason) {
+                     engine_.end_early({.kind = EarlyEnd::Kind::abandoned,
+                                        .reason = std::move(reason),
+                                        .node = node,
+                                        .cause = std::move(cause)});
                    }}) {}
 
   RunTiming run(const ConductLog& conduct) {
@@ -128,6 +131,7 @@ class SandboxedRun {
     for (const SystemObstacle& each : system_obstacles()) result.obstacles.emplace_back(each.cause);
     if (const SocketHosts* const sockets = host_.sockets()) {
       result.traffic = sockets->traffic().totals();
+      result.link_effects = sockets->link_effects();
       if (const auto& why = sockets->why_paths_vary()) {
         result.obstacles.push_back("the paths of the nodes' directories can change it, because " +
                                    *why);

@@ -10,6 +10,7 @@
 
 #include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/faults/message_fates.h"
+#include "bruit/workbench/network/link_effects.h"
 
 namespace bruit::workbench {
 
@@ -17,6 +18,7 @@ struct StoredTest {
   Verdict verdict;
   std::uint64_t completed_operations = 0;
   MessageFates fates{};
+  LinkEffects link_effects{};
   // In real time.
   std::chrono::duration<double> waited_for_timers{};
   std::chrono::duration<double> waited_for_outside{};
@@ -24,6 +26,7 @@ struct StoredTest {
   bool is_repeatable = false;
   std::vector<std::string> obstacles{};
   std::vector<std::string> shared_files{};
+  std::string why_real_time{};  // if virtual time could not run a node
 };
 
 // Nothing if `folder` has no readable results with a verdict, as on a full disk.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/warnings/outages.h"
+#include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
@@ -37,11 +39,22 @@ std::vector<Success> successes_in(const History& history, const HuntCase& test) 
   const Cluster cluster{.nodes = test.nodes, .concurrency = test.clients};
   const std::string_view change = to_string(change_of(test.workload, 0).verb);
   std::vector<Success> successes;
-  for (const Op& op : history.ops) {
-    if (op.type != OpType::ok || (op.f != change && op.f != to_string(Verb::cas))) continue;
-    successes.push_back({cluster.node_of(op.process), op.time});
+  for (const ClientCall& call : client_calls_of(history, cluster)) {
+    const Op& op = *call.completion;
+    if (!call.is_ok() || (op.f != change && op.f != to_string(Verb::cas))) continue;
+    successes.push_back({call.node, op.time, call.invocation->time});
   }
   return successes;
+}
+
+// A probe asks only for changes, so each of its reads is a final one.
+std::uint32_t reading_nodes_in(const History& history, const HuntCase& probe) {
+  const Cluster cluster{.nodes = probe.nodes, .concurrency = probe.clients};
+  std::set<std::uint32_t> nodes;
+  for (const Op& op : history.ops) {
+    if (op.type == OpType::ok && op.f == "read") nodes.insert(cluster.node_of(op.process));
+  }
+  return static_cast<std::uint32_t>(nodes.size());
 }
 
 // What a client never got may only look lost. Returns a further line for the reason, or nothing.
@@ -101,16 +114,17 @@ TestOutcome describe_run(StoredTest& stored) {
           (end->kind == finding_kinds::node_failure || end->kind == finding_kinds::start_timeout),
       .waited_for_timers = stored.waited_for_timers,
       .fates = std::move(stored.fates),
+      .link_effects = stored.link_effects,
       .is_repeatable = stored.is_repeatable,
       .why_not_repeatable = stored.obstacles.empty() ? std::string() : stored.obstacles.back(),
-      .shared_files = std::move(stored.shared_files)};
+      .shared_files = std::move(stored.shared_files),
+      .has_ended_early = end != nullptr};
   for (const Verdict::Finding& finding : verdict.findings) {
     if (finding.severity != Severity::warning) continue;
     outcome.warnings.emplace(finding.kind, finding.text.front());
   }
   if (end != nullptr && end->kind == finding_kinds::needs_real_time) {
-    const std::string& reason = end->text.front();
-    outcome.why_real_time = reason.substr(0, reason.find(". "));  // its first sentence
+    outcome.why_real_time = std::move(stored.why_real_time);
   } else if (stored.waited_for_outside > wait_worth_leaving) {
     outcome.why_real_time = outcome.why_not_repeatable;
   }
@@ -131,7 +145,22 @@ void describe_stop(const Verdict& verdict, TestOutcome& outcome) {
   } else if (verdict.find(finding_kinds::interrupted) != nullptr) {
     const Verdict::Finding* const messages = verdict.find(finding_kinds::many_messages);
     outcome.why = std::string(still_running) + (messages ? "\n" + messages->text.front() : "");
+    outcome.was_merely_stopped = messages == nullptr;
   }
+}
+
+// Nothing shows what such a test has left on its nodes, so it is no evidence for them.
+void describe_unread_data(const Verdict& verdict, TestOutcome& outcome) {
+  const auto doubt = [&](std::string_view kind) {
+    const Verdict::Finding* const finding = verdict.find(kind);
+    return finding != nullptr && finding->severity == Severity::doubt ? finding : nullptr;
+  };
+  const Verdict::Finding* unread = verdict.find(finding_kinds::no_final_read);
+  if (unread == nullptr) unread = doubt(finding_kinds::silent_servers);
+  if (unread == nullptr || doubt(finding_kinds::no_success) != nullptr) return;
+  outcome.kind = TestOutcome::Kind::undecided;
+  outcome.has_unread_data = true;
+  outcome.why = unread->text.front();
 }
 
 void add_violations(const Verdict& verdict, std::span<const std::string> ignored,
@@ -146,10 +175,13 @@ void add_violations(const Verdict& verdict, std::span<const std::string> ignored
     outcome.mistakes.insert(family_of(finding.kind));
     outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
     outcome.lacks_recovery = outcome.lacks_recovery || finding.kind == finding_kinds::no_recovery;
+    std::optional<Duration> end = finding.time;
     for (const NamedOperation& operation : finding.operations) {
+      end = std::max(end, std::optional(operation.end()));
       outcome.named_operations.insert(operation.invoked);
       outcome.named_end = std::max(outcome.named_end, operation.end());
     }
+    if (end) outcome.failed_at = std::min(*end, outcome.failed_at.value_or(*end));
   }
 }
 
@@ -162,15 +194,24 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   TestOutcome outcome = describe_run(*stored);
   const Verdict& verdict = stored->verdict;
   if (test.is_probe || test.aim == HuntCase::Aim::pilot) {
-    outcome.successes = successes_in(history_in(run), test);
+    const History history = history_in(run);
+    outcome.successes = successes_in(history, test);
+    if (test.is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
   }
-  if (test.is_probe) return outcome;
+  if (test.is_probe) {
+    describe_stop(verdict, outcome);
+    if (outcome.is_runaway) outcome.folder = run;
+    return outcome;
+  }
   add_violations(verdict, ignored, outcome);
   if (outcome.mistakes.empty()) {
     const Verdict::Finding* const end = verdict.early_end();
     if (!outcome.ignored.empty() && end == nullptr) outcome.kind = TestOutcome::Kind::passed;
+    if (can_read_back(test.workload) && !test.expected_reads)
+      describe_unread_data(verdict, outcome);
     describe_stop(verdict, outcome);
-    if (outcome.is_runaway || (end != nullptr && end->kind == finding_kinds::interrupted)) {
+    if (outcome.is_runaway || outcome.has_unread_data ||
+        (end != nullptr && end->kind == finding_kinds::interrupted)) {
       outcome.folder = run;
     }
     return outcome;
