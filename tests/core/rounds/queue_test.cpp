@@ -130,6 +130,33 @@ TEST(RoundsQueue, ANewRootServesAQuietPeerThatWasFirstToFollowIt) {
   }
 }
 
+// A root that withholds its scatters relies on each follower's report, whichever messages are lost.
+TEST(RoundsQueue, ANewRootServesAllItsFollowersWithoutTheSweep) {
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    Config setup{.count = 4, .loss_percent = 40, .seed = seed};
+    setup.options.sweep_interval = 1h;
+    TestCluster cluster(setup);
+    cluster.kill(0);
+    for (int value = 0; value < 12; ++value) {
+      cluster.publish(1);
+      cluster.run_for(cluster.dice.up_to(500ms));
+      if (value == 9) cluster.setup.loss_percent = 0;
+    }
+    EXPECT_LT(cluster.run_until_converged(1min), 1min) << seed;
+  }
+}
+
+TEST(RoundsQueue, AHubKeepsAFollowerWhoseReportsOfOneInstantAreReordered) {
+  TestCluster cluster({.count = 3});
+  cluster.run_for(2s);
+  for (const std::uint32_t hub : {0, 1}) {
+    const rounds::Gather report{.header = {.hub = NodeId{hub}, .sent_at = cluster.now}};
+    Outbox outbox;
+    cluster.at(0).receive(NodeId{2}, report, cluster.now, outbox);
+    EXPECT_EQ(outbox.sends.size(), hub) << "it asks the peer which report is the later one";
+  }
+}
+
 TEST(RoundsQueue, AFollowerWithoutAScheduleBatchesItsGathers) {
   TestCluster cluster({.count = 3});
   load(cluster, 5s);
@@ -150,8 +177,8 @@ TEST(RoundsQueue, AFollowerWithoutAScheduleBatchesItsGathers) {
 
 TEST(RoundsQueue, AQueueThatOutgrowsEveryTimeoutCausesNoFailover) {
   TestCluster cluster({.count = 5});
-  for (; cluster.setup.latency < 8s; cluster.setup.latency += 20ms) load(cluster, 200ms);
-  for (int step = 0; step < 100; ++step) {
+  for (int step = 0; step < 180; ++step) {
+    cluster.setup.latency = std::min<Duration>(cluster.setup.latency + 100ms, 8s);
     load(cluster, 200ms);
     for (std::uint32_t node = 0; node < cluster.setup.count; ++node) {
       ASSERT_TRUE(cluster.at(node).status(cluster.now).suspected.empty()) << node;

@@ -127,7 +127,8 @@ void Peers::on_message(NodeId from, const Header& header, Time now) {
   if ((follows || header.sent_at >= peer.stamp) && peer.hub != header.hub) {
     // This may be one of several overtaken messages, or the peer may have restarted with an earlier
     // clock. Without a request, an idle follower would stay unserved until the next sweep.
-    if (!follows && peer.follows() && header.sent_at < peer.highest_stamp) request(from);
+    // Messages with the same timestamp have no known order either.
+    if (!follows && peer.follows() && header.sent_at <= peer.highest_stamp) request(from);
     peer.hub = header.hub;
     peer.role = follows ? Peer::Role::follower : Peer::Role::independent;
     state_.is_changed = true;
@@ -210,7 +211,14 @@ std::size_t Peers::settle(Time now) {
   }
   if (state_.search_at <= now) search(now);
   if (std::exchange(state_.is_changed, false)) {
+    const NodeId former_hub = hub();
     choose_hub();
+    // A reply names only the time of its request. If a request of this instant has named the former
+    // hub, its reply would also confirm the one that tells the new hub of its follower.
+    if (hub() != former_hub && !is_root() && at(hub()).requested_at == now) {
+      std::erase(requests_, hub());
+      entry(hub()).agreement_due = now + Duration(1);
+    }
     update_search(now);
   }
   if (state_.bridge && at(*state_.bridge).reply_due == timing::never) {
