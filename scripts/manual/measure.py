@@ -184,19 +184,22 @@ def faults(bench: Bench) -> list[str]:
 
 
 def overload(bench: Bench) -> list[str]:
-    command = "bruit sim --time-limit 120 {} --faults stall=3s --capacity {} --seeds " + bench.seeds(30)
+    command = "bruit sim {} --time-limit 120 --faults stall=3s --capacity {} --seeds {}"
+    members = "--challenge 3d --keys --node-count 10 --concurrency 10 --rate 10 --retain-for 10s"
     rows = []
-    for load, flags, capacities in (("3d", "--challenge 3d", (700, 500, 300)), ("3e", "--challenge 3e", (400, 300)),
-                                    ("3d, members", "--challenge 3d --keys", (3000, 1500))):
-        calm = bench.rows(f"bruit sim --time-limit 120 {flags} --seed 0")[0]
+    for load, flags, capacities, seeds in (("3d", "--challenge 3d", (700, 500, 300), 30),
+                                           ("3e", "--challenge 3e", (400, 300), 30),
+                                           ("10 members", members, (900, 400), 10)):
+        calm = bench.rows(f"bruit sim {flags} --time-limit 120 --seed 0")[0]
         for capacity in capacities:
-            runs = bench.rows(command.format(flags, capacity))
+            runs = bench.rows(command.format(flags, capacity, bench.seeds(seeds)))
             seconds = [float(run["late_after_last_heal_ms"]) / 1000 for run in runs]
-            rows.append([load, f"`{flags}`", f"{int(calm['server_messages']) / 120:,.0f}", f"{capacity:,}",
+            rows.append([load, f"{int(calm['server_messages']) / 120:,.0f}", f"{capacity:,}",
                          f"{statistics.median(seconds):.1f} s, {max(seconds):.1f} s",
                          f"{sum(each <= 60 for each in seconds)} of {len(runs)}"])
-    head = ["load", "flags", "steady messages/s", "capacity", "recovery: median, maximum", "within a minute"]
-    return [table(head, rows), f"`{command.format('FLAGS', 'CAPACITY')}`"]
+    head = ["load", "steady messages/s", "capacity", "recovery: median, maximum", "runs within a minute"]
+    return [table(head, rows),
+            f"`{command.format('--challenge LOAD', 'CAPACITY', 'SEEDS')}`, and for the members `{members}`"]
 
 
 def summarise_baseline(runs: list[dict[str, str]], challenge: str) -> Row:
