@@ -30,9 +30,9 @@ class MeshTurns : public MeshTest {
     }));
     return longest;
   }
-  static void write(Mesh& member, int keys, std::optional<Duration> ttl = {}) {
+  static void write(Mesh& member, int keys) {
     Batch batch;
-    for (int i = 0; i < keys; ++i) batch.set(std::to_string(i), "v", ttl);
+    for (int i = 0; i < keys; ++i) batch.set(std::to_string(i), "v");
     member.async_commit(batch, {});
   }
   OnKeyEvent slow_counter(KeyEvent::Kind kind) {
@@ -94,7 +94,9 @@ TEST_F(MeshTurns, ExpiryWaitsForWatchesThatAreBehind) {
   Mesh a = start_on(context, options());
   context.poll();
   const Subscription watch = a.watch(slow_counter(KeyEvent::Kind::erase), {.skips_state = true});
-  write(a, 20'000, std::chrono::milliseconds(1));
+  Batch batch;
+  for (int i = 0; i < 20'000; ++i) batch.set(std::to_string(i), "v", Duration(1 + i));
+  a.async_commit(batch, {});
   longest_turn([&] { return counted > 0; });
   EXPECT_FALSE(a.get("0").has_value());
   EXPECT_GT(a.count_keys(), 0U);
