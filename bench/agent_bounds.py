@@ -6,6 +6,7 @@ It needs Linux, cc and redis-py, and an idle machine. It exits with status 1 if 
 import argparse
 import contextlib
 import os
+import resource
 import signal
 import socket
 import statistics
@@ -13,8 +14,9 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -133,6 +135,62 @@ def measure_clock(servers: Servers) -> Iterator[Figure]:
                      1000 * max(delays), 100)
 
 
+def longest_wait(servers: Servers, agent: Server, start: Callable[[], object], seconds: float = 3) -> float:
+    """Returns the most CPU time in ms that the agent has spent between a PING and its reply, after start()."""
+    bystander, longest = connect(servers, agent), 0.0
+    with ThreadPoolExecutor(1) as pool:
+        started, end = pool.submit(start), time.monotonic() + seconds
+        while time.monotonic() < end or not started.done():
+            before = cpu_seconds(agent)
+            bystander.sendall(request("PING"))
+            bystander.recv(100)
+            longest = max(longest, cpu_seconds(agent) - before)
+        started.result()
+    return 1000 * longest
+
+
+def measure_stalls(servers: Servers) -> Iterator[Figure]:
+    """The clients that get the output never read it, so the agent's work is all that is measured."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    publishes = request("PUBLISH", "t", b"x" * 100) * 1000
+    writes = request("MSET", *(word for number in range(2000) for word in (f"hot:{number}", VALUE)))
+    for number, (title, count, words, burst) in enumerate((
+            ("1,000 messages go to 4,000 subscribers", 4000, "SUBSCRIBE t", publishes),
+            ("a message of 1 MB goes to 500 subscribers", 500, "SUBSCRIBE t", request("PUBLISH", "t", b"x" * MILLION)),
+            ("1,000 messages wake 4,000 blocked readers", 4000, "XREAD BLOCK 0 STREAMS t $", publishes),
+            ("2,000 keys go to 1,000 watches", 1000, "BRUIT WATCH hot:*", writes),
+            ("2,000 keys go to 1,000 subscribers of keyspace events", 1000, "PSUBSCRIBE __keyspace@0__:*", writes))):
+        agent = servers.agent(f"a{number}", is_durable=False)
+        for _ in range(count):
+            connect(servers, agent).sendall(request(*words.split()))
+        writer = connect(servers, agent)
+        write_all(writer, [request("SELECT", "0")])
+        yield Figure(f"Longest wait of a `PING` while {title}, in ms of CPU time",
+                     longest_wait(servers, agent, partial(writer.sendall, burst)), 100)
+        servers.stack.close()
+
+    agent = servers.agent("b")
+    agent.fill(0, 300_000)
+    watchers = [connect(servers, agent) for _ in range(1000)]
+    write_all(watchers[-1], [request("SELECT", "0")])
+
+    def start_watches() -> None:
+        for each in watchers:
+            each.sendall(request("BRUIT", "WATCH", "*:absent"))
+
+    yield Figure("The same while 1,000 watches start at 300,000 keys", longest_wait(servers, agent, start_watches), 100)
+    servers.stack.close()
+
+    agent = servers.agent("c")
+    writer, deadline = connect(servers, agent), time.time() + 15
+    for first in range(0, MILLION, 2000):
+        write_all(writer, [request("SET", key(number), VALUE, "PXAT", str(int(1000 * deadline)))
+                           for number in range(first, first + 2000)])
+    time.sleep(max(0.0, deadline - time.time() - 0.1))
+    yield Figure("The same while 1,000,000 durable keys expire together, beside a writer", longest_wait(
+        servers, agent, lambda: wait_for(lambda: agent.client.set("k", VALUE) and agent.client.dbsize() == 1)), 100)
+
+
 def measure_requests(servers: Servers) -> Iterator[Figure]:
     large = request("SET", "k", b"x" * MEBIBYTE)
     blocking = request("XREAD", "BLOCK", "0", "STREAMS", "t", "$") + request("SET", "k", b"x" * 2000)
@@ -192,7 +250,7 @@ def measure_backup(servers: Servers) -> Iterator[Figure]:
 
 def main() -> int:
     parts = {"memory": measure_memory, "growth": measure_growth, "subscribers": measure_subscribers,
-             "clock": measure_clock, "requests": measure_requests, "backup": measure_backup}
+             "clock": measure_clock, "stalls": measure_stalls, "requests": measure_requests, "backup": measure_backup}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("agent", type=Path, help="the program bruit-agent")
     parser.add_argument("--only", choices=parts, action="append", help="run only this part; may be repeated")

@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """Measures throughput and memory, for each system in turn. Needs root. See docs/benchmarks.md.
 
-Node 0 publishes and all three nodes subscribe. A value counts when every subscriber has it. The publisher stays at most
-a window ahead of the slowest subscriber, so that no system gains speed by dropping values.
+Several connections publish on node 0, and all three nodes subscribe. A value counts when every subscriber has it. The
+publishers stay at most a window ahead of the slowest subscriber, so that no system gains speed by dropping values. A
+single publisher would understate Redis and Valkey, which read only 16 kB of a connection for each sync.
 """
 import argparse
 import contextlib
+import itertools
 import math
 import os
+import select
 import signal
 import socket
 import statistics
@@ -23,7 +26,7 @@ BATCH_BYTES = 64 << 10
 
 
 class Load:
-    def __init__(self, system: System) -> None:
+    def __init__(self, system: System, publishers: int) -> None:
         self.system = system
         self.received = [0 for _ in NODES]
         self.progress = threading.Condition()
@@ -32,9 +35,11 @@ class Load:
             threading.Thread(target=self.read, args=(node,), daemon=True).start()
         time.sleep(0.5)
         self.sent = 0
-        self.connection = system.publisher(0)
-        self.connection.settimeout(30)
-        threading.Thread(target=self.discard_replies, args=(self.connection,), daemon=True).start()
+        connections = [system.publisher(0) for _ in range(publishers)]
+        for connection in connections:
+            connection.settimeout(30)
+        self.publishers = itertools.cycle(connections)
+        threading.Thread(target=self.discard_replies, args=(connections,), daemon=True).start()
 
     def read(self, node: int) -> None:
         with contextlib.suppress(OSError):
@@ -46,14 +51,15 @@ class Load:
                 if not self.is_running:
                     return
 
-    def discard_replies(self, connection: socket.socket) -> None:
+    def discard_replies(self, connections: list[socket.socket]) -> None:
         with contextlib.suppress(OSError):
             while self.is_running:
-                receive(connection)
+                for connection in select.select(connections, [], [], 1)[0]:
+                    receive(connection)
 
     def send(self, size: int, count: int, window: int) -> bool:
         """Returns false if the subscribers stop short of the window."""
-        self.connection.sendall(self.system.publish(MARK.ljust(size, b"x")) * count)
+        next(self.publishers).sendall(self.system.publish(MARK.ljust(size, b"x")) * count)
         self.sent += count
         with self.progress:
             return self.progress.wait_for(lambda: self.sent - min(self.received) <= window, timeout=10)
@@ -76,7 +82,7 @@ class Load:
 def run_once(name: str, options: argparse.Namespace) -> list[float]:
     """Returns thousands of values per second for each size, and the idle and the loaded memory."""
     with running(name) as system, contextlib.ExitStack() as stack:
-        load = Load(system)
+        load = Load(system, options.publishers)
         if options.stop == "subscriber":
             stack.enter_context(system.subscribe(0))
         if options.stop == "member":
@@ -100,6 +106,7 @@ def main() -> None:
     parser.add_argument("systems", nargs="*", default=[name for name in SYSTEMS if name != "serf"])
     parser.add_argument("--sizes", type=int, nargs="+", default=[128, 1000], help="Publish values of these sizes")
     parser.add_argument("--seconds", type=float, default=1.5, help="Publish for this long in each run")
+    parser.add_argument("--publishers", type=int, default=16, help="Publish on this many connections")
     parser.add_argument("--runs", type=int, default=3, help="Report the median of this many runs")
     parser.add_argument("--max-latency", default="100ms", help="Give bruit-agent this budget")
     parser.add_argument("--stop", choices=["subscriber", "member"],

@@ -179,7 +179,10 @@ class BruitWaitAof(Bruit):
 
 
 class Redis(Bruit):
-    """A primary on node 0, and replicas. Publishers use the primary. Durable: a stream, with an append-only file."""
+    """A primary on node 0, and replicas. Publishers use the primary. Durable: a stream, with an append-only file.
+
+    Only the primary can sync before it replies. The other agents too deliver a message before it is on their disks.
+    """
     program = "redis-server"
     sync = "everysec"
 
@@ -190,7 +193,7 @@ class Redis(Bruit):
     def arguments(self, node: int) -> list[str]:
         (self.directory / str(node)).mkdir(exist_ok=True)
         return (f"--port {PORT} --protected-mode no --dir {node} --appendonly {'yes' if self.durable else 'no'}"
-                f" --appendfsync {self.sync} --repl-diskless-sync-delay 0"
+                f" --appendfsync {'everysec' if node else self.sync} --repl-diskless-sync-delay 0"
                 + (f" --replicaof {address(0)} {PORT}" if node else "")).split()
 
     def publisher(self, node: int) -> socket.socket:

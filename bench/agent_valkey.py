@@ -1,14 +1,18 @@
 #!/usr/bin/env python3
 """Compares the keys of bruit-agent programs with those of Valkey. It needs Linux, redis-py and redis-tools.
 
-Each server is alone in its cluster, and has keys of 24 bytes with values of 8. A durable server replies to a SET after
-a sync of its disk: the agents have a data directory, and Valkey has `appendfsync always`. Clients read or overwrite
-random keys. The servers take turns, so that a change in the load of the machine affects all of them.
+Keys have 24 bytes and values 8. A durable server replies to a SET after a sync of its disk: the agents have a data
+directory, and Valkey has `appendfsync always`. Clients read or overwrite random keys. The servers take turns, so that a
+change in the load of the machine affects all of them.
+
+Each server is alone, except in the part `hosts`. There the clients use one of three agents, or a primary with two
+replicas. The replicas have `appendfsync everysec`, because an agent too stores the writes of others in the background.
 """
 import argparse
 import contextlib
 import os
 import signal
+import socket
 import statistics
 import subprocess
 import sys
@@ -16,12 +20,13 @@ import tempfile
 import time
 from collections import defaultdict
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 
 from agent_keys import VALUE, Server, Servers, wait_for
+from agent_pipelines import Pipelines
 
 PIPELINED, ONE_CLIENT = "-c 16 -P 32", "-c 1"
+PARTS = ("durable", "mixed", "memory", "hosts")
 
 
 def describe_file_system(directory: Path) -> str:
@@ -64,6 +69,11 @@ class Subject:
             raise RuntimeError(f"a server does not have {self.keys} keys, so the load was not one of overwrites")
         return self.rates[load]
 
+    def mixed_rate(self, pipelines: Pipelines, replicas: int) -> float:
+        rate = pipelines.rate(self.server.socket, self.seconds, replicas)
+        self.wait_until_idle()
+        return rate
+
     def restart(self) -> float:
         """Returns the keys per second."""
         self.server.stop()
@@ -80,28 +90,60 @@ def load(options: str, *command: str) -> Measure:
     return lambda subject: subject.rate(options, *command)
 
 
-def start_servers(arguments: argparse.Namespace, parent: Path | None, stack: contextlib.ExitStack) -> list[Server]:
+def mixed(pipelines: Pipelines, replicas: int = 0) -> Measure:
+    return lambda subject: subject.mixed_rate(pipelines, replicas)
+
+
+def start_agents(servers: Servers, is_durable: bool, replicas: int) -> Server:
+    """Returns the one that the clients use."""
+    first = servers.agent("agent", is_durable=is_durable)
+    for number in range(replicas):
+        other = servers.agent(f"other{number}", first, is_durable=is_durable)
+        wait_for(lambda: other.status("ready") == "True")
+    return first
+
+
+def start_valkey(program: Path, directory: Path, stack: contextlib.ExitStack, is_durable: bool,
+                 replicas: int) -> Server:
+    """Returns the primary."""
+    def start(name: str, sync: str, *flags: str) -> Server:
+        (directory / name).mkdir()
+        durability = ["--appendonly", "yes", "--appendfsync", sync] if is_durable else []
+        server = Server(directory / name, name, [str(program.absolute()), "--bind", "127.0.0.1", "--unixsocket",
+                                                 f"{name}.sock", "--save", "", *durability, *flags])
+        stack.callback(server.stop)
+        return server
+
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = str(probe.getsockname()[1] if replicas else 0)
+    primary = start("valkey", "always", "--port", port, "--repl-diskless-sync-delay", "0")
+    for number in range(replicas):
+        replica = start(f"replica{number}", "everysec", "--port", "0", "--replicaof", "127.0.0.1", port)
+        wait_for(lambda: replica.client.info("replication")["master_link_status"] == "up")
+    return primary
+
+
+def start_servers(arguments: argparse.Namespace, parent: Path | None, replicas: int,
+                  stack: contextlib.ExitStack) -> list[Server]:
     """Without a parent directory, they run in memory. Valkey is the last."""
     def new_directory() -> Path:
         return Path(stack.enter_context(tempfile.TemporaryDirectory(dir=parent)))
 
-    agents = [Servers(str(agent.resolve()), new_directory(), stack).agent("agent", is_durable=parent is not None)
+    is_durable = parent is not None
+    agents = [start_agents(Servers(str(agent.resolve()), new_directory(), stack), is_durable, replicas)
               for agent in arguments.agents]
-    durability = ["--appendonly", "yes", "--appendfsync", "always"] if parent else []
-    valkey = Server(new_directory(), "valkey", [str(arguments.valkey.absolute()), "--port", "0", "--unixsocket",
-                                                "valkey.sock", "--save", "", *durability])
-    stack.callback(valkey.stop)
-    return [*agents, valkey]
+    return [*agents, start_valkey(arguments.valkey, new_directory(), stack, is_durable, replicas)]
 
 
 def print_row(*cells: str) -> None:
     print("| " + " | ".join(cells) + " |", flush=True)
 
 
-def compare(arguments: argparse.Namespace, parent: Path | None, measures: dict[str, Measure]) -> None:
+def compare(arguments: argparse.Namespace, parent: Path | None, measures: dict[str, Measure],
+            replicas: int = 0) -> None:
     with contextlib.ExitStack() as stack:
-        servers = start_servers(arguments, parent, stack)
-        subjects = list(map(partial(Subject, keys=arguments.keys, seconds=arguments.seconds), servers))
+        servers = start_servers(arguments, parent, replicas, stack)
+        subjects = [Subject(server, arguments.keys, arguments.seconds) for server in servers]
         os.sync()
         for title, measure in measures.items():
             turns: dict[Subject, list[float]] = defaultdict(list)
@@ -120,6 +162,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=2, help="the length of a turn (default: 2)")
     parser.add_argument("--directory", type=Path, action="append",
                         help="on a file system to measure; may be repeated (default: the temporary directory)")
+    parser.add_argument("--only", choices=PARTS, action="append", help="run only this part; may be repeated")
     arguments = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # So that the servers are stopped.
     first, *others = arguments.directory or [Path(tempfile.gettempdir())]
@@ -131,13 +174,25 @@ def main() -> None:
 
     print_row("", *map(str, arguments.agents), "Valkey")
     print_row(*["---"] * (len(arguments.agents) + 2))
-    compare(arguments, first, {"Bytes of memory per key": lambda subject: subject.bytes_per_key,
-                               "Keys per second of a restart": Subject.restart,
-                               "`GET`s per second, pipelined": load(PIPELINED, "GET"),
-                               "`GET`s per second, one client": load(ONE_CLIENT, "GET"), **writes(first)})
-    for directory in others:
-        compare(arguments, directory, writes(directory))
-    compare(arguments, None, {"`SET`s per second, pipelined, in memory": load(PIPELINED, "SET", VALUE)})
+    parts, keys = arguments.only or PARTS, arguments.keys
+    if "durable" in parts:
+        compare(arguments, first, {"Bytes of memory per key": lambda subject: subject.bytes_per_key,
+                                   "Keys per second of a restart": Subject.restart,
+                                   "`GET`s per second, pipelined": load(PIPELINED, "GET"),
+                                   "`GET`s per second, one client": load(ONE_CLIENT, "GET"), **writes(first)})
+        for directory in others:
+            compare(arguments, directory, writes(directory))
+    if "mixed" in parts:
+        compare(arguments, first, {
+            "Durable `SET` and `GET` in turn, pipelined": mixed(Pipelines(["SET", "GET"], 16, 32, keys)),
+            "Durable, one `SET` to nine `GET`s, one client": mixed(Pipelines(["SET"] + 9 * ["GET"], 1, 100, keys)),
+            "Durable `SET` and `PUBLISH` in turn, one client": mixed(Pipelines(["SET", "PUBLISH"], 1, 100, keys))})
+    if "memory" in parts:
+        compare(arguments, None, {"`SET`s per second, pipelined, in memory": load(PIPELINED, "SET", VALUE)})
+    if "hosts" in parts:
+        sets = mixed(Pipelines(["SET"], 16, 32, keys), replicas=2)
+        compare(arguments, first, {"Durable `SET`s per second, pipelined, on three hosts": sets}, replicas=2)
+        compare(arguments, None, {"`SET`s per second, pipelined, in memory on three hosts": sets}, replicas=2)
 
 
 if __name__ == "__main__":
