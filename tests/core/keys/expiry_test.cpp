@@ -339,7 +339,7 @@ TEST(KeyExpiryLimit, ManyDeadlinesTakeSeveralCalls) {
   a.now += 2s;
   std::vector<std::size_t> rows;
   while (a.replica.tick(a.now) <= a.now) rows.push_back(a.rows());
-  EXPECT_THAT(rows, ElementsAre(15'000, 5000));
+  EXPECT_THAT(rows, ElementsAre(21'000, 17'000, 13'000, 9000, 5000, 1000));
   EXPECT_EQ(a.rows(), 0U);
 }
 
@@ -377,7 +377,7 @@ TEST(KeyExpiryLimit, AStepPastManyDeadlinesTakesSeveralCallsAndReportsAllEvenIfI
   a.effects.changed.clear();
   a.replica.set_wall(a.wall + 2h + a.now.time_since_epoch(), a.now);
   EXPECT_EQ(a.get("24999"), "-");
-  EXPECT_EQ(a.replica.view(false, a.now).size(0), 15'000U);
+  EXPECT_EQ(a.replica.view(false, a.now).size(0), 21'000U);
   a.replica.set_wall(a.wall + a.now.time_since_epoch(), a.now);
   EXPECT_EQ(a.get("24999"), "v");
   while (a.replica.tick(a.now) <= a.now) a.replica.check_invariants();

@@ -262,6 +262,7 @@ TEST_F(MemberKeys, AMemberInMemoryCompletesATransactionAtOnceAndKeepsTheOrderOfV
 
 TEST_F(MemberKeys, ValuesWithinTheirRoomAreStoredWithTheKeysThatFollowThem) {
   cluster.options.rounds.unreplicated_bytes_max = 1'000'000;
+  cluster.options.rounds.message_size_max = 100'000;  // The room leaves this much for a fence.
   start_three(cluster);
   cluster.isolate("b");
   std::size_t published = 0;
