@@ -81,7 +81,7 @@ class PackedRef {
   PackedRef() noexcept = default;
   PackedRef(std::nullptr_t) noexcept {}
   // See pack(). It takes the memory of `spare` if that has the right size and no other reference.
-  PackedRef(const Record& record, std::uint64_t serial, Time now, PackedRef spare = {});
+  PackedRef(const Record& record, std::uint64_t serial, Time now, PackedRef spare);
   PackedRef(const PackedRef& other) noexcept : row_(other.row_) {
     if (row_ == nullptr) return;
     ++row_->references_;
@@ -129,7 +129,7 @@ inline std::vector<PackedRef>& make_rows_in(std::shared_ptr<PackedRows>& packed)
 // Whether the key and the space are within their limits, and a touch has no value.
 bool can_pack(const Record& record);
 inline PackedRef pack(const Record& record, std::uint64_t serial, Time now) {
-  return {record, serial, now};
+  return {record, serial, now, PackedRef()};
 }
 // These two are as for a Row.
 Record record_of(const PackedRow& row, Time now, Duration wall = {});
