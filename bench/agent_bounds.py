@@ -182,10 +182,12 @@ def measure_stalls(servers: Servers) -> Iterator[Figure]:
     servers.stack.close()
 
     agent = servers.agent("c")
-    writer, deadline = connect(servers, agent), time.time() + 15
+    writer, deadline = connect(servers, agent), time.time() + 60
     for first in range(0, MILLION, 2000):
         write_all(writer, [request("SET", key(number), VALUE, "PXAT", str(int(1000 * deadline)))
                            for number in range(first, first + 2000)])
+    if time.time() > deadline - 0.1:
+        raise RuntimeError("the keys expired before all were written; run this on an idle machine")
     time.sleep(max(0.0, deadline - time.time() - 0.1))
     yield Figure("The same while 1,000,000 durable keys expire together, beside a writer", longest_wait(
         servers, agent, lambda: wait_for(lambda: agent.client.set("k", VALUE) and agent.client.dbsize() == 1)), 100)
