@@ -36,7 +36,8 @@ def main() -> None:
           "median (99th percentile), ms |")
     print("|---" * (options.seconds + 2) + "|")
     for start in range(options.starts):
-        print(f"| {start + 1} | {' | '.join(measure_start(options.nodes, options.rate, options.seconds))} |", flush=True)
+        cells = measure_start(options.nodes, options.rate, options.seconds)
+        print(f"| {start + 1} | {' | '.join(cells)} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -45,8 +45,8 @@ struct Evidence {
   const CheckerResults& checked;
   std::optional<EarlyEnd> early_end{};
   Time load_began{};
-  const RecoveryCheck* recovery = nullptr;  // null unless the options expect a recovery
-  const ReadBack* read_back = nullptr;      // null unless they expect reads
+  const RecoveryCheck* recovery = nullptr;        // null unless the options expect a recovery
+  const ReadBack* read_back = nullptr;            // null unless they expect reads
   std::optional<std::size_t> final_reads_from{};  // as in Engine
   std::span<const Finding> conduct{};
   std::span<const Violation> broken_invariants{};
