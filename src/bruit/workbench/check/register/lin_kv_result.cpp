@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bruit/workbench/check/register/lin_kv.h"
+#include "bruit/workbench/history/edn_items.h"
 #include "bruit/workbench/history/history_io.h"
 
 namespace bruit::workbench {
