@@ -102,13 +102,12 @@ def stops_for_good(request):
 
 
 def needs_all(request):
-    """Refuses requests while it misses the beats of any peer."""
-    if request["body"]["type"] == "beat":
-        state[request["src"]] = time.monotonic()
-    elif any(time.monotonic() - state.get(peer, STARTED) > 1.5 * float(ARGUMENTS[0]) for peer in peers):
-        reply(request, type="error", code=11)
-    else:
-        reply(request, id=unique_id(request))
+    """Answers a request once it has passed through every node."""
+    body = request["body"]
+    original, ahead = (body["request"], body["ahead"]) if body["type"] == "pass_on" else (request, [*peers, me])
+    if ahead:
+        return send(ahead[0], {"type": "pass_on", "request": original, "ahead": ahead[1:]})
+    reply(original, id=unique_id(original))
 
 
 def stops_reading(request):
@@ -246,7 +245,7 @@ def receive():
         me = request["dest"]
         peers = [node for node in request["body"]["node_ids"] if node != me]
         reply(request)
-        if handle in (leaks_timers, chatters, bursts, stops_for_good, needs_all):
+        if handle in (leaks_timers, chatters, bursts, stops_for_good):
             after(float(ARGUMENTS[0]), lambda: beat())
 
 

@@ -37,7 +37,7 @@ Scenario parse(const std::string& body) {
 class Amplifier final : public core::Strategy {
  public:
   Amplifier(const core::StrategyOptions& options, const core::Members& members, Time start)
-      : inner_(core::make_strategy(options, members, start)) {}
+      : inner_(core::make_strategy(options, members, start)), start_(start) {}
 
   core::PublishResult publish(core::Value value, Time now, core::Outbox& outbox) override {
     return inner_->publish(std::move(value), now, outbox);
@@ -46,10 +46,10 @@ class Amplifier final : public core::Strategy {
                core::Outbox& outbox) override {
     const auto* ack = std::get_if<core::Ack>(&message);
     if (ack == nullptr) inner_->receive(from, message, now, outbox);
-    const bool was_stalled = heard_at_ && now - *heard_at_ > 2s && now < Time{30s};
+    const bool was_stalled = heard_at_ && now - *heard_at_ > 2s && now < start_ + 30s;
     heard_at_ = now;
     for (int copy = 0; copy < (was_stalled ? 200 : 0); ++copy) outbox.send(from, core::Ack{});
-    if (ack != nullptr && now < Time{85s}) outbox.send(from, core::Ack{});
+    if (ack != nullptr && now < start_ + 85s) outbox.send(from, core::Ack{});
   }
   void tick(Time now, core::Outbox& outbox) override { inner_->tick(now, outbox); }
   std::optional<Time> next_tick() const override { return inner_->next_tick(); }
@@ -58,6 +58,7 @@ class Amplifier final : public core::Strategy {
 
  private:
   std::unique_ptr<core::Strategy> inner_;
+  Time start_;  // A node's clock has an arbitrary origin.
   std::optional<Time> heard_at_;
 };
 
@@ -103,8 +104,10 @@ TEST(Congestion, ALightLoadAlsoNeedsACapacityForItsProbes) {
 
 TEST(Congestion, EndsSoonAfterTheFaultForRoundsAndForMembers) {
   for (const bool is_open : {false, true}) {
-    SimulationOptions options = five_nodes(400);
+    SimulationOptions options = five_nodes(1000);
     options.test.keys = is_open;
+    options.test.rate = 10;
+    options.test.time_limit = 35s;
     options.test.scenario =
         std::make_shared<const Scenario>(parse("5s capacity 5/s\n20s capacity usual"));
     const SimulationResult result = simulate(options);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "bruit/broadcast_node/broadcast_codec.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/excerpt.h"
@@ -147,10 +149,17 @@ void FateLog::on_faults_over(Time now) {
 LinkEffects FateLog::link_effects() const {
   FateCount all;
   for (const auto& [type, count] : fates_) all.add(count);
+  // A test without final reads may end during a stall.
+  const auto still_stalled = std::ranges::count_if(under_way_, [this](const auto& entry) {
+    const UnderWay& message = entry.second;
+    return (message.met & bit_of(Fate::hold)) == 0 && message.source.is_node() &&
+           message.destination.is_node() &&
+           faults_.conditions().is_stalled(message.source.index(), message.destination.index());
+  });
   return {.between_nodes = between_nodes_,
           .lost = all.of(Fate::loss),
           .duplicated = all.of(Fate::doubled),
-          .held = all.of(Fate::hold),
+          .held = all.of(Fate::hold) + static_cast<std::uint64_t>(still_stalled),
           .cut = all.of(Fate::cut),
           .delayed = delayed_};
 }
