@@ -157,8 +157,9 @@ TEST(RoundsQueue, AHubKeepsAFollowerWhoseReportsOfOneInstantAreReordered) {
   }
 }
 
-TEST(RoundsQueue, AFollowerWithoutAScheduleBatchesItsGathers) {
+TEST(RoundsQueue, AFollowerWithoutAScheduleBatchesItsGathersIfRepliesAreLate) {
   TestCluster cluster({.count = 3});
+  cluster.setup.latency = 150ms;
   load(cluster, 5s);
   cluster.kill(0);
   for (int step = 0; step < 500 && cluster.at(2).status(cluster.now).hub != NodeId{1}; ++step) {

@@ -18,7 +18,7 @@
 #include "bruit/agent/server/refused_commands.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
-#include "bruit/agent/server/stream_ranges.h"
+#include "bruit/agent/server/streams/stream_ranges.h"
 #include "bruit/agent/server/transactions.h"
 #include "bruit/agent/server/wait_commands.h"
 #include "bruit/agent/server/write_commands.h"

@@ -18,7 +18,7 @@
 #include "bruit/agent/server/keys/keyspace_events.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/publishes.h"
-#include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/streams/streams.h"
 #include "bruit/agent/server/turns.h"
 #include "bruit/mesh/mesh.h"
 

@@ -15,12 +15,12 @@
 #include "bruit/agent/protocol/writer.h"
 #include "bruit/agent/server/channels.h"
 #include "bruit/agent/server/command_queue.h"
-#include "bruit/agent/server/entry_array.h"
 #include "bruit/agent/server/input_budget.h"
 #include "bruit/agent/server/keys/keyspace_backlog.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/reply_queue.h"
-#include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/streams/entry_array.h"
+#include "bruit/agent/server/streams/streams.h"
 #include "bruit/agent/server/turns.h"
 
 namespace bruit::agent {

@@ -75,11 +75,15 @@ Time Follower::scheduled_gather(Time now) const {
   const auto departure = departure_after(now);
   // An idle hub flushes the first gather at once, so the following entries can wait for each other.
   if (!departure && state.sent.empty()) return now;
+  if (!departure && state.schedule.period > Duration::zero())
+    return now + state.schedule.period / 8;
   if (!departure) {
     // A new hub has sent no period yet. After a stall, the late replies of all probed candidates
-    // bring entries, and a gather for each of them would keep the network's queues full.
-    const bool has_period = state.schedule.period > Duration::zero();
-    return now + (has_period ? state.schedule.period / 8 : peers_.state().patience / 2);
+    // bring entries, and a gather for each of them would keep the network's queues full. An RTT
+    // near the hint shows no queue, and a wait would then only slow a failover.
+    const Duration round_trip = peers_.state().patience;
+    const bool is_late = round_trip > 3 * options_.latency_hint;
+    return is_late ? now + round_trip / 2 : now;
   }
   const Duration worst = options_.budget.worst;
   const Duration hop = peers_.at(peers_.hub()).round_trip.one_way_late();

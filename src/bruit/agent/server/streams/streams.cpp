@@ -1,4 +1,4 @@
-#include "bruit/agent/server/streams.h"
+#include "bruit/agent/server/streams/streams.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,12 +1,12 @@
-#include "bruit/agent/server/stream_ranges.h"
+#include "bruit/agent/server/streams/stream_ranges.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <limits>
 
-#include "bruit/agent/server/entry_array.h"
 #include "bruit/agent/server/server.h"
 #include "bruit/agent/server/session.h"
+#include "bruit/agent/server/streams/entry_array.h"
 
 namespace bruit::agent {
 namespace {

@@ -1,4 +1,4 @@
-#include "bruit/agent/server/entry_array.h"
+#include "bruit/agent/server/streams/entry_array.h"
 
 #include <fmt/format.h>
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "bruit/agent/protocol/request_parser.h"
-#include "bruit/agent/server/entry_array.h"
+#include "bruit/agent/server/streams/entry_array.h"
 #include "bruit/agent/server/topic_map.h"
 #include "bruit/mesh/mesh.h"
 
