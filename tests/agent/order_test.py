@@ -43,7 +43,8 @@ class Order(AgentTest):
         a = self.agent("a", "--advertise", link.address, "--retain-bytes", "64KiB")
         link.forward_to(a.port)
         keys = numbered("page", 500)
-        a.client().pipeline([words for key in keys for words in (("SET", key, NEW[:4000]), ("PUBLISH", "t", key))])
+        a.client().pipeline([words for key in keys
+                             for words in (("SET", key, NEW[:4000]), ("PUBLISH", "t", key + NEW[:300]))])
         b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address)
         b.wait_for_status(ready=True, key_waits_abandoned_total=0)
         self.assertGreater(min(b.status()["key_waits_total"], b.status()["gaps_total"]), 0)
