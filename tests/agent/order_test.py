@@ -45,6 +45,7 @@ class Order(AgentTest):
         keys = numbered("page", 500)
         a.client().pipeline([words for key in keys
                              for words in (("SET", key, NEW[:4000]), ("PUBLISH", "t", key + NEW[:300]))])
+        time.sleep(2)  # The age of a gap omits its time on the link, so a very recent one counts as missed.
         b = self.agent("b", "--advertise", f"127.0.0.1:{self.reserve_port()}", "--join", link.address)
         b.wait_for_status(ready=True, key_waits_abandoned_total=0)
         self.assertGreater(min(b.status()["key_waits_total"], b.status()["gaps_total"]), 0)
