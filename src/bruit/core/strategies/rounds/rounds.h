@@ -39,8 +39,7 @@
 // P6 Indirect  A root reports whom it suspects, and its followers probe those members too.
 // P7 Bridge    A node polls a peer that follows a better hub which the node itself cannot reach.
 // P8 Wait      While messages keep showing an RTT that is longer than a request has waited, the
-// node
-//              neither retries that request nor suspects its peer.
+//              node neither retries that request nor suspects its peer.
 #pragma once
 
 #include <span>
