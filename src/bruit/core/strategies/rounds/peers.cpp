@@ -213,7 +213,7 @@ std::size_t Peers::settle(Time now) {
   if (std::exchange(state_.is_changed, false)) {
     const NodeId former_hub = hub();
     choose_hub();
-    if (hub() != former_hub) postpone_ambiguous_request(now);
+    postpone_ambiguous_request(former_hub, now);
     update_search(now);
   }
   if (state_.bridge && at(*state_.bridge).reply_due == timing::never) {
@@ -227,8 +227,8 @@ std::size_t Peers::settle(Time now) {
 
 // A reply names only the time of its request. If a request of this instant has named the former
 // hub, its reply would also confirm the one that tells the new hub of its follower.
-void Peers::postpone_ambiguous_request(Time now) {
-  if (is_root() || at(hub()).requested_at != now) return;
+void Peers::postpone_ambiguous_request(NodeId former_hub, Time now) {
+  if (hub() == former_hub || is_root() || at(hub()).requested_at != now) return;
   std::erase(requests_, hub());
   entry(hub()).agreement_due = now + Duration(1);
 }

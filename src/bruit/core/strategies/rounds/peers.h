@@ -142,7 +142,7 @@ class Peers {
   Time reply_expected_by(const Peer& peer) const;
   void suspect(NodeId node, Peer& peer);
   void choose_hub();
-  void postpone_ambiguous_request(Time now);
+  void postpone_ambiguous_request(NodeId former_hub, Time now);
   void probe_next_candidates();
   std::vector<NodeId> review_suspicions();
   std::optional<NodeId> find_bridge() const;
