@@ -77,6 +77,35 @@ TEST_F(MeshTurns, ABurstOfChangesReachesManyWatchesOverManyTurns) {
   EXPECT_FALSE(a.are_watches_behind());
 }
 
+TEST_F(MeshTurns, AKeyWhoseRemovalIsStillQueuedHasOneEventWithTheRightCause) {
+  Mesh a = start_on(context, options());
+  context.poll();
+  std::vector<std::string> deleted;
+  std::vector<std::string> expired;
+  const Subscription watch = a.watch(
+      [&](const KeyEvent& event) {
+        if (event.kind != KeyEvent::Kind::erase) return;
+        (event.has_expired ? expired : deleted).emplace_back(event.entry.key);
+      },
+      {.filter = [this](std::string_view) { return work(), true; }, .skips_state = true});
+  write(a, 60);
+  longest_turn([&] { return a.count_keys() == 60 && !a.are_watches_behind(); });
+
+  // The watch notes few of these changes in a turn, and the keys are gone before it has noted all.
+  write(a, 60);
+  Batch removals;
+  std::vector<std::string> to_delete;
+  std::vector<std::string> to_expire;
+  for (int i = 0; i < 60; i += 2) {
+    removals.erase(to_delete.emplace_back(std::to_string(i)));
+    removals.set(to_expire.emplace_back(std::to_string(i + 1)), "v", std::chrono::milliseconds(1));
+  }
+  a.async_commit(removals, {});
+  longest_turn([&] { return a.count_keys() == 0 && !a.are_watches_behind(); });
+  EXPECT_THAT(deleted, testing::UnorderedElementsAreArray(to_delete));
+  EXPECT_THAT(expired, testing::UnorderedElementsAreArray(to_expire));
+}
+
 TEST_F(MeshTurns, TransactionsThatEndDuringLongWorkDoNotLengthenTheTurns) {
   Mesh a = start_on(context, options(nullptr, "a"));
   write(a, 20'000);

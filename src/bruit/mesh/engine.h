@@ -51,6 +51,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void set_subscriber_count(Space space, std::string_view topic, std::uint32_t count);
   void count_subscribers(Space space, const std::vector<std::string>& topics, OnCounted done);
   void await_copies(const CopyOptions& options, OnCopies done);
+  ChangeQueue& change_queue() { return watches_.queue(); }
   void add_reader(std::shared_ptr<Reader> reader);
   void request_settle();
   bool are_watches_behind() const { return watches_.is_behind(); }

@@ -109,7 +109,8 @@ class Driver {
     require_key_space(options.space);
     if (!on_event) return nullptr;
     return call([&](Engine& engine) {
-      auto watch = std::make_unique<KeyWatch>(engine.member(), std::move(options));
+      auto watch =
+          std::make_unique<KeyWatch>(engine.member(), engine.change_queue(), std::move(options));
       return add_reader({{}, {}, {}, std::move(watch), std::move(on_event)});
     });
   }

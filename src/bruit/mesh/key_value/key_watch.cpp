@@ -105,7 +105,11 @@ void KeyWatch::follow_next(const OnKeyEvent& on_event) {
   bytes_ -= key.size() + name_overhead;
   if (pass_value(key, on_event)) return;
   const core::keys::Table& table = member_.keys().state().table();
-  const core::keys::KeyRows rows = table.rows_of(core::keys::Name::of(options_.space, key));
+  const core::keys::Name name = core::keys::Name::of(options_.space, key);
+  // The change that removed the key is still queued. It will bring the event, and only it knows
+  // whether the key was deleted or has expired.
+  if (queue_.has_change_of(name)) return;
+  const core::keys::KeyRows rows = table.rows_of(name);
   // The deadline has passed since the member's last tick. The next tick reports that as a change,
   // so an event now would come twice.
   if (table.lives().counts(rows)) return;

@@ -16,14 +16,16 @@
 
 #include "bruit/core/member/member.h"
 #include "bruit/mesh/key_value.h"
+#include "bruit/mesh/key_value/change_queue.h"
 
 namespace bruit::mesh::detail {
 
 class KeyWatch {
  public:
-  // `member` outlives the watch.
-  KeyWatch(const core::Member& member, WatchOptions options)
+  // `member` and `queue`, which has the changes that the watch has yet to note, outlive the watch.
+  KeyWatch(const core::Member& member, ChangeQueue& queue, WatchOptions options)
       : member_(member),
+        queue_(queue),
         options_(std::move(options)),
         phase_(options_.skips_state ? Phase::following : Phase::starting) {}
 
@@ -59,6 +61,7 @@ class KeyWatch {
   bool pass_value(std::string_view key, const OnKeyEvent& on_event) const;
 
   const core::Member& member_;
+  ChangeQueue& queue_;
   WatchOptions options_;
   Phase phase_;
   std::optional<Cursor> cursor_;     // set only while listing

@@ -26,17 +26,14 @@ constexpr std::size_t queued_change_bytes_max = std::size_t{32} << 20;
 void Watches::add(const std::shared_ptr<Reader>& reader) {
   const auto [entry, is_new] = by_prefix_.try_emplace(reader->watch()->prefix());
   if (is_new) ++prefix_sizes_[entry->first.size()];
-  entry->second.push_back({reader, noted_ + changes_.size()});
+  entry->second.push_back({reader, changes_.end_number()});
   awake_.push_back(reader);
 }
 
 void Watches::queue_changes(std::span<core::keys::Changed> changes) {
   if (by_prefix_.empty()) return;
   new_changes_ += changes.size();
-  for (core::keys::Changed& change : changes) {
-    change_bytes_ += change.row->bytes();
-    changes_.push_back(std::move(change));
-  }
+  for (core::keys::Changed& change : changes) changes_.push(std::move(change));
 }
 
 bool Watches::take_turn(const TopicFeed& feed, std::size_t name_bytes_max) {
@@ -63,7 +60,7 @@ bool Watches::take_turn(const TopicFeed& feed, std::size_t name_bytes_max) {
 void Watches::note_changes(core::Time until) {
   while (!changes_.empty()) {
     const bool was_watched = note_next_change();
-    if (was_watched && change_bytes_ <= queued_change_bytes_max && clock_now() >= until) return;
+    if (was_watched && changes_.bytes() <= queued_change_bytes_max && clock_now() >= until) return;
   }
 }
 
@@ -78,13 +75,11 @@ bool Watches::note_next_change() {
     if (found == by_prefix_.end()) continue;
     is_watched = true;
     for (const auto& [reader, first_change] : found->second) {
-      if (noted_ < first_change || reader->is_cancelled()) continue;
+      if (changes_.front_number() < first_change || reader->is_cancelled()) continue;
       if (reader->watch()->note_change(change) && reader->wake_up()) awake_.push_back(reader);
     }
   }
-  change_bytes_ -= change.row->bytes();
-  changes_.pop_front();
-  ++noted_;
+  changes_.pop();
   return is_watched;
 }
 
@@ -143,7 +138,6 @@ void Watches::release_cancelled() {
 void Watches::clear() {
   prefix_sizes_.clear();
   changes_.clear();
-  change_bytes_ = 0;
   is_behind_ = false;
   for (const auto& [prefix, watchers] : std::exchange(by_prefix_, {})) {
     for (const Watcher& watcher : watchers) {

@@ -15,12 +15,15 @@
 #include <string>
 #include <vector>
 
+#include "bruit/mesh/key_value/change_queue.h"
 #include "bruit/mesh/readers.h"
 
 namespace bruit::mesh::detail {
 
 class Watches {
  public:
+  // For the constructor of a watch.
+  ChangeQueue& queue() { return changes_; }
   // The reader has a watch, which gets the changes that are queued after this call.
   void add(const std::shared_ptr<Reader>& reader);
   // Moves from `changes`.
@@ -49,10 +52,8 @@ class Watches {
   std::deque<std::shared_ptr<Reader>> awake_;        // those that are not asleep, each once
   std::uint64_t cancellations_ = 0;                  // at the latest release_cancelled()
 
-  std::deque<core::keys::Changed> changes_;  // no watch has noted them
-  std::uint64_t noted_ = 0;                  // the number of the first of `changes_`
-  std::size_t change_bytes_ = 0;             // of the rows of `changes_`
-  std::size_t new_changes_ = 0;              // queued since the latest turn
+  ChangeQueue changes_;
+  std::size_t new_changes_ = 0;  // queued since the latest turn
   bool is_behind_ = false;
 };
 
