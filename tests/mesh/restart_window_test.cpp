@@ -34,8 +34,14 @@ TEST_F(MeshTest, ARestartWindowMovesNowBeforeTheDowntime) {
   EXPECT_THAT(read_all(*b, "t", {.after = Cursor::now()}), IsEmpty());
 }
 
-TEST(RestartWindow, IsNotNegative) {
+TEST(RestartWindow, IsNeitherNegativeNorLongerThanTheRetentionAllows) {
   EXPECT_THROW(check_options({.restart_window = std::chrono::seconds(-1)}), Error);
+  Options beyond_retention;
+  beyond_retention.retain_for = std::chrono::seconds(60);
+  beyond_retention.restart_window = std::chrono::seconds(30);
+  EXPECT_NO_THROW(check_options(beyond_retention));
+  beyond_retention.restart_window = std::chrono::seconds(31);
+  EXPECT_THROW(check_options(beyond_retention), Error);
 }
 
 }  // namespace

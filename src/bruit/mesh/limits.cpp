@@ -58,7 +58,10 @@ void check_ranges(const Options& options) {
   require_option(within(options.key_wait_max, 0s, 1h), "key_wait_max", "from 0 to 1 hour");
   require_option(options.isolation_max == 0s || within(options.isolation_max, 1s, 24h),
                  "isolation_max", "from 1 second to 1 day, or 0");
-  require_option(within(options.restart_window, 0s, 24h), "restart_window", "from 0 to 1 day");
+  // A reader at the end of the window asks for values that are two windows old.
+  const Duration window_max = std::min(options.retain_for, options.horizon) / 2;
+  require_option(within(options.restart_window, 0s, window_max), "restart_window",
+                 "from 0 to half of retain_for");
   require_option(options.handshakes_max > 0, "handshakes_max", "above zero");
   require_option(within(options.handshake_timeout, 10ms, 1min), "handshake_timeout",
                  "from 10 ms to 1 minute");

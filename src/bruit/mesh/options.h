@@ -108,7 +108,7 @@ struct Options {
   // Makes a restart look like a short partition to readers from Cursor::now(). A reader that begins
   // within this time after the Mesh was constructed starts with the retained values that were
   // published up to this long before the member started. It may get values again that the previous
-  // process has delivered. Up to 1 day; zero turns it off.
+  // process has delivered. Up to half of `retain_for`; zero turns it off.
   Duration restart_window{};
 };
 

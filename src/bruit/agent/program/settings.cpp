@@ -95,13 +95,6 @@ void set_key_wait_max(Config& config, Text text) {
   }
 }
 
-void set_restart_window(Config& config, Text text) {
-  config.mesh.restart_window = duration_value(text);
-  if (config.mesh.restart_window > std::chrono::hours(24)) {
-    throw std::invalid_argument("expected a duration of at most 24h");
-  }
-}
-
 constexpr auto settings = std::to_array<Setting>({
     {"name", "Cluster", "NAME", "", "Label this agent in lists and logs (default: the host name)",
      [](Config& config, Text text) { config.mesh.name = text; }},
@@ -171,7 +164,7 @@ constexpr auto settings = std::to_array<Setting>({
     {"restart-window", "Clients", "DURATION", "",
      "For this long after a start, begin new subscriptions with the messages from up to this long "
      "before the start (default: 0)",
-     set_restart_window},
+     [](Config& config, Text text) { config.mesh.restart_window = duration_value(text); }},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},
     {"metrics-listen", "Clients", "HOST:PORT", "", "Serve /metrics and /ready at this address",
@@ -297,6 +290,11 @@ Config load_config(const SettingValues& flags, const std::string& file) {
   if (config.mesh.retain_for > config.mesh.horizon &&
       config.mesh.retain_for > mesh::Options{}.retain_for) {
     throw UsageError("--retain-for is longer than --horizon. Raise --horizon");
+  }
+  if (config.mesh.restart_window > std::min(config.mesh.retain_for, config.mesh.horizon) / 2) {
+    throw UsageError(
+        "--restart-window is longer than half of --retain-for, so the agent could drop a message "
+        "before a subscriber asks for it. Shorten the window, or raise --retain-for and --horizon");
   }
   return config;
 }
