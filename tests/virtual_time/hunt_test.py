@@ -123,8 +123,9 @@ class RareFailures(Case):
         wrapper.write_text(f'#!/bin/sh\nmkdir "{self.directory}/once" && exit 3\nexec "$@"\n')
         wrapper.chmod(0o755)
         _, interpreter, _, *arguments = python(NODES / "awkward.py", "show_randomness")
-        run = self.bruit("hunt", "-w", "echo", "--shrink-for", "1s", "--seed", 1, "--bin", wrapper, "--", interpreter,
-                         *arguments, status=1)
+        # A pause makes tests of echo inconclusive, and the probe that follows could cancel the crashed test.
+        run = self.bruit("hunt", "-w", "echo", "--kinds", "none", "--shrink-for", "1s", "--seed", 1, "--bin", wrapper,
+                         "--", interpreter, *arguments, status=1)
         self.assertIn("exited with status 3", run.results["why"])
 
     def test_too_low_a_sum_that_never_repeats_is_inconclusive(self):

@@ -34,6 +34,7 @@ std::optional<FailedTest> HuntSearch::run() {
     if (!is_hopeless()) await_last_tests();
   } while (!is_over());
   if (!smallest_ && !is_hopeless()) stop_last_tests();
+  if (!smallest_ && cancelled_failure_) note_failure(*std::exchange(cancelled_failure_, {}));
   if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) conclude();
   trials_.cancel();
   sequence_.rewind();
@@ -71,10 +72,17 @@ bool HuntSearch::needs_probe() const {
           sequence_.drawn() >= limits_.tests_before_probes);
 }
 
+// The machine's speed decides which of these tests have ended, so a failure among them must not
+// change the course of the search. It may never recur, though, so it is the finding of last resort.
+void HuntSearch::cancel_tests() {
+  if (!cancelled_failure_) cancelled_failure_ = trials_.waiting_failure();
+  trials_.cancel();
+}
+
 // Tests that ended before the cluster was ready were no tests of it, so the search starts anew.
 // A probe that precedes all tests does not count against the time of the search either.
 void HuntSearch::probe() {
-  trials_.cancel();
+  cancel_tests();
   has_probed_ = true;
   TimeScaleProbe probes(plan_, trials_);
   plan_.time_scale = probes.measure();
@@ -203,7 +211,7 @@ bool HuntSearch::leaves_virtual_time(const TestOutcome& outcome) const {
 void HuntSearch::repeat_in_real_time(Trial trial) {
   progress_.why_real_time = trial.outcome.why_real_time;
   plan_.virtual_time = false;
-  trials_.cancel();
+  cancel_tests();
   sequence_.rewind();
   trials_.begin(HuntProgress::Phase::search);
   progress_.spent[static_cast<std::size_t>(HuntProgress::Phase::search)] = {};

@@ -30,6 +30,7 @@ class HuntSearch {
   bool has_tests_left() const;
   bool may_be_unready() const;
   bool needs_probe() const;
+  void cancel_tests();
   void probe();
   void fill();
   bool has_room_for_real_threads() const;
@@ -53,8 +54,9 @@ class HuntSearch {
   std::optional<FailedTest> smallest_;
   // It is a failure once another test has begun. Until then the command may just be wrong.
   std::optional<FailedTest> broken_start_;
-  std::uint64_t ended_ = 0;  // tests, without those of shrinking and reruns
-  bool is_hurried_;          // tests get the short time to recover
+  std::optional<Trial> cancelled_failure_;  // see cancel_tests()
+  std::uint64_t ended_ = 0;                 // tests, without those of shrinking and reruns
+  bool is_hurried_;                         // tests get the short time to recover
   bool has_probed_ = false;
   bool is_repeating_ = false;  // the test that virtual time could not run is running in real time
   std::uint64_t verdicts_in_real_time_ = 0;  // since the search left virtual time

@@ -54,6 +54,16 @@ std::vector<Trial> Trials::stop_running_tests() {
   return stopped;
 }
 
+std::optional<Trial> Trials::waiting_failure() const {
+  for (const Entry& entry : entries_) {
+    const TestOutcome& outcome = entry.trial.outcome;
+    if (entry.has_ended && (outcome.kind == TestOutcome::Kind::failed || outcome.broke_at_start)) {
+      return entry.trial;
+    }
+  }
+  return std::nullopt;
+}
+
 void Trials::cancel() {
   jobs_.cancel();
   entries_.clear();

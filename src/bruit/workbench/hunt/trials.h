@@ -61,6 +61,8 @@ class Trials {
   // Interrupts the tests in virtual time, and returns those that end within a moment. Such a test
   // ends quickly by itself unless its nodes are stuck or run away, and its files then show why.
   std::vector<Trial> stop_running_tests();
+  // The first test that has failed or broken at its start, and that next() has not returned.
+  std::optional<Trial> waiting_failure() const;
   // Drops all tests that next() has not returned.
   void cancel();
 
