@@ -147,6 +147,18 @@ class Interrupts(Search):
         self.interrupt("store/hunt/*/??", "--node-count", 1, *node("chatters", 1))
         self.assertFalse((self.directory / "store").exists())
 
+    def test_an_interrupt_between_two_tests_leaves_no_clean_report(self):
+        for command in (["test", "--test-count", 1000, "--time-limit", 5], ["challenge", "all", "--sim"]):
+            with self.subTest(command), subprocess.Popen(
+                    [BRUIT, *map(str, command), "--store", command[0], "--junit", "result.xml"], cwd=self.directory,
+                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as tests:
+                # The results precede the report, which an interrupt does not stop.
+                while tests.poll() is None and not any(self.directory.glob(f"{command[0]}/broadcast/*/results.edn")):
+                    time.sleep(0.001)
+                tests.send_signal(signal.SIGTERM)
+                self.assertEqual(tests.wait(), 2)
+                self.assertIn("<error", (self.directory / "result.xml").read_text())
+
     def test_the_test_that_was_running_away_is_explained(self):
         said = self.interrupt("many", "--exact-node-count", 3, "--event-limit", 10**9,
                               *node("leaks-timers", 0.01, self.directory / "many"))

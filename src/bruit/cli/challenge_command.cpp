@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -116,7 +117,9 @@ boost::json::value json_of(const workbench::Edn& results) {
   return std::get<boost::json::value>(maelstrom::read_json(results_json(results)));
 }
 
-void write_json(const std::vector<Outcome>& outcomes, const std::string& path) {
+// The challenges that an interrupt has omitted count as not passed.
+void write_json(const std::vector<Outcome>& outcomes, std::span<const Challenge* const> omitted,
+                const std::string& path) {
   namespace json = boost::json;
   json::array list;
   for (const auto& outcome : outcomes) {
@@ -126,6 +129,12 @@ void write_json(const std::vector<Outcome>& outcomes, const std::string& path) {
                                 {"folder", outcome.run.folder.string()},
                                 {"timing", to_json(outcome.run.timing)},
                                 {"results", json_of(outcome.run.results)}});
+  }
+  for (const Challenge* challenge : omitted) {
+    list.push_back(json::object{{"build", build_name()},
+                                {"challenge", challenge->name},
+                                {"passed", false},
+                                {"interrupted", true}});
   }
   write_text("--json", path, json::serialize(list) + "\n");
 }
@@ -189,12 +198,13 @@ struct ChallengeCommand {
     return {platform::executable_path(), std::move(words)};
   }
 
-  void write_junit(const std::vector<Outcome>& outcomes) const {
+  void write_junit(const std::vector<Outcome>& outcomes, bool is_cut_short) const {
     std::vector<JunitCase> cases;
     for (const Outcome& outcome : outcomes) {
       cases.push_back(
           junit_case(std::string(outcome.challenge->name), outcome.run, outcome.passed()));
     }
+    if (is_cut_short) cases.push_back(junit_case_of_interrupt());
     write_text("--junit", junit_file, junit_xml("bruit challenge", cases));
   }
 
@@ -252,14 +262,17 @@ struct ChallengeCommand {
     }
     print_table(outcomes, out);
     for (const Outcome& outcome : outcomes) print_findings(outcome.challenge->name, outcome.run);
-    if (!json_file.empty()) write_json(outcomes, json_file);
-    if (!junit_file.empty()) write_junit(outcomes);
+    // A test that an interrupt has ended says so itself.
+    const bool is_cut_short = interrupted && !outcomes.back().run.early_end;
+    const auto omitted = std::span(chosen).last(is_cut_short ? chosen.size() - outcomes.size() : 0);
+    if (!json_file.empty()) write_json(outcomes, omitted, json_file);
+    if (!junit_file.empty()) write_junit(outcomes, is_cut_short);
 
     if (outcomes.back().run.early_end) return exit_code_of(outcomes.back().run);
     for (const auto& outcome : outcomes) {
       if (!outcome.passed()) return exit_invalid;
     }
-    return interrupted ? exit_unknown : exit_valid;
+    return is_cut_short ? exit_unknown : exit_valid;
   }
 };
 

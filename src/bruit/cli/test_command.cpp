@@ -170,9 +170,13 @@ struct TestCommand {
                      run, code == exit_valid));
       results = std::move(run.results);
     }
+    if (code == exit_valid && interrupted) {
+      code = exit_unknown;
+      cases.push_back(junit_case_of_interrupt());
+    }
     if (!json_file.empty()) write_text("--json", json_file, workbench::results_json(results));
     if (!junit_file.empty()) write_text("--junit", junit_file, junit_xml("bruit test", cases));
-    return code == exit_valid && interrupted ? exit_unknown : code;
+    return code;
   }
 
   workbench::TestRun run_one(const workbench::SimulationOptions& options, std::FILE* out) const {

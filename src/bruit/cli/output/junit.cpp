@@ -102,4 +102,11 @@ JunitCase junit_case(std::string name, const workbench::TestRun& run, bool passe
   return result;
 }
 
+JunitCase junit_case_of_interrupt() {
+  return {.name = "the remaining tests",
+          .seconds = 0,
+          .outcome = JunitCase::Outcome::unknown,
+          .why = "The command was interrupted."};
+}
+
 }  // namespace bruit::cli

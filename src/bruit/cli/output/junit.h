@@ -23,5 +23,7 @@ std::string junit_xml(std::string_view suite, std::span<const JunitCase> cases);
 
 // A test that was run. `passed` may ask for more than that it is valid.
 JunitCase junit_case(std::string name, const workbench::TestRun& run, bool passed);
+// Stands for what an interrupt has kept from running after a test that passed.
+JunitCase junit_case_of_interrupt();
 
 }  // namespace bruit::cli
