@@ -379,7 +379,7 @@ TEST(Reasons, MostlyErrorsOfRightNodesMayBeChanceThoughOneGotNoAnswer) {
   EXPECT_THAT(reasons_of(check_stats(history), history, speakers),
               ElementsAre("No `read` succeeded in 3 attempts. Example: n1 was sent the request, "
                           "and the client received no reply. So few attempts can all fail on a "
-                          "correct node; use a longer test or a higher --rate."));
+                          "correct node; use a longer test or more operations."));
 }
 
 // Single precision takes 9 of 10 for less than 0.9.

@@ -42,7 +42,7 @@ struct Futility {
   bool may_be_chance = false;  // so few attempts can all fail on a correct node
 };
 inline constexpr std::string_view advice_on_chance =
-    "So few attempts can all fail on a correct node; use a longer test or a higher --rate.";
+    "So few attempts can all fail on a correct node; use a longer test or more operations.";
 std::vector<Futility> futile_operations(const StatsResult& result, const History& history,
                                         const Speakers& speakers);
 // Their texts, with that advice where it applies.

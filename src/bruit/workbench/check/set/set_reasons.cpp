@@ -173,7 +173,7 @@ Sentences set_reasons(const SetFullResult& result, const History& history,
   if (result.validity == Validity::unknown) {
     if (result.attempt_count == 0)
       return {"The test is inconclusive: no value was added.",
-              "Use a longer test or a higher --rate."};
+              "Use a longer test or more operations."};
     return {"The test is inconclusive: no read confirmed any value. Check that reads succeed."};
   }
   std::vector<std::string> lost;

@@ -84,7 +84,7 @@ std::string explain_late_silence(NodeStreams& node, maelstrom::MessageReader& re
   // One that has too much to do looks the same as one that is stuck.
   const std::string_view state =
       node.is_computing()
-          ? "it is using the CPU. Check for an infinite loop, or lower --rate"
+          ? "it is using the CPU. Check for an infinite loop, or lower the load"
           : "it is blocked on something else. Check for a deadlock, a sleep, or a handler that "
             "waits for a reply without reading stdin";
   if (const std::size_t unread = node.unread_bytes(); unread > 0) {
