@@ -101,17 +101,6 @@ TEST(HuntFindings, NothingFoundListsTheWarnings) {
   EXPECT_THAT(hunted.out, testing::ContainsRegex("Add --strict[^\n]*\n  in [0-9]+ runs?: "));
 }
 
-TEST(HuntFindings, KindsAcceptTheWordsOfFaults) {
-  using workbench::HuntFault;
-  using workbench::parse_hunt_fault;
-  EXPECT_EQ(parse_hunt_fault("Duplicate"), HuntFault::doubled);
-  EXPECT_EQ(parse_hunt_fault(" pause"), HuntFault::freeze);
-  EXPECT_EQ(parse_hunt_fault("reorder"), HuntFault::order);
-  EXPECT_EQ(parse_hunt_fault("partition"), HuntFault::cut);
-  EXPECT_EQ(parse_hunt_fault("drift"), HuntFault::drift);
-  EXPECT_EQ(parse_hunt_fault("churn"), std::nullopt);
-}
-
 TEST(HuntFindings, AreKeptHoweverThePathOfTheStoreIsWritten) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path() / "project");

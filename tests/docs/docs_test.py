@@ -54,11 +54,11 @@ TIMEOUT = 600  # seconds, of one command
 PAGES_AT_ONCE = 4
 INVALID_ARGUMENTS = 254  # exit status
 # For each column of the table of faults, a command that lists the valid names because it gets an invalid one.
-FAULT_LISTS = {"`--nemesis`": ["bruit sim --nemesis '?'"],
-               "`--faults`": ["bruit sim --faults '?'"],
+RANDOM_FAULTS = "`--nemesis`, `--faults`"
+FAULT_LISTS = {RANDOM_FAULTS: ["bruit sim --nemesis '?'", "bruit sim --faults '?'"],
                "`--kinds`": ["bruit hunt --strategy flood --kinds '?'", "bruit explore --kinds '?'"],
                "schedule": ["printf 'scenario 1\\n0s ?\\n' | bruit sim --schedule -"]}
-FAULT_SYNONYMS = {"double": "duplicate", "freeze": "pause", "mend": "heal"}
+FAULT_SYNONYMS = {"double": "duplicate", "freeze": "pause", "mend": "heal", "thaw": "resume"}
 
 
 class Block:
@@ -241,20 +241,18 @@ class Tester:
     def faults(self, page="docs/workbench/faults.md"):
         """The first table has the names that the program lists for each flag and for schedules, and no others."""
         lines = (self.source / page).read_text().splitlines()
-        first = next(number for number, line in enumerate(lines) if line.startswith("| fault | `--nemesis` |"))
+        first = next(number for number, line in enumerate(lines) if line.startswith(f"| fault | {RANDOM_FAULTS} |"))
         table = [[cell.strip() for cell in line.split("|")[1:-1]] for line in lines[first:lines.index("", first)]]
         rows = [dict(zip(table[0], cells, strict=True)) for cells in table[2:]]
         for column, commands in FAULT_LISTS.items():
             known = {name for command in commands for name in self.listed_faults(command)}
-            if column == "`--faults`":
-                known.add("partition")  # The flag accepts it without listing it.
             shown = {FAULT_SYNONYMS.get(name, name) for row in rows for name in re.findall(r"`([a-z-]+)", row[column])}
             for name in sorted(known - shown):
                 self.fail(page, first + 1, f"the table of faults lacks {name} in the column {column}")
             for name in sorted(shown - known):
                 self.fail(page, first + 1, f"the table of faults has {name} in the column {column}, but the program does not")
         for line, row in enumerate(rows, first + 3):
-            for fault in re.findall(r"`([^`]+)`", row["`--faults`"]):
+            for fault in re.findall(r"`([^`]+)`", row[RANDOM_FAULTS]):
                 self.fault_targets(page, line, fault, set(row["works for"].split(", ")))
 
     def listed_faults(self, command: str) -> set[str]:
@@ -272,6 +270,8 @@ class Tester:
                   (["--strategy", "rounds", "--journal"], {"strategies", "`rounds`", "`--journal`"})]
         if self.has_virtual_time:
             claims.append(([*program, "--virtual-time"], {"Programs", "Virtual time"}))
+        if fault in ("power-cut", "preempt"):
+            del claims[0]  # They imply virtual time.
         for nodes, words in claims:
             with tempfile.TemporaryDirectory() as store:
                 command = ["bruit", "test", "--faults", fault, *nodes, "--node-count", "3", "--time-limit", "1",

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "bruit/cli/commands.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/hunt_bounds.h"
 #include "bruit/cli/flags/idle_flag.h"
 #include "bruit/cli/flags/number_check.h"
@@ -51,7 +52,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
-using workbench::HuntFault;
+using workbench::FaultKind;
 using workbench::HuntProgress;
 using workbench::HuntResult;
 using workbench::say;
@@ -60,43 +61,6 @@ using workbench::say;
 constexpr unsigned jobs_a_core = 10;
 constexpr std::uint64_t most_jobs = 1000;
 constexpr std::uint64_t nodes_most_allowed = 25;
-
-// Most programs keep nothing on a disk, and would fail by any kill. Many may trust their clocks.
-// A server does keep its state, so it gets power cuts.
-std::vector<std::string> usual_kinds(bool has_server) {
-  std::vector<std::string> names;
-  for (const HuntFault fault : workbench::all_hunt_faults) {
-    if (fault == HuntFault::kill || is_clock_fault(fault)) continue;
-    if (needs_virtual_time(fault) && !has_server) continue;
-    names.emplace_back(workbench::to_string(fault));
-  }
-  return names;
-}
-
-// "clock" stands for three kinds.
-std::vector<HuntFault> parse_kinds(const std::vector<std::string>& words) {
-  std::vector<HuntFault> faults;
-  for (const std::string& written : words) {
-    const std::string kind = workbench::ascii_lower(written);
-    if (kind == "none" && words.size() > 1) {
-      throw CLI::ValidationError("--kinds", "none excludes the others");
-    }
-    if (const auto fault = workbench::parse_hunt_fault(kind)) {
-      faults.push_back(*fault);
-    } else if (kind == "clock") {
-      faults.insert(faults.end(),
-                    {HuntFault::clock_offset, HuntFault::drift, HuntFault::clock_step});
-    } else if (kind != "none") {
-      throw CLI::ValidationError(
-          "--kinds",
-          fmt::format("{} is not a valid fault; expected loss, duplicate, hold, cut, pause, "
-                      "kill, slow, reorder, clock-offset, drift, clock-step, clock, power-cut, "
-                      "preempt or none",
-                      kind));
-    }
-  }
-  return faults;
-}
 
 // Returns the name of a kind of violation that was written in any letter case.
 std::string violation_kind(const std::string& written) {
@@ -236,10 +200,11 @@ struct HuntCommand {
     if (hunts_strategy() || app->count("--real-time") > 0 || skip_waiting) {
       if (needy == plan.faults.end()) return std::nullopt;
       throw CLI::ValidationError(
-          "--kinds",
-          fmt::format("{} need a program in virtual time. Use --bin, without "
-                      "--real-time or --skip-waiting",
-                      is_clock_fault(*needy) ? "faults of clocks" : "power-cut and preempt"));
+          "--kinds", fmt::format("{} need a program in virtual time. Use --bin, without "
+                                 "--real-time or --skip-waiting",
+                                 is_clock_fault(*needy) ? "faults of clocks"
+                                                        : workbench::names_of_faults(
+                                                              {workbench::FaultHosts::sandbox})));
     }
     if (const auto flag = sockets.flag_given()) require_virtual_time(*flag);
     if (needy != plan.faults.end()) require_virtual_time("--kinds");
@@ -276,7 +241,7 @@ struct HuntCommand {
     }
     strategy.expect_none();
     const workbench::Program checked(program, arguments);
-    const bool cuts_power = std::ranges::count(plan.faults, HuntFault::power_cut) > 0;
+    const bool cuts_power = std::ranges::count(plan.faults, FaultKind::power_cut) > 0;
     if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
     return std::make_unique<workbench::ProcessJobs>(
         workbench::ProcessJobOptions{.bruit = platform::executable_path(),
@@ -319,7 +284,10 @@ struct HuntCommand {
                                  fmt::format("challenge {} uses {}, not {}; omit -w", challenge,
                                              to_string(plan.workload), workload));
     }
-    plan.faults = parse_kinds(kinds.empty() ? usual_kinds(sockets.has_server()) : kinds);
+    const bool may_have_virtual_time =
+        !hunts_strategy() && app->count("--real-time") == 0 && !skip_waiting;
+    plan.faults = kinds.empty() ? default_hunted_faults(sockets.has_server())
+                                : parse_hunted_faults(kinds, may_have_virtual_time);
     plan.are_faults_requested = !kinds.empty();
     if (app->count("--node-count") > 0) plan.long_test_nodes_max = nodes_most;
     plan.has_fixed_node_count = exact_nodes.has_value();
@@ -414,12 +382,7 @@ void add_hunt_command(CLI::App& app, int& exit_code) {
                    "occasional test in real time runs beside them. Default: ten per core, or one "
                    "per core with --strategy")
       ->check(whole_number(1, most_jobs));
-  command
-      ->add_option("--kinds", state->kinds,
-                   "Inject these faults, separated by commas: loss, duplicate, hold, cut, pause, "
-                   "kill, slow, reorder, clock-offset, drift, clock-step, clock (the last three), "
-                   "power-cut, preempt, or none. Default: the first eight except kill, and with "
-                   "--server also power-cut and preempt")
+  command->add_option("--kinds", state->kinds, hunted_faults_help())
       ->delimiter(',')
       ->type_name("KINDS");
   command

@@ -16,7 +16,7 @@
 #include "bruit/core/make_strategy.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/history/cluster.h"
 
@@ -114,14 +114,18 @@ void read_faults(Reader& reader, TestOptions& test) {
     } catch (const ScenarioError& error) {
       throw LiveRequestError(fmt::format("\"schedule\", {}", error.what()));
     }
-    if (has_fault<SetDisk, WipeDisk>(scenario)) {
-      throw LiveRequestError(
-          "\"schedule\": disk and wipe faults are not supported, because these nodes have no "
-          "disks");
+    const auto is_of_disk = [](const TimedFault& timed) {
+      const FaultHosts hosts = row_of(timed.fault).hosts;
+      return hosts == FaultHosts::journals || hosts == FaultHosts::directories;
+    };
+    if (std::ranges::any_of(scenario.faults, is_of_disk)) {
+      throw LiveRequestError(fmt::format(
+          "\"schedule\": {} faults are not supported, because these nodes have no disks",
+          names_of_faults({FaultHosts::journals, FaultHosts::directories})));
     }
     if (needs_sandbox(scenario)) {
-      throw LiveRequestError(
-          "\"schedule\": sync, power-cut and preempt need a program. Use bruit test");
+      throw LiveRequestError(fmt::format("\"schedule\": {} need a program. Use bruit test",
+                                         names_of_faults({FaultHosts::sandbox})));
     }
     if (needs_open_cluster(scenario)) {
       throw LiveRequestError(

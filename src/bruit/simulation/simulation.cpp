@@ -44,9 +44,9 @@ unsigned threads(unsigned jobs) {
 
 std::shared_ptr<const workbench::Scenario> read_schedule(const std::string& schedule,
                                                          const workbench::TestOptions& test) {
-  const bool complete = std::ranges::any_of(workbench::scenario_headers, [&](auto header) {
-    return schedule.find(header) != std::string::npos;
-  });
+  const bool complete = std::ranges::any_of(
+      workbench::scenario_headers(),
+      [&](const std::string& header) { return schedule.find(header) != std::string::npos; });
   const workbench::ScenarioBounds bounds{.nodes = test.nodes,
                                          .clients = test.concurrency,
                                          .time_limit = test.time_limit,
@@ -247,14 +247,14 @@ Recorded Simulation::record(std::uint64_t seed, const std::filesystem::path& sto
 }
 
 Explored Simulation::hunt(const Hunt& hunt) const {
-  using workbench::HuntFault;
+  using workbench::FaultKind;
   workbench::HuntPlan plan{
       .workload = workload, .faults = {}, .nodes_most = nodes, .seed = hunt.seed};
-  for (const HuntFault fault : workbench::all_hunt_faults) {
+  for (const FaultKind fault : workbench::hunted_kinds()) {
     // The checker of echo takes no answer for a wrong one.
-    const bool silences = fault == HuntFault::freeze || fault == HuntFault::kill;
+    const bool silences = fault == FaultKind::pause || fault == FaultKind::kill;
     if (needs_virtual_time(fault) || (silences && workload == Workload::echo)) continue;
-    if (fault == HuntFault::kill ? hunt.kill : hunt.faults) plan.faults.push_back(fault);
+    if (fault == FaultKind::kill ? hunt.kill : hunt.faults) plan.faults.push_back(fault);
   }
   // Runs repeat themselves and cost no time, so nothing is tried twice, and no clock decides.
   std::uint64_t runs = 0;

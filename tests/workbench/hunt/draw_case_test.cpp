@@ -16,10 +16,7 @@ namespace bruit::workbench::draw_case_test {
 namespace {
 
 HuntPlan every_fault(Workload workload) {
-  return {.workload = workload,
-          .faults = {all_hunt_faults.begin(), all_hunt_faults.end()},
-          .nodes_most = 3,
-          .seed = 7};
+  return {.workload = workload, .faults = hunted_kinds(), .nodes_most = 3, .seed = 7};
 }
 
 TEST(DrawCase, HasSchedulesThatCanBeReadBack) {
@@ -61,7 +58,7 @@ TEST(DrawCase, LongTestsAndTheirSmallerCasesCanBeReadBack) {
 
 TEST(DrawCase, LongTestsKeepToThePlan) {
   HuntPlan plan = slow_cluster(Workload::broadcast);
-  plan.faults = {HuntFault::cut};
+  plan.faults = {FaultKind::partition};
   plan.long_test_nodes_max = 3;
   for (std::uint64_t number = 0; number < 100; ++number) {
     const HuntCase test = draw_case(plan, number);
@@ -72,7 +69,7 @@ TEST(DrawCase, LongTestsKeepToThePlan) {
 }
 
 TEST(DrawCase, EveryLongTestHasTheOneKindThatWasAskedFor) {
-  for (const HuntFault kind : all_hunt_faults) {
+  for (const FaultKind kind : hunted_kinds()) {
     for (const Workload workload : {Workload::lin_kv, Workload::g_set}) {
       HuntPlan plan = slow_cluster(workload);
       plan.faults = {kind};
@@ -85,9 +82,9 @@ TEST(DrawCase, EveryLongTestHasTheOneKindThatWasAskedFor) {
         EXPECT_NO_THROW(parse_scenario(schedule_of(test), {numbered_nodes(test.nodes), test.clients,
                                                            test.time_limit, workload}));
       }
-      EXPECT_GE(progress.runs, 15U) << to_string(kind);
+      EXPECT_GE(progress.runs, 15U) << hunted_name(kind);
       EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(kind)], progress.runs)
-          << to_string(kind);
+          << hunted_name(kind);
     }
   }
 }
@@ -113,8 +110,8 @@ TEST(DrawCase, GivesThreeShortTestsInFourAFaultThatCanApply) {
   for (const std::uint32_t nodes_most : {1U, 3U}) {
     HuntPlan plan = every_fault(Workload::g_set);
     plan.nodes_most = nodes_most;
-    plan.faults = {HuntFault::loss, HuntFault::cut, HuntFault::power_cut};
-    if (nodes_most == 1) plan.faults.push_back(HuntFault::freeze);
+    plan.faults = {FaultKind::loss, FaultKind::partition, FaultKind::power_cut};
+    if (nodes_most == 1) plan.faults.push_back(FaultKind::pause);
     for (std::uint64_t number = 0; number < 100; ++number) {
       EXPECT_EQ(draw_case(plan, number).scenario.faults.empty(), number % 4 == 0) << number;
     }
@@ -126,13 +123,13 @@ TEST(SearchCoverage, DoesNotCountThePauseOfACrashedNode) {
   test.scenario.faults = {{{}, Kill{0}}, {{}, Pause{0}}};
   HuntProgress progress;
   SearchCoverage().add(test, {}, progress);
-  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(HuntFault::kill)], 1U);
-  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(HuntFault::freeze)], 0U);
+  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(FaultKind::kill)], 1U);
+  EXPECT_EQ(progress.with_fault[static_cast<std::size_t>(FaultKind::pause)], 0U);
 }
 
 TEST(DrawCase, ASyncPrecedesEveryPowerCutHoweverTheTestIsShrunk) {
   HuntPlan plan = slow_cluster(Workload::lin_kv);
-  plan.faults = {HuntFault::power_cut};
+  plan.faults = {FaultKind::power_cut};
   std::vector<HuntCase> tests = smaller_cases(draw_pilot(plan, 0));
   for (std::uint64_t number = 0; number < 20; ++number) tests.push_back(draw_case(plan, number));
   for (const HuntCase& test : tests) {
@@ -224,7 +221,7 @@ TEST(DrawCase, HasAsManyNodesAsAreAllowed) {
 
 TEST(DrawCase, DrawsOnlyWhatWasAskedFor) {
   HuntPlan plan = every_fault(Workload::g_set);
-  plan.faults = {HuntFault::loss};
+  plan.faults = {FaultKind::loss};
   for (std::uint64_t number = 0; number < 200; ++number) {
     for (const TimedFault& timed : draw_case(plan, number).scenario.faults) {
       EXPECT_TRUE(std::holds_alternative<LoseMessage>(timed.fault));
@@ -234,7 +231,7 @@ TEST(DrawCase, DrawsOnlyWhatWasAskedFor) {
 
 TEST(DrawCase, AsksANodeThatIsBackAfterAKill) {
   HuntPlan plan = every_fault(Workload::unique_ids);
-  plan.faults = {HuntFault::kill};
+  plan.faults = {FaultKind::kill};
   for (std::uint64_t number = 0; number < 200; ++number) {
     const HuntCase test = draw_case(plan, number);
     if (test.scenario.faults.empty()) continue;

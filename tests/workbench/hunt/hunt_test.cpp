@@ -93,10 +93,7 @@ class InstantJobs final : public TestJobs {
 };
 
 HuntPlan plan() {
-  return {.workload = Workload::broadcast,
-          .faults = {all_hunt_faults.begin(), all_hunt_faults.end()},
-          .nodes_most = 3,
-          .seed = 1};
+  return {.workload = Workload::broadcast, .faults = hunted_kinds(), .nodes_most = 3, .seed = 1};
 }
 
 HuntPlan virtual_plan() {
@@ -109,11 +106,11 @@ HuntLimits until(const InstantJobs& jobs, std::uint64_t runs) {
   return {.search_is_over = [&jobs, runs] { return jobs.started >= runs; }, .stop = {}};
 }
 
-template <typename FaultKind>
+template <typename Struct>
 bool has(const HuntCase& test) {
   const auto& faults = test.scenario.faults;
   return std::any_of(faults.begin(), faults.end(), [](const TimedFault& timed) {
-    return std::holds_alternative<FaultKind>(timed.fault);
+    return std::holds_alternative<Struct>(timed.fault);
   });
 }
 
@@ -207,7 +204,9 @@ TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
   EXPECT_EQ(result.progress.in_virtual_time + result.progress.with_real_threads,
             result.progress.runs);
   EXPECT_GT(result.progress.without_faults, 0U);
-  for (const std::uint64_t count : result.progress.with_fault) EXPECT_GT(count, 0U);
+  for (const FaultKind kind : hunted_kinds()) {
+    EXPECT_GT(result.progress.with_fault[static_cast<std::size_t>(kind)], 0U) << hunted_name(kind);
+  }
 }
 
 TEST(Hunt, DoesNotTakeWhatCannotBeToldForAMistake) {
@@ -328,7 +327,7 @@ TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
 
 TEST(Hunt, WithSocketsNoTestRunsInRealTime) {
   HuntPlan with_sockets = virtual_plan();
-  with_sockets.faults = {HuntFault::cut};
+  with_sockets.faults = {FaultKind::partition};
   with_sockets.sockets = true;
   InstantJobs jobs([](const HuntCase& test) {
     EXPECT_EQ(test.time, HuntTime::virtual_time);
@@ -442,6 +441,20 @@ HuntLimits counted(std::uint64_t tests) {
   return limits;
 }
 
+TEST(Hunt, KeepsARareFailureThatWasWaitingWhenTheProbeBegan) {
+  std::uint64_t tests = 0;
+  InstantJobs jobs([&](const HuntCase&) {
+    ++tests;
+    if (tests == 1) return Kind::undecided;
+    return tests == 4 ? Kind::failed : Kind::passed;
+  });
+  jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.rules_out_slowness = true; };
+  jobs.ends_last_first = true;
+  const HuntResult result = hunt(virtual_plan(), counted(40), jobs);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.find->failed_again, 0U);
+}
+
 TEST(Hunt, ATestWithRealThreadsDoesNotHoldUpASingleJob) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
   jobs.places = 1;
@@ -492,7 +505,7 @@ TEST(Hunt, IsInconclusiveIfTheTestsOfARequestedFaultHadNoVerdict) {
   InstantJobs jobs(
       [](const HuntCase& test) { return has<Pause>(test) ? Kind::undecided : Kind::passed; });
   HuntPlan requested = plan();
-  requested.faults = {HuntFault::cut, HuntFault::loss, HuntFault::hold, HuntFault::freeze};
+  requested.faults = {FaultKind::partition, FaultKind::loss, FaultKind::hold, FaultKind::pause};
   EXPECT_FALSE(hunt(requested, counted(100), jobs).is_inconclusive());
   requested.are_faults_requested = true;
   EXPECT_THAT(
@@ -504,10 +517,10 @@ TEST(Hunt, CountsAFaultOfLinksOnlyIfItMetAMessage) {
   InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
   jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.link_effects = {.delayed = 1}; };
   HuntPlan requested = plan();
-  requested.faults = {HuntFault::loss, HuntFault::slow, HuntFault::freeze};
+  requested.faults = {FaultKind::loss, FaultKind::slow_host, FaultKind::pause};
   const HuntResult offered = hunt(requested, counted(100), jobs);
   EXPECT_FALSE(offered.is_inconclusive());
-  EXPECT_EQ(offered.progress.with_fault[static_cast<std::size_t>(HuntFault::loss)], 0U);
+  EXPECT_EQ(offered.progress.with_fault[static_cast<std::size_t>(FaultKind::loss)], 0U);
   requested.are_faults_requested = true;
   EXPECT_THAT(hunt(requested, counted(100), jobs).progress.gaps,
               testing::ElementsAre("The fault loss met a message in no test with a verdict. The "

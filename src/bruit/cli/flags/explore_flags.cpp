@@ -7,8 +7,9 @@
 #include <optional>
 #include <string_view>
 
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/read_number.h"
-#include "bruit/workbench/faults/fault_words.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -18,15 +19,58 @@ using workbench::KindSet;
 
 [[noreturn]] void fail(const std::string& what) { throw CLI::ValidationError("--kinds", what); }
 
-std::optional<workbench::DeviationKind> find_deviation_kind(std::string_view word) {
-  const std::string name = workbench::standard_fault_word(word);
-  // A held message is overtaken by later ones.
-  if (name == "reorder") return workbench::DeviationKind::hold;
-  if (name == "partition") return workbench::DeviationKind::cut;
+// The explorer's kinds whose rows in the table of faults satisfy `has`.
+template <typename Predicate>
+KindSet deviations_with(const Predicate& has) {
+  KindSet kinds = 0;
   for (const auto kind : workbench::selectable_kinds()) {
-    if (workbench::standard_fault_word(to_string(kind)) == name) return kind;
+    if (has(row_of(workbench::find_fault_kind(to_string(kind)).value()))) {
+      kinds |= workbench::set_of(kind);
+    }
   }
-  return std::nullopt;
+  return kinds;
+}
+
+// A kind that the explorer lacks stands for its parts, as `churn` does, or else for what `hunt`
+// injects for it. Returns no kind if there is neither.
+KindSet deviations_of(workbench::FaultKind kind) {
+  using workbench::FaultRow;
+  const KindSet same = deviations_with([kind](const FaultRow& row) { return row.kind == kind; });
+  if (same != 0) return same;
+  const KindSet parts =
+      deviations_with([kind](const FaultRow& row) { return row.random.as == kind; });
+  const auto hunted = row_of(kind).hunted.as;
+  return parts == 0 && hunted ? deviations_of(*hunted) : parts;
+}
+
+std::string names_of(KindSet kinds, std::string_view separator) {
+  std::vector<std::string_view> names;
+  for (const auto kind : workbench::selectable_kinds()) {
+    if ((kinds & workbench::set_of(kind)) != 0) names.push_back(to_string(kind));
+  }
+  return fmt::format("{}", fmt::join(names, separator));
+}
+
+KindSet parse_name(std::string_view name) {
+  if (const auto set = workbench::kinds_in_set(with_standard_fault_name(std::string(name)));
+      !set.empty()) {
+    KindSet kinds = 0;
+    for (const workbench::FaultKind member : set) kinds |= deviations_of(member);
+    if (kinds == 0) fail(why_not_generated(set.front(), "explore"));
+    return kinds;
+  }
+  const auto kind = workbench::find_fault_kind(name);
+  if (!kind) {
+    const KindSet all = deviations_with([](const workbench::FaultRow&) { return true; });
+    fail(
+        fmt::format("\"{}\" is not a valid kind of fault; expected {}", name, names_of(all, ", ")));
+  }
+  const KindSet kinds = deviations_of(*kind);
+  if (kinds == 0) fail(why_not_generated(*kind, "explore"));
+  if (workbench::find_fault_kind(names_of(kinds, "+")) != kind) {
+    note_substitute(*kind, names_of(kinds, "+"), "explore");
+  }
+  return kinds;
 }
 
 KindSet parse_group(std::string_view names) {
@@ -34,15 +78,9 @@ KindSet parse_group(std::string_view names) {
   while (true) {
     const std::size_t plus = names.find('+');
     const std::string_view name = names.substr(0, plus);
-    const auto kind = find_deviation_kind(name);
-    if (!kind) {
-      std::vector<std::string_view> known;
-      for (const auto one : workbench::selectable_kinds()) known.push_back(workbench::to_string(one));
-      fail(fmt::format("\"{}\" is not a valid kind of fault; expected {}", name,
-                       fmt::join(known, ", ")));
-    }
-    if ((kinds & workbench::set_of(*kind)) != 0) fail(fmt::format("{} is given twice", name));
-    kinds |= workbench::set_of(*kind);
+    const KindSet named = parse_name(name);
+    if ((kinds & named) != 0) fail(fmt::format("{} is given twice", name));
+    kinds |= named;
     if (plus == std::string_view::npos) return kinds;
     names.remove_prefix(plus + 1);
   }

@@ -4,8 +4,9 @@
 
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
-#include <algorithm>
 #include <atomic>
+#include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <stdexcept>
@@ -15,14 +16,10 @@
 #include <vector>
 
 #include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/flags/number_check.h"
-#include "bruit/cli/flags/read_number.h"
-#include "bruit/core/duration.h"
 #include "bruit/workbench/basics/say.h"
-#include "bruit/workbench/faults/fault_generator.h"
-#include "bruit/workbench/faults/fault_words.h"
-#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
@@ -30,110 +27,13 @@
 namespace bruit::cli {
 namespace {
 
-double parse_probability(const std::string& fault, std::string_view text) {
-  const auto probability = read_number<double>(workbench::trim(text));
-  if (!probability || !(*probability >= 0 && *probability <= 1)) {
-    throw CLI::ValidationError("--faults",
-                               fmt::format("{}: expected a probability from 0 to 1", fault));
-  }
-  return *probability;
-}
-
-workbench::Duration parse_length(const std::string& fault, std::string_view text) {
-  try {
-    const workbench::Duration length = core::parse_duration(text, "ms");
-    if (length > workbench::Duration::zero()) return length;
-  } catch (const std::invalid_argument&) {
-  }
-  throw CLI::ValidationError("--faults",
-                             fmt::format("{}: expected a duration such as 300ms or 1s", fault));
-}
+using workbench::FaultHosts;
 
 std::string read_file(const std::string& flag, const std::string& path, const InputLimit& limit) {
   try {
     return read_text(path, limit);
   } catch (const std::invalid_argument& error) {
     throw CLI::ValidationError(flag, error.what());
-  }
-}
-
-// Spells the name in "Double = 0.1" as parse_fault() expects it. The words of --kinds stand for the
-// nearest equivalent.
-std::string with_standard_fault_name(const std::string& text) {
-  const std::size_t equals = std::min(text.find('='), text.size());
-  std::string name = workbench::standard_fault_word(std::string_view(text).substr(0, equals));
-  if (name == "hold") name = "reorder";
-  if (name == "cut") name = "partition";
-  return name + text.substr(equals);
-}
-
-// "oneway", "loss=0.05", ...; "chaos" and "all" are none of them. Adds to `options`; throws
-// CLI::ValidationError.
-void parse_fault(const std::string& text, workbench::FaultOptions& options) {
-  const std::size_t equals = text.find('=');
-  const std::string name = text.substr(0, equals);
-  const bool has_value = equals != std::string::npos;
-  const auto probability = [&](double usual) {
-    return has_value ? parse_probability(text, std::string_view(text).substr(equals + 1)) : usual;
-  };
-  if (name == "loss") {
-    options.loss = probability(workbench::usual_loss);
-    return;
-  }
-  if (name == "duplicate") {
-    options.duplication = probability(workbench::usual_duplication);
-    return;
-  }
-  const auto duration = [&] {
-    return has_value ? parse_length(text, std::string_view(text).substr(equals + 1))
-                     : workbench::usual_stall;
-  };
-  if (name == "stall") {
-    options.stall = duration();
-    return;
-  }
-  if (name == "stall-node") {
-    options.stall_node = duration();
-    return;
-  }
-  if (has_value) {
-    throw CLI::ValidationError(
-        "--faults",
-        fmt::format("{}: only loss, duplicate, stall and stall-node take a value", text));
-  }
-  bool known = false;
-  const auto choose = [&](const char* candidate, bool& flag) {
-    if (name == candidate) flag = known = true;
-  };
-  choose("oneway", options.one_way);
-  choose("reorder", options.reorder);
-  choose("latency-jump", options.latency_jump);
-  choose("pause", options.pause);
-  choose("kill", options.kill);
-  choose("drift", options.drift);
-  choose("disk", options.disk);
-  choose("churn", options.churn);
-  choose("slow-link", options.slow_link);
-  choose("congestion", options.congestion);
-  choose("clock-step", options.clock_step);
-  choose("clock-offset", options.clock_offset);
-  if (name == "clock") options.drift = options.clock_step = options.clock_offset = known = true;
-  choose("suspend", options.suspend);
-  choose("restore", options.restore);
-  choose("clone", options.clone);
-  choose("revert", options.revert);
-  choose("jitter", options.jitter);
-  choose("slow-host", options.slow_host);
-  choose("start-noise", options.start_noise);
-  if (!known) {
-    throw CLI::ValidationError(
-        "--faults",
-        fmt::format(
-            "\"{}\" is not a valid fault; expected partition, oneway, loss=P, duplicate=P, "
-            "reorder, latency-jump, pause, kill, drift, disk, slow-link, congestion, churn, "
-            "clock-step, clock-offset, clock, suspend, restore, clone, revert, jitter, "
-            "slow-host, start-noise, stall=TIME, stall-node=TIME, chaos or all",
-            text));
   }
 }
 
@@ -150,54 +50,69 @@ void note_replaced_delay(const workbench::FaultOptions& faults) {
                  names.back(), names.front());
 }
 
-// Power cuts and preemption imply virtual time.
-void choose_sandbox(workbench::TestOptions& options, FaultFlags::Nodes nodes) {
-  const bool is_scheduled = options.scenario != nullptr && needs_sandbox(*options.scenario);
-  if (!is_scheduled && !options.nemesis_power_cut && !options.nemesis_preempt) return;
-  if (nodes != FaultFlags::Nodes::programs || options.skip_waiting) {
-    throw CLI::ValidationError(is_scheduled ? "--schedule" : "--nemesis",
-                               "power-cut and preempt need a program in virtual time, and so does "
-                               "sync. Use bruit test with --bin, and without --skip-waiting");
+// Returns why a program cannot have the faults of these hosts, or nothing if it can.
+std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions& options) {
+  switch (hosts) {
+    case FaultHosts::journals:
+      return "faults of disks cannot be injected into a program. Remove them, or test a built-in "
+             "strategy without --bin";
+    case FaultHosts::members:
+    case FaultHosts::members_with_journals:
+      return fmt::format(
+          "the members of a program's cluster are fixed. Remove {}, or test --strategy rounds "
+          "without --bin",
+          workbench::names_of_faults({FaultHosts::members, FaultHosts::members_with_journals}));
+    case FaultHosts::without_sockets:
+      if (!options.sockets) break;
+      return fmt::format(
+          "the packets of sockets do not pass the shared queue of {}. Remove that fault, or use "
+          "slow-link",
+          workbench::names_of_faults({hosts}));
+    case FaultHosts::clocks:
+    case FaultHosts::wall_clocks:
+      if (options.virtual_time) break;
+      return "faults of clocks cannot be injected into a program in real time. Add --virtual-time, "
+             "or remove them";
+    case FaultHosts::all:
+    case FaultHosts::sandbox:
+    case FaultHosts::directories:
+      break;
   }
-  options.virtual_time = true;
+  return {};
 }
 
-// Steps of the wall clock need an open cluster of strategies, but not of programs.
-bool needs_members(workbench::FaultOptions faults, const workbench::Scenario& scenario) {
-  faults.clock_step = faults.clock_offset = false;
-  return faults.needs_open_cluster() ||
-         std::ranges::any_of(scenario.faults, [](const workbench::TimedFault& timed) {
-           return needs_open_cluster(timed.fault) &&
-                  !std::holds_alternative<workbench::StepClock>(timed.fault);
-         });
+// The same for a built-in strategy. check_open_cluster() covers the faults of members.
+std::string obstacle_for_strategies(FaultHosts hosts, const workbench::TestOptions& options) {
+  constexpr std::string_view lack =
+      "need nodes with journals. Add --journal, with --strategy rounds";
+  if (options.may_have_journals()) return {};
+  if (hosts == FaultHosts::journals || hosts == FaultHosts::directories) {
+    return fmt::format("{} faults {}",
+                       workbench::names_of_faults({FaultHosts::journals, FaultHosts::directories}),
+                       lack);
+  }
+  if (hosts != FaultHosts::members_with_journals) return {};
+  return fmt::format("{} {}", workbench::names_of_faults({hosts}), lack);
+}
+
+// The hosts that the faults of a test need, each with a flag that asks for such a fault.
+// The most demanding come first, so that no error advises a flag that would not be enough.
+using NeededHosts = std::map<FaultHosts, std::string, std::greater<>>;
+
+void add_needed_hosts(const std::string& flag, const std::vector<std::string>& words,
+                      NeededHosts& needed) {
+  for (const NamedFault& fault : parse_random_faults(flag, words)) {
+    const FaultHosts hosts = row_of(fault.kind).hosts;
+    // `all` does not go without the faults of members, or it would be little more than `chaos`.
+    if (!fault.is_optional || hosts == FaultHosts::members) needed.emplace(hosts, flag);
+  }
 }
 
 }  // namespace
 
 void FaultFlags::add_network_to(CLI::App& app) {
-  app.add_option(
-         "--faults", faults_,
-         "Inject these faults, separated by commas:\n"
-         "loss=P, duplicate=P: lose or duplicate each message with probability P (0.05, 0.02)\n"
-         "reorder: delay one message in ten\n"
-         "partition, oneway: cut links both ways or one way\n"
-         "latency-jump: raise the latency tenfold, to at least 200 ms, at times\n"
-         "pause, kill: pause nodes, or restart them without their state\n"
-         "drift: skew clock rates by up to 1 %\n"
-         "disk: fill or slow a disk (with --journal)\n"
-         "chaos: inject all of the above\n"
-         "slow-link, congestion: throttle one or all nodes\n"
-         "churn: join, leave, remove and move members\n"
-         "clock-step: move wall clocks by up to decades\n"
-         "suspend: stop a machine and drop its messages\n"
-         "restore, clone: start from an old or copied disk\n"
-         "revert: return a running process to a snapshot\n"
-         "all: inject all of the above (rounds only)\n"
-         "clock-offset: start with wrong wall clocks\n"
-         "clock: inject drift, clock-step and clock-offset\n"
-         "jitter, slow-host: add 0-2 or 2-5 ms per message\n"
-         "start-noise: long delays at first, then jitter\n"
-         "stall=TIME, stall-node=TIME: stop all links, or one node, once (1s)")
+  app_ = &app;
+  app.add_option("--faults", faults_, faults_help())
       ->transform(with_standard_fault_name)
       ->delimiter(',');
   app.add_option("--schedule", schedule_,
@@ -294,30 +209,14 @@ void FaultFlags::add_to(CLI::App& app) {
 
 void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   std::set<std::string> named;
-  // First, since it says something of every fault; what stands beside it says more.
-  if (std::find(faults_.begin(), faults_.end(), "chaos") != faults_.end()) {
-    options.faults = workbench::chaos();
-    options.partition = true;
-  }
-  if (std::find(faults_.begin(), faults_.end(), "all") != faults_.end()) {
-    options.faults = workbench::all_faults();
-    options.partition = true;
-  }
-  for (const auto& fault : faults_) {
+  for (const std::string& fault : faults_) {
     const std::string name = fault.substr(0, fault.find('='));
     if (!named.insert(name).second) {
       throw CLI::ValidationError("--faults", fmt::format("{} is given twice", name));
     }
-    if (fault == "none" && faults_.size() > 1) {
-      throw CLI::ValidationError("--faults", "none excludes the others");
-    }
-    if (fault == "partition") {
-      options.partition = true;
-    } else if (fault == "power-cut" || fault == "preempt") {
-      (fault == "preempt" ? options.nemesis_preempt : options.nemesis_power_cut) = true;
-    } else if (fault != "chaos" && fault != "all" && fault != "none") {
-      parse_fault(fault, options.faults);
-    }
+  }
+  for (const NamedFault& fault : parse_random_faults("--faults", faults_)) {
+    select_named_fault(fault, options);
   }
   note_replaced_delay(options.faults);
   if (regions_ > options.nodes.size()) {
@@ -336,7 +235,6 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   if (!latency_matrix_.empty()) read_latency_matrix(options);
   if (!latency_replay_.empty()) read_latency_replay(options);
   if (!schedule_.empty()) read_schedule(options);
-  choose_sandbox(options, nodes);
   check_nodes(options, nodes);
   if (nodes == Nodes::programs) {  // chaos omits what a program cannot have
     options.faults.disk = false;
@@ -344,50 +242,32 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
   }
 }
 
-void FaultFlags::check_nodes(const workbench::TestOptions& options, Nodes nodes) const {
-  const workbench::Scenario nothing{};
-  const auto& scenario = options.scenario == nullptr ? nothing : *options.scenario;
-  const auto asked = [this](const char* fault) {
-    return std::find(faults_.begin(), faults_.end(), fault) != faults_.end();
-  };
-  const bool clocks = asked("clock") || asked("drift") || asked("clock-step") ||
-                      asked("clock-offset") ||
-                      workbench::has_fault<workbench::SetClockRate, workbench::StepClock>(scenario);
-  const bool disks = asked("disk") || workbench::has_fault<workbench::SetDisk>(scenario);
-  const char* const flag = schedule_.empty() ? "--faults" : "--schedule";  // only one is given
-  if (nodes == Nodes::programs && disks) {
-    throw CLI::ValidationError(flag,
-                               "faults of disks cannot be injected into a program. Remove them, or "
-                               "test a built-in strategy without --bin");
+// The faults of the sandbox also imply virtual time.
+void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const {
+  NeededHosts needed;
+  add_needed_hosts("--faults", faults_, needed);
+  if (const CLI::Option* nemesis = app_->get_option_no_throw("--nemesis")) {
+    add_needed_hosts("--nemesis", nemesis->results(), needed);
   }
-  if (nodes == Nodes::programs && needs_members(options.faults, scenario)) {
-    throw CLI::ValidationError(flag,
-                               "the members of a program's cluster are fixed. Remove churn, join, "
-                               "leave, remove, move, suspend, snapshot, restore, clone and revert, "
-                               "or test --strategy rounds without --bin");
+  if (options.scenario != nullptr) {
+    for (const workbench::TimedFault& timed : options.scenario->faults) {
+      needed.try_emplace(row_of(timed.fault).hosts, "--schedule");
+    }
   }
-  if (options.sockets &&
-      (options.faults.congestion || workbench::has_fault<workbench::SetCapacity>(scenario))) {
-    throw CLI::ValidationError(flag,
-                               "the packets of sockets do not pass the shared queue of congestion. "
-                               "Remove that fault, or use slow-link");
+  if (const auto sandbox = needed.find(FaultHosts::sandbox); sandbox != needed.end()) {
+    if (nodes != Nodes::programs || options.skip_waiting) {
+      throw CLI::ValidationError(
+          sandbox->second,
+          fmt::format("{} need a program in virtual time. Use bruit test with --bin, and without "
+                      "--skip-waiting",
+                      workbench::names_of_faults({FaultHosts::sandbox})));
+    }
+    options.virtual_time = true;
   }
-  if (nodes == Nodes::programs && clocks && !options.virtual_time) {
-    throw CLI::ValidationError(flag,
-                               "faults of clocks cannot be injected into a program in real time. "
-                               "Add --virtual-time, or remove them");
-  }
-  const bool needs_journal = disks || workbench::has_fault<workbench::WipeDisk>(scenario);
-  if (nodes == Nodes::programs || options.may_have_journals()) return;
-  if (needs_journal) {
-    throw CLI::ValidationError(
-        flag,
-        "disk and wipe faults need nodes with journals. Add --journal, with --strategy rounds");
-  }
-  if (asked("restore") || asked("clone") ||
-      workbench::has_fault<workbench::RestoreBackup, workbench::CloneDisk>(scenario)) {
-    throw CLI::ValidationError(
-        flag, "restore and clone need nodes with journals. Add --journal, with --strategy rounds");
+  for (const auto& [hosts, flag] : needed) {
+    const std::string obstacle = nodes == Nodes::programs ? obstacle_for_programs(hosts, options)
+                                                          : obstacle_for_strategies(hosts, options);
+    if (!obstacle.empty()) throw CLI::ValidationError(flag, obstacle);
   }
 }
 

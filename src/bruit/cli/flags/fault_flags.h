@@ -33,7 +33,8 @@ class FaultFlags {
 
   // Puts what was given into `options`, which is otherwise complete. Reads the files of --schedule
   // and --latency-matrix. Throws CLI::ValidationError, which names the flag, also if such nodes do
-  // not have what shall break; what is wrong with a file is told with its line.
+  // not have what this flag or --nemesis shall break; what is wrong with a file is told with its
+  // line.
   void apply_to(workbench::TestOptions& options, Nodes nodes) const;
 
   const workbench::Expectations& expectations() const { return expectations_; }
@@ -42,8 +43,9 @@ class FaultFlags {
   void read_latency_matrix(workbench::TestOptions& options) const;
   void read_latency_replay(workbench::TestOptions& options) const;
   void read_schedule(workbench::TestOptions& options) const;
-  void check_nodes(const workbench::TestOptions& options, Nodes nodes) const;
+  void check_nodes(workbench::TestOptions& options, Nodes nodes) const;
 
+  const CLI::App* app_ = nullptr;
   std::vector<std::string> faults_;
   std::string schedule_;
   std::uint32_t capacity_ = 0;

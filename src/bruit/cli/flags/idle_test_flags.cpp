@@ -1,8 +1,10 @@
 #include "bruit/cli/flags/idle_test_flags.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario.h"
 
 namespace bruit::cli {
@@ -14,10 +16,11 @@ using workbench::Workload;
 
 // How far apart they are is what --nemesis-interval says.
 bool has_faults_in_turn(const TestOptions& test) {
-  return test.partition || test.nemesis_kill || test.nemesis_pause || test.nemesis_power_cut ||
-         test.faults.one_way || test.faults.pause || test.faults.kill || test.faults.latency_jump ||
-         test.faults.disk || test.faults.slow_link || test.faults.congestion ||
-         test.faults.needs_open_cluster();
+  return std::ranges::any_of(workbench::fault_rows(), [&](const workbench::FaultRow& row) {
+    // Releases have accepted the flag with clock-offset too.
+    return (row.random.recurs || needs_open_cluster(row.hosts)) &&
+           is_selected_by_either_flag(row, test);
+  });
 }
 
 // Empty if the flag makes a difference.

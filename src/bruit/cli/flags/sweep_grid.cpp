@@ -35,7 +35,7 @@ constexpr std::array<std::string_view, 18> not_swept{
 constexpr const char* faults_description =
     "Inject these faults: none, or faults joined by + such as loss=0.05+kill; see bruit sim --help";
 constexpr const char* nemesis_description =
-    "Inject these faults: none, or partition, kill and pause joined by +";
+    "Inject these faults: none, or faults joined by + such as partition+kill";
 
 std::string description_of(const CLI::Option& option) {
   if (option.get_name() == "--faults") return faults_description;

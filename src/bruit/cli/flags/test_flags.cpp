@@ -13,13 +13,13 @@
 #include <stdexcept>
 
 #include "bruit/cli/flags/duration_option.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/txn/consistency_model.h"
-#include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/options/node_list.h"
 
 namespace bruit::cli {
@@ -78,9 +78,19 @@ void check_lin_kv_clients(const workbench::TestOptions& options) {
 // Lists may have spaces around their commas: "n1, n2".
 std::string trimmed(const std::string& word) { return std::string(workbench::trim(word)); }
 
-std::string nemesis_name(const std::string& word) {
-  const std::string name = workbench::standard_fault_word(word);
-  return name == "cut" ? "partition" : name;
+// It replaces the nemesis of a challenge.
+void select_nemesis(const std::vector<std::string>& words, workbench::TestOptions& options) {
+  for (const workbench::FaultRow& row : workbench::fault_rows()) {
+    if (row.random.nemesis != nullptr) options.*row.random.nemesis = false;
+  }
+  for (const NamedFault& fault : parse_random_faults("--nemesis", words)) {
+    const auto field = row_of(fault.kind).random.nemesis;
+    if (field != nullptr && !fault.is_optional) {
+      options.*field = true;
+    } else {
+      select_named_fault(fault, options);
+    }
+  }
 }
 
 std::vector<std::string> names_in(const std::string& path) {
@@ -229,11 +239,12 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
   app.add_option("--latency-dist", latency_distribution_, "Sample latencies from this distribution")
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}))
       ->default_str("constant");
-  app.add_option("--nemesis", nemesis_,
-                 "Inject these faults. A killed node restarts without its memory")
+  app.add_option(
+         "--nemesis", nemesis_,
+         "Inject these faults, or those of --faults. A killed node restarts without its memory")
       ->delimiter(',')
-      ->check(CLI::IsMember({"none", "partition", "kill", "pause", "power-cut", "preempt"}))
-      ->transform(nemesis_name, "")
+      ->check(CLI::Validator(nemesis_choices()))
+      ->transform(with_standard_fault_name, "")
       ->default_str("none");
   app.add_option("--nemesis-shape", nemesis_shape_,
                  "Use only this partition shape. Implies --nemesis partition unless --nemesis is "
@@ -362,19 +373,7 @@ workbench::TestOptions TestFlags::options(workbench::TestOptions options) const 
     options.latency_distribution = *workbench::parse_latency_distribution(*latency_distribution_);
   }
   if (topology_) options.topology = *workbench::parse_topology(*topology_);
-  if (!nemesis_.empty()) {
-    const auto asked = [this](const char* fault) {
-      return std::find(nemesis_.begin(), nemesis_.end(), fault) != nemesis_.end();
-    };
-    if (asked("none") && nemesis_.size() > 1) {
-      throw CLI::ValidationError("--nemesis", "none excludes the others");
-    }
-    options.partition = asked("partition");
-    options.nemesis_kill = asked("kill");
-    options.nemesis_pause = asked("pause");
-    options.nemesis_power_cut = asked("power-cut");
-    options.nemesis_preempt = asked("preempt");
-  }
+  if (!nemesis_.empty()) select_nemesis(nemesis_, options);
   if (!nemesis_shape_.empty()) {
     options.partition_shape = workbench::parse_partition_shape(nemesis_shape_);
     if (nemesis_.empty()) options.partition = true;  // who names a shape wants partitions

@@ -21,8 +21,8 @@ namespace {
 
 using workbench::Fate;
 using workbench::FateCount;
+using workbench::FaultKind;
 using workbench::HuntCondition;
-using workbench::HuntFault;
 using workbench::HuntProgress;
 using workbench::HuntSize;
 
@@ -34,10 +34,10 @@ std::string what_faults_met(const HuntProgress& progress, const workbench::HuntP
   std::vector<Fate> fates;
   std::vector<std::string> header{"messages", "sent"};
   for (const Fate fate : workbench::all_fates) {
-    const HuntFault kind = *workbench::parse_hunt_fault(to_string(fate));
+    const FaultKind kind = workbench::find_fault_kind(to_string(fate)).value();
     if (!plan.allows(kind)) continue;
     fates.push_back(fate);
-    header.push_back(help_name_of(kind));
+    header.push_back(hunted_name(kind));
   }
   if (fates.empty() || plan.sockets) return {};
   if (progress.fates.empty()) {
@@ -82,13 +82,13 @@ std::string describe_faults_tried(const HuntProgress& progress, const workbench:
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
   std::vector<std::string> untried;
   std::vector<std::string> idle;
-  for (const HuntFault fault : workbench::all_hunt_faults) {
+  for (const FaultKind fault : workbench::hunted_kinds()) {
     const auto index = static_cast<std::size_t>(fault);
     if (progress.with_fault[index] > 0) {
-      text += fmt::format(", {} with {}", progress.with_fault[index], help_name_of(fault));
+      text += fmt::format(", {} with {}", progress.with_fault[index], hunted_name(fault));
     } else if (plan.allows(fault) && !plan.are_faults_requested) {
       const bool was_idle = progress.with_idle_fault[index] > 0 && acts_on_messages(fault);
-      (was_idle ? idle : untried).push_back(help_name_of(fault));
+      (was_idle ? idle : untried).push_back(hunted_name(fault));
     }
   }
   text += ".\n";
@@ -130,8 +130,8 @@ std::string describe_intolerance(const workbench::TimeScale& scale) {
 }
 
 std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFlagsGiven& given) {
-  if (plan.challenge || plan.sockets || plan.allows(HuntFault::kill) ||
-      plan.allows(HuntFault::power_cut)) {
+  if (plan.challenge || plan.sockets || plan.allows(FaultKind::kill) ||
+      plan.allows(FaultKind::power_cut)) {
     return {};
   }
   return fmt::format(
@@ -332,9 +332,10 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   const HuntProgress& progress = result.progress;
   boost::json::object faults;
   boost::json::object idle_faults;
-  for (const HuntFault fault : workbench::all_hunt_faults) {
-    faults[to_string(fault)] = progress.with_fault[static_cast<std::size_t>(fault)];
-    idle_faults[to_string(fault)] = progress.with_idle_fault[static_cast<std::size_t>(fault)];
+  for (const FaultKind fault : workbench::hunted_kinds()) {
+    const std::string_view key = row_of(fault).hunted.key;
+    faults[key] = progress.with_fault[static_cast<std::size_t>(fault)];
+    idle_faults[key] = progress.with_idle_fault[static_cast<std::size_t>(fault)];
   }
   boost::json::object messages;
   for (const auto& entry : progress.fates) {

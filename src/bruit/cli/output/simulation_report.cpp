@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
@@ -16,9 +17,11 @@
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/simulator/members/cluster_options.h"
+#include "bruit/workbench/basics/match.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
+#include "bruit/workbench/simulator/members/cluster_options.h"
 #include "bruit/workbench/simulator/time_needed.h"
 
 namespace bruit::cli {
@@ -112,30 +115,22 @@ json::value exceptions_json(const SimulationSummary& summary) {
 
 json::value faults_json(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return "schedule";
-  const auto& faults = test.faults;
-  return json::object{{"oneway", faults.one_way},
-                      {"loss", faults.loss},
-                      {"duplicate", faults.duplication},
-                      {"reorder", faults.reorder},
-                      {"latency_jump", faults.latency_jump},
-                      {"pause", faults.pause},
-                      {"kill", faults.kill},
-                      {"drift", faults.drift},
-                      {"disk", faults.disk},
-                      {"churn", faults.churn},
-                      {"slow_link", faults.slow_link},
-                      {"congestion", faults.congestion},
-                      {"clock_step", faults.clock_step},
-                      {"clock_offset", faults.clock_offset},
-                      {"suspend", faults.suspend},
-                      {"restore", faults.restore},
-                      {"clone", faults.clone},
-                      {"revert", faults.revert},
-                      {"jitter", faults.jitter},
-                      {"slow_host", faults.slow_host},
-                      {"start_noise", faults.start_noise},
-                      {"stall_ms", workbench::milliseconds_of(faults.stall)},
-                      {"stall_node_ms", workbench::milliseconds_of(faults.stall_node)}};
+  using workbench::FaultOptions;
+  json::object faults;
+  for (const workbench::FaultRow& row : workbench::fault_rows()) {
+    if (row.random.help.empty()) continue;
+    std::string key(row.name);
+    std::ranges::replace(key, '-', '_');
+    std::visit(
+        workbench::Match{[&](double FaultOptions::*field) { faults[key] = test.faults.*field; },
+                         [&](workbench::Duration FaultOptions::*field) {
+                           faults[key + "_ms"] = workbench::milliseconds_of(test.faults.*field);
+                         },
+                         [](bool workbench::TestOptions::*) {},  // nemesis_json() has these
+                         [&](auto) { faults[key] = is_selected(row, test); }},
+        row.random.field);
+  }
+  return faults;
 }
 
 // As the flag has them: "partition,kill".
@@ -219,37 +214,17 @@ std::string faults_text(const workbench::TestOptions& test) {
   std::string text =
       test.capacity > 0 ? fmt::format(", capacity {} messages/s", test.capacity) : "";
   if (test.scenario != nullptr) return text + ", faults from a schedule";
-  const workbench::FaultOptions& faults = test.faults;
-  const std::array<std::pair<bool, std::string>, 25> all{{
-      {test.partition, "partitions"},
-      {test.nemesis_kill || faults.kill, "kills"},
-      {test.nemesis_pause || faults.pause, "pauses"},
-      {faults.one_way, "one-way link failures"},
-      {faults.loss > 0, fmt::format("{:g} % of messages lost", 100 * faults.loss)},
-      {faults.duplication > 0, fmt::format("{:g} % duplicated", 100 * faults.duplication)},
-      {faults.reorder, "reordering"},
-      {faults.latency_jump, "latency jumps"},
-      {faults.drift, "clock drift"},
-      {faults.disk, "disk faults"},
-      {faults.churn, "churn"},
-      {faults.slow_link, "slow links"},
-      {faults.congestion, "congestion"},
-      {faults.clock_step, "clock steps"},
-      {faults.clock_offset, "clock offsets"},
-      {faults.suspend, "suspends"},
-      {faults.restore, "restored backups"},
-      {faults.clone, "cloned disks"},
-      {faults.revert, "memory reverts"},
-      {faults.jitter || faults.start_noise, "noise"},
-      {faults.slow_host, "a slow host"},
-      {faults.stall > workbench::Duration::zero(), "a stall"},
-      {faults.stall_node > workbench::Duration::zero(), "a node that stalls"},
-      {test.random_options, "random options"},
-      {test.keys, "keys"},
-  }};
-  for (const auto& [given, name] : all) {
-    if (given) text += ", " + name;
+  std::vector<std::string> phrases;
+  for (const workbench::FaultRow& row : workbench::fault_rows()) {
+    if (!is_selected_by_either_flag(row, test)) continue;
+    const auto* probability = std::get_if<double workbench::FaultOptions::*>(&row.random.field);
+    const double per_cent = probability != nullptr ? 100 * (test.faults.**probability) : 0;
+    std::string phrase = fmt::format(fmt::runtime(row.random.phrase), per_cent);
+    if (std::ranges::count(phrases, phrase) == 0) phrases.push_back(std::move(phrase));
   }
+  if (test.random_options) phrases.emplace_back("random options");
+  if (test.keys) phrases.emplace_back("keys");
+  for (const std::string& phrase : phrases) text += ", " + phrase;
   return text;
 }
 

@@ -481,69 +481,62 @@ void Engine::kill(const Kill& fault, Time now) {
 
 void Engine::cut_power(std::uint32_t node, Time now) { host_->cut_power(node, now); }
 
-void Engine::change_membership(const Fault& fault, Time now) {
-  if (const auto* join = std::get_if<Join>(&fault)) {
-    network_.set_down(join->node, false);
-    host_->join(join->node, now);
-  }
-  if (const auto* leave = std::get_if<Leave>(&fault)) host_->leave(leave->node, now);
-  if (const auto* gone = std::get_if<Left>(&fault)) kill(Kill{gone->node}, now);
-  if (const auto* removal = std::get_if<RemoveMember>(&fault)) {
-    host_->remove_member(removal->node, removal->removed, now);
-  }
-  if (const auto* moved = std::get_if<MoveNode>(&fault)) host_->move(moved->node, now);
-}
-
-void Engine::strike_machine(const Fault& fault, Time now) {
-  std::visit(Match{[&](const StepClock& step) { host_->step_clock(step.node, step.by, now); },
-                   [&](const Suspend& suspend) {
-                     network_.set_down(suspend.node, true);
-                     host_->suspend(suspend.node, now);
-                   },
-                   [&](const TakeSnapshot& snapshot) { host_->take_snapshot(snapshot.node, now); },
-                   [&](const RestoreBackup& restore) {
-                     network_.set_down(restore.node, false);
-                     host_->restore_backup(restore.node, now);
-                   },
-                   [&](const RevertMemory& revert) { host_->revert_memory(revert.node, now); },
-                   [&](const CloneDisk& clone) {
-                     network_.set_down(clone.node, false);
-                     host_->clone_disk(clone.node, clone.original, now);
-                   },
-                   [](const auto&) {}},
-             fault);
-}
-
-void Engine::apply_to_node(const Fault& fault, Time now) {
-  if (changes_membership(fault)) change_membership(fault, now);
-  strike_machine(fault, now);
-  if (const auto* killed = std::get_if<Kill>(&fault)) kill(*killed, now);
-  if (const auto* again = std::get_if<Restart>(&fault)) restart(again->node, now);
-  if (const auto* pause = std::get_if<Pause>(&fault)) {
-    start_up_.on_pause(pause->node);
-    host_->pause(pause->node, now);
-  }
-  if (const auto* resume = std::get_if<Resume>(&fault)) {
-    // This ends a suspend. A restarted node stays down, or it gets requests while it initialises.
-    network_.set_down(resume->node, start_up_.awaits(resume->node));
-    start_up_.on_resume(resume->node, now);
-    host_->resume(resume->node, now);
-  }
-  if (const auto* rate = std::get_if<SetClockRate>(&fault)) {
-    host_->set_clock_rate(rate->node, rate->parts_per_million, now);
-  }
-  if (const auto* disk = std::get_if<SetDisk>(&fault)) {
-    host_->set_disk(disk->node, disk->state, now);
-  }
-  if (const auto* wipe = std::get_if<WipeDisk>(&fault)) host_->wipe_disk(wipe->node, now);
+// There is no case for all other faults, so that one without an effect does not compile.
+void Engine::carry_out(const Fault& fault, Time now) {
+  const auto effect =
+      Match{[&](const Kill& killed) { kill(killed, now); },
+            [&](const Restart& again) { restart(again.node, now); },
+            [&](const Pause& pause) {
+              start_up_.on_pause(pause.node);
+              host_->pause(pause.node, now);
+            },
+            [&](const Resume& resume) {
+              // This ends a suspend. A restarted node stays down, or it gets requests while it
+              // initialises.
+              network_.set_down(resume.node, start_up_.awaits(resume.node));
+              start_up_.on_resume(resume.node, now);
+              host_->resume(resume.node, now);
+            },
+            [&](const SetClockRate& rate) {
+              host_->set_clock_rate(rate.node, rate.parts_per_million, now);
+            },
+            [&](const StepClock& step) { host_->step_clock(step.node, step.by, now); },
+            [&](const SetDisk& disk) { host_->set_disk(disk.node, disk.state, now); },
+            [&](const WipeDisk& wipe) { host_->wipe_disk(wipe.node, now); },
+            [&](const Join& join) {
+              network_.set_down(join.node, false);
+              host_->join(join.node, now);
+            },
+            [&](const Leave& leave) { host_->leave(leave.node, now); },
+            [&](const Left& gone) { kill(Kill{gone.node}, now); },
+            [&](const RemoveMember& removal) {
+              host_->remove_member(removal.node, removal.removed, now);
+            },
+            [&](const MoveNode& moved) { host_->move(moved.node, now); },
+            [&](const Suspend& suspend) {
+              network_.set_down(suspend.node, true);
+              host_->suspend(suspend.node, now);
+            },
+            [&](const TakeSnapshot& snapshot) { host_->take_snapshot(snapshot.node, now); },
+            [&](const RestoreBackup& restore) {
+              network_.set_down(restore.node, false);
+              host_->restore_backup(restore.node, now);
+            },
+            [&](const RevertMemory& revert) { host_->revert_memory(revert.node, now); },
+            [&](const CloneDisk& clone) {
+              network_.set_down(clone.node, false);
+              host_->clone_disk(clone.node, clone.original, now);
+            },
+            [&](const SetLinkRate&) { host_->drain_unlimited_links(now); },
+            [&](const OfPrograms auto& of_programs) { host_->apply_to_programs(of_programs, now); },
+            // The network obeys these by itself.
+            [](const OneOf<StartPartition, StopPartition, CutLinks, MendLinks, SetLatency, SetLoss,
+                           SetDuplication, SetReordering, StallLinks, LoseMessage, DoubleMessage,
+                           HoldMessage, ReleaseMessage, SetCapacity> auto&) {}};
+  std::visit(effect, fault);
 }
 
 void Engine::on_fault(const Fault& fault, Time now) {
-  if (const auto* preemption = std::get_if<SetPreemption>(&fault)) {
-    host_->set_preemption(preemption->probability);
-  }
-  if (std::holds_alternative<SyncDisks>(fault)) host_->sync_disks();
-  if (std::holds_alternative<SetLinkRate>(fault)) host_->drain_unlimited_links(now);
   start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_fault(fault, now);
 }
@@ -553,7 +546,7 @@ void Engine::on_stall_over(const StallLinks& stall, Time now) {
 }
 
 void Engine::on_faults_over(Time now) {
-  host_->set_preemption(0);
+  host_->end_faults_of_programs(now);
   host_->drain_unlimited_links(now);
   start_up_.excuse_servers(now);
   if (log_ != nullptr) log_->on_faults_over(now);

@@ -182,7 +182,7 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void logged(std::uint32_t node, LogSource source, std::string_view line, Time now) override;
   void fail(NodeFailure failure) override;
   // NemesisTarget
-  void apply_to_node(const Fault& fault, Time now) override;
+  void carry_out(const Fault& fault, Time now) override;
   void cut_power(std::uint32_t node, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
   void on_stall_over(const StallLinks& stall, Time now) override;
@@ -194,8 +194,6 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void answer_as_service(const Packet& packet, Time now);
   void kill(const Kill& fault, Time now);
   void restart(std::uint32_t node, Time now);
-  void change_membership(const Fault& fault, Time now);
-  void strike_machine(const Fault& fault, Time now);
   void advance(Time now);
   void enter(Phase phase, Time now);
   void check_recovery(Time now);

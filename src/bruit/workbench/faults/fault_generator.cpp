@@ -4,21 +4,22 @@
 #include <iterator>
 #include <numeric>
 #include <span>
+#include <stdexcept>
 #include <utility>
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
 
 namespace bruit::workbench {
 namespace {
 
-// 3 is the nemesis's stream of old; those below 10 belong to others.
+// 3 is the nemesis's stream of old; those below 10 belong to others. The rows of
+// fault_kinds.cpp have further streams.
 constexpr std::uint64_t partition_stream = 3;
 constexpr std::uint64_t one_way_stream = 11;
-constexpr std::uint64_t pause_stream = 12;
-constexpr std::uint64_t kill_stream = 13;
 constexpr std::uint64_t jump_stream = 14;
 constexpr std::uint64_t drift_stream = 15;
 constexpr std::uint64_t process_stream = 16;
@@ -28,14 +29,10 @@ constexpr std::uint64_t unsynced_stream = 19;
 constexpr std::uint64_t churn_stream = 31;
 constexpr std::uint64_t slow_link_stream = 41;
 constexpr std::uint64_t clock_step_stream = 42;
-constexpr std::uint64_t suspend_stream = 43;
-constexpr std::uint64_t restore_stream = 44;
-constexpr std::uint64_t revert_stream = 45;
 constexpr std::uint64_t clone_stream = 46;
 constexpr std::uint64_t lifetime_stream = 47;
 constexpr std::uint64_t clock_offset_stream = 61;
 constexpr std::uint64_t hanging_disk_stream = 64;
-constexpr std::uint64_t congestion_stream = 70;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -70,19 +67,13 @@ class Generator {
     }
     stalls();
     if (options_.partition) partitions();
-    if (options_.nemesis_preempt) add({}, SetPreemption{usual_preemption});
+    draw_from_rows(false);
     if (crashes_nodes() || options_.nemesis_pause) kills_and_pauses();
     if (faults.one_way && count_ > 1) one_way();
     if (faults.latency_jump) latency_jumps();
-    if (faults.pause) {
-      strike(pause_stream, [](std::uint32_t node) { return std::pair(Pause{node}, Resume{node}); });
-    }
-    if (faults.kill) {
-      strike(kill_stream, [](std::uint32_t node) { return std::pair(Kill{node}, Restart{node}); });
-    }
+    draw_from_rows(true);
     if (faults.churn) churn();
     if (faults.slow_link && count_ > 1) slow_links();
-    if (faults.congestion && count_ > 1) congestions();
     machine_faults();
     if (options_.random_options) lifetimes();
     if (options_.may_have_journals()) {
@@ -222,18 +213,31 @@ class Generator {
         });
   }
 
-  // One node after the other.
-  template <typename StartAndStop>
-  void strike(std::uint64_t stream, StartAndStop start_and_stop) {
-    Random random(options_.seed, stream);
-    std::uint32_t node = 0;
+  // Generates the selected kinds whose rows say how: those that recur, or else the others.
+  void draw_from_rows(bool recurs) {
+    for (const FaultRow& row : fault_rows()) {
+      const bool lacks_journals =
+          row.hosts == FaultHosts::members_with_journals && !options_.may_have_journals();
+      if (row.random.stream != 0 && row.random.recurs == recurs && is_selected(row, options_) &&
+          !lacks_journals && (count_ > 1 || !row.needs_peers)) {
+        draw_from(row);
+      }
+    }
+  }
+
+  void draw_from(const FaultRow& row) {
+    Random random(options_.seed, row.random.stream);
+    const FaultDraw draw{random, count_, [&] { return draw_node(random); }, options_.capacity};
+    if (!row.random.recurs) return add({}, row.draw(draw).start);
+    std::optional<Fault> end;
     in_turn(
         random,
         [&](Duration at) {
-          node = static_cast<std::uint32_t>(random.below(count_));
-          add(at, start_and_stop(node).first);
+          DrawnFault drawn = row.draw(draw);
+          add(at, std::move(drawn.start));
+          end = std::move(drawn.end);
         },
-        [&](Duration at) { add(at, start_and_stop(node).second); });
+        [&](Duration at) { add(at, end.value()); });
   }
 
   void churn() {
@@ -292,35 +296,10 @@ class Generator {
         });
   }
 
-  void congestions() {
-    constexpr std::uint64_t doublings_max = 5;
-    Random random(options_.seed, congestion_stream);
-    const std::uint64_t usual = options_.capacity > 0 ? options_.capacity : capacity_max;
-    in_turn(
-        random,
-        [&](Duration at) {
-          const std::uint64_t drawn = std::uint64_t{count_} << random.below(doublings_max + 1);
-          add(at, SetCapacity{static_cast<std::uint32_t>(std::min(drawn, usual))});
-        },
-        [&](Duration at) { add(at, SetCapacity{}); });
-  }
-
   void machine_faults() {
     const FaultOptions& faults = options_.faults;
     if (faults.clock_offset) clock_offsets();
     if (faults.clock_step) clock_steps();
-    if (faults.suspend) {
-      strike(suspend_stream,
-             [](std::uint32_t node) { return std::pair(Suspend{node}, Resume{node}); });
-    }
-    if (faults.restore && options_.may_have_journals()) {
-      strike(restore_stream,
-             [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RestoreBackup{node}); });
-    }
-    if (faults.revert) {
-      strike(revert_stream,
-             [](std::uint32_t node) { return std::pair(TakeSnapshot{node}, RevertMemory{node}); });
-    }
     if (faults.clone && options_.may_have_journals() && count_ > 1) clones();
   }
 
@@ -433,31 +412,28 @@ class Generator {
   Scenario scenario_;
 };
 
+FaultOptions faults_in_set(std::string_view name) {
+  TestOptions options;
+  for (const FaultKind kind : kinds_in_set(name)) select_fault(kind, options);
+  return std::move(options.faults);
+}
+
 }  // namespace
 
-FaultOptions chaos() {
-  return {.one_way = true,
-          .loss = usual_loss,
-          .duplication = usual_duplication,
-          .reorder = true,
-          .latency_jump = true,
-          .pause = true,
-          .kill = true,
-          .drift = true,
-          .disk = true,
-          .jitter = false,
-          .start_noise = false,
-          .stall = {},
-          .stall_node = {}};
-}
+FaultOptions chaos() { return faults_in_set("chaos"); }
 
-FaultOptions all_faults() {
-  FaultOptions faults = chaos();
-  faults.churn = faults.slow_link = faults.clock_step = faults.suspend = true;
-  faults.restore = faults.clone = faults.revert = faults.congestion = true;
-  return faults;
-}
+FaultOptions all_faults() { return faults_in_set("all"); }
 
-Scenario generate_faults(const TestOptions& options) { return Generator(options).run(); }
+Scenario generate_faults(const TestOptions& options) {
+  for (const std::string& name : options.faults.more) {
+    const auto is_named = [&](const FaultRow& row) {
+      return row.name == name && !row.random.help.empty() && row.random.field.index() == 0;
+    };
+    if (std::ranges::none_of(fault_rows(), is_named)) {
+      throw std::invalid_argument("FaultOptions::more: \"" + name + "\" is not a valid fault");
+    }
+  }
+  return Generator(options).run();
+}
 
 }  // namespace bruit::workbench

@@ -71,7 +71,8 @@ FaultOptions chaos();
 // The same, and every fault of an open cluster, slow links and congestion.
 FaultOptions all_faults();
 
-// A function of the options, their seed included. No faults if none is asked for.
+// A function of the options, their seed included. No faults if none is asked for. Throws
+// std::invalid_argument for an unknown name in FaultOptions::more.
 Scenario generate_faults(const TestOptions& options);
 
 }  // namespace bruit::workbench

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "bruit/workbench/basics/match.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 
 namespace bruit::workbench {
@@ -88,8 +89,7 @@ bool FaultState::apply(const Fault& fault, Time now) {
         conditions_.capacity = is_usual ? usual_capacity_ : capacity.messages_per_second;
       },
       [](const StepClock&) {},
-      [](const SyncDisks&) {},
-      [&](const SetPreemption& preemption) { preemption_ = preemption.probability; },
+      [&](const OfPrograms auto&) { apply_to_programs(fault); },
       [&](const Suspend& suspend) {
         happens = !nodes_[suspend.node].dead && !std::exchange(nodes_[suspend.node].frozen, true);
       },
@@ -115,6 +115,16 @@ bool FaultState::apply(const Fault& fault, Time now) {
       }};
   std::visit(on, fault);
   return happens;
+}
+
+void FaultState::apply_to_programs(const Fault& fault) {
+  const FaultStep step = step_of(fault);
+  std::erase_if(of_programs_, [&](const Fault& earlier) {
+    return step_of(earlier).kind == step.kind && node_of(earlier) == node_of(fault);
+  });
+  if (step.role == FaultStep::Role::start || step.role == FaultStep::Role::setting) {
+    of_programs_.push_back(fault);
+  }
 }
 
 bool FaultState::join(Node& node) {
@@ -143,7 +153,7 @@ void FaultState::end_all() {
   conditions_.capacity = usual_capacity_;
   partition_.reset();
   held_.clear();
-  preemption_ = 0;
+  of_programs_.clear();
   for (Node& node : nodes_) {
     node = {.wiped = node.wiped, .leaving = node.leaving, .join_waits = node.join_waits};
   }
@@ -176,9 +186,7 @@ bool FaultState::is_in_force(const Fault& fault) const {
             [&](const HoldMessage& hold) {
               return std::find(held_.begin(), held_.end(), hold.message) != held_.end();
             },
-            [&](const SetPreemption& preemption) {
-              return preemption.probability > 0 && preemption.probability == preemption_;
-            },
+            [&](const OfPrograms auto&) { return std::ranges::count(of_programs_, fault) > 0; },
             [&](const Kill& kill) { return nodes_[kill.node].dead; },
             [&](const Pause& pause) { return nodes_[pause.node].frozen; },
             [&](const Suspend& suspend) { return nodes_[suspend.node].frozen; },
@@ -218,7 +226,7 @@ bool FaultState::is_faulty() const {
          !conditions_.link_latencies.empty() || conditions_.loss > 0 ||
          conditions_.duplication > 0 || conditions_.reordering.probability > 0 || !held_.empty() ||
          !conditions_.link_rates.empty() || conditions_.capacity != usual_capacity_ ||
-         preemption_ > 0 || std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
+         !of_programs_.empty() || std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) {
            return node.clock_rate != 0 || !node.disk.is_usual();
          });
 }

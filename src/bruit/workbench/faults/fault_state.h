@@ -60,6 +60,7 @@ class FaultState {
   bool concerns_components(const Fault& fault) const;
 
  private:
+  void apply_to_programs(const Fault& fault);
   static bool join(Node& node);
   // The node's process, if it has one, is replaced by a running one with another disk.
   static void replace_process(Node& node);
@@ -71,7 +72,7 @@ class FaultState {
   std::vector<Node> nodes_;
   std::optional<PartitionShape> partition_;
   std::vector<NthMessage> held_;
-  double preemption_ = 0;
+  std::vector<Fault> of_programs_;  // those in force, at most one of each kind and node
 };
 
 }  // namespace bruit::workbench

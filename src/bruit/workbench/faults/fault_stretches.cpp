@@ -2,29 +2,17 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/basics/match.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 
 namespace bruit::workbench {
 namespace {
 
 // Of a fault that ends by itself.
 std::optional<Duration> length_of(const Fault& fault) {
-  using Length = std::optional<Duration>;
-  return std::visit(Match{
-                        [](const StallLinks& stall) { return Length(stall.duration); },
-                        [](const LoseMessage&) { return Length(Duration::zero()); },
-                        [](const DoubleMessage& doubled) { return Length(doubled.after); },
-                        [](const Join&) { return Length(Duration::zero()); },
-                        [](const RemoveMember&) { return Length(Duration::zero()); },
-                        [](const MoveNode&) { return Length(Duration::zero()); },
-                        [](const StepClock&) { return Length(Duration::zero()); },
-                        [](const TakeSnapshot&) { return Length(Duration::zero()); },
-                        [](const RestoreBackup&) { return Length(Duration::zero()); },
-                        [](const RevertMemory&) { return Length(Duration::zero()); },
-                        [](const CloneDisk&) { return Length(Duration::zero()); },
-                        [](const auto&) { return Length(); },
-                    },
-                    fault);
+  if (const auto* stall = std::get_if<StallLinks>(&fault)) return stall->duration;
+  if (const auto* doubled = std::get_if<DoubleMessage>(&fault)) return doubled->after;
+  if (step_of(fault).role == FaultStep::Role::instant) return Duration::zero();
+  return std::nullopt;
 }
 
 }  // namespace

@@ -130,14 +130,8 @@ void Nemesis::apply(const Fault& fault, Time now) {
 
 void Nemesis::carry_out(const Fault& fault, Time now) {
   const bool happens = state_.apply(fault, now);
-  if (concerns_node(fault)) {
-    BRUIT_CHECK(target_ != nullptr);
-    if (happens) {
-      target_->apply_to_node(fault, now);
-    } else if (is_power_cut(fault)) {
-      target_->cut_power(std::get<Kill>(fault).node, now);
-    }
-  } else if (const auto* stall = std::get_if<StallLinks>(&fault)) {
+  BRUIT_CHECK(target_ != nullptr || !concerns_node(fault));
+  if (const auto* stall = std::get_if<StallLinks>(&fault)) {
     queue_.push(now + stall->duration, EventKind::nemesis);
   } else if (const auto* release = std::get_if<ReleaseMessage>(&fault)) {
     network_.release(release->message, now);
@@ -145,6 +139,12 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
     network_.drain_unlimited_links(now);
   } else if (std::holds_alternative<SetCapacity>(fault)) {
     network_.reschedule_shared_queue(now);
+  }
+  if (target_ == nullptr) return;
+  if (happens) {
+    target_->carry_out(fault, now);
+  } else if (is_power_cut(fault)) {
+    target_->cut_power(std::get<Kill>(fault).node, now);
   }
 }
 

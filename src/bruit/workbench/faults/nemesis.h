@@ -24,8 +24,8 @@ namespace bruit::workbench {
 class NemesisTarget {
  public:
   virtual ~NemesisTarget() = default;
-  // One that concerns_node().
-  virtual void apply_to_node(const Fault& fault, Time now) = 0;
+  // The effect of a fault that FaultState has accepted, apart from that on the network's links.
+  virtual void carry_out(const Fault& fault, Time now) = 0;
   // The node is down already, but its disk may have unsynced writes.
   virtual void cut_power(std::uint32_t node, Time now) = 0;
   virtual void on_fault(const Fault& fault, Time now) = 0;

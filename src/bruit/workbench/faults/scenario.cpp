@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
@@ -59,18 +59,21 @@ struct Fits {
 
 }  // namespace
 
-bool concerns_node(const Fault& fault) {
-  return std::visit([](const auto& each) { return requires { each.node; }; }, fault);
+bool concerns_node(const Fault& fault) { return node_of(fault).has_value(); }
+
+std::optional<std::uint32_t> node_of(const Fault& fault) {
+  return std::visit(
+      [](const auto& each) -> std::optional<std::uint32_t> {
+        if constexpr (requires { each.node; }) {
+          return each.node;
+        } else {
+          return std::nullopt;
+        }
+      },
+      fault);
 }
 
-bool changes_membership(const Fault& fault) {
-  return is_one_of<Join, Leave, Left, RemoveMember, MoveNode>(fault);
-}
-
-bool needs_open_cluster(const Fault& fault) {
-  return changes_membership(fault) ||
-         is_one_of<StepClock, Suspend, TakeSnapshot, RestoreBackup, RevertMemory, CloneDisk>(fault);
-}
+bool needs_open_cluster(const Fault& fault) { return needs_open_cluster(row_of(fault).hosts); }
 
 bool needs_open_cluster(const Scenario& scenario) {
   return std::ranges::any_of(
@@ -79,8 +82,10 @@ bool needs_open_cluster(const Scenario& scenario) {
 
 bool is_open_cluster(const TestOptions& options) {
   if (options.random_options || options.keys) return true;
-  return options.scenario != nullptr ? needs_open_cluster(*options.scenario)
-                                     : options.faults.needs_open_cluster();
+  if (options.scenario != nullptr) return needs_open_cluster(*options.scenario);
+  return std::ranges::any_of(fault_rows(), [&](const FaultRow& row) {
+    return needs_open_cluster(row.hosts) && is_selected(row, options);
+  });
 }
 
 bool is_power_cut(const Fault& fault) {
@@ -93,7 +98,9 @@ bool has_power_cut(const Scenario& scenario) {
 }
 
 bool needs_sandbox(const Scenario& scenario) {
-  return has_power_cut(scenario) || has_fault<SetPreemption, SyncDisks>(scenario);
+  return std::ranges::any_of(scenario.faults, [](const TimedFault& timed) {
+    return row_of(timed.fault).hosts == FaultHosts::sandbox;
+  });
 }
 
 const NthMessage* message_of(const Fault& fault) {

@@ -8,6 +8,7 @@
 // Times count from the beginning of the load. Nodes are positions in TestOptions::nodes.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -15,12 +16,54 @@
 #include <vector>
 
 #include "bruit/workbench/basics/disk_state.h"
+#include "bruit/workbench/basics/program_fault.h"
 #include "bruit/workbench/faults/invocation.h"
 #include "bruit/workbench/faults/partition.h"
 #include "bruit/workbench/network/links.h"
 #include "bruit/workbench/options/options.h"
 
 namespace bruit::workbench {
+
+// A kind of fault, as flags and schedules name it. Each has a row in fault_kinds.cpp. A search
+// draws its kinds in this order, so a new one goes after `preempt`.
+enum class FaultKind : std::uint8_t {
+  loss,
+  duplicate,
+  hold,
+  partition,
+  pause,
+  kill,
+  slow_host,
+  reorder,
+  clock_offset,
+  drift,
+  clock_step,
+  power_cut,
+  preempt,
+  one_way,
+  latency_jump,
+  disk,
+  churn,
+  slow_link,
+  congestion,
+  suspend,
+  restore,
+  clone,
+  revert,
+  jitter,
+  start_noise,
+  stall,
+  stall_node,
+  death,
+  join,
+  leave,
+  remove,
+  move,
+  wipe,
+  snapshot,
+  sync
+};
+inline constexpr std::size_t fault_kind_count = static_cast<std::size_t>(FaultKind::sync) + 1;
 
 // Nodes drop messages by a grudge, until the partition is healed or replaced.
 struct StartPartition {
@@ -95,17 +138,6 @@ struct SetClockRate {
   std::uint32_t node = 0;
   std::int64_t parts_per_million = 0;
   friend bool operator==(const SetClockRate&, const SetClockRate&) = default;
-};
-
-// Each thread of a program in virtual time is delayed before a system call with this probability.
-struct SetPreemption {
-  double probability = 0;
-  friend bool operator==(const SetPreemption&, const SetPreemption&) = default;
-};
-
-// All that programs have written so far becomes durable, so that no later power cut undoes it.
-struct SyncDisks {
-  friend bool operator==(const SyncDisks&, const SyncDisks&) = default;
 };
 
 // The disk of its journal, if it has one, is as `state` says from now on.
@@ -232,8 +264,9 @@ struct Scenario {
 
 // Whether the fault needs nodes that this process runs itself: killing, freezing, clocks.
 bool concerns_node(const Fault& fault);
+// The node that concerns_node() means.
+std::optional<std::uint32_t> node_of(const Fault& fault);
 
-bool changes_membership(const Fault& fault);
 // Whether the fault changes the membership, or befalls the machine of a member.
 bool needs_open_cluster(const Fault& fault);
 bool needs_open_cluster(const Scenario& scenario);
@@ -242,7 +275,7 @@ bool is_open_cluster(const TestOptions& options);
 
 bool is_power_cut(const Fault& fault);
 bool has_power_cut(const Scenario& scenario);
-// Whether it has a power cut, a sync or preemption, which need programs in virtual time.
+// Whether it has a fault that only programs in virtual time can have.
 bool needs_sandbox(const Scenario& scenario);
 
 // The message that the fault is about, if it is about a single one; else null. Points into `fault`.

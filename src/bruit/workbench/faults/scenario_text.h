@@ -51,11 +51,10 @@
 //     0s      client none              # alone: neither operations nor a random load
 //
 // Times are durations as in duration.h and do not descend, apart for faults and for operations.
-// Keywords may be in any letter case and have the synonyms of fault_words.h. The text may be in
+// Keywords may be in any letter case and have the synonyms of fault_kinds.h. The text may be in
 // any encoding of plain_text.h.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <optional>
 #include <span>
@@ -69,19 +68,10 @@
 namespace bruit::workbench {
 
 inline constexpr std::string_view scenario_header = "scenario 1";
-// The header of a schedule that changes the membership. Others are still written as version 1.
-inline constexpr std::string_view scenario_header_2 = "scenario 2";
-// For scenarios with a slow link, or with a fault of a member's machine.
-inline constexpr std::string_view scenario_header_3 = "scenario 3";
-// For scenarios with an operation that is addressed to a node, a power cut or preemption.
-inline constexpr std::string_view scenario_header_4 = "scenario 4";
-// For scenarios with a sync of the disks.
-inline constexpr std::string_view scenario_header_5 = "scenario 5";
-// For scenarios that change the capacity of the network.
-inline constexpr std::string_view scenario_header_6 = "scenario 6";
-inline constexpr std::array scenario_headers{scenario_header,   scenario_header_2,
-                                             scenario_header_3, scenario_header_4,
-                                             scenario_header_5, scenario_header_6};
+// A schedule is written with the oldest version that has all its lines (fault_kinds.h).
+std::string scenario_header_of(int version);
+// Those of all versions, from the first.
+std::vector<std::string> scenario_headers();
 
 inline constexpr std::size_t schedule_entries_max = 2'000'000;
 inline constexpr std::size_t schedule_line_bytes_max = std::size_t{8} << 20U;

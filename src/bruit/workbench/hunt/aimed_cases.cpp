@@ -96,7 +96,7 @@ Invocation crossing(Workload workload, std::int32_t read, std::int32_t changed, 
 
 bool has_aimed_crashes(const HuntPlan& plan) {
   return can_aim(plan) && plan.workload != Workload::echo &&
-         (plan.allows(HuntFault::kill) || plan.allows(HuntFault::power_cut));
+         (plan.allows(FaultKind::kill) || plan.allows(FaultKind::power_cut));
 }
 
 HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number) {
@@ -121,7 +121,7 @@ HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number) {
   sort_by(operations, &TimedOperation::at);
   // A power cut loses all that a kill loses.
   const bool cuts_power =
-      plan.allows(HuntFault::power_cut) && (!plan.allows(HuntFault::kill) || random.chance(0.75));
+      plan.allows(FaultKind::power_cut) && (!plan.allows(FaultKind::kill) || random.chance(0.75));
   crash_at(plan, test, begin, all_nodes_of(test), cuts_power);
   expect_reads(plan, test);
   return test;

@@ -8,6 +8,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
@@ -61,7 +62,7 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
                   .what = late.probability < 1 ? "reordered messages" : "varying latency",
                   .scope = ConditionScope::maelstrom};
             },
-            [&](const auto&) { return beyond("an injected fault"); }},
+            [&](const auto&) { return beyond("the fault " + std::string(row_of(fault).name)); }},
       fault);
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
-#include <variant>
 
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/fault_state.h"
@@ -18,52 +17,29 @@ constexpr std::uint64_t verdicts_min = 5;
 constexpr std::uint64_t tests_per_fault_min = 3;
 
 // The kind of a drawn fault; nothing for one that only ends others.
-std::optional<HuntFault> kind_of(const TimedFault& timed) {
-  const Fault& fault = timed.fault;
-  if (std::holds_alternative<SetClockRate>(fault)) return HuntFault::drift;
-  if (std::holds_alternative<StepClock>(fault)) {
-    return timed.at == Duration::zero() ? HuntFault::clock_offset : HuntFault::clock_step;
+std::optional<FaultKind> kind_of(const TimedFault& timed) {
+  const FaultStep step = step_of(timed.fault);
+  if (step.role == FaultStep::Role::end) return std::nullopt;
+  if (step.kind == FaultKind::clock_step && timed.at == Duration::zero()) {
+    return FaultKind::clock_offset;
   }
-  if (std::holds_alternative<LoseMessage>(fault)) return HuntFault::loss;
-  if (std::holds_alternative<DoubleMessage>(fault)) return HuntFault::doubled;
-  if (std::holds_alternative<HoldMessage>(fault)) return HuntFault::hold;
-  if (std::holds_alternative<SetDuplication>(fault)) return HuntFault::doubled;
-  if (std::holds_alternative<StallLinks>(fault)) return HuntFault::hold;
-  if (std::holds_alternative<CutLinks>(fault)) return HuntFault::cut;
-  if (std::holds_alternative<StartPartition>(fault)) return HuntFault::cut;
-  if (std::holds_alternative<Pause>(fault)) return HuntFault::freeze;
-  if (std::holds_alternative<SetLoss>(fault)) return HuntFault::loss;
-  if (std::holds_alternative<SetPreemption>(fault)) return HuntFault::preempt;
-  if (is_power_cut(fault)) return HuntFault::power_cut;
-  if (std::holds_alternative<Kill>(fault)) return HuntFault::kill;
-  if (const auto* late = std::get_if<SetReordering>(&fault)) {
-    return late->probability < 1 ? HuntFault::order : HuntFault::slow;
-  }
-  if (std::holds_alternative<SetLatency>(fault)) return HuntFault::order;
-  return std::nullopt;
+  return row_of(step.kind).hunted.as.value_or(step.kind);
 }
 
 // How many messages a fault of links has met. Returns nothing for a fault of nodes.
-std::optional<std::uint64_t> messages_met(HuntFault kind, const LinkEffects& effects) {
-  switch (kind) {
-    case HuntFault::loss:
+std::optional<std::uint64_t> messages_met(FaultKind kind, const LinkEffects& effects) {
+  switch (row_of(kind).hunted.effect) {
+    case MessageEffect::lost:
       return effects.lost;
-    case HuntFault::doubled:
+    case MessageEffect::duplicated:
       return effects.duplicated;
-    case HuntFault::hold:
+    case MessageEffect::held:
       return effects.held;
-    case HuntFault::cut:
+    case MessageEffect::cut:
       return effects.cut;
-    case HuntFault::slow:
-    case HuntFault::order:
+    case MessageEffect::delayed:
       return effects.delayed;
-    case HuntFault::freeze:
-    case HuntFault::kill:
-    case HuntFault::clock_offset:
-    case HuntFault::drift:
-    case HuntFault::clock_step:
-    case HuntFault::power_cut:
-    case HuntFault::preempt:
+    case MessageEffect::none:
       break;
   }
   return std::nullopt;
@@ -72,13 +48,12 @@ std::optional<std::uint64_t> messages_met(HuntFault kind, const LinkEffects& eff
 // What a kind of fault has done in one test. The greatest value of its faults counts.
 enum class FaultUse : std::uint8_t { absent, idle, effective };
 
-std::array<FaultUse, all_hunt_faults.size()> uses_in(const HuntCase& test,
-                                                     const LinkEffects& effects) {
-  std::array<FaultUse, all_hunt_faults.size()> uses{};
+std::array<FaultUse, fault_kind_count> uses_in(const HuntCase& test, const LinkEffects& effects) {
+  std::array<FaultUse, fault_kind_count> uses{};
   FaultState state(test.nodes, LatencyModel{});
   for (const TimedFault& timed : test.scenario.faults) {
     const bool has_struck = state.apply(timed.fault, Time{timed.at});
-    const std::optional<HuntFault> kind = kind_of(timed);
+    const std::optional<FaultKind> kind = kind_of(timed);
     if (!kind) continue;
     const std::optional<std::uint64_t> messages = messages_met(*kind, effects);
     const bool is_effective = messages ? *messages > 0 : has_struck;
@@ -90,7 +65,7 @@ std::array<FaultUse, all_hunt_faults.size()> uses_in(const HuntCase& test,
 
 }  // namespace
 
-bool acts_on_messages(HuntFault kind) { return messages_met(kind, {}).has_value(); }
+bool acts_on_messages(FaultKind kind) { return messages_met(kind, {}).has_value(); }
 
 void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress) {
   const bool has_verdict = outcome.kind != TestOutcome::Kind::undecided;
@@ -172,14 +147,14 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
                                count_of(with_any_fault_, "test"), progress.how_to_search_longer()));
     return;
   }
-  for (const HuntFault kind : all_hunt_faults) {
+  for (const FaultKind kind : hunted_kinds()) {
     if (plan.allows(kind) && with_fault_[static_cast<std::size_t>(kind)] < tests_per_fault_min) {
       gaps.push_back(describe_gap(kind, plan, progress));
     }
   }
 }
 
-std::string SearchCoverage::describe_gap(HuntFault kind, const HuntPlan& plan,
+std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
                                          const HuntProgress& progress) const {
   const auto index = static_cast<std::size_t>(kind);
   const std::uint64_t count = with_fault_[index];
@@ -188,10 +163,10 @@ std::string SearchCoverage::describe_gap(HuntFault kind, const HuntPlan& plan,
     if (plan.needs_peers(kind) && !had_links_) remedy = "It needs at least two nodes";
     return fmt::format("{} with a verdict had the fault {}. {}.",
                        count == 0 ? "No test" : "Only " + count_of(count, "test"),
-                       help_name_of(kind), remedy);
+                       hunted_name(kind), remedy);
   }
   if (count == 0 && !used_links_) remedy = "The nodes sent nothing to each other";
-  return fmt::format("The fault {} met a {} in {} with a verdict. {}.", help_name_of(kind),
+  return fmt::format("The fault {} met a {} in {} with a verdict. {}.", hunted_name(kind),
                      plan.sockets ? "packet" : "message",
                      count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);
 }

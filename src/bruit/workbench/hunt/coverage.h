@@ -12,7 +12,7 @@
 namespace bruit::workbench {
 
 // Such a kind counts only in a test in which it met a message. The other kinds strike nodes.
-bool acts_on_messages(HuntFault kind);
+bool acts_on_messages(FaultKind kind);
 
 class SearchCoverage {
  public:
@@ -26,13 +26,13 @@ class SearchCoverage {
   void add_faults(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress);
   void add_fault_gaps(const HuntPlan& plan, const HuntProgress& progress,
                       std::vector<std::string>& gaps) const;
-  std::string describe_gap(HuntFault kind, const HuntPlan& plan,
+  std::string describe_gap(FaultKind kind, const HuntPlan& plan,
                            const HuntProgress& progress) const;
 
   // These count only tests with a verdict.
   std::uint64_t verdicts_ = 0;
   std::uint64_t with_any_fault_ = 0;  // effective or not
-  std::array<std::uint64_t, all_hunt_faults.size()> with_fault_{};
+  std::array<std::uint64_t, fault_kind_count> with_fault_{};
 
   bool had_links_ = false;   // a test had several nodes
   bool used_links_ = false;  // a node sent something to another in a test with faults

@@ -49,9 +49,10 @@ constexpr std::uint32_t listed_clients_per_node = 24;
 // Every client makes final reads, so a generated load has fewer.
 constexpr std::uint32_t drawn_clients_per_node = 4;
 // These break most clusters that elect a leader, so long tests have them more often than others.
-constexpr std::array frequent_settings{HuntFault::preempt, HuntFault::doubled, HuntFault::order};
-constexpr std::array frequent_events{HuntFault::cut, HuntFault::hold, HuntFault::kill,
-                                     HuntFault::power_cut};
+constexpr std::array frequent_settings{FaultKind::preempt, FaultKind::duplicate,
+                                       FaultKind::reorder};
+constexpr std::array frequent_events{FaultKind::partition, FaultKind::hold, FaultKind::kill,
+                                     FaultKind::power_cut};
 constexpr double other_kind_share = 0.2;  // of the long tests
 
 HuntTime time_of_test(const HuntPlan& plan, std::uint64_t number) {
@@ -67,10 +68,10 @@ bool is_long_test(const HuntPlan& plan, std::uint64_t number) {
   if (!plan.time_scale->needs_warm_up()) {
     return plan.time_scale->is_slow() ? number % 2 == 1 : is_other;
   }
-  const auto allows = [&](HuntFault kind) { return plan.allows(kind); };
+  const auto allows = [&](FaultKind kind) { return plan.allows(kind); };
   const bool has_elections =
       plan.time_scale->has_failover &&
-      (std::ranges::any_of(frequent_events, allows) || allows(HuntFault::freeze));
+      (std::ranges::any_of(frequent_events, allows) || allows(FaultKind::pause));
   return has_elections ? !is_other : number % long_without_elections_every == 1;
 }
 
@@ -98,7 +99,7 @@ class ShortDrawing {
     // An outage that outlasts a node's patience is affordable only in virtual time.
     FaultGenerator faults(plan_, test_, random_,
                           test_.time == HuntTime::virtual_time && number_ >= more_faults_after);
-    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    const std::vector<FaultKind> kinds = applicable_faults(plan_, test_);
     for (std::uint64_t left = kinds.empty() ? 0 : draw_fault_count(); left > 0; --left) {
       faults.add(pick_from(random_, kinds));
     }
@@ -186,20 +187,20 @@ class LongDrawing {
   }
 
   bool can_divide() const {
-    return test_.nodes > 1 && (plan_.allows(HuntFault::cut) || plan_.allows(HuntFault::hold));
+    return test_.nodes > 1 && (plan_.allows(FaultKind::partition) || plan_.allows(FaultKind::hold));
   }
 
   void choose_frequent_kinds() {
-    hold_share_ = !plan_.allows(HuntFault::hold)  ? 0
-                  : !plan_.allows(HuntFault::cut) ? 1
-                                                  : pick_from(random_, {0.0, 0.5, 1.0, 1.0});
+    hold_share_ = !plan_.allows(FaultKind::hold)        ? 0
+                  : !plan_.allows(FaultKind::partition) ? 1
+                                                        : pick_from(random_, {0.0, 0.5, 1.0, 1.0});
     has_bridges_ = random_.chance(0.25) && test_.nodes >= 3;
-    const bool may_kill = plan_.allows(HuntFault::kill);
-    const bool may_cut_power = plan_.allows(HuntFault::power_cut);
+    const bool may_kill = plan_.allows(FaultKind::kill);
+    const bool may_cut_power = plan_.allows(FaultKind::power_cut);
     const bool crashes = (may_kill || may_cut_power) && (random_.chance(1.0 / 3) || !can_divide());
     const bool cuts_power = may_cut_power && (!may_kill || random_.chance(0.5));
-    if (crashes) crash_ = cuts_power ? HuntFault::power_cut : HuntFault::kill;
-    for (const HuntFault kind : frequent_settings) {
+    if (crashes) crash_ = cuts_power ? FaultKind::power_cut : FaultKind::kill;
+    for (const FaultKind kind : frequent_settings) {
       if (plan_.allows(kind) && random_.chance(0.5)) faults_.add(kind);
     }
   }
@@ -213,7 +214,7 @@ class LongDrawing {
     random_.shuffle(std::span(phase.order));
     if (can_divide()) {
       phase.division = divide(phase.order);
-      faults_.add(random_.chance(hold_share_) ? HuntFault::hold : HuntFault::cut, &phase);
+      faults_.add(random_.chance(hold_share_) ? FaultKind::hold : FaultKind::partition, &phase);
     }
     if (crash_) faults_.add(*crash_, &phase);
   }
@@ -231,10 +232,10 @@ class LongDrawing {
 
   // The fewer kinds a plan has, the more tests have each. No test stays without a fault by chance.
   void add_other_kinds() {
-    const std::vector<HuntFault> kinds = applicable_faults(plan_, test_);
+    const std::vector<FaultKind> kinds = applicable_faults(plan_, test_);
     if (kinds.empty()) return;
     const double share = std::max(other_kind_share, 1.0 / static_cast<double>(kinds.size()));
-    for (const HuntFault kind : kinds) {
+    for (const FaultKind kind : kinds) {
       const bool is_frequent =
           std::ranges::count(frequent_settings, kind) + std::ranges::count(frequent_events, kind) >
           0;
@@ -243,8 +244,8 @@ class LongDrawing {
     if (test_.scenario.faults.empty()) add_kind(pick_from(random_, kinds));
   }
 
-  void add_kind(HuntFault kind) {
-    if (!occurs_in_phases(kind)) return faults_.add(kind);
+  void add_kind(FaultKind kind) {
+    if (!row_of(kind).hunted.occurs_in_phases) return faults_.add(kind);
     for (const FaultPhase& phase : phases_) {
       if (random_.chance(0.75)) faults_.add(kind, &phase);
     }
@@ -311,7 +312,7 @@ class LongDrawing {
   std::vector<TimedOperation> operations_;
   double hold_share_ = 0;
   bool has_bridges_ = false;
-  std::optional<HuntFault> crash_;  // the kind that each phase has
+  std::optional<FaultKind> crash_;  // the kind that each phase has
 };
 
 }  // namespace

@@ -5,8 +5,8 @@
 #include <numeric>
 #include <utility>
 
+#include "bruit/core/check.h"
 #include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/has_fault.h"
 
 namespace bruit::workbench {
@@ -34,7 +34,7 @@ constexpr std::int64_t restart_slots = 16;  // of a phase
 // Below this time scale a node would be killed again before it has started.
 constexpr Duration scale_for_restart_series = milliseconds(500);
 
-bool can_affect(HuntFault kind, const HuntPlan& plan, const HuntCase& test) {
+bool can_affect(FaultKind kind, const HuntPlan& plan, const HuntCase& test) {
   return (test.time == HuntTime::virtual_time || !needs_virtual_time(kind)) &&
          (test.nodes > 1 || !plan.needs_peers(kind));
 }
@@ -45,64 +45,43 @@ Duration share_of(Duration whole, double share) {
   return std::chrono::round<milliseconds>(whole * share);
 }
 
-bool occurs_in_phases(HuntFault kind) {
-  switch (kind) {
-    case HuntFault::hold:
-    case HuntFault::cut:
-    case HuntFault::freeze:
-    case HuntFault::kill:
-    case HuntFault::drift:
-    case HuntFault::clock_step:
-    case HuntFault::power_cut:
-      return true;
-    case HuntFault::loss:
-    case HuntFault::doubled:
-    case HuntFault::slow:
-    case HuntFault::order:
-    case HuntFault::clock_offset:
-    case HuntFault::preempt:
-      break;
-  }
-  return false;
-}
-
-std::vector<HuntFault> applicable_faults(const HuntPlan& plan, const HuntCase& test) {
-  std::vector<HuntFault> kinds = plan.faults;
-  std::erase_if(kinds, [&](HuntFault kind) { return !can_affect(kind, plan, test); });
+std::vector<FaultKind> applicable_faults(const HuntPlan& plan, const HuntCase& test) {
+  std::vector<FaultKind> kinds = plan.faults;
+  std::erase_if(kinds, [&](FaultKind kind) { return !can_affect(kind, plan, test); });
   return kinds;
 }
 
-void FaultGenerator::add(HuntFault kind, const FaultPhase* phase) {
+void FaultGenerator::add(FaultKind kind, const FaultPhase* phase) {
   if (!can_affect(kind, plan_, test_)) return;
   switch (kind) {
-    case HuntFault::loss:
+    case FaultKind::loss:
       return lose();
-    case HuntFault::doubled:
+    case FaultKind::duplicate:
       return duplicate();
-    case HuntFault::hold:
+    case FaultKind::hold:
       return hold(phase);
-    case HuntFault::cut:
+    case FaultKind::partition:
       return plan_.challenge ? partition() : cut(phase);
-    case HuntFault::freeze:
-      return pause(phase);
-    case HuntFault::kill:
-    case HuntFault::power_cut: {
-      const bool cuts_power = kind == HuntFault::power_cut;
+    case FaultKind::kill:
+    case FaultKind::power_cut: {
+      const bool cuts_power = kind == FaultKind::power_cut;
       test_.syncs_first = test_.syncs_first || (cuts_power && plan_.syncs_first);
       return phase == nullptr ? crash_once(cuts_power) : crash_often(cuts_power, *phase);
     }
-    case HuntFault::slow:
+    case FaultKind::slow_host:
       // It would replace the reordering.
-      if (!has_fault<SetReordering>(test_.scenario)) put({}, slow_host);
+      if (!has_fault<SetReordering>(test_.scenario)) draw_from(row_of(kind), phase);
       return;
-    case HuntFault::order:
+    case FaultKind::reorder:
       return reorder();
-    case HuntFault::clock_offset:
-    case HuntFault::drift:
-    case HuntFault::clock_step:
+    case FaultKind::clock_offset:
+    case FaultKind::drift:
+    case FaultKind::clock_step:
       return disturb_clock(kind, phase);
-    case HuntFault::preempt:
+    case FaultKind::preempt:
       return put({}, SetPreemption{is_long() ? long_preemption : pick({0.01, 0.05, 0.2})});
+    default:
+      return draw_from(row_of(kind), phase);
   }
 }
 
@@ -195,16 +174,19 @@ void FaultGenerator::partition() {
   if (random_.chance(0.5)) put(at + draw_later_time(), StopPartition{});
 }
 
-// A phase is long enough for the other nodes to replace the paused one. In a short test, the pause
-// is longer than a peer waits for a reply, or not.
-void FaultGenerator::pause(const FaultPhase* phase) {
-  const std::uint32_t node = phase != nullptr ? phase->order.front() : draw_node();
+// A phase is long enough for the other nodes to replace the one that is struck. In a short test,
+// the fault is longer than a peer waits for a reply, or not.
+void FaultGenerator::draw_from(const FaultRow& row, const FaultPhase* phase) {
+  BRUIT_CHECK(row.draw != nullptr);
+  const auto node = [&] { return phase != nullptr ? phase->order.front() : draw_node(); };
+  DrawnFault drawn = row.draw({random_, test_.nodes, node});
+  if (!drawn.end) return put({}, std::move(drawn.start));
   const Duration at = phase != nullptr ? phase->begin : draw_time();
   const Duration length = phase != nullptr
                               ? phase->length
                               : pick<Duration>({milliseconds(300), milliseconds(1200), seconds(2)});
-  put(at, Pause{node});
-  put(at + length, Resume{node});
+  put(at, std::move(drawn.start));
+  put(at + length, *std::move(drawn.end));
 }
 
 // Some messages, of services too, arrive after others that were sent later. Or one link is slower.
@@ -226,10 +208,10 @@ void FaultGenerator::reorder() {
 
 // A step back repeats times that the node has seen, which breaks more than a step forward. In a
 // phase it strikes a node of the smaller side, whose lease the other side waits for.
-void FaultGenerator::disturb_clock(HuntFault kind, const FaultPhase* phase) {
+void FaultGenerator::disturb_clock(FaultKind kind, const FaultPhase* phase) {
   const std::uint32_t node = phase != nullptr ? phase->order.front() : draw_node();
   const int sign = pick({-1, -1, 1});
-  if (kind == HuntFault::drift) {
+  if (kind == FaultKind::drift) {
     return put(phase != nullptr ? phase->begin : Duration::zero(),
                SetClockRate{node, sign * pick<std::int64_t>({1'000, 100'000, 400'000})});
   }
@@ -238,7 +220,7 @@ void FaultGenerator::disturb_clock(HuntFault kind, const FaultPhase* phase) {
                 : pick<Duration>({milliseconds(10), milliseconds(100), milliseconds(500),
                                   seconds(2), seconds(60), std::chrono::hours(24)});
   Duration at{};  // of an offset
-  if (kind == HuntFault::clock_step) {
+  if (kind == FaultKind::clock_step) {
     at = phase != nullptr ? phase->begin + time_step : draw_later_time();
   }
   put(at, StepClock{node, sign * length});

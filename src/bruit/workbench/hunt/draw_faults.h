@@ -42,11 +42,8 @@ struct FaultPhase {
   Links division{};                    // empty if the test has neither `cut` nor `hold`
 };
 
-// In a long test, these kinds occur in its phases. The others last for the whole test.
-bool occurs_in_phases(HuntFault kind);
-
 // The kinds of the plan that can affect `test`, which has its cluster and its kind of time.
-std::vector<HuntFault> applicable_faults(const HuntPlan& plan, const HuntCase& test);
+std::vector<FaultKind> applicable_faults(const HuntPlan& plan, const HuntCase& test);
 
 class FaultGenerator {
  public:
@@ -57,7 +54,7 @@ class FaultGenerator {
 
   // Appends a fault and its end, unless the test cannot have that kind. `phase` is set if the test
   // is long and the kind occurs in phases. The caller sorts the faults by time.
-  void add(HuntFault kind, const FaultPhase* phase = nullptr);
+  void add(FaultKind kind, const FaultPhase* phase = nullptr);
 
  private:
   template <typename Item>
@@ -79,9 +76,9 @@ class FaultGenerator {
   void hold(const FaultPhase* phase);
   void cut(const FaultPhase* phase);
   void partition();
-  void pause(const FaultPhase* phase);
+  void draw_from(const FaultRow& row, const FaultPhase* phase);
   void reorder();
-  void disturb_clock(HuntFault kind, const FaultPhase* phase);
+  void disturb_clock(FaultKind kind, const FaultPhase* phase);
   void crash_once(bool cuts_power);
   void crash_often(bool cuts_power, const FaultPhase& phase);
 

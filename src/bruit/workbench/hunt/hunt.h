@@ -120,8 +120,8 @@ struct HuntProgress {
   std::string why_undecided;      // the first of them that gave a reason
   // Tests of the search by kind of fault: those in which it met a message or struck a running node,
   // and those that had it in vain.
-  std::array<std::uint64_t, all_hunt_faults.size()> with_fault{};
-  std::array<std::uint64_t, all_hunt_faults.size()> with_idle_fault{};
+  std::array<std::uint64_t, fault_kind_count> with_fault{};
+  std::array<std::uint64_t, fault_kind_count> with_idle_fault{};
   std::uint64_t without_faults = 0;
   MessageFates fates;                            // of the search: what its faults met
   std::optional<HuntSize> smallest;              // that fails

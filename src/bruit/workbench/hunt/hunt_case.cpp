@@ -9,40 +9,24 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::workbench {
 namespace {
 
-// What ends `begin`; only the kinds that have an end.
-struct EndOf {
-  const Fault& end;
-
-  bool operator()(const Kill& kill) const {
-    const auto* restart = std::get_if<Restart>(&end);
-    return restart != nullptr && restart->node == kill.node;
+// Whether two faults of one kind strike the same links or the same message.
+bool have_same_target(const Fault& end, const Fault& begin) {
+  const auto* cut = std::get_if<CutLinks>(&begin);
+  const auto* mend = std::get_if<MendLinks>(&end);
+  if (cut != nullptr || mend != nullptr) {
+    return cut != nullptr && mend != nullptr && cut->links == mend->links;
   }
-  bool operator()(const Pause& pause) const {
-    const auto* resume = std::get_if<Resume>(&end);
-    return resume != nullptr && resume->node == pause.node;
-  }
-  bool operator()(const CutLinks& cut) const {
-    const auto* mend = std::get_if<MendLinks>(&end);
-    return mend != nullptr && mend->links == cut.links;
-  }
-  bool operator()(const HoldMessage& held) const {
-    const auto* release = std::get_if<ReleaseMessage>(&end);
-    return release != nullptr && release->message == held.message;
-  }
-  bool operator()(const StartPartition&) const {
-    return std::holds_alternative<StopPartition>(end);
-  }
-  template <typename Other>
-  bool operator()(const Other&) const {
-    return false;
-  }
-};
+  const NthMessage* const first = message_of(begin);
+  const NthMessage* const second = message_of(end);
+  return first == nullptr || (second != nullptr && *first == *second);
+}
 
 Scenario whole_scenario(const HuntCase& test) {
   Scenario scenario = test.scenario;
@@ -93,14 +77,14 @@ std::string_view kind_of_test(const HuntCase& test) {
   return "a short test";
 }
 
-bool ends(const Fault& end, const Fault& begin) { return std::visit(EndOf{end}, begin); }
-
-bool is_end(const Fault& fault) {
-  return std::holds_alternative<Restart>(fault) || std::holds_alternative<Resume>(fault) ||
-         std::holds_alternative<MendLinks>(fault) ||
-         std::holds_alternative<ReleaseMessage>(fault) ||
-         std::holds_alternative<StopPartition>(fault);
+bool ends(const Fault& end, const Fault& begin) {
+  const FaultStep first = step_of(begin);
+  const FaultKind kind = first.kind == FaultKind::power_cut ? FaultKind::kill : first.kind;
+  return first.role == FaultStep::Role::start && is_end(end) && step_of(end).kind == kind &&
+         node_of(end) == node_of(begin) && have_same_target(end, begin);
 }
+
+bool is_end(const Fault& fault) { return step_of(fault).role == FaultStep::Role::end; }
 
 HuntSize size_of(const HuntCase& test) {
   const double drawn = std::ceil(test.rate * seconds_of(test.time_limit));

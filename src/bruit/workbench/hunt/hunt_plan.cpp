@@ -1,34 +1,9 @@
 #include "bruit/workbench/hunt/hunt_plan.h"
 
-#include "bruit/workbench/faults/fault_words.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/options/challenge.h"
 
 namespace bruit::workbench {
-namespace {
-
-constexpr std::array<std::string_view, all_hunt_faults.size()> hunt_fault_names{
-    "loss",  "double",       "hold",  "cut",        "freeze",    "kill",   "slow",
-    "order", "clock-offset", "drift", "clock-step", "power-cut", "preempt"};
-
-}  // namespace
-
-std::string_view to_string(HuntFault fault) {
-  return hunt_fault_names[static_cast<std::size_t>(fault)];
-}
-
-std::string help_name_of(HuntFault fault) {
-  return fault == HuntFault::slow ? "slow" : standard_fault_word(to_string(fault));
-}
-
-std::optional<HuntFault> parse_hunt_fault(std::string_view name) {
-  const std::string standard = standard_fault_word(name);
-  if (standard == "partition") return HuntFault::cut;
-  for (const HuntFault fault : all_hunt_faults) {
-    if (standard_fault_word(to_string(fault)) == standard) return fault;
-  }
-  return std::nullopt;
-}
 
 HuntCase blank_case(const HuntPlan& plan, std::uint32_t nodes) {
   return {.workload = plan.workload,
@@ -87,7 +62,7 @@ HuntPlan plan_for_challenge(std::string_view name, std::uint64_t seed) {
                 .nodes_most = static_cast<std::uint32_t>(options.nodes.size()),
                 .seed = seed,
                 .challenge = options};
-  if (options.partition) plan.faults.push_back(HuntFault::cut);
+  if (options.partition) plan.faults.push_back(FaultKind::partition);
   return plan;
 }
 

@@ -11,50 +11,13 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 
 namespace bruit::workbench {
 
-// As the explorer calls them, where it has them.
-enum class HuntFault : std::uint8_t {
-  loss,
-  doubled,
-  hold,
-  cut,
-  freeze,
-  kill,
-  slow,
-  order,
-  clock_offset,
-  drift,
-  clock_step,
-  power_cut,
-  preempt
-};
-
-inline constexpr std::array all_hunt_faults{
-    HuntFault::loss,         HuntFault::doubled, HuntFault::hold,       HuntFault::cut,
-    HuntFault::freeze,       HuntFault::kill,    HuntFault::slow,       HuntFault::order,
-    HuntFault::clock_offset, HuntFault::drift,   HuntFault::clock_step, HuntFault::power_cut,
-    HuntFault::preempt};
-
-// These need programs in virtual time.
-constexpr bool needs_virtual_time(HuntFault fault) { return fault >= HuntFault::clock_offset; }
-constexpr bool is_clock_fault(HuntFault fault) {
-  return needs_virtual_time(fault) && fault <= HuntFault::clock_step;
-}
-constexpr bool needs_links(HuntFault fault) { return fault <= HuntFault::cut; }
-
 // In virtual time, one test in so many runs with real threads instead.
 inline constexpr std::uint64_t real_threads_every = 25;
-
-// "loss", "double", "hold", "cut", "freeze", "kill", "slow", "order", "clock-offset", "drift",
-// "clock-step", "power-cut", "preempt".
-std::string_view to_string(HuntFault fault);
-// The name in --help, such as "pause". JSON keeps those above as its keys.
-std::string help_name_of(HuntFault fault);
-// Also accepts the synonyms of fault_words.h, and "partition" for "cut".
-std::optional<HuntFault> parse_hunt_fault(std::string_view name);
 
 // A long test wants one of these node counts.
 inline constexpr std::array<std::uint32_t, 3> long_test_sizes{3, 3, 5};
@@ -91,7 +54,7 @@ struct TimeScale {
 
 struct HuntPlan {
   Workload workload = Workload::broadcast;
-  std::vector<HuntFault> faults;  // those that may be drawn
+  std::vector<FaultKind> faults;  // those that may be drawn
   std::uint32_t nodes_most = 3;   // at least 1
   std::uint64_t seed = 0;
   // If set, every test has the nodes, clients and latency of these options, and a cut is one of
@@ -114,11 +77,12 @@ struct HuntPlan {
   bool has_directories = false;       // a restarted node can have kept its state
   bool are_faults_requested = false;  // the user named each of `faults`
 
-  bool allows(HuntFault kind) const { return std::ranges::count(faults, kind) > 0; }
+  bool allows(FaultKind kind) const { return std::ranges::count(faults, kind) > 0; }
   // Whether the kind has no effect on a single node. A delay also affects the messages of services,
   // but a host with sockets talks to itself without one.
-  bool needs_peers(HuntFault kind) const {
-    return needs_links(kind) || (sockets && (kind == HuntFault::slow || kind == HuntFault::order));
+  bool needs_peers(FaultKind kind) const {
+    return row_of(kind).needs_peers ||
+           (sockets && row_of(kind).hunted.effect == MessageEffect::delayed);
   }
   // The node count of a long test that would have `wanted` nodes if it were free to choose.
   std::uint32_t long_test_nodes(std::uint32_t wanted) const {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <set>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/tidy_case.h"
 
@@ -30,11 +31,7 @@ void erase_faults(HuntCase& test, const Predicate& goes) {
   test.scenario.faults = std::move(kept);
 }
 
-bool is_setting(const Fault& fault) {
-  return std::holds_alternative<SetLoss>(fault) || std::holds_alternative<SetDuplication>(fault) ||
-         std::holds_alternative<SetPreemption>(fault) ||
-         std::holds_alternative<SetReordering>(fault);
-}
+bool is_setting(const Fault& fault) { return step_of(fault).role == FaultStep::Role::setting; }
 
 // Removes what begins from `begin` until before `end`, and moves the rest up.
 HuntCase without_period(HuntCase test, Duration begin, Duration end) {

@@ -15,6 +15,7 @@
 #include "bruit/core/entry.h"
 #include "bruit/workbench/basics/disk_state.h"
 #include "bruit/workbench/basics/prefetch.h"
+#include "bruit/workbench/basics/program_fault.h"
 #include "bruit/workbench/history/member_event.h"
 #include "bruit/workbench/network/conditions.h"
 #include "bruit/workbench/network/lapse.h"
@@ -95,11 +96,11 @@ class Host {
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
   // Follows the kill() of a power cut.
   virtual void cut_power(std::uint32_t /*node*/, Time /*now*/) {}
-  virtual void sync_disks() {}
   // The limit of some links may have been lifted. It concerns hosts that carry packets themselves.
   virtual void drain_unlimited_links(Time /*now*/) {}
-  // Nothing happens where nodes have no threads.
-  virtual void set_preemption(double /*probability*/) {}
+  // Nothing happens unless the nodes are programs in virtual time.
+  virtual void apply_to_programs(const ProgramFault& /*fault*/, Time /*now*/) {}
+  virtual void end_faults_of_programs(Time /*now*/) {}
   // Whether a node that restarts must be sent `init` again, and hears nothing else until it has
   // answered.
   virtual bool restarts_need_init() const { return false; }

@@ -127,7 +127,9 @@ struct FaultOptions {
   bool revert = false;        // processes and their disks return to an earlier state
   bool clock_offset = false;  // wall clocks differ from the start
 
-  bool congestion = false;  // for a while, all links between nodes share a low capacity
+  // Further kinds, by the names that --faults has for them. At present that is only "congestion":
+  // for a while, all links between nodes share a low capacity. Another name is an error.
+  std::vector<std::string> more{};
 
   bool needs_open_cluster() const {
     return churn || clock_step || clock_offset || suspend || restore || clone || revert;

@@ -80,10 +80,15 @@ class NemesisBands {
     if (verb == "start" && last_end_.empty() && !ended_before)
       is_end = names_.contains("kill" + object) && !names_.contains("stop" + object);
     if (is_end || verb == "check" || !open_.emplace(name, bands_.size()).second) return;
-    bands_.push_back({note.at, record_.faults_over, std::string(name), note.text});
+    bands_.push_back({note.at, record_.faults_over, std::string(name), note.text, group_of(name)});
   }
 
  private:
+  static FaultGroup group_of(std::string_view name) {
+    const std::optional<FaultKind> kind = find_fault_kind(name == "clock" ? "drift" : name);
+    return kind ? row_of(*kind).group : FaultGroup::network;
+  }
+
   static constexpr std::array<std::pair<std::string_view, std::string_view>, 7> endings{
       {{"start", "stop"},
        {"kill", "start"},
@@ -109,9 +114,6 @@ std::vector<FaultBand> fault_bands(const RunRecord& record) {
   auto faults = parse_faults(lines, names);
 
   std::vector<FaultBand> bands;
-  const auto add = [&](const Note& note, std::optional<Duration> to) {
-    bands.push_back({note.at, to, std::string(first_word(note.text)), note.text});
-  };
   NemesisBands of_nemesis(record, bands);
   FaultStretches stretches(
       FaultState(static_cast<std::uint32_t>(names.size()), usual_latency(record)));
@@ -131,7 +133,9 @@ std::vector<FaultBand> fault_bands(const RunRecord& record) {
   const Time end{end_of(record)};
   for (const FaultStretch& stretch : stretches.so_far()) {
     const bool is_over = stretch.to && (record.faults_over || *stretch.to <= end);
-    add(record.faults[stretch.label], is_over ? std::optional(*stretch.to - Time{}) : std::nullopt);
+    const Note& note = record.faults[stretch.label];
+    bands.push_back({note.at, is_over ? std::optional(*stretch.to - Time{}) : std::nullopt,
+                     std::string(first_word(note.text)), note.text, row_of(stretch.fault).group});
   }
   sort_by(bands, &FaultBand::from);
   return bands;

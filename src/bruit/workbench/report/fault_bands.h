@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/history/history.h"
 #include "bruit/workbench/report/run_record.h"
 
@@ -14,8 +15,9 @@ namespace bruit::workbench::report {
 struct FaultBand {
   Duration from{};
   std::optional<Duration> to;  // nothing: until the end of the run
-  std::string kind;            // "partition", "cut", "kill", "loss", ...: to choose a colour by
+  std::string kind;            // "partition", "cut", "kill", "loss", ...
   std::string text;            // "partition majority n0,n1 drop n2,...", "kill n2"
+  FaultGroup group = FaultGroup::network;
 };
 
 // Those of the record, in the order of their beginnings: when a fault is over stands in

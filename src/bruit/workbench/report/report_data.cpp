@@ -275,6 +275,7 @@ void write_notes(JsonObject& page, const RunRecord& record) {
     entry.number("from", microseconds_of(band.from));
     if (band.to) entry.number("to", microseconds_of(*band.to));
     entry.text("kind", band.kind);
+    entry.text("group", to_string(band.group));
     entry.text("text", band.text);
   });
   list("violations", record.violations, [](JsonObject& entry, const Note& note) {

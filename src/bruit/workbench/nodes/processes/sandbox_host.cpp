@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bruit/platform/processes.h"
+#include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/nodes/processes/foreign_program.h"
 #include "bruit/workbench/nodes/processes/node_diagnosis.h"
@@ -293,6 +294,14 @@ void SandboxHost::drain_unlimited_links(Time now) {
   sockets_->drain_unlimited_links(tracer_);
   advance_network();
 }
+
+void SandboxHost::apply_to_programs(const ProgramFault& fault, Time /*now*/) {
+  std::visit(Match{[&](const SetPreemption& preemption) { set_preemption(preemption.probability); },
+                   [&](const SyncDisks&) { tracer_.sync_disks(); }},
+             fault);
+}
+
+void SandboxHost::end_faults_of_programs(Time /*now*/) { set_preemption(0); }
 
 void SandboxHost::set_preemption(double probability) {
   preemption_ = probability;

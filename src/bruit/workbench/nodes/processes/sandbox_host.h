@@ -58,9 +58,9 @@ class SandboxHost final : public Host {
   void tick(std::uint32_t node, Time now) override;
   void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
   void cut_power(std::uint32_t node, Time now) override;
-  void sync_disks() override { tracer_.sync_disks(); }
   void drain_unlimited_links(Time now) override;
-  void set_preemption(double probability) override;
+  void apply_to_programs(const ProgramFault& fault, Time now) override;
+  void end_faults_of_programs(Time now) override;
   void restart(std::uint32_t node, Time now) override;
   void pause(std::uint32_t node, Time now) override;
   void resume(std::uint32_t node, Time now) override;
@@ -105,6 +105,7 @@ class SandboxHost final : public Host {
     std::unique_ptr<ServerLog> server_log{};  // null without a server
   };
 
+  void set_preemption(double probability);
   void launch(std::uint32_t index);
   // Creates the node's files, adds them to `sandbox`, and returns the node's program.
   Program prepare(std::uint32_t index, platform::Sandbox::Options& sandbox);

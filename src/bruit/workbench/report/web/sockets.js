@@ -26,7 +26,7 @@ bruit.sockets = (() => {
     const width = (from, to) => x(span.from + Math.min(to, span.to) - from);
     const bands = data.faults.map((fault) => svg('rect', {
       x: x(fault.from), width: width(fault.from, fault.to ?? span.to), height: rowHeight,
-      fill: `var(--band-${bruit.faultGroup(fault.kind)})`,
+      fill: `var(--band-${fault.group})`,
     }, svg('title', {}, fault.text)));
     const bars = route.traffic.map(([at, bytes]) => {
       const height = 1 + 15 * Math.log1p(bytes) / Math.log1p(busiest);

@@ -31,19 +31,11 @@ bruit.theme = (() => {
   return theme;
 })();
 
-// What kinds of faults are called, and how they are shaded.
-bruit.faultGroup = (kind) => {
-  if (kind === 'partition' || kind === 'start-partition' || kind === 'cut' || kind === 'stall') return 'partition';
-  if (['kill', 'power-cut', 'pause', 'preempt', 'clock', 'disk', 'wipe'].includes(kind)) return 'node';
-  if (['suspend', 'snapshot', 'restore', 'revert', 'clone'].includes(kind)) return 'node';
-  return 'network';
-};
 // When something of a kind was broken: {group, from, to}. Faults of a kind that overlap are one stretch;
 // shaded one over the other they would hide what was measured.
 bruit.faultStretches = (() => {
   const found = new Map();
-  for (const { kind, from, to = bruit.data.end } of bruit.data.faults) {  // in the order of their beginnings
-    const group = bruit.faultGroup(kind);
+  for (const { group, from, to = bruit.data.end } of bruit.data.faults) {  // in the order of their beginnings
     if (!found.has(group)) found.set(group, []);
     const stretches = found.get(group);
     const last = stretches.at(-1);

@@ -1,0 +1,258 @@
+#include "bruit/cli/flags/fault_names.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <CLI/Error.hpp>
+#include <algorithm>
+#include <mutex>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/cli/flags/read_number.h"
+#include "bruit/core/duration.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/faults/fault_generator.h"
+
+namespace bruit::cli {
+namespace {
+
+using workbench::FaultHosts;
+using workbench::FaultKind;
+using workbench::FaultOptions;
+using workbench::FaultRow;
+using workbench::FaultSet;
+using workbench::row_of;
+using Default = workbench::HuntedFaults::Default;
+
+bool is_random(const FaultRow& row) { return !row.random.help.empty(); }
+bool takes_probability(const FaultRow& row) {
+  return std::holds_alternative<double FaultOptions::*>(row.random.field);
+}
+bool takes_time(const FaultRow& row) {
+  return std::holds_alternative<workbench::Duration FaultOptions::*>(row.random.field);
+}
+
+std::string form_of(const FaultRow& row) {
+  if (takes_probability(row)) return fmt::format("{}=P", row.name);
+  return fmt::format("{}{}", row.name, takes_time(row) ? "=TIME" : "");
+}
+
+template <typename Predicate, typename Describe>
+std::vector<std::string> describe_rows(const Predicate& has, const Describe& describe) {
+  std::vector<std::string> texts;
+  for (const FaultRow& row : workbench::fault_rows()) {
+    if (has(row)) texts.emplace_back(describe(row));
+  }
+  return texts;
+}
+
+std::string all_of(const std::vector<std::string>& names) {
+  return workbench::enumerate(names, names.size());
+}
+
+std::vector<std::string> hunted_names(const std::vector<FaultKind>& kinds) {
+  std::vector<std::string> names;
+  names.reserve(kinds.size());
+  for (const FaultKind kind : kinds) names.push_back(workbench::hunted_name(kind));
+  return names;
+}
+
+workbench::FaultValue parse_fault_value(const std::string& flag, const std::string& text,
+                                        const FaultRow& row) {
+  const std::string_view value = std::string_view(text).substr(text.find('=') + 1);
+  if (takes_probability(row)) {
+    const auto probability = read_number<double>(workbench::trim(value));
+    if (probability && *probability >= 0 && *probability <= 1) return *probability;
+    throw CLI::ValidationError(flag, fmt::format("{}: expected a probability from 0 to 1", text));
+  }
+  if (takes_time(row)) {
+    try {
+      const workbench::Duration length = core::parse_duration(value, "ms");
+      if (length > workbench::Duration::zero()) return length;
+    } catch (const std::invalid_argument&) {
+    }
+    throw CLI::ValidationError(flag,
+                               fmt::format("{}: expected a duration such as 300ms or 1s", text));
+  }
+  const auto names = describe_rows(
+      [](const FaultRow& each) { return takes_probability(each) || takes_time(each); },
+      [](const FaultRow& each) { return each.name; });
+  throw CLI::ValidationError(flag, fmt::format("{}: only {} take a value", text, all_of(names)));
+}
+
+NamedFault parse_random_fault(const std::string& flag, const std::string& text) {
+  const std::size_t equals = text.find('=');
+  const std::optional<FaultKind> kind = workbench::find_fault_kind(text.substr(0, equals));
+  if (!kind) {
+    throw CLI::ValidationError(
+        flag, fmt::format("\"{}\" is not a valid fault; expected {}, clock, chaos, all or none",
+                          text, fmt::join(describe_rows(is_random, form_of), ", ")));
+  }
+  const FaultRow& row = row_of(*kind);
+  if (!is_random(row) && !row.random.as) {
+    throw CLI::ValidationError(flag, why_not_generated(*kind, flag));
+  }
+  NamedFault fault{.kind = row.random.as.value_or(*kind)};
+  if (equals != std::string::npos) fault.value = parse_fault_value(flag, text, row);
+  if (fault.kind != *kind) note_substitute(*kind, row_of(fault.kind).name, flag);
+  return fault;
+}
+
+// Returns whether the words are just "none".
+bool is_none(const std::string& flag, std::span<const std::string> words) {
+  const bool has_none = std::ranges::count(words, "none", with_standard_fault_name) > 0;
+  if (has_none && words.size() > 1) throw CLI::ValidationError(flag, "none excludes the others");
+  return has_none;
+}
+
+std::optional<FaultKind> hunted_as(FaultKind kind) {
+  const workbench::HuntedFaults& hunted = row_of(kind).hunted;
+  return hunted.key.empty() ? hunted.as : kind;
+}
+
+FaultKind parse_hunted_fault(const std::string& word) {
+  const std::size_t equals = word.find('=');
+  const std::optional<FaultKind> kind = workbench::find_fault_kind(word.substr(0, equals));
+  if (!kind) {
+    throw CLI::ValidationError(
+        "--kinds", fmt::format("{} is not a valid fault; expected {}, clock, chaos, all or none",
+                               word, fmt::join(hunted_names(workbench::hunted_kinds()), ", ")));
+  }
+  const std::optional<FaultKind> hunted = hunted_as(*kind);
+  if (!hunted) throw CLI::ValidationError("--kinds", why_not_generated(*kind, "hunt"));
+  if (equals != std::string::npos) {
+    throw CLI::ValidationError(
+        "--kinds", fmt::format("{}: a search draws the values of its faults. Write {}", word,
+                               word.substr(0, equals)));
+  }
+  if (*hunted != *kind) note_substitute(*kind, workbench::hunted_name(*hunted), "hunt");
+  return *hunted;
+}
+
+}  // namespace
+
+std::string with_standard_fault_name(const std::string& text) {
+  const std::size_t equals = std::min(text.find('='), text.size());
+  const std::string name = workbench::ascii_lower(workbench::trim(text.substr(0, equals)));
+  const std::optional<FaultKind> kind = workbench::find_fault_kind(name);
+  return (kind ? std::string(row_of(*kind).name) : name) + text.substr(equals);
+}
+
+std::vector<NamedFault> parse_random_faults(const std::string& flag,
+                                            std::span<const std::string> words) {
+  std::vector<NamedFault> faults;
+  if (is_none(flag, words)) return faults;
+  for (const std::string& word : words) {
+    const std::vector<FaultKind> set = workbench::kinds_in_set(word);
+    if (set.empty()) faults.push_back(parse_random_fault(flag, word));
+    for (const FaultKind kind : set)
+      faults.push_back({.kind = kind, .is_optional = word != "clock"});
+  }
+  // A value such as that of loss=0 replaces the default of a set, wherever it stands.
+  std::ranges::stable_partition(faults, &NamedFault::is_optional);
+  return faults;
+}
+
+void select_named_fault(const NamedFault& fault, workbench::TestOptions& options) {
+  if (fault.is_optional && is_selected(row_of(fault.kind), options)) return;
+  workbench::select_fault(fault.kind, options, fault.value);
+}
+
+std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
+                                           bool has_virtual_time) {
+  std::vector<FaultKind> kinds;
+  if (is_none("--kinds", words)) return kinds;
+  for (const std::string& written : words) {
+    const std::string word = with_standard_fault_name(written);
+    const std::vector<FaultKind> set =
+        word == "all" ? workbench::hunted_kinds() : workbench::kinds_in_set(word);
+    if (set.empty()) kinds.push_back(parse_hunted_fault(word));
+    for (const FaultKind kind : set) {
+      const bool applies = has_virtual_time || word == "clock" || !needs_virtual_time(kind);
+      if (applies && hunted_as(kind) == kind) kinds.push_back(kind);
+    }
+  }
+  return kinds;
+}
+
+std::vector<FaultKind> default_hunted_faults(bool has_server) {
+  std::vector<FaultKind> kinds = workbench::hunted_kinds();
+  std::erase_if(kinds, [has_server](FaultKind kind) {
+    const Default by_default = row_of(kind).hunted.by_default;
+    return by_default == Default::off || (by_default == Default::with_server && !has_server);
+  });
+  return kinds;
+}
+
+std::string why_not_generated(FaultKind kind, std::string_view command) {
+  const FaultRow& row = row_of(kind);
+  const std::string refusal = fmt::format("{} does not generate the fault {}", command, row.name);
+  if (!is_random(row) && !row.random.as) {
+    return refusal + ", which only a schedule has. Use bruit test or bruit sim with --schedule";
+  }
+  const std::string_view name = row_of(row.random.as.value_or(kind)).name;
+  if (row.hosts == FaultHosts::sandbox) {
+    return fmt::format("{}, which needs a program. Use bruit hunt --bin PROGRAM --kinds {}",
+                       refusal, name);
+  }
+  if (row.hosts == FaultHosts::members) {
+    return fmt::format("{}, which needs the members of rounds. Use bruit sim --faults {}", refusal,
+                       name);
+  }
+  if (row.hosts == FaultHosts::journals || row.hosts == FaultHosts::members_with_journals) {
+    return fmt::format(
+        "{}, which needs the journals of rounds. Use bruit sim --journal --faults {}", refusal,
+        name);
+  }
+  return fmt::format("{}. Use bruit test or bruit sim with --faults {}", refusal, name);
+}
+
+// A sweep parses its flags for each of its points.
+void note_substitute(FaultKind kind, std::string_view instead, std::string_view command) {
+  static std::mutex mutex;
+  static std::set<FaultKind> noted;
+  const std::scoped_lock lock(mutex);
+  if (!noted.insert(kind).second) return;
+  workbench::say("note: {} has no separate fault {}, and injects {} for it\n", command,
+                 row_of(kind).name, instead);
+}
+
+std::string faults_help() {
+  const auto entries = [](FaultSet set) {
+    const auto texts = describe_rows(
+        [set](const FaultRow& row) { return is_random(row) && row.random.set == set; },
+        [](const FaultRow& row) { return fmt::format("{} ({})", form_of(row), row.random.help); });
+    return fmt::format("{}", fmt::join(texts, ", "));
+  };
+  return fmt::format(
+      "Inject these faults, separated by commas.\n"
+      "chaos selects {}\n"
+      "all also selects {}\n"
+      "The others are {}\n"
+      "clock selects the three faults of clocks",
+      entries(FaultSet::chaos), entries(FaultSet::all), entries(FaultSet::none));
+}
+
+std::string nemesis_choices() {
+  const auto names =
+      describe_rows([](const FaultRow& row) { return row.random.nemesis != nullptr; },
+                    [](const FaultRow& row) { return row.name; });
+  return fmt::format("{{none,{}}}", fmt::join(names, ","));
+}
+
+std::string hunted_faults_help() {
+  const std::vector<FaultKind> usual = default_hunted_faults(false);
+  std::vector<FaultKind> of_servers = default_hunted_faults(true);
+  std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
+  return fmt::format(
+      "Inject these faults, separated by commas: {}, clock (the three faults of clocks), chaos, "
+      "all or none. Default: {}, and with --server also {}",
+      fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),
+      all_of(hunted_names(of_servers)));
+}
+
+}  // namespace bruit::cli

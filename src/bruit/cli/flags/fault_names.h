@@ -1,0 +1,46 @@
+// The names of faults in --nemesis, --faults and --kinds, and the help of those flags. All of it
+// follows from the table in workbench/faults/fault_kinds.h. Errors are CLI::ValidationError.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/faults/fault_kinds.h"
+
+namespace bruit::cli {
+
+struct NamedFault {
+  workbench::FaultKind kind;
+  workbench::FaultValue value{};
+  bool is_optional = false;  // `chaos` or `all` named it, so nodes that cannot have it go without
+};
+
+// Spells the name in "Double = 0.1" as the table does. An unknown name is only put in lower case.
+std::string with_standard_fault_name(const std::string& text);
+
+// The faults that the words of `flag`, which is --faults or --nemesis, select.
+std::vector<NamedFault> parse_random_faults(const std::string& flag,
+                                            std::span<const std::string> words);
+// An optional fault keeps a value that it has in `options`.
+void select_named_fault(const NamedFault& fault, workbench::TestOptions& options);
+
+// The kinds that the --kinds of `hunt` select. A set omits the kinds that need virtual time, unless
+// the search has that.
+std::vector<workbench::FaultKind> parse_hunted_faults(std::span<const std::string> words,
+                                                      bool has_virtual_time);
+// Those of a search without --kinds.
+std::vector<workbench::FaultKind> default_hunted_faults(bool has_server);
+
+// Says why `command` does not generate a kind, and what injects it instead.
+std::string why_not_generated(workbench::FaultKind kind, std::string_view command);
+// Tells the user once that `command` injects `instead` for a kind.
+void note_substitute(workbench::FaultKind kind, std::string_view instead, std::string_view command);
+
+std::string faults_help();
+// The names for which --nemesis has Jepsen's distribution, as CLI11 lists the choices of a flag.
+std::string nemesis_choices();
+std::string hunted_faults_help();
+
+}  // namespace bruit::cli

@@ -1,0 +1,150 @@
+// The table of faults: one row for each FaultKind. The names that --nemesis, --faults, --kinds and
+// schedules accept follow from it, and so do their help, their errors and the colours of a report.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "bruit/workbench/basics/random.h"
+#include "bruit/workbench/faults/scenario.h"
+#include "bruit/workbench/options/options.h"
+
+namespace bruit::workbench {
+
+// The nodes that can have a kind of fault.
+enum class FaultHosts : std::uint8_t {
+  all,
+  without_sockets,       // all whose messages pass the workbench's network
+  clocks,                // programs in virtual time, and every strategy
+  wall_clocks,           // programs in virtual time, and the members of an open cluster
+  sandbox,               // programs in virtual time
+  directories,           // programs, and strategies with journals
+  journals,              // strategies with journals
+  members,               // the members of an open cluster
+  members_with_journals  // the same, with journals
+};
+
+// A report shades the faults of a group in one colour.
+enum class FaultGroup : std::uint8_t { partition, node, network };
+std::string_view to_string(FaultGroup group);
+
+// The smallest set that `--faults` can name and that has the kind. `all` includes `chaos`.
+enum class FaultSet : std::uint8_t { chaos, all, none };
+
+// What a fault of links does to a message that it meets.
+enum class MessageEffect : std::uint8_t { none, lost, duplicated, held, cut, delayed };
+
+// What a row needs to draw one fault.
+struct FaultDraw {
+  Random& random;
+  std::uint32_t node_count = 0;
+  std::function<std::uint32_t()> node;  // chooses the node to strike
+  std::uint32_t capacity = 0;           // as in TestOptions
+};
+
+struct DrawnFault {
+  Fault start;
+  std::optional<Fault> end{};  // set exactly if the kind recurs
+};
+
+// How `test`, `sim` and `sweep` offer a kind.
+struct RandomFaults {
+  // Where the options say that the kind is selected. A kind that has no field of its own is listed
+  // in FaultOptions::more.
+  using Field = std::variant<std::monostate, bool FaultOptions::*, double FaultOptions::*,
+                             Duration FaultOptions::*, bool TestOptions::*>;
+
+  std::string_view help{};    // empty if these commands do not generate the kind
+  std::string_view phrase{};  // in a summary; {:g} stands for a probability in per cent
+  Field field{};
+  double probability = 0;  // the default, if the field is one
+  // If set, --nemesis selects this field instead, for which Jepsen's distribution applies.
+  bool TestOptions::*nemesis = nullptr;
+  FaultSet set = FaultSet::none;
+  bool recurs = false;       // --nemesis-interval spaces its faults
+  std::uint64_t stream = 0;  // if set, fault_generator.cpp calls FaultRow::draw with this stream
+  std::optional<FaultKind> as{};  // without `help`: the kind that the name selects
+};
+
+// How `hunt` offers a kind.
+struct HuntedFaults {
+  enum class Default : std::uint8_t { off, on, with_server };
+
+  std::string_view key{};   // in JSON; empty if a search does not generate the kind
+  std::string_view name{};  // in text, if it is not the name of the row
+  Default by_default = Default::off;
+  MessageEffect effect = MessageEffect::none;  // such a fault counts only if it met a message
+  bool occurs_in_phases = false;               // of a long test; the others last for the whole test
+  std::optional<FaultKind> as{};               // without `key`: the kind that the name selects
+};
+
+struct FaultRow {
+  FaultKind kind;
+  std::string_view name;
+  std::string_view synonym{};
+  FaultHosts hosts = FaultHosts::all;
+  FaultGroup group = FaultGroup::network;
+  bool needs_peers = false;  // it has no effect on a single node
+  int schedule_version = 1;  // the first that has its lines
+  RandomFaults random{};
+  HuntedFaults hunted{};
+  // Null if the generators have a distribution of their own for the kind.
+  DrawnFault (*draw)(const FaultDraw&) = nullptr;
+};
+
+std::span<const FaultRow> fault_rows();
+const FaultRow& row_of(FaultKind kind);
+// Takes a name or a synonym, in any letter case and with any blanks around it.
+std::optional<FaultKind> find_fault_kind(std::string_view word);
+// The names of the kinds whose hosts are one of these, as in "disk and wipe".
+std::string names_of_faults(std::initializer_list<FaultHosts> hosts);
+
+// What one fault of a scenario does for its kind.
+struct FaultStep {
+  enum class Role : std::uint8_t {
+    start,    // it lasts until an end, or for a time that it names
+    end,      // of an earlier start or setting
+    setting,  // it lasts until another value replaces it
+    instant
+  };
+
+  FaultKind kind;
+  Role role;
+};
+
+FaultStep step_of(const Fault& fault);
+inline const FaultRow& row_of(const Fault& fault) { return row_of(step_of(fault).kind); }
+
+bool is_clock_fault(FaultKind kind);
+bool needs_open_cluster(FaultHosts hosts);
+// Whether a program must run in virtual time to have the kind.
+bool needs_virtual_time(FaultKind kind);
+
+// --- Random faults ---
+
+// The value of `loss=0.05` or `stall=1s`, or nothing for the default.
+using FaultValue = std::variant<std::monostate, double, Duration>;
+
+// The kind is one with RandomFaults::help, and `value` is of the type of its field.
+void select_fault(FaultKind kind, TestOptions& options, const FaultValue& value = {});
+bool is_selected(const FaultRow& row, const TestOptions& options);
+// Also true if only the field of --nemesis is set.
+bool is_selected_by_either_flag(const FaultRow& row, const TestOptions& options);
+// The kinds of a name that stands for several: "chaos", "all" or "clock". Otherwise none.
+std::vector<FaultKind> kinds_in_set(std::string_view name);
+
+// --- Searches ---
+
+// The kinds that a search generates.
+std::vector<FaultKind> hunted_kinds();
+// The name in the text of a search, such as "cut".
+std::string hunted_name(FaultKind kind);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,583 @@
+#include "bruit/workbench/faults/fault_lines.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <stdexcept>
+#include <type_traits>
+#include <utility>
+
+#include "bruit/core/duration.h"
+#include "bruit/core/read_double.h"
+#include "bruit/workbench/faults/fault_kinds.h"
+#include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/network/packet.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Each public function reads the words that follow one or more of `fault_keywords`.
+class FaultReader {
+ public:
+  using Words = std::span<const std::string_view>;
+
+  FaultReader(std::string_view keyword, FaultContext& context)
+      : keyword_(keyword), context_(context) {}
+
+  template <typename Struct>
+  Fault without_words(Words words) {
+    expect(words.empty(), keyword_);
+    return Struct{};
+  }
+
+  template <typename Struct>
+  Fault of_node(Words words) {
+    return Struct{only_node(words)};
+  }
+
+  template <typename Struct>
+  Fault of_message(Words words) {
+    return Struct{message(keyword_, words)};
+  }
+
+  template <typename Struct>
+  Fault with_probability(Words words) {
+    if (words.size() != 1) fail(fmt::format("expected `{} PROBABILITY`", keyword_));
+    return Struct{probability(words[0])};
+  }
+
+  Fault power_cut(Words words) { return Kill{.node = only_node(words), .cuts_power = true}; }
+
+  Fault heal(Words words) {
+    if (words.empty()) return StopPartition{};
+    expect(words.size() == 3, fmt::format("{0}` or `{0} NODES -> NODES", keyword_));
+    return MendLinks{links(words, Who::services_too)};
+  }
+
+  Fault cut(Words words) {
+    expect(words.size() == 3, "cut NODES -> NODES");
+    return CutLinks{links(words, Who::services_too)};
+  }
+
+  // A probability affects all messages, and a link names a single message.
+  Fault loss(Words words) {
+    const bool is_single = words.size() > 1 || (words.empty() && keyword_ == "lose");
+    return is_single ? of_message<LoseMessage>(words) : with_probability<SetLoss>(words);
+  }
+
+  Fault duplication(Words words) {
+    const bool is_single = words.size() > 1 || (words.empty() && keyword_ == "double");
+    return is_single ? doubling(words) : with_probability<SetDuplication>(words);
+  }
+
+  Fault reordering(Words words) {
+    const bool range = words.size() == 5 && words[3] == "to";
+    expect((words.size() == 3 || range) && words[1] == "by",
+           "reorder PROBABILITY by DURATION [to DURATION]");
+    const Duration first = latency_duration(words[2]);
+    if (!range) return SetReordering{probability(words[0]), first};
+    const Duration most = latency_duration(words[4]);
+    expect(first <= most, "reorder PROBABILITY by SHORTEST to LONGEST");
+    return SetReordering{probability(words[0]), most, first};
+  }
+
+  Fault partition(Words words) {
+    constexpr std::string_view form = "partition SHAPE NODES drop NODES; NODES drop NODES ...";
+    expect(!words.empty(), form);
+    const auto shape = parse_partition_shape(words[0]);
+    if (!shape) {
+      fail(
+          fmt::format("\"{}\" is not a shape; expected one, minority-third, majority or "
+                      "majorities-ring",
+                      words[0]));
+    }
+    count_partition_size(context_.names.size() * sizeof(Grudge::value_type));
+    StartPartition partition{*shape, Grudge(context_.names.size())};
+    for (words = words.subspan(1); !words.empty();) {
+      expect(words.size() >= 3 && words[1] == "drop", form);
+      const auto dropped = nodes(words[2]);
+      for (const std::uint32_t on : nodes(words[0])) {
+        if (!partition.grudge[on].empty()) {
+          fail(fmt::format("{} is given twice before `drop`", context_.names[on]));
+        }
+        count_partition_size(dropped.size() * sizeof(std::uint32_t));
+        partition.grudge[on] = dropped;
+      }
+      words = words.subspan(3);
+      if (words.empty()) break;
+      expect(words[0] == ";", form);
+      words = words.subspan(1);
+    }
+    return partition;
+  }
+
+  Fault latency(Words words) {
+    expect(words.size() == 2 || words.size() == 5,
+           "latency DISTRIBUTION MEAN` or `latency NODES -> NODES DISTRIBUTION MEAN");
+    SetLatency latency;
+    if (words.size() == 5) latency.links = links(words.first(3));
+    const std::string_view name = words[words.size() - 2];
+    const auto distribution = parse_latency_distribution(name);
+    if (!distribution) {
+      fail(fmt::format("\"{}\" is not a distribution; expected constant, uniform or exponential",
+                       name));
+    }
+    latency.model = {*distribution, latency_duration(words.back())};
+    return latency;
+  }
+
+  Fault clone(Words words) {
+    expect(words.size() == 3 && words[1] == "to", "clone NODE to NODE");
+    const CloneDisk clone{.node = node(words[2]), .original = node(words[0])};
+    if (clone.node == clone.original) {
+      fail(fmt::format("{} cannot be its own copy; expected two different nodes", words[0]));
+    }
+    return clone;
+  }
+
+  Fault link_rate(Words words) {
+    expect(words.size() == 4,
+           "slow-link NODES -> NODES 2000B/s` or `slow-link NODES -> NODES unlimited");
+    SetLinkRate rate{.links = links(words.first(3))};
+    const std::string_view text = words[3];
+    if (text == "unlimited") return rate;
+    using Unit = std::pair<std::string_view, std::uint64_t>;
+    for (const auto& [unit, bytes] : {Unit{"b/s", 1}, {"kb/s", 1000}, {"mb/s", 1'000'000}}) {
+      std::uint64_t count = 0;
+      if (text.ends_with(unit) && number(text.substr(0, text.size() - unit.size()), count) &&
+          count > 0 && count <= SetLinkRate::bytes_per_second_max / bytes) {
+        rate.bytes_per_second = count * bytes;
+        return rate;
+      }
+    }
+    fail(fmt::format(
+        "\"{}\" is not a valid rate; expected a whole number of B/s, kB/s or MB/s from 1B/s to "
+        "1000MB/s, or `unlimited`",
+        text));
+  }
+
+  Fault capacity(Words words) {
+    expect(words.size() == 1, "capacity 200/s` or `capacity usual");
+    SetCapacity fault;
+    std::string_view text = words[0];
+    if (text == "usual") return fault;
+    if (text.ends_with("/s")) text.remove_suffix(2);
+    std::uint32_t& rate = fault.messages_per_second;
+    if (number(text, rate) && rate > 0 && rate <= capacity_max) return fault;
+    fail(fmt::format(
+        "\"{}\" is not a valid capacity; expected a whole number of messages per second from 1/s "
+        "to {}/s, or `usual`",
+        words[0], capacity_max));
+  }
+
+  Fault clock_step(Words words) {
+    const bool is_backwards = words.size() == 3 && words[2].starts_with('-');
+    expect(words.size() == 3 && (is_backwards || words[2].starts_with('+')),
+           "clock NODE step +DURATION` or `clock NODE step -DURATION");
+    const Duration length = core::parse_duration(words[2].substr(1));
+    if (length > StepClock::step_max) {
+      fail(fmt::format("{} is too long; expected at most {} (60 years)", words[2],
+                       core::format_duration(StepClock::step_max)));
+    }
+    return StepClock{node(words[0]), is_backwards ? -length : length};
+  }
+
+  Fault clock(Words words) {
+    if (words.size() > 1 && words[1] == "step") return clock_step(words);
+    constexpr std::string_view form = "clock NODE +200ppm";
+    expect(words.size() == 2 && words[1].ends_with("ppm"), form);
+    std::string_view digits = words[1].substr(0, words[1].size() - 3);
+    const bool negative = digits.starts_with('-');
+    expect(negative || digits.starts_with('+'), form);
+    digits.remove_prefix(1);
+    std::int64_t rate = 0;
+    constexpr auto most = SetClockRate::most_parts_per_million;
+    if (!number(digits, rate) || rate < 0 || rate > most) {
+      fail(fmt::format("\"{}\" is not a rate; expected -{} to +{} ppm", words[1], most, most));
+    }
+    return SetClockRate{node(words[0]), negative ? -rate : rate};
+  }
+
+  Fault kill(Words words) {
+    const bool keeps = words.size() == 3 && words[1] == "keeping";
+    expect(words.size() == 1 || keeps, "kill NODE` or `kill NODE keeping NUMBER");
+    Kill fault{.node = node(words[0])};
+    if (!keeps) return fault;
+    if (words[2] == "all") {
+      fault.unsynced_kept = Kill::all;
+    } else if (!number(words[2], fault.unsynced_kept)) {
+      fail(fmt::format("\"{}\" is not a number of entries; expected a whole number or `all`",
+                       words[2]));
+    }
+    return fault;
+  }
+
+  Fault removal(Words words) {
+    expect(words.size() == 3 && words[1] == "by", "remove NODE by NODE");
+    const RemoveMember fault{.node = node(words[2]), .removed = node(words[0])};
+    if (fault.node == fault.removed) {
+      fail(
+          fmt::format("{0} cannot remove itself; name another node, or use `leave {0}`", words[0]));
+    }
+    return fault;
+  }
+
+  Fault disk(Words words) {
+    const bool slow = words.size() == 3 && words[1] == "slow";
+    const bool other = words.size() == 2 && (words[1] == "full" || words[1] == "usual");
+    expect(slow || other, "disk NODE full`, `disk NODE slow DURATION` or `disk NODE usual");
+    SetDisk fault{.node = node(words[0]), .state = {}};
+    if (slow) fault.state.slower_by = latency_duration(words[2]);
+    fault.state.full = words[1] == "full";
+    return fault;
+  }
+
+  Fault stall(Words words) {
+    expect(words.size() == 1 || words.size() == 4,
+           "stall DURATION` or `stall NODES -> NODES DURATION");
+    StallLinks stall;
+    if (words.size() == 4) stall.links = links(words.first(3));
+    stall.duration = latency_duration(words.back());
+    if (stall.duration == Duration::zero()) {
+      fail(fmt::format("{} is too short; expected a duration above zero", words.back()));
+    }
+    return stall;
+  }
+
+  Fault doubling(Words words) {
+    const bool has_delay = words.size() == 7 && words[5] == "after";
+    expect(words.size() == 5 || has_delay,
+           "double NODE -> NODE message NUMBER` or `double NODE -> NODE message NUMBER after "
+           "DURATION");
+    DoubleMessage fault{message("double", words.first(5)), {}};
+    if (has_delay) fault.after = latency_duration(words.back());
+    return fault;
+  }
+
+ private:
+  [[noreturn]] static void fail(const std::string& what) { throw std::invalid_argument(what); }
+
+  static void expect(bool fine, std::string_view form) {
+    if (!fine) fail(fmt::format("expected `{}`", form));
+  }
+
+  std::uint32_t only_node(Words words) const {
+    if (words.size() != 1) fail(fmt::format("expected `{} NODE`", keyword_));
+    return node(words[0]);
+  }
+
+  // A short line can describe a number of links that is quadratic in the nodes.
+  void count_partition_size(std::size_t bytes) {
+    context_.partition_bytes += bytes;
+    if (context_.partition_bytes <= schedule_partition_bytes_max) return;
+    fail(fmt::format("the partitions exceed the limit of {} MiB of memory; use fewer or `cut`",
+                     schedule_partition_bytes_max >> 20U));
+  }
+
+  NthMessage message(std::string_view what, Words words) const {
+    if (words.size() != 5 || words[1] != "->" || words[3] != "message") {
+      fail(fmt::format("expected `{} NODE -> NODE message NUMBER`", what));
+    }
+    NthMessage message{.source = node(words[0]), .destination = node(words[2])};
+    if (message.source == message.destination) {
+      fail(fmt::format("{} cannot be both sender and receiver; expected two different nodes",
+                       words[0]));
+    }
+    if (!number(words[4], message.number) || message.number == 0) {
+      fail(fmt::format(
+          "\"{}\" is not a valid message number; expected a whole number of at least 1", words[4]));
+    }
+    return message;
+  }
+
+  enum class Who : std::uint8_t { nodes, services_too };
+
+  Links links(Words words, Who who = Who::nodes) const {
+    expect(words[1] == "->" || words[1] == "<->", "NODES -> NODES` or `NODES <-> NODES");
+    return {nodes(words[0], who), nodes(words[2], who), words[1] == "<->"};
+  }
+
+  // Names with commas between them; ascending and without repetition afterwards.
+  std::vector<std::uint32_t> nodes(std::string_view list, Who who = Who::nodes) const {
+    std::vector<std::uint32_t> result;
+    while (true) {
+      const std::size_t comma = list.find(',');
+      const std::string_view name = list.substr(0, comma);
+      const auto service = who == Who::nodes ? std::nullopt : parse_service(name);
+      result.push_back(service ? static_cast<std::uint32_t>(context_.names.size()) +
+                                     Endpoint::service(*service).index()
+                               : node(name));
+      if (comma == std::string_view::npos) break;
+      list.remove_prefix(comma + 1);
+    }
+    std::sort(result.begin(), result.end());
+    if (std::adjacent_find(result.begin(), result.end()) != result.end()) {
+      fail("a node is given twice in a list");
+    }
+    return result;
+  }
+
+  std::uint32_t node(std::string_view name) const {
+    const auto found = context_.numbers.find(name);
+    if (found == context_.numbers.end()) {
+      fail(fmt::format("\"{}\" is not a node; expected {}{}", name, context_.names.front(),
+                       context_.names.size() > 1 ? " to " + context_.names.back() : ""));
+    }
+    return found->second;
+  }
+
+  static Duration latency_duration(std::string_view text) {
+    const Duration result = core::parse_duration(text);
+    if (result > longest_latency) {
+      fail(fmt::format("{} is too long; expected at most {}", text,
+                       core::format_duration(longest_latency)));
+    }
+    return result;
+  }
+
+  static double probability(std::string_view text) {
+    double result = 0;
+    if (!number(text, result) || !(result >= 0 && result <= 1)) {
+      fail(fmt::format("\"{}\" is not a probability; expected 0 to 1", text));
+    }
+    return result;
+  }
+
+  template <typename Number>
+  static bool number(std::string_view text, Number& result) {
+    const char* const end = text.data() + text.size();
+    const auto [rest, error] = [&] {
+      if constexpr (std::is_same_v<Number, double>) {
+        return core::read_double(text.data(), end, result);
+      } else {
+        return std::from_chars(text.data(), end, result);
+      }
+    }();
+    return error == std::errc{} && rest == end;
+  }
+
+  std::string_view keyword_;
+  FaultContext& context_;
+};
+
+struct FaultKeyword {
+  std::string_view word;
+  Fault (FaultReader::*read)(FaultReader::Words);
+};
+
+constexpr auto fault_keywords = std::to_array<FaultKeyword>({
+    {"partition", &FaultReader::partition},
+    {"heal", &FaultReader::heal},
+    {"cut", &FaultReader::cut},
+    {"mend", &FaultReader::heal},
+    {"latency", &FaultReader::latency},
+    {"loss", &FaultReader::loss},
+    {"duplicate", &FaultReader::duplication},
+    {"reorder", &FaultReader::reordering},
+    {"kill", &FaultReader::kill},
+    {"restart", &FaultReader::of_node<Restart>},
+    {"pause", &FaultReader::of_node<Pause>},
+    {"resume", &FaultReader::of_node<Resume>},
+    {"thaw", &FaultReader::of_node<Resume>},
+    {"clock", &FaultReader::clock},
+    {"disk", &FaultReader::disk},
+    {"wipe", &FaultReader::of_node<WipeDisk>},
+    {"stall", &FaultReader::stall},
+    {"lose", &FaultReader::loss},
+    {"double", &FaultReader::duplication},
+    {"hold", &FaultReader::of_message<HoldMessage>},
+    {"release", &FaultReader::of_message<ReleaseMessage>},
+    {"join", &FaultReader::of_node<Join>},
+    {"leave", &FaultReader::of_node<Leave>},
+    {"remove", &FaultReader::removal},
+    {"move", &FaultReader::of_node<MoveNode>},
+    {"slow-link", &FaultReader::link_rate},
+    {"suspend", &FaultReader::of_node<Suspend>},
+    {"snapshot", &FaultReader::of_node<TakeSnapshot>},
+    {"restore", &FaultReader::of_node<RestoreBackup>},
+    {"revert", &FaultReader::of_node<RevertMemory>},
+    {"clone", &FaultReader::clone},
+    {"power-cut", &FaultReader::power_cut},
+    {"sync", &FaultReader::without_words<SyncDisks>},
+    {"preempt", &FaultReader::with_probability<SetPreemption>},
+    {"capacity", &FaultReader::capacity},
+});
+
+// Also takes the other name that the table of faults has for a keyword.
+const FaultKeyword& find_keyword(std::string_view word) {
+  const auto find = [](std::string_view name) {
+    return std::ranges::find(fault_keywords, name, &FaultKeyword::word);
+  };
+  if (const auto* keyword = find(word); keyword != fault_keywords.end()) return *keyword;
+  if (const std::optional<FaultKind> kind = find_fault_kind(word)) {
+    const FaultRow& row = row_of(*kind);
+    const auto* keyword = find(word == row.name ? row.synonym : row.name);
+    if (keyword != fault_keywords.end()) return *keyword;
+  }
+  std::string known;
+  for (const FaultKeyword& keyword : fault_keywords) known.append(keyword.word).append(", ");
+  known.resize(known.size() - 2);
+  throw std::invalid_argument(
+      fmt::format("\"{}\" is not a valid fault; expected {} or client", word, known));
+}
+
+class Printer {
+ public:
+  explicit Printer(std::span<const std::string> names) : names_(names) {}
+
+  std::string operator()(const StartPartition& partition) const {
+    // Nodes that drop the same are told together, in the order of the first of them.
+    std::vector<std::pair<std::vector<std::uint32_t>, const std::vector<std::uint32_t>*>> groups;
+    std::map<std::vector<std::uint32_t>, std::size_t> places;
+    for (std::uint32_t node = 0; node < partition.grudge.size(); ++node) {
+      const auto& dropped = partition.grudge[node];
+      if (dropped.empty()) continue;
+      const auto [place, is_new] = places.emplace(dropped, groups.size());
+      if (is_new) groups.push_back({{}, &dropped});
+      groups[place->second].first.push_back(node);
+    }
+    std::string text = fmt::format("partition {}", to_string(partition.shape));
+    const char* separator = " ";
+    for (const auto& [nodes, dropped] : groups) {
+      text +=
+          fmt::format("{}{} drop {}", std::exchange(separator, "; "), list(nodes), list(*dropped));
+    }
+    return text;
+  }
+  std::string operator()(const StopPartition&) const { return "heal"; }
+  std::string operator()(const CutLinks& cut) const { return "cut " + text(cut.links); }
+  std::string operator()(const MendLinks& mend) const { return "mend " + text(mend.links); }
+  std::string operator()(const SetLatency& latency) const {
+    return fmt::format("latency {}{} {}", latency.links ? text(*latency.links) + " " : "",
+                       to_string(latency.model.distribution),
+                       core::format_duration(latency.model.mean));
+  }
+  std::string operator()(const SetLoss& loss) const {
+    return fmt::format("loss {}", loss.probability);
+  }
+  std::string operator()(const SetDuplication& duplication) const {
+    return fmt::format("duplicate {}", duplication.probability);
+  }
+  std::string operator()(const SetReordering& reordering) const {
+    std::string by = core::format_duration(reordering.most);
+    if (reordering.least > Duration::zero()) {
+      by = fmt::format("{} to {}", core::format_duration(reordering.least), by);
+    }
+    return fmt::format("reorder {} by {}", reordering.probability, by);
+  }
+  std::string operator()(const Kill& kill) const {
+    if (kill.cuts_power) return "power-cut " + names_[kill.node];
+    const std::string text = "kill " + names_[kill.node];
+    if (kill.unsynced_kept == 0) return text;
+    if (kill.unsynced_kept == Kill::all) return text + " keeping all";
+    return fmt::format("{} keeping {}", text, kill.unsynced_kept);
+  }
+  std::string operator()(const SetPreemption& preemption) const {
+    return fmt::format("preempt {}", preemption.probability);
+  }
+  std::string operator()(const SyncDisks&) const { return "sync"; }
+  std::string operator()(const SetDisk& disk) const {
+    const std::string text = "disk " + names_[disk.node];
+    if (disk.state.full) return text + " full";
+    if (disk.state.slower_by == Duration::zero()) return text + " usual";
+    return text + " slow " + core::format_duration(disk.state.slower_by);
+  }
+  std::string operator()(const WipeDisk& wipe) const { return "wipe " + names_[wipe.node]; }
+  std::string operator()(const Restart& restart) const { return "restart " + names_[restart.node]; }
+  std::string operator()(const Pause& pause) const { return "pause " + names_[pause.node]; }
+  std::string operator()(const Resume& resume) const { return "resume " + names_[resume.node]; }
+  std::string operator()(const SetClockRate& rate) const {
+    return fmt::format("clock {} {:+}ppm", names_[rate.node], rate.parts_per_million);
+  }
+  std::string operator()(const StallLinks& stall) const {
+    return fmt::format("stall {}{}", stall.links ? text(*stall.links) + " " : "",
+                       core::format_duration(stall.duration));
+  }
+  std::string operator()(const LoseMessage& lose) const { return "lose " + text(lose.message); }
+  std::string operator()(const DoubleMessage& doubled) const {
+    const std::string when =
+        doubled.after == Duration::zero() ? "" : " after " + core::format_duration(doubled.after);
+    return "double " + text(doubled.message) + when;
+  }
+  std::string operator()(const HoldMessage& hold) const { return "hold " + text(hold.message); }
+  std::string operator()(const ReleaseMessage& release) const {
+    return "release " + text(release.message);
+  }
+  std::string operator()(const Join& join) const { return "join " + names_[join.node]; }
+  std::string operator()(const Leave& leave) const { return "leave " + names_[leave.node]; }
+  std::string operator()(const Left& left) const { return "left " + names_[left.node]; }
+  std::string operator()(const RemoveMember& removal) const {
+    return fmt::format("remove {} by {}", names_[removal.removed], names_[removal.node]);
+  }
+  std::string operator()(const MoveNode& move) const { return "move " + names_[move.node]; }
+  std::string operator()(const SetLinkRate& rate) const {
+    if (rate.bytes_per_second == 0) return fmt::format("slow-link {} unlimited", text(rate.links));
+    return fmt::format("slow-link {} {}B/s", text(rate.links), rate.bytes_per_second);
+  }
+  std::string operator()(const SetCapacity& capacity) const {
+    if (capacity.messages_per_second == 0) return "capacity usual";
+    return fmt::format("capacity {}/s", capacity.messages_per_second);
+  }
+  std::string operator()(const StepClock& step) const {
+    return fmt::format("clock {} step {}{}", names_[step.node], step.by < Duration() ? '-' : '+',
+                       core::format_duration(std::chrono::abs(step.by)));
+  }
+  std::string operator()(const Suspend& fault) const { return "suspend " + names_[fault.node]; }
+  std::string operator()(const TakeSnapshot& fault) const {
+    return "snapshot " + names_[fault.node];
+  }
+  std::string operator()(const RestoreBackup& fault) const {
+    return "restore " + names_[fault.node];
+  }
+  std::string operator()(const RevertMemory& fault) const { return "revert " + names_[fault.node]; }
+  std::string operator()(const CloneDisk& clone) const {
+    return fmt::format("clone {} to {}", names_[clone.original], names_[clone.node]);
+  }
+
+ private:
+  std::string text(const NthMessage& message) const {
+    return fmt::format("{} -> {} message {}", names_[message.source], names_[message.destination],
+                       message.number);
+  }
+  std::string text(const Links& links) const {
+    return fmt::format("{} {} {}", list(links.sources), links.both_ways ? "<->" : "->",
+                       list(links.destinations));
+  }
+  std::string list(const std::vector<std::uint32_t>& nodes) const {
+    std::string text;
+    for (const std::uint32_t node : nodes) {
+      if (!text.empty()) text += ',';
+      text += node < names_.size() ? std::string_view(names_[node])
+                                   : to_string(static_cast<ServiceName>(node - names_.size()));
+    }
+    return text;
+  }
+
+  std::span<const std::string> names_;
+};
+
+}  // namespace
+
+FaultContext::FaultContext(std::span<const std::string> nodes) : names(nodes) {
+  for (std::uint32_t node = 0; node < names.size(); ++node) numbers.emplace(names[node], node);
+}
+
+Fault read_fault(std::span<const std::string_view> words, FaultContext& context) {
+  if (words.empty()) throw std::invalid_argument("expected `FAULT`");
+  FaultReader reader(words[0], context);
+  return (reader.*find_keyword(words[0]).read)(words.subspan(1));
+}
+
+Fault read_reported_fault(std::span<const std::string_view> words, FaultContext& context) {
+  if (words.empty() || words[0] != "left") return read_fault(words, context);
+  return FaultReader(words[0], context).of_node<Left>(words.subspan(1));
+}
+
+std::string to_text(const Fault& fault, std::span<const std::string> names) {
+  return std::visit(Printer(names), fault);
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,62 @@
+// What the compiler cannot check of the table of faults.
+#include "bruit/workbench/faults/fault_kinds.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+#include <stdexcept>
+
+#include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/scenario_text.h"
+
+namespace bruit::workbench::fault_kinds_test {
+namespace {
+
+TEST(FaultKinds, HaveNamesAndStreamsOfTheirOwn) {
+  std::set<std::uint64_t> streams;
+  for (const FaultRow& row : fault_rows()) {
+    EXPECT_EQ(find_fault_kind(row.name), row.kind) << row.name;
+    if (!row.synonym.empty()) {
+      EXPECT_EQ(find_fault_kind(row.synonym), row.kind) << row.name;
+    }
+    EXPECT_TRUE(row.random.stream == 0 || streams.insert(row.random.stream).second) << row.name;
+  }
+  EXPECT_EQ(find_fault_kind(" Crash "), FaultKind::kill);
+  EXPECT_EQ(find_fault_kind(""), std::nullopt);
+}
+
+TEST(FaultKinds, StandOnlyForKindsThatAreGenerated) {
+  for (const FaultRow& row : fault_rows()) {
+    EXPECT_NE(row_of(row.random.as.value_or(FaultKind::loss)).random.help, "") << row.name;
+    EXPECT_NE(row_of(row.hunted.as.value_or(FaultKind::loss)).hunted.key, "") << row.name;
+  }
+}
+
+TEST(FaultKinds, EachSelectedKindGivesFaultsThatAScheduleCanHold) {
+  for (const FaultRow& row : fault_rows()) {
+    if (row.random.help.empty()) continue;
+    TestOptions options;
+    options.nemesis_interval = std::chrono::seconds(2);
+    if (row.hosts != FaultHosts::sandbox) options.journal_sync = std::chrono::milliseconds(1);
+    EXPECT_FALSE(is_selected(row, options)) << row.name;
+    select_fault(row.kind, options);
+    EXPECT_TRUE(is_selected(row, options)) << row.name;
+    const Scenario scenario = generate_faults(options);
+    EXPECT_FALSE(scenario.faults.empty()) << row.name;
+    const std::string text = to_text(scenario, options.nodes);
+    EXPECT_THAT(text, testing::StartsWith(scenario_header_of(row.schedule_version))) << row.name;
+    EXPECT_EQ(parse_scenario(text, {.nodes = options.nodes, .time_limit = options.time_limit}),
+              scenario)
+        << row.name;
+  }
+}
+
+TEST(FaultKinds, AnUnknownNameInTheOptionsIsAnError) {
+  TestOptions options;
+  options.faults.more = {"congestoin"};
+  EXPECT_THROW(generate_faults(options), std::invalid_argument);
+}
+
+}  // namespace
+}  // namespace bruit::workbench::fault_kinds_test
