@@ -270,8 +270,8 @@ class Tester:
                   (["--strategy", "rounds", "--journal"], {"strategies", "`rounds`", "`--journal`"})]
         if self.has_virtual_time:
             claims.append(([*program, "--virtual-time"], {"Programs", "Virtual time"}))
-        if fault in ("power-cut", "preempt"):
-            del claims[0]  # They imply virtual time.
+        if targets == {"Virtual time"}:
+            del claims[0]  # Such a fault implies virtual time.
         for nodes, words in claims:
             with tempfile.TemporaryDirectory() as store:
                 command = ["bruit", "test", "--faults", fault, *nodes, "--node-count", "3", "--time-limit", "1",

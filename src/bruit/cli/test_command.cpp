@@ -16,6 +16,7 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/fault_flags.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/idle_test_flags.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/recording_flags.h"
@@ -163,6 +164,7 @@ struct TestCommand {
     for (std::uint32_t number = 1; number <= test_count && code == exit_valid && !interrupted;
          ++number, ++chosen.test.seed) {
       if (test_count > 1) say("test {} of {}\n", number, test_count);
+      note_absent_faults(test);
       workbench::TestRun run = run_one(chosen, out);
       code = exit_code_of(run);
       cases.push_back(

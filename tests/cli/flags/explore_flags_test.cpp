@@ -40,7 +40,7 @@ TEST(KindLimits, HoldForAGroupTogether) {
 
 TEST(KindLimits, SayWhatWasExpected) {
   EXPECT_THAT(refusal({"fire"}), HasSubstr("\"fire\" is not a valid kind of fault; expected loss, "
-                                           "double, hold, cut, kill, death, freeze"));
+                                           "duplicate, hold, cut, kill, death, pause"));
   EXPECT_THAT(refusal({"loss+"}), HasSubstr("\"\" is not a valid kind"));
   EXPECT_THAT(refusal({"loss+loss"}), HasSubstr("loss is given twice"));
   EXPECT_THAT(refusal({"loss", "kill+loss:1"}),

@@ -79,6 +79,28 @@ TEST(FaultNames, NemesisKeepsJepsensDistributionAndTakesTheOtherFaults) {
   EXPECT_THAT(schedule_of("--faults", "loss=0,chaos"), testing::Not(HasSubstr(" loss ")));
 }
 
+TEST(FaultNames, AValueOfOneFlagHoldsForAGroupOfTheOtherButNotForAnotherValue) {
+  const Finished finished = run_bruit(
+      {"sim", "--seed", "1", "--time-limit", "5", "--nemesis", "loss=0", "--faults", "chaos"});
+  EXPECT_THAT(finished.out, HasSubstr("2 % duplicated"));
+  EXPECT_THAT(finished.out, testing::Not(HasSubstr("of messages lost")));
+  EXPECT_THAT(finished.out, testing::Not(HasSubstr("disk faults"))) << "there are no journals";
+  EXPECT_THAT(run_bruit({"sim", "--nemesis", "loss=0.5", "--faults", "loss"}).err,
+              HasSubstr("loss is given twice, with different values"));
+}
+
+TEST(FaultNames, ATestThatEndsBeforeItsFaultSaysSo) {
+  const auto notes_with = [](const std::string& interval) {
+    const TemporaryFolder store;
+    return run_bruit({"test", "--time-limit", "2", "--seed", "1", "--faults", "oneway,pause",
+                      "--nemesis-interval", interval, "--no-report", "--store",
+                      store.path().string()})
+        .err;
+  };
+  EXPECT_THAT(notes_with("1000"), HasSubstr("note: this test has no fault pause or oneway"));
+  EXPECT_THAT(notes_with("0.5"), testing::Not(HasSubstr("has no fault")));
+}
+
 TEST(FaultNames, NemesisRefusesWhatTheNodesCannotHave) {
   const Finished finished = run_bruit({"test", "--bin", "/bin/cat", "--nemesis", "drift"});
   EXPECT_EQ(finished.code, 254);

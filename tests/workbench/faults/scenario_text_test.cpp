@@ -176,7 +176,7 @@ TEST_F(ScenarioText, IsWhatPeopleWouldWrite) {
 TEST_F(ScenarioText, ErrorsNameTheLine) {
   EXPECT_EQ(error_of(""), "the file is empty; expected \"scenario 1\"");
   EXPECT_THAT(error_of("# nothing\n\n"), HasSubstr("empty"));
-  EXPECT_THAT(error_of("\nscenario 7\n"), StartsWith("line 2: expected \"scenario 1\""));
+  EXPECT_THAT(error_of("\nscenario 99\n"), StartsWith("line 2: expected \"scenario 1\""));
   EXPECT_THAT(error_of("scenario 1\n\n1s heal\n2s hael\n"),
               StartsWith("line 4: \"hael\" is not a valid fault; expected partition, heal, cut"));
 }

@@ -5,6 +5,7 @@
 
 #include <CLI/Error.hpp>
 #include <optional>
+#include <set>
 #include <string_view>
 
 #include "bruit/cli/flags/fault_names.h"
@@ -44,9 +45,10 @@ KindSet deviations_of(workbench::FaultKind kind) {
 }
 
 std::string names_of(KindSet kinds, std::string_view separator) {
-  std::vector<std::string_view> names;
+  std::vector<std::string> names;
   for (const auto kind : workbench::selectable_kinds()) {
-    if ((kinds & workbench::set_of(kind)) != 0) names.push_back(to_string(kind));
+    if ((kinds & workbench::set_of(kind)) != 0)
+      names.push_back(hunted_name(workbench::find_fault_kind(to_string(kind)).value()));
   }
   return fmt::format("{}", fmt::join(names, separator));
 }
@@ -62,8 +64,8 @@ KindSet parse_name(std::string_view name) {
   const auto kind = workbench::find_fault_kind(name);
   if (!kind) {
     const KindSet all = deviations_with([](const workbench::FaultRow&) { return true; });
-    fail(
-        fmt::format("\"{}\" is not a valid kind of fault; expected {}", name, names_of(all, ", ")));
+    fail(fmt::format("\"{}\" is not a valid kind of fault; expected {}, chaos or all", name,
+                     names_of(all, ", ")));
   }
   const KindSet kinds = deviations_of(*kind);
   if (kinds == 0) fail(why_not_generated(*kind, "explore"));
@@ -74,12 +76,15 @@ KindSet parse_name(std::string_view name) {
 }
 
 KindSet parse_group(std::string_view names) {
+  std::set<std::string> given;
   KindSet kinds = 0;
   while (true) {
     const std::size_t plus = names.find('+');
     const std::string_view name = names.substr(0, plus);
     const KindSet named = parse_name(name);
-    if ((kinds & named) != 0) fail(fmt::format("{} is given twice", name));
+    if (!given.insert(with_standard_fault_name(std::string(name))).second) {
+      fail(fmt::format("{} is given twice", name));
+    }
     kinds |= named;
     if (plus == std::string_view::npos) return kinds;
     names.remove_prefix(plus + 1);

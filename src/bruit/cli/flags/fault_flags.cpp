@@ -4,6 +4,7 @@
 
 #include <CLI/Error.hpp>
 #include <CLI/Validators.hpp>
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <map>
@@ -59,8 +60,8 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
     case FaultHosts::members:
     case FaultHosts::members_with_journals:
       return fmt::format(
-          "the members of a program's cluster are fixed. Remove {}, or test --strategy rounds "
-          "without --bin",
+          "the members of a program's cluster are fixed. Remove {}, use chaos instead of all, or "
+          "test --strategy rounds without --bin",
           workbench::names_of_faults({FaultHosts::members, FaultHosts::members_with_journals}));
     case FaultHosts::without_sockets:
       if (!options.sockets) break;
@@ -93,6 +94,32 @@ std::string obstacle_for_strategies(FaultHosts hosts, const workbench::TestOptio
   }
   if (hosts != FaultHosts::members_with_journals) return {};
   return fmt::format("{} {}", workbench::names_of_faults({hosts}), lack);
+}
+
+std::vector<std::string> nemesis_of(const CLI::App& app) {
+  const CLI::Option* const nemesis = app.get_option_no_throw("--nemesis");
+  return nemesis != nullptr ? nemesis->results() : std::vector<std::string>();
+}
+
+// TestFlags has selected the faults of --nemesis that have Jepsen's distribution.
+void select_faults(const std::vector<std::string>& of_faults,
+                   const std::vector<std::string>& of_nemesis, workbench::TestOptions& options) {
+  std::vector<NamedFault> faults = parse_random_faults("--faults", of_faults);
+  for (const NamedFault& fault : parse_random_faults("--nemesis", of_nemesis)) {
+    if (fault.is_optional || row_of(fault.kind).random.nemesis == nullptr) faults.push_back(fault);
+  }
+  // A value such as that of loss=0 replaces the default of a group, wherever it stands.
+  std::ranges::stable_partition(faults, &NamedFault::is_optional);
+  std::map<workbench::FaultKind, workbench::FaultValue> values;
+  for (const NamedFault& fault : faults) {
+    if (!fault.is_optional &&
+        values.emplace(fault.kind, fault.value).first->second != fault.value) {
+      throw CLI::ValidationError(
+          "--nemesis",
+          fmt::format("{} is given twice, with different values", row_of(fault.kind).name));
+    }
+    select_fault(fault.kind, options, fault.value);
+  }
 }
 
 // The hosts that the faults of a test need, each with a flag that asks for such a fault.
@@ -215,9 +242,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
       throw CLI::ValidationError("--faults", fmt::format("{} is given twice", name));
     }
   }
-  for (const NamedFault& fault : parse_random_faults("--faults", faults_)) {
-    select_named_fault(fault, options);
-  }
+  select_faults(faults_, nemesis_of(*app_), options);
   note_replaced_delay(options.faults);
   if (regions_ > options.nodes.size()) {
     throw CLI::ValidationError(
@@ -246,9 +271,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
 void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const {
   NeededHosts needed;
   add_needed_hosts("--faults", faults_, needed);
-  if (const CLI::Option* nemesis = app_->get_option_no_throw("--nemesis")) {
-    add_needed_hosts("--nemesis", nemesis->results(), needed);
-  }
+  add_needed_hosts("--nemesis", nemesis_of(*app_), needed);
   if (options.scenario != nullptr) {
     for (const workbench::TimedFault& timed : options.scenario->faults) {
       needed.try_emplace(row_of(timed.fault).hosts, "--schedule");

@@ -87,6 +87,9 @@ workbench::FaultValue parse_fault_value(const std::string& flag, const std::stri
 NamedFault parse_random_fault(const std::string& flag, const std::string& text) {
   const std::size_t equals = text.find('=');
   const std::optional<FaultKind> kind = workbench::find_fault_kind(text.substr(0, equals));
+  if (!kind && !workbench::kinds_in_set(text.substr(0, equals)).empty()) {
+    throw CLI::ValidationError(flag, text + ": a group of faults takes no value");
+  }
   if (!kind) {
     throw CLI::ValidationError(
         flag, fmt::format("\"{}\" is not a valid fault; expected {}, clock, chaos, all or none",
@@ -94,7 +97,7 @@ NamedFault parse_random_fault(const std::string& flag, const std::string& text) 
   }
   const FaultRow& row = row_of(*kind);
   if (!is_random(row) && !row.random.as) {
-    throw CLI::ValidationError(flag, why_not_generated(*kind, flag));
+    throw CLI::ValidationError(flag, why_not_generated(*kind, "this flag"));
   }
   NamedFault fault{.kind = row.random.as.value_or(*kind)};
   if (equals != std::string::npos) fault.value = parse_fault_value(flag, text, row);
@@ -152,14 +155,35 @@ std::vector<NamedFault> parse_random_faults(const std::string& flag,
     for (const FaultKind kind : set)
       faults.push_back({.kind = kind, .is_optional = word != "clock"});
   }
-  // A value such as that of loss=0 replaces the default of a set, wherever it stands.
-  std::ranges::stable_partition(faults, &NamedFault::is_optional);
   return faults;
 }
 
-void select_named_fault(const NamedFault& fault, workbench::TestOptions& options) {
-  if (fault.is_optional && is_selected(row_of(fault.kind), options)) return;
-  workbench::select_fault(fault.kind, options, fault.value);
+// Each kind has its own random stream, so it occurs among the others exactly if it occurs alone.
+void note_absent_faults(const workbench::TestOptions& options) {
+  if (options.scenario != nullptr || options.random_options) return;
+  workbench::TestOptions calm = options;
+  calm.faults = {};
+  for (const FaultRow& row : workbench::fault_rows()) {
+    if (row.random.nemesis != nullptr) calm.*row.random.nemesis = false;
+  }
+  const auto is_absent = [&](const FaultRow& row) {
+    if (!row.random.recurs || !is_selected(row, options) || !can_occur(row, options)) return false;
+    workbench::TestOptions alone = calm;
+    select_fault(row.kind, alone);
+    return workbench::generate_faults(alone).faults.empty();
+  };
+  const auto names = describe_rows(is_absent, [](const FaultRow& row) { return row.name; });
+  if (names.empty()) return;
+  workbench::say(
+      "note: this test has no fault {}. Lower --nemesis-interval, or raise --time-limit\n",
+      workbench::enumerate(names, names.size(), "or"));
+}
+
+bool can_occur(const FaultRow& row, const workbench::TestOptions& options) {
+  const bool needs_journals =
+      row.hosts == FaultHosts::journals || row.hosts == FaultHosts::members_with_journals;
+  return (options.nodes.size() > 1 || !row.needs_peers) &&
+         (options.may_have_journals() || !needs_journals);
 }
 
 std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,

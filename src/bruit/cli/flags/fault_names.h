@@ -23,8 +23,10 @@ std::string with_standard_fault_name(const std::string& text);
 // The faults that the words of `flag`, which is --faults or --nemesis, select.
 std::vector<NamedFault> parse_random_faults(const std::string& flag,
                                             std::span<const std::string> words);
-// An optional fault keeps a value that it has in `options`.
-void select_named_fault(const NamedFault& fault, workbench::TestOptions& options);
+// Whether the cluster has the peers and the journals that the kind needs.
+bool can_occur(const workbench::FaultRow& row, const workbench::TestOptions& options);
+// Prints a note if a fault that the options select does not occur with their seed.
+void note_absent_faults(const workbench::TestOptions& options);
 
 // The kinds that the --kinds of `hunt` select. A set omits the kinds that need virtual time, unless
 // the search has that.

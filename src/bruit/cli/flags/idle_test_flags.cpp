@@ -67,7 +67,7 @@ std::string_view why_idle(std::string_view flag, const TestOptions& test, FaultF
     return "there is no partition. Add --nemesis partition";
   }
   if (is("--nemesis-interval") && !has_faults_in_turn(test)) {
-    return "there is no recurring fault. Add --nemesis";
+    return "there is no recurring fault. Add --nemesis partition, or another fault that recurs";
   }
   if (is("--latency-dist") && test.latency == Duration::zero() && !may_change_latency) {
     return "there is no latency. Add --latency";

@@ -78,18 +78,14 @@ void check_lin_kv_clients(const workbench::TestOptions& options) {
 // Lists may have spaces around their commas: "n1, n2".
 std::string trimmed(const std::string& word) { return std::string(workbench::trim(word)); }
 
-// It replaces the nemesis of a challenge.
+// It replaces the nemesis of a challenge. FaultFlags selects the faults that Jepsen does not have.
 void select_nemesis(const std::vector<std::string>& words, workbench::TestOptions& options) {
   for (const workbench::FaultRow& row : workbench::fault_rows()) {
     if (row.random.nemesis != nullptr) options.*row.random.nemesis = false;
   }
   for (const NamedFault& fault : parse_random_faults("--nemesis", words)) {
     const auto field = row_of(fault.kind).random.nemesis;
-    if (field != nullptr && !fault.is_optional) {
-      options.*field = true;
-    } else {
-      select_named_fault(fault, options);
-    }
+    if (field != nullptr && !fault.is_optional) options.*field = true;
   }
 }
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/output/aggregate_json.h"
 #include "bruit/cli/output/build_name.h"
 #include "bruit/cli/output/csv_cell.h"
@@ -216,7 +217,7 @@ std::string faults_text(const workbench::TestOptions& test) {
   if (test.scenario != nullptr) return text + ", faults from a schedule";
   std::vector<std::string> phrases;
   for (const workbench::FaultRow& row : workbench::fault_rows()) {
-    if (!is_selected_by_either_flag(row, test)) continue;
+    if (!is_selected_by_either_flag(row, test) || !can_occur(row, test)) continue;
     const auto* probability = std::get_if<double workbench::FaultOptions::*>(&row.random.field);
     const double per_cent = probability != nullptr ? 100 * (test.faults.**probability) : 0;
     std::string phrase = fmt::format(fmt::runtime(row.random.phrase), per_cent);

@@ -470,7 +470,7 @@ class Printer {
   }
   std::string operator()(const Kill& kill) const {
     if (kill.cuts_power) return "power-cut " + names_[kill.node];
-    const std::string text = "kill " + names_[kill.node];
+    std::string text = "kill " + names_[kill.node];
     if (kill.unsynced_kept == 0) return text;
     if (kill.unsynced_kept == Kill::all) return text + " keeping all";
     return fmt::format("{} keeping {}", text, kill.unsynced_kept);
