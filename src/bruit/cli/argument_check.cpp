@@ -69,6 +69,10 @@ std::string spelled_flag(const std::string& word) {
   return "--" + plain.substr(begin, plain.find_first_of("= ", begin) - begin);
 }
 
+bool is_command_named(const CLI::App& command, const std::string& word) {
+  return !word.empty() && !command.get_disabled() && command.get_name() == word;
+}
+
 class ArgumentChecker {
  public:
   explicit ArgumentChecker(const CLI::App& app) { enter(app); }
@@ -107,7 +111,7 @@ class ArgumentChecker {
 
   const CLI::App* find_subcommand(const std::string& word) const {
     const auto found = command_->get_subcommands(
-        [&](const CLI::App* one) { return !word.empty() && one->get_name() == word; });
+        [&](const CLI::App* one) { return is_command_named(*one, word); });
     return found.empty() ? nullptr : found.front();
   }
 
@@ -206,7 +210,7 @@ std::vector<std::string> keep_end_of_flags(const CLI::App& app, std::vector<std:
   const CLI::Option* last_flag = nullptr;
   for (auto word = words.begin(); word != end; ++word) {
     const auto named = command->get_subcommands(
-        [&](const CLI::App* one) { return !word->empty() && one->get_name() == *word; });
+        [&](const CLI::App* one) { return is_command_named(*one, *word); });
     if (!named.empty()) command = named.front();
     if (!word->starts_with('-')) continue;
     const std::string name = word->substr(0, word->starts_with("--") ? word->find('=') : 2);

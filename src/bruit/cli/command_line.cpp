@@ -128,6 +128,15 @@ int reject_arguments(const std::vector<std::string>& words) {
   return exit_bad_arguments;
 }
 
+// Removes -- and what follows it from a command line of `bruit replay`, and returns the latter.
+std::vector<std::string> take_arguments_of_replay(std::vector<std::string>& words) {
+  const auto end = std::find(words.begin(), words.end(), "--");
+  if (end == words.end() || words.front() != "replay") return {};
+  std::vector<std::string> arguments(end + 1, words.end());
+  words.erase(end, words.end());
+  return arguments;
+}
+
 int parse_and_run(int argc, char** argv) {
   const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
   set_recorded_command_line(loggable_command_line(words));
@@ -148,7 +157,9 @@ int parse_and_run(int argc, char** argv) {
   add_test_command(app, exit_code);
   add_challenge_command(app, exit_code);
   add_explain_command(app, exit_code);
-  add_hunt_command(app, exit_code);
+  add_hunt_command(app, exit_code, words.size() < 2 || words[0] != "hunt" || words[1] == "merge");
+  std::vector<std::string> parsed_words = words;
+  add_replay_command(app, exit_code, take_arguments_of_replay(parsed_words));
   add_serve_command(app, exit_code);
   add_report_command(app, exit_code);
   add_check_command(app, exit_code);
@@ -170,7 +181,7 @@ int parse_and_run(int argc, char** argv) {
     for (const std::string& warning : check_arguments(app, words)) {
       workbench::say("warning: {}\n", warning);
     }
-    std::vector<std::string> reversed = keep_end_of_flags(app, words);
+    std::vector<std::string> reversed = keep_end_of_flags(app, std::move(parsed_words));
     std::reverse(reversed.begin(), reversed.end());
     app.parse(reversed);
   } catch (const CLI::ExtrasError& error) {

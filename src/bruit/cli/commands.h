@@ -5,6 +5,8 @@
 #pragma once
 
 #include <CLI/App.hpp>
+#include <string>
+#include <vector>
 
 namespace bruit::cli {
 
@@ -17,7 +19,10 @@ void add_challenge_command(CLI::App& app, int& exit_code);
 void add_serve_command(CLI::App& app, int& exit_code);
 void add_report_command(CLI::App& app, int& exit_code);
 void add_explain_command(CLI::App& app, int& exit_code);
-void add_hunt_command(CLI::App& app, int& exit_code);
+// `may_merge`: the word `merge` is its subcommand, and not an argument for the node.
+void add_hunt_command(CLI::App& app, int& exit_code, bool may_merge);
+// `node_arguments` are the words after --, which CLI11 could not tell from the files before it.
+void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> node_arguments);
 void add_check_command(CLI::App& app, int& exit_code);
 void add_journal_command(CLI::App& app, int& exit_code);
 // completion and manual, which tell of all the others.

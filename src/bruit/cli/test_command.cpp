@@ -25,6 +25,7 @@
 #include "bruit/cli/flags/test_flags.h"
 #include "bruit/cli/flags/verdict_flags.h"
 #include "bruit/cli/flags/virtual_time_check.h"
+#include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/junit.h"
@@ -145,6 +146,17 @@ struct TestCommand {
         &heed_interrupts(), recording);
   }
 
+  void note_other_course(const workbench::TestRun& run) const {
+    std::vector<std::string> subject;
+    if (sockets.has_server()) subject = {"--server", sockets.server()};
+    subject.insert(subject.end(), {"--bin", program});
+    if (!arguments.empty()) subject.emplace_back("--");
+    subject.insert(subject.end(), arguments.begin(), arguments.end());
+    say("{}",
+        describe_course_of_test(faults.schedule_file(), run, workbench::Program(program, arguments),
+                                sockets.server(), subject));
+  }
+
   // As many tests as were asked for, each with the next seed, until one is not valid.
   int run() const {
     if (const auto ignored = flags.without_effect(); !ignored.empty()) {
@@ -189,6 +201,7 @@ struct TestCommand {
     if (verbose || is_for_script) say_to(out, "\n{}\n", workbench::results_edn(run.results));
     std::fflush(out);
     print_verdict(run);
+    if (!program.empty()) note_other_course(run);
     if (is_for_script) say_to(out, "{}\n", workbench::closing_line(run.headline.validity));
     std::fflush(out);
     return run;

@@ -18,7 +18,7 @@ struct CommandGuide {
   std::string_view examples;
 };
 
-constexpr std::array<CommandGuide, 16> command_guides{{
+constexpr std::array<CommandGuide, 18> command_guides{{
     {"bruit", "",
      "# Run a challenge with the built-in node\n"
      "bruit challenge 3d\n"
@@ -53,6 +53,16 @@ constexpr std::array<CommandGuide, 16> command_guides{{
      "bruit hunt --challenge 3c --bin ./node.py\n"
      "# Search for ten minutes, with chosen faults\n"
      "bruit hunt -w lin-kv --bin ./node --for 10min --kinds cut,pause\n"},
+    {"bruit hunt merge", "",
+     "# Merge the parts that eight shards wrote\n"
+     "bruit hunt merge parts/hunt-*-of-8.json\n"
+     "# Write their findings to a directory of the project\n"
+     "bruit hunt merge parts/hunt-*-of-8.json --findings findings\n"},
+    {"bruit replay", "--bin --server --tests --json --junit",
+     "# Check a change against one finding\n"
+     "bruit replay finding.txt --bin ./node.py\n"
+     "# Run a directory of findings as a regression test\n"
+     "bruit replay findings/*.txt --bin ./node --junit replay.xml -- {node}\n"},
     {"bruit serve", "",
      "# Serve ./store at http://127.0.0.1:8080/\n"
      "bruit serve\n"

@@ -39,6 +39,9 @@ class FaultFlags {
 
   const workbench::Expectations& expectations() const { return expectations_; }
 
+  // The value of --schedule; empty if it was not given.
+  const std::string& schedule_file() const { return schedule_; }
+
  private:
   void read_latency_matrix(workbench::TestOptions& options) const;
   void read_latency_replay(workbench::TestOptions& options) const;

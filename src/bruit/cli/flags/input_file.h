@@ -13,6 +13,8 @@ struct InputLimit {
   std::size_t mebibytes = 0;
 };
 inline constexpr InputLimit schedule_limit{.kind = "a schedule", .mebibytes = 64};
+inline constexpr InputLimit finding_limit{.kind = "a finding", .mebibytes = 64};
+inline constexpr InputLimit hunt_part_limit{.kind = "a part of a search", .mebibytes = 128};
 inline constexpr InputLimit latency_matrix_limit{.kind = "a latency matrix", .mebibytes = 32};
 inline constexpr InputLimit latency_replay_limit{.kind = "a list of delays", .mebibytes = 64};
 inline constexpr InputLimit node_list_limit{.kind = "a node list", .mebibytes = 16};

@@ -18,6 +18,7 @@ class SocketFlags {
   void add_to(CLI::App& app, std::initializer_list<const char*> real_time_flags);
 
   bool has_server() const { return !server_.empty(); }
+  const std::string& server() const { return server_; }
   bool has_sockets() const { return sockets_ || has_server() || !subnet_.empty(); }
   // One of those that were given. Each implies virtual time.
   std::optional<std::string> flag_given() const;

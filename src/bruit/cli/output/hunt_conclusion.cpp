@@ -4,63 +4,25 @@
 
 #include <string>
 #include <string_view>
-#include <system_error>
-#include <vector>
 
-#include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/hunt_report.h"
+#include "bruit/cli/output/kept_run.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/engine/verdict.h"
-#include "bruit/workbench/history/store.h"
-#include "bruit/workbench/report/outline.h"
-#include "bruit/workbench/report/report.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 
 namespace bruit::cli {
 namespace {
 
-namespace fs = std::filesystem;
 using workbench::say_to;
-
-constexpr std::size_t story_lines = 60;
 
 bool may_need_peers(const workbench::Verdict& verdict, const workbench::HuntCase& test) {
   return verdict.early_end() != nullptr && test.nodes == 1 && !test.has_fixed_node_count &&
          !test.has_fixed_cluster;
-}
-
-// Others that failed on the way are larger, or fail less often.
-void keep_only(const fs::path& run, const fs::path& folder) {
-  std::error_code ignored;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
-    const fs::path relative = run.lexically_relative(entry.path());
-    if (relative == ".") continue;
-    if (relative.empty() || *relative.begin() == "..") {
-      fs::remove_all(entry.path(), ignored);
-    } else {
-      keep_only(run, entry.path());
-    }
-  }
-}
-
-struct KeptRun {
-  std::string command;  // that runs it again
-  fs::path report;
-};
-
-KeptRun keep_run(const HuntConclusion& hunt, const workbench::HuntCase& test, const fs::path& run) {
-  keep_only(run, hunt.folder);
-  const fs::path schedule = hunt.folder / "schedule.txt";
-  workbench::write_whole_file(schedule, workbench::schedule_of(test));
-  std::vector<std::string> words = hunt.jobs.command(test, schedule);
-  words.insert(words.begin(), "bruit");
-  const std::string command = shell_line(words);
-  workbench::write_whole_file(run / workbench::report::replay_file_name, command + "\n");
-  return {command, workbench::report::write_report(run)};
 }
 
 std::string_view describe_stop(const workbench::TestOutcome& stopped) {
@@ -79,7 +41,7 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
              describe_warnings(progress, hunt.given.is_strict));
   if (hunt.keeps_run()) {
     const auto& [test, stopped] = *progress.stopped;
-    const KeptRun kept = keep_run(hunt, test, stopped.folder);
+    const KeptRun kept = keep_run(hunt.folder, hunt.jobs, test, stopped.folder);
     say_to(out,
            "\nThe first test that {} has {}.\n{}\nThis command runs it again:\n\n  "
            "{}\n\nReport: {}\n",
@@ -90,7 +52,8 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
 }
 
 int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, std::FILE* out) {
-  const KeptRun kept = keep_run(hunt, find.test, find.outcome.folder);
+  const KeptRun kept = keep_finding(hunt.folder, hunt.jobs, find.test, find.outcome.folder,
+                                    *hunt.finding, hunt.subject);
   const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
   say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
          find.outcome.why);
@@ -127,17 +90,13 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   } else if (!hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
-  say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n", describe_conditions(find.test),
-         in_words(workbench::size_of(find.test)), describe_repeatability(find), kept.command);
-  if (find.test.time_scale || hunt.plan.sockets) {
-    const auto time_scale = find.test.time_scale.value_or(workbench::Duration::zero());
-    say_to(out, "Outline of one failing run:\n\n{}\n",
-           workbench::report::outline_of(record, time_scale, story_lines));
-  }
-  say_to(out, "{}\n\n{}\n", workbench::report::title_of_story(record),
-         workbench::report::story_of(record, story_lines));
-  say_to(out, "Explanation: {}\nReport: {}\n",
-         shell_line({"bruit", "explain", find.outcome.folder.string()}), kept.report.string());
+  say_to(out,
+         "{}The smallest failing test has {}. {}.\nAfter you change the program, this command "
+         "searches for the same bug again:\n\n  {}\n\nThis command runs only that one test:\n\n  "
+         "{}\n\n",
+         describe_conditions(find.test), in_words(workbench::size_of(find.test)),
+         describe_repeatability(find), kept.replay_command, kept.command);
+  say_to(out, "{}{}", describe_course(record, find.test), describe_files(kept));
   return find.is_doubtful ? exit_unknown : exit_invalid;
 }
 

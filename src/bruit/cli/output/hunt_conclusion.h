@@ -3,8 +3,11 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <string>
+#include <vector>
 
 #include "bruit/cli/output/hunt_report.h"
+#include "bruit/workbench/findings/saved_finding.h"
 #include "bruit/workbench/hunt/hunt.h"
 
 namespace bruit::cli {
@@ -15,6 +18,8 @@ struct HuntConclusion {
   const workbench::TestJobs& jobs;
   std::filesystem::path folder;  // of all its tests
   HuntFlagsGiven given{};
+  const workbench::SavedFinding* finding = nullptr;  // set if the result has a find
+  std::vector<std::string> subject{};                // as for keep_finding()
 
   // Whether a run in `folder` shows the result: a failure, or a test without a verdict.
   bool keeps_run() const;

@@ -138,11 +138,27 @@ std::vector<HuntCase> aim_crashes(const HuntPlan& plan, const HuntCase& pilot,
     if (std::exchange(previous, success.completed) == success.completed) continue;
     HuntCase& test = tests.emplace_back(pilot);
     test.aim = HuntCase::Aim::crash;
+    test.target = "reply";
     crash_at(plan, test, success.completed + microseconds(1),
              random.chance(0.5) ? all_nodes_of(pilot) : std::vector{success.node},
              is_power_cut(pilot_crash.fault));
   }
   random.shuffle(std::span(tests));
+  return tests;
+}
+
+HuntCase draw_pilot_like(const HuntPlan& plan, const HuntCase& aimed, std::uint64_t number) {
+  HuntPlan narrowed = plan;
+  narrowed.nodes_most = aimed.nodes;
+  narrowed.has_fixed_node_count = true;
+  narrowed.faults = {has_power_cut(aimed.scenario) ? FaultKind::power_cut : FaultKind::kill};
+  return draw_pilot(narrowed, number);
+}
+
+std::vector<HuntCase> aim_like(const HuntPlan& plan, const HuntCase& aimed, const HuntCase& pilot,
+                               const TestOutcome& outcome) {
+  std::vector<HuntCase> tests = aim_crashes(plan, pilot, outcome.successes);
+  std::erase_if(tests, [&](const HuntCase& test) { return test.target != aimed.target; });
   return tests;
 }
 

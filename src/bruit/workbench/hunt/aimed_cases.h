@@ -27,6 +27,13 @@ HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number);
 std::vector<HuntCase> aim_crashes(const HuntPlan& plan, const HuntCase& pilot,
                                   std::span<const Success> successes);
 
+// These two repeat the aim of `aimed`, a test with a target, in another run. The pilot has its
+// cluster and its kind of crash, and is a function of the arguments.
+HuntCase draw_pilot_like(const HuntPlan& plan, const HuntCase& aimed, std::uint64_t number);
+// The crashes after `pilot` that strike the target of `aimed`, in a random order.
+std::vector<HuntCase> aim_like(const HuntPlan& plan, const HuntCase& aimed, const HuntCase& pilot,
+                               const TestOutcome& outcome);
+
 bool has_crossing_transactions(const HuntPlan& plan);
 // A function of its arguments.
 HuntCase draw_crossing_transactions(const HuntPlan& plan, std::uint64_t number);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/hunt/other_seeds.h"
 #include "bruit/workbench/hunt/reruns.h"
 #include "bruit/workbench/hunt/search.h"
 #include "bruit/workbench/hunt/shrinker.h"
@@ -46,13 +47,19 @@ class Hunt {
     const bool is_virtual = found.test.time == HuntTime::virtual_time;
     if (is_virtual && !survives_full_recovery(found)) return std::nullopt;
     HuntShrinker shrinker(plan_, search_.drawn(), trials_, found);
+    const HuntCase original = original_of(found);
+    const std::uint32_t original_fails = count_failing_seeds(trials_, original, found.outcome);
     std::vector<FailedTest> failed = shrinker.run();
     Reruns reruns(trials_, found.outcome.mistakes);
     HuntFind find = surest(reruns, std::move(failed));
-    if (find.failed_again > 0 || trials_.must_stop()) return find;
-    if (!is_virtual && !survives_full_recovery(found)) return std::nullopt;
-    Reruns of_found(trials_, found.outcome.mistakes);
-    return count_as_found(of_found, std::move(found));
+    if (find.failed_again == 0 && !trials_.must_stop()) {
+      if (!is_virtual && !survives_full_recovery(found)) return std::nullopt;
+      Reruns of_found(trials_, found.outcome.mistakes);
+      find = count_as_found(of_found, std::move(found));
+    }
+    find.original = original;
+    find.original_fails = original_fails;
+    return find;
   }
 
   // A failure that also occurs in virtual time can be repeated exactly.
@@ -94,7 +101,8 @@ class Hunt {
                    .found_after = found.found_after,
                    .repeated = control.runs,
                    .failed_again = control.failed,
-                   .is_doubtful = true};
+                   .is_doubtful = true,
+                   .original = original_of(found)};
     }
     return false;
   }

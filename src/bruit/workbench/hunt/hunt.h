@@ -76,6 +76,8 @@ struct HuntLimits {
   std::uint64_t shrinking_tests_min = 0;
   // So many of the repetitions suffice for a repeatable test, if they agree with each other.
   std::uint32_t repetitions_if_repeatable = 2;
+  // Whether HuntFind::original_fails is measured. That takes up to a quarter of the shrinking.
+  bool counts_other_seeds = false;
 };
 
 // Whether a phase is over that lasts for `time`, and longer while fewer than `tests_min` tests have
@@ -155,6 +157,9 @@ struct HuntFind {
   // It failed once, with a short time to recover, so the nodes may have been merely slow. Or the
   // nodes share files with other tests, which may have caused the failure.
   bool is_doubtful = false;
+  // The test before it was shrunk, and with how many other seeds it fails (other_seeds.h).
+  HuntCase original{};
+  std::uint32_t original_fails = 0;
 };
 
 struct HuntResult {

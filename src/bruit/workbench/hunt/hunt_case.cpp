@@ -39,6 +39,12 @@ Scenario whole_scenario(const HuntCase& test) {
 // How a test of a search is judged. A correct node may fail every operation of one kind under
 // faults, and among the few operations of a shrunk test of keys.
 void set_policy(const HuntCase& test, TestOptions& options) {
+  if (const auto& recorded = test.recorded_policy) {
+    options.requires_proof = recorded->requires_proof;
+    options.allows_failures = recorded->allows_failures;
+    options.fails_on = recorded->fails_on;
+    return;
+  }
   options.requires_proof = true;
   const bool is_keyed = has_keys(test.workload) || test.workload == Workload::lin_kv;
   options.allows_failures = !test.scenario.faults.empty() || (test.scenario.operations && is_keyed);

@@ -46,6 +46,9 @@ struct HuntCase {
   // As in aimed_cases.h. Later tests aim at the TestOutcome::successes of a pilot.
   enum class Aim : std::uint8_t { none, pilot, crash, crossing };
   Aim aim = Aim::none;
+  // Of an aimed crash: the group of moments that it strikes, such as "reply". It is one line of
+  // ASCII that means the same in every run, because a finding stores it.
+  std::string target{};
   // If the test has a crash and runs in virtual time, its schedule begins with a sync. That is not
   // part of `scenario`, so that shrinking cannot remove it and arrive at another bug.
   bool syncs_first = false;
@@ -57,6 +60,15 @@ struct HuntCase {
   std::optional<Recovery> expected_recovery{};  // for --expect-recovery
   std::optional<Duration> expected_reads{};     // for --expect-reads
   bool do_all_nodes_read = false;               // Otherwise one node suffices for that check.
+  // --require-proof, --allow-failures and --fail-on. They follow from the other fields, unless a
+  // finding has recorded them.
+  struct Policy {
+    bool requires_proof = false;
+    bool allows_failures = false;
+    std::vector<std::string> fails_on{};
+    friend bool operator==(const Policy&, const Policy&) = default;
+  };
+  std::optional<Policy> recorded_policy{};
 
   // Whether it needs --schedule.
   bool has_schedule() const { return scenario != Scenario{}; }
@@ -96,7 +108,8 @@ TestOptions options_of(const HuntCase& test);
 // Whether it knows --key-count.
 bool has_keys(Workload workload);
 
-// The flags of `bruit test` for it, but for the program, --schedule and --store.
+// The flags of `bruit test` for it, but for the program, --schedule and --store. The inverse is in
+// findings/case_flags.h.
 std::vector<std::string> flags_of(const HuntCase& test);
 // Its faults and operations, as a file for --schedule has them.
 std::string schedule_of(const HuntCase& test);

@@ -1,6 +1,5 @@
 #include "bruit/workbench/hunt/reruns.h"
 
-#include <algorithm>
 #include <deque>
 
 namespace bruit::workbench {
@@ -18,11 +17,7 @@ bool is_decided(std::span<const Reruns::Tally> tallies, std::uint32_t tries) {
 }  // namespace
 
 bool Reruns::has_failed(const TestOutcome& outcome) const {
-  if (outcome.kind != TestOutcome::Kind::failed && !outcome.broke_at_start) return false;
-  return mistakes_.empty() ||
-         std::ranges::any_of(outcome.mistakes, [this](const std::string& mistake) {
-           return mistakes_.contains(mistake);
-         });
+  return mistakes_.empty() ? outcome.has_violation() : outcome.shows_one_of(mistakes_);
 }
 
 Reruns::Tally Reruns::repeat(const HuntCase& test, std::uint32_t times) {

@@ -1,6 +1,7 @@
 // TestJobs: who runs the tests of a hunt, several at once.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -76,6 +77,15 @@ struct TestOutcome {
   bool has_unread_data = false;
   // TestJobs::interrupt() has ended it, and nothing suggests that it would not have ended anyway.
   bool was_merely_stopped = false;
+  std::string trace_hash{};  // of a run in virtual time, as its results have it
+
+  // Whether the nodes did something wrong, even if that was before the first operation.
+  bool has_violation() const { return kind == Kind::failed || broke_at_start; }
+  bool shows_one_of(const std::set<std::string>& wanted) const {
+    return has_violation() && std::ranges::any_of(mistakes, [&](const std::string& mistake) {
+             return wanted.contains(mistake);
+           });
+  }
 };
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.

@@ -56,10 +56,7 @@ std::vector<Trial> Trials::stop_running_tests() {
 
 std::optional<Trial> Trials::waiting_failure() const {
   for (const Entry& entry : entries_) {
-    const TestOutcome& outcome = entry.trial.outcome;
-    if (entry.has_ended && (outcome.kind == TestOutcome::Kind::failed || outcome.broke_at_start)) {
-      return entry.trial;
-    }
+    if (entry.has_ended && entry.trial.outcome.has_violation()) return entry.trial;
   }
   return std::nullopt;
 }

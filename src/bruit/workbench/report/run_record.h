@@ -85,6 +85,7 @@ struct Note {
 
 // In the directory of a run that `bruit hunt` keeps: the command that runs the test again.
 inline constexpr std::string_view replay_file_name = "replay.txt";
+inline constexpr std::string_view replay_finding_file_name = "replay-finding.txt";
 
 struct RunRecord {
   std::string folder;  // where it lies, for people

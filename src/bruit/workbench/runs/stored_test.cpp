@@ -55,7 +55,8 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
       .is_repeatable = edn_is_true(results.at("repeatable?")),
       .obstacles = edn_texts(results.at("not-repeatable-because")),
       .shared_files = edn_texts(results.at("shared-files")),
-      .why_real_time = edn_text(results.at("needs-real-time-because"))};
+      .why_real_time = edn_text(results.at("needs-real-time-because")),
+      .trace_hash = edn_text(results.at("trace-hash"))};
 }
 
 }  // namespace bruit::workbench

@@ -27,6 +27,7 @@ struct StoredTest {
   std::vector<std::string> obstacles{};
   std::vector<std::string> shared_files{};
   std::string why_real_time{};  // if virtual time could not run a node
+  std::string trace_hash{};
 };
 
 // Nothing if `folder` has no readable results with a verdict, as on a full disk.

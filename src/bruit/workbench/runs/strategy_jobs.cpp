@@ -1,5 +1,7 @@
 #include "bruit/workbench/runs/strategy_jobs.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 
@@ -62,7 +64,8 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
                       .folder = {},
                       .fates = fates.fates(),
                       .link_effects = fates.link_effects(),
-                      .is_repeatable = true};
+                      .is_repeatable = true,
+                      .trace_hash = fmt::format("{:016x}", result.trace_hash)};
   if (result.passed()) outcome.kind = TestOutcome::Kind::passed;
   // Nodes that break off, or stop the time for good, are no better than those that lose values.
   const auto failure = failure_of(result);

@@ -118,7 +118,8 @@ TestOutcome describe_run(StoredTest& stored) {
       .is_repeatable = stored.is_repeatable,
       .why_not_repeatable = stored.obstacles.empty() ? std::string() : stored.obstacles.back(),
       .shared_files = std::move(stored.shared_files),
-      .has_ended_early = end != nullptr};
+      .has_ended_early = end != nullptr,
+      .trace_hash = std::move(stored.trace_hash)};
   for (const Verdict::Finding& finding : verdict.findings) {
     if (finding.severity != Severity::warning) continue;
     outcome.warnings.emplace(finding.kind, finding.text.front());

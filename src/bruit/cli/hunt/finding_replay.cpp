@@ -1,0 +1,160 @@
+#include "bruit/cli/hunt/finding_replay.h"
+
+#include <fmt/format.h>
+
+#include <CLI/Error.hpp>
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/cli/flags/every_option.h"
+#include "bruit/cli/hunt/finding_file.h"
+#include "bruit/cli/interrupt.h"
+#include "bruit/cli/output/build_name.h"
+#include "bruit/cli/output/command_line.h"
+#include "bruit/cli/output/status_line.h"
+#include "bruit/core/duration.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/runs/virtual_time_report.h"
+
+namespace bruit::cli {
+namespace {
+
+double seconds_elapsed_since(std::chrono::steady_clock::time_point began) {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+}
+
+}  // namespace
+
+FindingReplay::FindingReplay(const std::string& file, const ReplayOptions& options)
+    : options_(options), result_{.file = file, .finding = read_finding(file)} {
+  check_subject();
+  parse_search();
+  obstacle_ = setup_.choose_time(plan_);
+  if (obstacle_ && result_.finding.test.time == workbench::HuntTime::virtual_time) {
+    throw std::invalid_argument(
+        fmt::format("{} needs virtual time, which is unavailable here ({}). See "
+                    "docs/workbench/virtual-time.md",
+                    file, *obstacle_));
+  }
+  result_.program = setup_.program_hash();
+}
+
+void FindingReplay::check_subject() const {
+  using Subject = workbench::SavedFinding::Subject;
+  const Subject subject = result_.finding.subject;
+  if (subject == options_.subject) return;
+  std::string_view what = "a node program. Name it with --bin, and omit --server and --strategy";
+  if (subject == Subject::server) {
+    what = "a server. Give --server COMMAND and --bin ADAPTER, as for `bruit hunt`";
+  } else if (subject == Subject::strategy) {
+    what = "a built-in strategy. Give --strategy instead of --bin";
+  }
+  throw std::invalid_argument(fmt::format("{} is a finding in {}", result_.file, what));
+}
+
+std::vector<std::string> FindingReplay::search_words() const {
+  std::vector<std::string> words = result_.finding.search;
+  words.insert(words.end(), {"--seed", std::to_string(result_.finding.search_seed), "--tests",
+                             std::to_string(options_.search_tests)});
+  if (options_.jobs) words.insert(words.end(), {"--jobs", std::to_string(*options_.jobs)});
+  words.insert(words.end(), options_.subject_words.begin(), options_.subject_words.end());
+  return words;
+}
+
+void FindingReplay::parse_search() {
+  std::vector<std::string> words = search_words();
+  words.insert(words.begin(), {"--shrink-tests", "0"});
+  std::ranges::reverse(words);
+  settle_options(hunt_flags_);
+  try {
+    hunt_flags_.parse(words);
+    plan_ = setup_.make_plan();
+    if (plan_.workload != result_.finding.test.workload) {
+      throw CLI::ValidationError("the search has another workload than the tests");
+    }
+  } catch (const CLI::ParseError& error) {
+    throw std::invalid_argument(workbench::fit_to_show(fmt::format(
+        "{}: line {}: hunt: {}", result_.file, result_.finding.search_line, error.what())));
+  }
+}
+
+bool FindingReplay::has_same_search(const FindingReplay& other) const {
+  return setup_.search_words() == other.setup_.search_words();
+}
+
+ReplayResult::Failure FindingReplay::keep(workbench::ReplayedTests::Failure found,
+                                          const workbench::SavedFinding& finding,
+                                          const workbench::TestJobs& jobs,
+                                          HuntFolder& folder) const {
+  folder.keep();
+  ReplayResult::Failure failure{
+      .found = {},
+      .kept = keep_finding(folder.path(), jobs, found.test, found.outcome.folder, finding,
+                           options_.subject_words)};
+  failure.course = describe_course(workbench::report::read_run(found.outcome.folder), found.test);
+  if (!found.outcome.shared_files.empty()) {
+    failure.doubt = "Another test may have caused this failure. " +
+                    workbench::describe_shared_files(found.outcome.shared_files);
+  }
+  failure.found = std::move(found);
+  return failure;
+}
+
+void FindingReplay::run_tests(const std::string& label) {
+  const auto began = std::chrono::steady_clock::now();
+  HuntFolder folder(options_.store);
+  const std::unique_ptr<workbench::TestJobs> jobs = setup_.make_jobs(plan_, folder.path());
+  workbench::HuntLimits limits;
+  limits.stop = [&interrupted = heed_interrupts()] { return interrupted.load(); };
+  StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
+  const std::function<void(const workbench::HuntProgress&)> show = [&](const auto& progress) {
+    if (!line.due()) return;
+    line.show(fmt::format("{}{:.0f} s, {} of the finding", label, seconds_elapsed_since(began),
+                          workbench::count_of(progress.runs, "test")));
+  };
+  workbench::Trials trials(limits, *jobs, show);
+  result_.tests = workbench::replay_tests(result_.finding, plan_, trials);
+  if (const auto& found = result_.tests.failure) {
+    workbench::SavedFinding renewed = result_.finding;
+    renewed.version = build_name();
+    renewed.program = result_.program;
+    renewed.set_failure(found->test, found->outcome);
+    result_.failure = keep(*found, renewed, *jobs, folder);
+  }
+  result_.seconds += seconds_elapsed_since(began);
+}
+
+void FindingReplay::run_search(std::span<FindingReplay* const> others, const std::string& label) {
+  const auto began = std::chrono::steady_clock::now();
+  HuntFolder folder(options_.store);
+  const std::unique_ptr<workbench::TestJobs> jobs = setup_.make_jobs(plan_, folder.path());
+  const workbench::HuntResult hunt = setup_.search(plan_, *jobs, label + "a new search, ");
+  if (hunt.was_interrupted && !hunt.find) return;
+  result_.search = {.tests = options_.search_tests,
+                    .runs = hunt.find ? hunt.find->found_after : hunt.progress.runs,
+                    .undecided = hunt.progress.undecided,
+                    .doubt = !hunt.find && hunt.is_inconclusive() ? describe_doubt(hunt) : "",
+                    .command = "bruit hunt " + shell_line(search_words())};
+  if (const auto& find = hunt.find) {
+    result_.failure = keep({workbench::ReplayStep::search, find->test, find->outcome},
+                           setup_.finding_of(*find, plan_, hunt.progress), *jobs, folder);
+    if (find->is_doubtful && result_.failure->doubt.empty()) {
+      result_.failure->doubt = fmt::format(
+          "The failure is too rare to tell whether the nodes are wrong, or needed more than {} to "
+          "recover.",
+          core::format_duration(find->test.recovery));
+    }
+  }
+  result_.seconds += seconds_elapsed_since(began);
+  for (FindingReplay* other : others) {
+    other->result_.search = result_.search;
+    other->result_.failure = result_.failure;
+  }
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,349 @@
+#include "bruit/cli/hunt/hunt_merge.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bruit/cli/flags/input_file.h"
+#include "bruit/cli/output/command_line.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/hunt_report.h"
+#include "bruit/cli/output/junit.h"
+#include "bruit/cli/output/kept_run.h"
+#include "bruit/cli/output/output_file.h"
+#include "bruit/core/fnv.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/findings/hunt_part.h"
+#include "bruit/workbench/findings/saved_finding.h"
+
+namespace bruit::cli {
+namespace {
+
+using workbench::count_of;
+using workbench::HuntPart;
+
+// Every search begins with mild tests, so many short shards try less than one long one.
+constexpr std::uint64_t advised_shard_tests = 100;
+constexpr std::size_t open_shards_shown = 20;
+
+struct MergedFinding {
+  const HuntPart* part = nullptr;
+  workbench::SavedFinding finding;
+  std::string file;
+};
+
+// A shard that has neither a finding nor a conclusive search.
+struct OpenShard {
+  std::uint64_t index = 0;
+  std::string_view state;
+  std::string why{};
+};
+
+std::uint64_t counted_in(const boost::json::value* value) {
+  const bool is_count = value != nullptr && value->is_int64() && value->get_int64() > 0;
+  return is_count ? static_cast<std::uint64_t>(value->get_int64()) : 0;
+}
+
+class MergedSearch {
+ public:
+  // `parts` belong to one search, and there is at least one.
+  MergedSearch(std::vector<HuntPart> parts, const std::filesystem::path& folder)
+      : parts_(std::move(parts)) {
+    workbench::sort_by(parts_, [](const HuntPart& part) { return part.shard.index; });
+    std::uint64_t next = 0;
+    for (const HuntPart& part : parts_) {
+      while (next < part.shard.index) open_.push_back({next++, "missing"});
+      ++next;
+      add(part, folder);
+    }
+    while (next < count()) open_.push_back({next++, "missing"});
+    workbench::sort_by(findings_,
+                       [](const MergedFinding& each) { return weight_of(each.finding.test); });
+  }
+  MergedSearch(const MergedSearch&) = delete;
+  MergedSearch& operator=(const MergedSearch&) = delete;
+
+  const std::vector<MergedFinding>& findings() const { return findings_; }
+
+  int status() const {
+    const auto has_failed = [](const HuntPart& part) { return part.status == exit_invalid; };
+    if (std::ranges::any_of(parts_, has_failed)) return exit_invalid;
+    return open_.empty() ? exit_valid : exit_unknown;
+  }
+
+  std::string text() const {
+    const std::string runs = count_of(sum("runs"), "run");
+    const std::string shards = parts_.size() == count()
+                                   ? count_of(count(), "shard")
+                                   : fmt::format("{} of {} shards", parts_.size(), count());
+    std::string headline = fmt::format("Nothing found in {} of {}.\n", runs, shards);
+    if (status() == exit_unknown) {
+      headline = fmt::format("The search is inconclusive after {} of {}.\n", runs, shards);
+    } else if (status() == exit_invalid) {
+      headline = fmt::format("Found {} of failure in {} of {}.\n",
+                             count_of(groups().size(), "kind"), runs, shards);
+    }
+    return headline + (status() == exit_invalid ? "" : describe_coverage()) + describe_findings() +
+           describe_open_shards();
+  }
+
+  boost::json::object json() const {
+    boost::json::array found;
+    for (const auto& [part, finding, file] : findings_) {
+      found.push_back(boost::json::object{{"file", file},
+                                          {"shard", part->shard.index},
+                                          {"violation", kind_of(finding)},
+                                          {"why", finding.verdict},
+                                          {"doubtful", part->status != exit_invalid}});
+    }
+    boost::json::array open;
+    for (const OpenShard& shard : open_) {
+      open.push_back(
+          boost::json::object{{"shard", shard.index}, {"state", shard.state}, {"why", shard.why}});
+    }
+    const std::map<std::string, std::uint64_t> faults = sum_of_faults();
+    boost::json::object whole{{"shards", count()},
+                              {"seed", parts_.front().seed},
+                              {"found", status() == exit_invalid},
+                              {"inconclusive", status() == exit_unknown},
+                              {"runs", sum("runs")},
+                              {"fewest_runs", fewest_runs()},
+                              {"undecided", sum("undecided")},
+                              {"without_faults", sum("without_faults")},
+                              {"long_tests", sum("long_tests")}};
+    whole["with_fault"] = boost::json::object(faults.begin(), faults.end());
+    whole["findings"] = std::move(found);
+    whole["open_shards"] = std::move(open);
+    return whole;
+  }
+
+  std::vector<JunitCase> junit_cases() const {
+    std::map<std::uint64_t, JunitCase> cases;
+    for (const HuntPart& part : parts_) cases[part.shard.index] = {};
+    for (const OpenShard& shard : open_) {
+      cases[shard.index].outcome = JunitCase::Outcome::unknown;
+      cases[shard.index].why = describe_open_shard(shard);
+    }
+    for (const auto& [part, finding, file] : findings_) {
+      if (part->status != exit_invalid) continue;
+      cases[part->shard.index].outcome = JunitCase::Outcome::failed;
+      cases[part->shard.index].why =
+          finding.verdict + "\n" + replay_command_for(file, part->subject);
+    }
+    std::vector<JunitCase> list;
+    for (auto& [index, each] : cases) {
+      each.name = fmt::format("shard {} of {}", index, count());
+      list.push_back(std::move(each));
+    }
+    return list;
+  }
+
+ private:
+  std::uint64_t count() const { return parts_.front().shard.count; }
+
+  static std::string kind_of(const workbench::SavedFinding& finding) {
+    return fmt::to_string(fmt::join(finding.violations, ","));
+  }
+
+  // The name of a finding has a hash of its text, so that no merge overwrites another finding.
+  void add(const HuntPart& part, const std::filesystem::path& folder) {
+    if (!part.status) {
+      open_.push_back(
+          {part.shard.index, "unfinished", "it was killed, broke off or is still running"});
+    } else if (part.status == exit_unknown) {
+      const boost::json::value* const interrupted = part.result.if_contains("interrupted");
+      const bool was_interrupted = interrupted != nullptr && *interrupted == true;
+      open_.push_back({part.shard.index, was_interrupted ? "interrupted" : "inconclusive",
+                       workbench::fit_to_show(part.doubt.substr(0, part.doubt.find('\n')))});
+    }
+    if (part.finding.empty()) return;
+    constexpr std::size_t kind_size_max = 60;
+    workbench::SavedFinding finding = workbench::parse_finding(part.finding);
+    const std::string name =
+        fmt::format("{}-{:08x}.txt", finding.violations.begin()->substr(0, kind_size_max),
+                    static_cast<std::uint32_t>(core::fnv1a(std::string_view(part.finding))));
+    findings_.push_back({&part, std::move(finding), (folder / name).string()});
+  }
+
+  std::uint64_t sum(std::string_view key) const {
+    std::uint64_t total = 0;
+    for (const HuntPart& part : parts_) total += counted_in(part.result.if_contains(key));
+    return total;
+  }
+
+  std::map<std::string, std::uint64_t> sum_of_faults() const {
+    std::map<std::string, std::uint64_t> sums;
+    for (const HuntPart& part : parts_) {
+      const boost::json::value* const faults = part.result.if_contains("with_fault");
+      if (faults == nullptr || !faults->is_object()) continue;
+      for (const auto& entry : faults->get_object())
+        sums[entry.key()] += counted_in(&entry.value());
+    }
+    return sums;
+  }
+
+  // Of the shards that have ended.
+  std::uint64_t fewest_runs() const {
+    std::optional<std::uint64_t> fewest;
+    for (const HuntPart& part : parts_) {
+      const std::uint64_t runs = counted_in(part.result.if_contains("runs"));
+      if (part.status) fewest = std::min(runs, fewest.value_or(runs));
+    }
+    return fewest.value_or(0);
+  }
+
+  std::string describe_coverage() const {
+    if (sum("runs") == 0) return {};
+    std::string text = fmt::format("Tried: {} without faults", sum("without_faults"));
+    std::map<std::string, std::uint64_t> faults = sum_of_faults();
+    for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
+      const std::uint64_t tests = faults[std::string(row_of(kind).hunted.key)];
+      if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(kind));
+    }
+    text += fmt::format(".\nLong tests: {}. Inconclusive tests: {}.\nThe shortest shard had {}.",
+                        sum("long_tests"), sum("undecided"), count_of(fewest_runs(), "run"));
+    if (fewest_runs() >= advised_shard_tests) return text + "\n";
+    return fmt::format("{} Every shard begins with mild tests, so give each at least {}.\n", text,
+                       advised_shard_tests);
+  }
+
+  // In the order of their smallest findings.
+  std::vector<std::vector<const MergedFinding*>> groups() const {
+    std::vector<std::vector<const MergedFinding*>> groups;
+    std::map<std::string, std::size_t> group_of_kind;
+    for (const MergedFinding& each : findings_) {
+      const std::size_t place =
+          group_of_kind.emplace(kind_of(each.finding), groups.size()).first->second;
+      if (place == groups.size()) groups.emplace_back();
+      groups[place].push_back(&each);
+    }
+    return groups;
+  }
+
+  std::string describe_findings() const {
+    if (findings_.empty()) return {};
+    std::string text;
+    for (const std::vector<const MergedFinding*>& group : groups()) {
+      const workbench::SavedFinding& smallest = group.front()->finding;
+      text += fmt::format("\n{}, in {}. The smallest: {}\n", kind_of(smallest),
+                          count_of(group.size(), "shard"), smallest.verdict);
+      for (const MergedFinding* each : group) {
+        text += fmt::format("  {}  shard {}: {}{}\n", each->file, each->part->shard.index,
+                            in_words(size_of(each->finding.test)),
+                            each->part->status == exit_invalid ? "" : " (inconclusive)");
+      }
+    }
+    const MergedFinding& first = findings_.front();
+    text +=
+        fmt::format("\nThis command shows the smallest failure:\n\n  {}\n",
+                    workbench::fit_to_show(replay_command_for(first.file, first.part->subject)));
+    if (findings_.size() == 1) return text;
+    return text +
+           "\nOne kind of failure can have several causes. To tell them apart, fix one bug and "
+           "replay all findings.\n";
+  }
+
+  std::string describe_open_shard(const OpenShard& shard) const {
+    const auto own = std::ranges::lower_bound(
+        parts_, shard.index, {}, [](const HuntPart& part) { return part.shard.index; });
+    const HuntPart& model =
+        own != parts_.end() && own->shard.index == shard.index ? *own : parts_.front();
+    std::vector<std::string> words{"bruit", "hunt", "--shard",
+                                   fmt::format("{}/{}", shard.index, count())};
+    words.insert(words.end(), model.flags.begin(), model.flags.end());
+    words.insert(words.end(), model.subject.begin(), model.subject.end());
+    return fmt::format(
+        "Shard {} is {}{}{}{}\n  {}\n", shard.index, shard.state, shard.why.empty() ? "" : ": ",
+        shard.why, shard.why.ends_with('.') ? "" : ".", workbench::fit_to_show(shell_line(words)));
+  }
+
+  std::string describe_open_shards() const {
+    std::string text = open_.empty() ? "" : "\n";
+    for (std::size_t i = 0; i < std::min(open_.size(), open_shards_shown); ++i) {
+      text += describe_open_shard(open_[i]);
+    }
+    if (open_.size() <= open_shards_shown) return text;
+    return fmt::format("{}--json lists {} without a result.\n", text,
+                       count_of(open_.size() - open_shards_shown, "more shard"));
+  }
+
+  std::vector<HuntPart> parts_;          // by shard
+  std::vector<MergedFinding> findings_;  // the smallest first
+  std::vector<OpenShard> open_;
+};
+
+struct HuntMergeCommand {
+  std::vector<std::string> files;
+  std::string folder = "store/findings";
+  std::string json_file;
+  std::string junit_file;
+
+  std::vector<HuntPart> read_parts() const {
+    std::vector<HuntPart> parts;
+    for (const std::string& file : files) {
+      const std::string bytes = read_text(file, hunt_part_limit);
+      try {
+        parts.push_back(workbench::parse_hunt_part(bytes));
+      } catch (const std::invalid_argument& error) {
+        throw std::invalid_argument(fmt::format("{}: {}", file, error.what()));
+      }
+    }
+    workbench::check_parts_match(parts, files);
+    return parts;
+  }
+
+  int run() const {
+    std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
+    const MergedSearch search(read_parts(), folder);
+    if (!search.findings().empty()) make_output_folder("--findings", folder);
+    for (const MergedFinding& each : search.findings()) {
+      write_text("--findings", each.file, each.part->finding);
+    }
+    workbench::say_to(out, "{}", search.text());
+    if (!json_file.empty()) {
+      write_text("--json", json_file, boost::json::serialize(search.json()) + "\n");
+    }
+    if (!junit_file.empty()) {
+      write_text("--junit", junit_file, junit_xml("bruit hunt merge", search.junit_cases()));
+    }
+    return search.status();
+  }
+};
+
+}  // namespace
+
+CLI::App* add_hunt_merge_command(CLI::App& hunt, int& exit_code) {
+  auto* command = hunt.add_subcommand("merge", "Merge the parts that the shards of a search wrote");
+  const auto state = std::make_shared<HuntMergeCommand>();
+  command->add_option("parts", state->files, "Merge these files, one from each shard")
+      ->required()
+      ->type_name("FILE");
+  command->add_option("--findings", state->folder, "Write the findings to this directory")
+      ->type_name("DIR")
+      ->capture_default_str();
+  command->add_option("--json", state->json_file, "Write the result as JSON (- for stdout)")
+      ->type_name("FILE");
+  command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
+      ->type_name("FILE");
+  command->footer(
+      "See docs/workbench/shards.md.\n"
+      "Exit status: 0 every shard found nothing, 1 a shard found a failure, 2 a shard is missing, "
+      "unfinished or inconclusive, 254 invalid arguments or mismatched parts.");
+  command->callback([state, &exit_code] { exit_code = state->run(); });
+  return command;
+}
+
+}  // namespace bruit::cli

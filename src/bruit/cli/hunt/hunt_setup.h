@@ -1,0 +1,96 @@
+// HuntSetup: the flags that say what a search tests and how, and the plan and the jobs that follow
+// from them. Errors in the flags are CLI::ValidationError or std::invalid_argument.
+#pragma once
+
+#include <CLI/App.hpp>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/cli/flags/hunt_bounds.h"
+#include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/flags/socket_flags.h"
+#include "bruit/cli/output/hunt_report.h"
+#include "bruit/workbench/findings/saved_finding.h"
+#include "bruit/workbench/hunt/hunt.h"
+
+namespace bruit::cli {
+
+inline constexpr std::uint64_t hunt_jobs_max = 1000;
+
+class HuntSetup {
+ public:
+  // Adds the flags to `command`, which outlives the object. All other calls follow its parse.
+  explicit HuntSetup(CLI::App& command);
+  HuntSetup(const HuntSetup&) = delete;
+  HuntSetup& operator=(const HuntSetup&) = delete;
+
+  workbench::HuntPlan make_plan() const;
+  // Uses virtual time if it can, and returns the obstacle if it cannot.
+  std::optional<std::string> choose_time(workbench::HuntPlan& plan) const;
+  // At most one such object may exist, because it ends all other children of this process.
+  std::unique_ptr<workbench::TestJobs> make_jobs(const workbench::HuntPlan& plan,
+                                                 const std::filesystem::path& folder) const;
+  // Runs at most so many tests at once, unless --jobs was given.
+  void limit_default_jobs(unsigned jobs);
+
+  std::string describe_bounds(const workbench::HuntPlan& plan) const;
+  // Prints what may slow the tests down, or keep them from repeating.
+  void print_notes(const workbench::HuntPlan& plan,
+                   const std::optional<std::string>& obstacle) const;
+  // Shows its progress in a line that begins with `label`.
+  workbench::HuntResult search(const workbench::HuntPlan& plan, workbench::TestJobs& running,
+                               std::string_view label = {}) const;
+
+  HuntFlagsGiven given() const;
+  workbench::SavedFinding::Subject subject() const;
+  std::string subject_name() const;  // the program or the strategy
+  std::vector<std::string> subject_words() const;
+  // Those of `search_flags` that were given, with their values.
+  std::vector<std::string> search_words() const;
+  std::string program_hash() const;
+  workbench::SavedFinding finding_of(const workbench::HuntFind& find,
+                                     const workbench::HuntPlan& plan,
+                                     const workbench::HuntProgress& progress) const;
+
+ private:
+  bool hunts_strategy() const { return program_.empty(); }
+  workbench::HuntPlan plan_of_cluster() const;
+  std::vector<std::string> common_flags(const workbench::HuntPlan& plan) const;
+
+  const CLI::App* app_;
+  CLI::Option_group* strategy_flags_ = nullptr;
+  SimulatedStrategy strategy_;
+  std::string workload_ = "broadcast";
+  std::string challenge_;
+  std::string program_;
+  std::vector<std::string> arguments_;
+  HuntBounds bounds_;
+  unsigned jobs_;
+  std::vector<std::string> kinds_;
+  SocketFlags sockets_;
+  std::uint32_t nodes_most_ = 3;
+  std::optional<std::uint32_t> exact_nodes_;
+  std::optional<std::uint64_t> seed_;
+  std::string models_;
+  bool strict_ = false;
+  bool real_time_;
+  bool skip_waiting_ = false;
+  bool needs_virtual_time_ = false;
+  std::vector<std::string> ignored_;
+  bool skips_initial_sync_ = false;
+  std::optional<std::uint64_t> event_limit_;
+  bool keep_going_ = false;
+};
+
+// The words that name what is tested, as they were typed: the flags of a strategy, or --server,
+// --bin and the program's arguments. They must come last in a command.
+std::vector<std::string> words_of_subject(const CLI::App& command, const CLI::App& strategy_flags,
+                                          std::span<const std::string> arguments);
+
+}  // namespace bruit::cli

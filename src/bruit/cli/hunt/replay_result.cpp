@@ -1,0 +1,195 @@
+#include "bruit/cli/hunt/replay_result.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/json/array.hpp>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "bruit/cli/hunt/finding_file.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/workbench/basics/phrases.h"
+
+namespace bruit::cli {
+namespace {
+
+using workbench::count_of;
+using workbench::ReplayStep;
+
+// By ReplayStep.
+constexpr std::array<std::string_view, 5> replay_step_keys{"test", "other-seeds", "original", "aim",
+                                                           "search"};
+
+std::uint64_t all_runs(const ReplayResult& result) {
+  return result.tests.runs() + (result.search ? result.search->runs : 0);
+}
+
+bool has_same_violation(const ReplayResult& result, const workbench::TestOutcome& outcome) {
+  return std::ranges::any_of(workbench::violations_of(outcome), [&](const std::string& kind) {
+    return result.finding.violations.contains(kind);
+  });
+}
+
+bool has_same_run(const ReplayResult& result) {
+  return !result.finding.trace.empty() && result.finding.trace == result.tests.trace;
+}
+
+// The --tests with which a replay that has found nothing could decide.
+std::uint64_t deciding_tests(const ReplayResult& result, const ReplayResult::Search& search) {
+  constexpr std::uint64_t growth = 2;
+  return std::max(workbench::search_tests_needed(result.finding, result.tests),
+                  search.doubt.empty() ? 0 : growth * search.tests);
+}
+
+struct ReplayHeadline {
+  std::string_view key;
+  std::string words;
+};
+
+ReplayHeadline headline_of(const ReplayResult& result) {
+  const std::string runs = count_of(all_runs(result), "test");
+  if (result.status() == exit_valid) return {"not-found-again", "Not found again in " + runs};
+  if (!result.failure || result.status() == exit_unknown) {
+    return {"cannot-tell", "Cannot tell after " + runs};
+  }
+  const workbench::ReplayedTests::Failure& found = result.failure->found;
+  if (!has_same_violation(result, found.outcome)) return {"another-way", "Fails in another way"};
+  if (found.step == ReplayStep::own_test && has_same_run(result)) {
+    return {"same-run", "Still fails, in the same run"};
+  }
+  return {"another-course", "Still fails, in another course"};
+}
+
+std::string describe_step(const ReplayResult& result, const ReplayResult::Failure& failure) {
+  const workbench::ReplayedTests::Failure& found = failure.found;
+  if (found.step == ReplayStep::own_test) return {};
+  std::string where = "a new search fails";
+  if (found.step == ReplayStep::other_seeds) {
+    where = fmt::format("it fails with seed {}", found.test.seed);
+  } else if (found.step == ReplayStep::original) {
+    where = fmt::format("the test from which it was shrunk fails with seed {}", found.test.seed);
+  } else if (found.step == ReplayStep::aimed) {
+    where = "a new crash with the same aim fails";
+  }
+  return fmt::format("The finding's own test {}, but {}. That took {}.\n",
+                     result.tests.own_test.verdicts > 0 ? "passes" : "has no verdict", where,
+                     count_of(all_runs(result), "test"));
+}
+
+std::string describe_difference(const ReplayResult& result) {
+  if (result.finding.trace.empty() || result.tests.trace.empty() || has_same_run(result)) return {};
+  return fmt::format("The run differs from that of the finding. {}\n",
+                     why_run_differs(result.finding, result.program));
+}
+
+std::string describe_replayed_failure(const ReplayResult& result,
+                                      const ReplayResult::Failure& failure, bool is_alone) {
+  std::string text = failure.found.outcome.why + "\n";
+  if (!failure.doubt.empty()) text += failure.doubt + "\n";
+  if (!has_same_violation(result, failure.found.outcome)) {
+    text += fmt::format("The finding has the violation {}, and this test has {}.\n",
+                        fmt::join(result.finding.violations, ", "),
+                        fmt::join(workbench::violations_of(failure.found.outcome), ", "));
+  }
+  text += describe_difference(result) + describe_step(result, failure);
+  text += fmt::format("This command runs the test that failed:\n\n  {}\n\n", failure.kept.command);
+  if (failure.found.step == ReplayStep::search && result.search) {
+    text += fmt::format("This command shrinks it:\n\n  {}\n\n", result.search->command);
+  }
+  return text + (is_alone ? failure.course : "") + describe_files(failure.kept);
+}
+
+std::string describe_replayed_tests(const ReplayResult& result) {
+  const workbench::ReplayedTests& tests = result.tests;
+  std::vector<std::string> parts;
+  const auto add = [&](std::uint64_t runs, std::string_view noun, std::string_view rest,
+                       std::string_view many = {}) {
+    if (runs > 0) parts.push_back(count_of(runs, noun, many) + std::string(rest));
+  };
+  add(tests.own_test.runs, "run", " of the finding's test");
+  add(tests.other_seeds.runs, "other seed", " of it");
+  add(tests.pilots.runs, "pilot", "");
+  if (result.finding.original.target.empty()) {
+    add(tests.original.runs, "seed", " of the test from which it was shrunk");
+  } else {
+    add(tests.original.runs, "aimed crash", "", "aimed crashes");
+  }
+  if (result.search) add(result.search->runs, "test", " of a search");
+  if (parts.empty()) return {};
+  const std::string text = fmt::format("Tried: {}.\n", workbench::enumerate(parts));
+  const std::uint64_t undecided =
+      tests.runs() - tests.verdicts() + (result.search ? result.search->undecided : 0);
+  if (undecided == 0) return text;
+  const std::string why = tests.why_undecided.substr(0, tests.why_undecided.find('\n'));
+  return fmt::format("{}Inconclusive: {}{}{}\n", text, count_of(undecided, "test"),
+                     why.empty() ? "." : ". For example: ", why);
+}
+
+std::string describe_replay_doubt(const ReplayResult& result) {
+  if (!result.search) return "The replay was interrupted.\n";
+  const ReplayResult::Search& search = *result.search;
+  std::string why = "Too few seeds of the original test had a verdict";
+  if (!search.doubt.empty()) {
+    why = "The search is inconclusive: " + search.doubt.substr(0, search.doubt.find('\n'));
+  } else if (result.finding.original_fails == 0 && result.finding.original.target.empty()) {
+    why = fmt::format("The bug was found after {}, and no other seed of that test is known to fail",
+                      count_of(result.finding.found_after, "test"));
+  }
+  return fmt::format("{}{} With --tests {}, a replay {} decide.\n", why,
+                     why.ends_with('.') ? "" : ".", deciding_tests(result, search),
+                     search.doubt.empty() ? "can" : "may");
+}
+
+}  // namespace
+
+int ReplayResult::status() const {
+  if (failure) return failure->doubt.empty() ? exit_invalid : exit_unknown;
+  const bool is_evidence = search && search->doubt.empty() &&
+                           search->runs >= workbench::search_tests_needed(finding, tests);
+  return is_evidence ? exit_valid : exit_unknown;
+}
+
+std::string ReplayResult::text(bool is_alone) const {
+  const std::string headline = headline_of(*this).words;
+  if (failure) return headline + ": " + describe_replayed_failure(*this, *failure, is_alone);
+  std::string text = headline + ".\n" + describe_replayed_tests(*this);
+  // An unchanged program that passes is worth a word, since the user may have tested another file.
+  if (program == finding.program) text += describe_difference(*this);
+  return status() == exit_valid ? text : text + describe_replay_doubt(*this);
+}
+
+boost::json::object ReplayResult::json() const {
+  boost::json::object whole{{"file", file},
+                            {"status", status()},
+                            {"result", headline_of(*this).key},
+                            {"runs", all_runs(*this)},
+                            {"seconds", seconds},
+                            {"program_changed", program != finding.program}};
+  if (failure) {
+    const std::set<std::string> kinds = workbench::violations_of(failure->found.outcome);
+    whole["step"] = replay_step_keys.at(static_cast<std::size_t>(failure->found.step));
+    whole["violations"] = boost::json::array(kinds.begin(), kinds.end());
+    whole["why"] = failure->found.outcome.why;
+    whole["command"] = failure->kept.command;
+    whole["run"] = failure->kept.run.string();
+  } else if (search && status() == exit_unknown) {
+    whole["tests_needed"] = deciding_tests(*this, *search);
+  }
+  return whole;
+}
+
+JunitCase ReplayResult::junit_case() const {
+  JunitCase test{
+      .name = file, .seconds = seconds, .outcome = JunitCase::Outcome::passed, .why = {}};
+  if (status() == exit_valid) return test;
+  test.outcome =
+      status() == exit_invalid ? JunitCase::Outcome::failed : JunitCase::Outcome::unknown;
+  test.why = text(/*is_alone=*/false);
+  return test;
+}
+
+}  // namespace bruit::cli

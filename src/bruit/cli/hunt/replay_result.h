@@ -1,0 +1,48 @@
+// ReplayResult: what `bruit replay` has learnt of one finding, in words, as JSON and for JUnit.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "bruit/cli/output/junit.h"
+#include "bruit/cli/output/kept_run.h"
+#include "bruit/workbench/findings/replay.h"
+
+namespace bruit::cli {
+
+struct ReplayResult {
+  struct Failure {
+    workbench::ReplayedTests::Failure found;
+    KeptRun kept;
+    std::string course{};  // as describe_course() gives it
+    std::string doubt{};   // why it may not be the fault of the program
+  };
+  // Step 4.
+  struct Search {
+    std::uint64_t tests = 0;  // that it was given
+    std::uint64_t runs = 0;
+    std::uint64_t undecided = 0;
+    std::string doubt{};    // why it is inconclusive
+    std::string command{};  // that repeats it, and shrinks its failure
+  };
+
+  std::string file;
+  workbench::SavedFinding finding;
+  std::string program{};  // the hash of the one that was tested
+  workbench::ReplayedTests tests{};
+  std::optional<Search> search{};  // nothing after a failure or an interrupt
+  std::optional<Failure> failure{};
+  double seconds = 0;
+
+  // One of exit_codes.h.
+  int status() const;
+  // Whole lines, of which the first has the result. `is_alone`: no other finding is replayed, so
+  // there is room for the messages of a failure.
+  std::string text(bool is_alone) const;
+  boost::json::object json() const;
+  JunitCase junit_case() const;
+};
+
+}  // namespace bruit::cli

@@ -1,0 +1,104 @@
+#include "bruit/cli/output/kept_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "bruit/cli/output/command_line.h"
+#include "bruit/workbench/history/store.h"
+#include "bruit/workbench/report/outline.h"
+#include "bruit/workbench/report/report.h"
+#include "bruit/workbench/report/story.h"
+
+namespace bruit::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Others that failed on the way are larger, or fail less often.
+void keep_only(const fs::path& run, const fs::path& folder) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
+    const fs::path relative = run.lexically_relative(entry.path());
+    if (relative == ".") continue;
+    if (relative.empty() || *relative.begin() == "..") {
+      fs::remove_all(entry.path(), ignored);
+    } else {
+      keep_only(run, entry.path());
+    }
+  }
+}
+
+KeptRun keep_with_command(const fs::path& folder, const workbench::HuntCase& test,
+                          const fs::path& run, std::vector<std::string> words) {
+  keep_only(run, folder);
+  workbench::write_whole_file(folder / "schedule.txt", workbench::schedule_of(test));
+  words.insert(words.begin(), "bruit");
+  KeptRun kept{.run = run, .command = shell_line(words)};
+  workbench::write_whole_file(run / workbench::report::replay_file_name, kept.command + "\n");
+  return kept;
+}
+
+}  // namespace
+
+std::string short_path(const fs::path& path) {
+  std::error_code error;
+  const fs::path relative = path.lexically_relative(fs::current_path(error));
+  const bool is_below = !error && !relative.empty() && *relative.begin() != "..";
+  return (is_below ? relative : path).string();
+}
+
+std::string replay_command_for(const std::string& file, std::span<const std::string> subject) {
+  std::vector<std::string> words{"bruit", "replay", file.starts_with('-') ? "./" + file : file};
+  words.insert(words.end(), subject.begin(), subject.end());
+  return shell_line(words);
+}
+
+KeptRun keep_run(const fs::path& folder, const workbench::TestJobs& jobs,
+                 const workbench::HuntCase& test, const fs::path& run) {
+  KeptRun kept = keep_with_command(folder, test, run, jobs.command(test, folder / "schedule.txt"));
+  kept.report = workbench::report::write_report(run);
+  return kept;
+}
+
+// The long command reads the finding even if its schedule is empty, to compare the two runs.
+KeptRun keep_finding(const fs::path& folder, const workbench::TestJobs& jobs,
+                     const workbench::HuntCase& test, const fs::path& run,
+                     const workbench::SavedFinding& finding, std::span<const std::string> subject) {
+  const fs::path file = folder / finding_file_name;
+  std::vector<std::string> words = jobs.command(test, file);
+  if (const auto bin = std::ranges::find(words, "--bin");
+      std::find(words.begin(), bin, "--schedule") == bin) {
+    words.insert(bin, {"--schedule", file.string()});
+  }
+  KeptRun kept = keep_with_command(folder, test, run, std::move(words));
+  workbench::write_whole_file(file, to_text(finding));
+  kept.replay_command = replay_command_for(short_path(file), subject);
+  workbench::write_whole_file(run / workbench::report::replay_finding_file_name,
+                              kept.replay_command + "\n");
+  kept.report = workbench::report::write_report(run);
+  return kept;
+}
+
+std::string describe_course(const workbench::report::RunRecord& record,
+                            const workbench::HuntCase& test) {
+  constexpr std::size_t story_lines = 60;
+  std::string text;
+  if (test.time_scale || test.has_sockets) {
+    const auto time_scale = test.time_scale.value_or(workbench::Duration::zero());
+    text = fmt::format("Outline of one failing run:\n\n{}\n",
+                       workbench::report::outline_of(record, time_scale, story_lines));
+  }
+  return text + fmt::format("{}\n\n{}\n", workbench::report::title_of_story(record),
+                            workbench::report::story_of(record, story_lines));
+}
+
+std::string describe_files(const KeptRun& kept) {
+  return fmt::format("Explanation: {}\nReport: {}\n",
+                     shell_line({"bruit", "explain", kept.run.string()}), kept.report.string());
+}
+
+}  // namespace bruit::cli

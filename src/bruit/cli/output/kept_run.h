@@ -1,0 +1,43 @@
+// The one run that `bruit hunt` or `bruit replay` keeps, with the commands that repeat it.
+#pragma once
+
+#include <filesystem>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/findings/saved_finding.h"
+#include "bruit/workbench/hunt/test_jobs.h"
+#include "bruit/workbench/report/run_record.h"
+
+namespace bruit::cli {
+
+inline constexpr std::string_view finding_file_name = "finding.txt";
+
+struct KeptRun {
+  std::filesystem::path run;
+  std::string command;           // `bruit test`, which runs it again
+  std::string replay_command{};  // `bruit replay`; empty unless it is a finding
+  std::filesystem::path report{};
+};
+
+// Deletes all runs in `folder` but `run`, and writes the schedule of `test` and the report.
+KeptRun keep_run(const std::filesystem::path& folder, const workbench::TestJobs& jobs,
+                 const workbench::HuntCase& test, const std::filesystem::path& run);
+// The same for a failure, whose finding it writes too. `subject` are the words that name the
+// program on a command line.
+KeptRun keep_finding(const std::filesystem::path& folder, const workbench::TestJobs& jobs,
+                     const workbench::HuntCase& test, const std::filesystem::path& run,
+                     const workbench::SavedFinding& finding, std::span<const std::string> subject);
+
+std::string replay_command_for(const std::string& file, std::span<const std::string> subject);
+// An absolute path, made relative if it is below the current directory.
+std::string short_path(const std::filesystem::path& path);
+
+// The faults, messages and operations that lead to the failure of `test`.
+std::string describe_course(const workbench::report::RunRecord& record,
+                            const workbench::HuntCase& test);
+// Two lines that name the explanation and the report.
+std::string describe_files(const KeptRun& kept);
+
+}  // namespace bruit::cli

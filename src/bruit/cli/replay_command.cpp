@@ -1,0 +1,180 @@
+// bruit replay: whether a program still has the bugs of some findings.
+#include <fmt/format.h>
+
+#include <CLI/App.hpp>
+#include <CLI/Error.hpp>
+#include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bruit/cli/commands.h"
+#include "bruit/cli/flags/number_check.h"
+#include "bruit/cli/flags/recording_flags.h"
+#include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/hunt/finding_replay.h"
+#include "bruit/cli/interrupt.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/output_file.h"
+#include "bruit/cli/suggestion.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+
+namespace bruit::cli {
+namespace {
+
+using Replays = std::vector<std::unique_ptr<FindingReplay>>;
+
+struct ReplayCommand {
+  const CLI::App* app = nullptr;
+  CLI::Option_group* strategy_flags = nullptr;
+  SimulatedStrategy strategy;
+  std::vector<std::string> files;
+  std::string program;
+  std::string server;
+  std::vector<std::string> arguments;
+  std::uint64_t tests = workbench::usual_replay_search_tests;
+  std::optional<unsigned> jobs;
+  std::string json_file;
+  std::string junit_file;
+  std::string store = "store";
+
+  int run() const {
+    std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
+    const ReplayOptions options{.subject = checked_subject(),
+                                .subject_words = words_of_subject(*app, *strategy_flags, arguments),
+                                .search_tests = tests,
+                                .jobs = jobs,
+                                .store = store};
+    Replays replays;
+    for (const std::string& file : files) {
+      replays.push_back(std::make_unique<FindingReplay>(file, options));
+    }
+    replays.front()->print_notes();
+    run_searches(run_tests(replays, out), out);
+    return conclude(replays, out);
+  }
+
+ private:
+  workbench::SavedFinding::Subject checked_subject() const {
+    using Subject = workbench::SavedFinding::Subject;
+    if (!program.empty()) {
+      strategy.expect_none();
+      return server.empty() ? Subject::program : Subject::server;
+    }
+    if (!server.empty() || strategy_flags->get_option("--strategy")->count() == 0) {
+      throw CLI::RequiredError("--bin PROGRAM");
+    }
+    if (!arguments.empty()) throw CLI::ValidationError("--bin", missing_bin(arguments.front()));
+    return Subject::strategy;
+  }
+
+  void print(const FindingReplay& replay, std::FILE* out) const {
+    const bool is_alone = files.size() == 1;
+    workbench::say_to(out, "{}{}{}", is_alone ? "" : replay.result().file + ": ",
+                      replay.result().text(is_alone), is_alone ? "" : "\n");
+    std::fflush(out);
+  }
+
+  // Prints the findings that fail, and returns the others.
+  std::vector<FindingReplay*> run_tests(const Replays& replays, std::FILE* out) const {
+    std::vector<FindingReplay*> open;
+    for (std::size_t i = 0; i < replays.size(); ++i) {
+      if (!heed_interrupts()) {
+        replays[i]->run_tests(
+            files.size() == 1 ? "" : fmt::format("finding {} of {}, ", i + 1, files.size()));
+      }
+      if (replays[i]->result().failure) {
+        print(*replays[i], out);
+      } else {
+        open.push_back(replays[i].get());
+      }
+    }
+    return open;
+  }
+
+  void run_searches(std::vector<FindingReplay*> open, std::FILE* out) const {
+    while (!open.empty()) {
+      FindingReplay& first = *open.front();
+      const auto rest = std::stable_partition(
+          open.begin(), open.end(), [&](const auto* each) { return each->has_same_search(first); });
+      if (!heed_interrupts()) first.run_search({open.begin() + 1, rest}, "");
+      std::for_each(open.begin(), rest, [&](const auto* each) { print(*each, out); });
+      open.erase(open.begin(), rest);
+    }
+  }
+
+  int conclude(const Replays& replays, std::FILE* out) const {
+    std::map<int, std::uint64_t> counts;
+    boost::json::array results;
+    std::vector<JunitCase> cases;
+    for (const auto& replay : replays) {
+      ++counts[replay->result().status()];
+      results.push_back(replay->result().json());
+      cases.push_back(replay->result().junit_case());
+    }
+    int status = counts[exit_unknown] > 0 ? exit_unknown : exit_valid;
+    if (counts[exit_invalid] > 0) status = exit_invalid;
+    if (files.size() > 1) {
+      workbench::say_to(out, "{}: {} failed, {} not found again, {} inconclusive.\n",
+                        workbench::count_of(files.size(), "finding"), counts[exit_invalid],
+                        counts[exit_valid], counts[exit_unknown]);
+    }
+    if (!json_file.empty()) {
+      const boost::json::object whole{{"status", status},
+                                      {"interrupted", heed_interrupts().load()},
+                                      {"findings", std::move(results)}};
+      write_text("--json", json_file, boost::json::serialize(whole) + "\n");
+    }
+    if (!junit_file.empty()) write_text("--junit", junit_file, junit_xml("bruit replay", cases));
+    return status;
+  }
+};
+
+}  // namespace
+
+void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> node_arguments) {
+  auto* command = app.add_subcommand(
+      "replay", "Check whether a changed program still has the bugs that `hunt` found");
+  const auto state = std::make_shared<ReplayCommand>();
+  state->app = command;
+  state->arguments = std::move(node_arguments);
+  command->add_option("findings", state->files, "Replay these findings, as `bruit hunt` wrote them")
+      ->required()
+      ->type_name("FILE");
+  command
+      ->add_option("--bin", state->program,
+                   "Test this program. Its arguments follow --, at the end of the command")
+      ->type_name("PROGRAM");
+  command
+      ->add_option("--server", state->server,
+                   "Run this shell command beside each node, as the server that --bin talks to")
+      ->type_name("COMMAND");
+  command
+      ->add_option("--tests", state->tests,
+                   "If the tests of a finding pass, search with N new tests as its search did")
+      ->check(whole_number(1))
+      ->capture_default_str();
+  command->add_option("--jobs", state->jobs, "Run at most N tests at once. Default: as for `hunt`")
+      ->check(whole_number(1, hunt_jobs_max));
+  command->add_option("--json", state->json_file, "Write the results as JSON (- for stdout)")
+      ->type_name("FILE");
+  command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
+      ->type_name("FILE");
+  state->strategy_flags =
+      command->add_option_group("Instead of --bin", "Test a built-in strategy in virtual time");
+  state->strategy.add_to(*state->strategy_flags);
+  add_store_option(*command, state->store);
+  command->footer(
+      "A failing test is kept in store/hunt/<time>/. See docs/workbench/replay.md.\n"
+      "Exit status: 0 not found again, 1 a test failed, 2 cannot tell or interrupted, 254 invalid "
+      "arguments or a damaged file, 255 the tests could not be run.");
+  command->callback([state, &exit_code] { exit_code = state->run(); });
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,51 @@
+// The flags that a finding may have. None of them names a program, a file or a variable, so a
+// finding from somebody else runs nothing. Errors are std::invalid_argument.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt_case.h"
+
+namespace bruit::workbench {
+
+struct SearchFlag {
+  std::string_view name;
+  bool has_value = false;
+};
+// The flags of `bruit hunt` that define a search, apart from its seed and its bounds.
+inline constexpr std::array<SearchFlag, 15> search_flags{{{"--workload", true},
+                                                          {"--challenge", true},
+                                                          {"--kinds", true},
+                                                          {"--node-count", true},
+                                                          {"--exact-node-count", true},
+                                                          {"--consistency-models", true},
+                                                          {"--strict", false},
+                                                          {"--ignore", true},
+                                                          {"--no-initial-sync", false},
+                                                          {"--event-limit", true},
+                                                          {"--real-time", false},
+                                                          {"--skip-waiting", false},
+                                                          {"--sockets", false},
+                                                          {"--subnet", true},
+                                                          {"--check-repeat", false}}};
+
+// Splits a line at its blanks, and "--flag=value" at its equals sign.
+std::vector<std::string> split_flags(std::string_view line);
+
+// Checks that `words` are only `search_flags` with their values. It does not interpret the values.
+void check_search_flags(std::span<const std::string> words);
+
+// flags_of(test), and --skip-waiting for HuntTime::usual.
+std::vector<std::string> recorded_flags_of(const HuntCase& test);
+// The inverse, without the schedule. A long test gets `time_scale`.
+HuntCase parse_case_flags(std::span<const std::string> words, Duration time_scale);
+
+// Reads a whole number from `least` to `most`.
+std::uint64_t parse_count(std::string_view text, std::uint64_t least, std::uint64_t most);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,110 @@
+#include "bruit/workbench/findings/replay.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "bruit/workbench/hunt/aimed_cases.h"
+#include "bruit/workbench/hunt/other_seeds.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Step 3 has so many seeds that this many would fail at the recorded rate.
+constexpr std::uint32_t expected_failures = 10;
+constexpr std::uint32_t aimed_strikes = 20;
+// A changed program may no longer have the target, so the pilots end after so many without it.
+constexpr std::uint32_t idle_pilots_max = 3;
+// Where step 3 is no evidence, step 4 must be this many times as long as the search that succeeded.
+constexpr std::uint64_t search_length_factor = 20;
+
+class Replay {
+ public:
+  Replay(const SavedFinding& finding, HuntPlan plan, Trials& trials)
+      : finding_(finding), plan_(std::move(plan)), trials_(trials) {
+    plan_.time_scale = {.start = {},
+                        .unit = finding.time_scale,
+                        .do_all_nodes_read = finding.original.do_all_nodes_read};
+  }
+
+  ReplayedTests run() && {
+    const std::uint32_t times = finding_.trace.empty() ? trials_.limits().repetitions : 1;
+    run_step(ReplayStep::own_test, std::vector(times, finding_.test), result_.own_test);
+    result_.trace = last_.trace_hash;
+    if (finding_.original.target.empty()) {
+      run_step(ReplayStep::other_seeds, with_other_seeds(finding_.test, other_seed_count),
+               result_.other_seeds);
+      run_step(ReplayStep::original,
+               with_other_seeds(finding_.original, original_seed_count(finding_)),
+               result_.original);
+    } else {
+      strike_target();
+    }
+    return std::move(result_);
+  }
+
+ private:
+  bool is_over() const { return result_.failure || trials_.must_stop(); }
+
+  void run_step(ReplayStep step, std::vector<HuntCase> tests, ReplayedTests::Count& count) {
+    if (is_over()) return;
+    for (HuntCase& test : tests) {
+      test.has_sockets = plan_.sockets;
+      test.recovery = std::max(test.recovery, full_recovery(test));
+    }
+    run_in_order(trials_, tests, [&](Trial trial) {
+      ++count.runs;
+      last_ = std::move(trial.outcome);
+      if (last_.has_violation()) result_.failure = {step, std::move(trial.test), last_};
+      if (last_.has_violation() || last_.kind == TestOutcome::Kind::passed) {
+        ++count.verdicts;
+      } else if (result_.why_undecided.empty()) {
+        result_.why_undecided = last_.why;
+      }
+      return !result_.failure;
+    });
+  }
+
+  void strike_target() {
+    const HuntCase& aimed = finding_.original;
+    std::uint32_t idle_pilots = 0;
+    for (std::uint64_t number = 0;
+         !is_over() && result_.original.runs < aimed_strikes && idle_pilots < idle_pilots_max;
+         ++number) {
+      const HuntCase pilot = draw_pilot_like(plan_, aimed, number);
+      run_step(ReplayStep::aimed, {pilot}, result_.pilots);
+      if (is_over()) return;
+      std::vector<HuntCase> strikes = aim_like(plan_, aimed, pilot, last_);
+      if (strikes.empty()) ++idle_pilots;
+      strikes.resize(std::min<std::size_t>(strikes.size(), aimed_strikes - result_.original.runs));
+      run_step(ReplayStep::aimed, std::move(strikes), result_.original);
+    }
+  }
+
+  const SavedFinding& finding_;
+  HuntPlan plan_;
+  Trials& trials_;
+  ReplayedTests result_;
+  TestOutcome last_;
+};
+
+}  // namespace
+
+std::uint32_t original_seed_count(const SavedFinding& finding) {
+  if (!finding.original.target.empty()) return aimed_strikes;
+  const std::uint32_t fails = finding.original_fails;
+  return fails == 0 ? other_seed_count : (expected_failures * other_seed_count + fails - 1) / fails;
+}
+
+ReplayedTests replay_tests(const SavedFinding& finding, const HuntPlan& plan, Trials& trials) {
+  return Replay(finding, plan, trials).run();
+}
+
+std::uint64_t search_tests_needed(const SavedFinding& finding, const ReplayedTests& tests) {
+  const bool could_fail = finding.original_fails > 0 || !finding.original.target.empty();
+  const bool was_tested = 2 * tests.original.verdicts >= original_seed_count(finding);
+  return could_fail && was_tested ? 0 : search_length_factor * finding.found_after;
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,65 @@
+// Replay: whether a program that has changed still has the bug of a finding.
+//
+// The steps search outwards from the finding, and stop at the first violation:
+//
+//   1. the shrunk test, ten times if it was not repeatable
+//   2. the shrunk test with other seeds, whose failures are still easy to read
+//   3. the original test with other seeds, the more the rarer its failure was
+//   4. the recorded search, which alone adapts to new timeouts
+//
+// For an aimed finding, new pilots and their crashes replace steps 2 and 3. The caller runs step 4,
+// because several findings can share it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "bruit/workbench/findings/saved_finding.h"
+#include "bruit/workbench/hunt/trials.h"
+
+namespace bruit::workbench {
+
+inline constexpr std::uint64_t usual_replay_search_tests = 50;
+
+enum class ReplayStep : std::uint8_t { own_test, other_seeds, original, aimed, search };
+
+struct ReplayedTests {
+  struct Count {
+    std::uint64_t runs = 0;
+    std::uint64_t verdicts = 0;
+  };
+  struct Failure {
+    ReplayStep step = ReplayStep::own_test;
+    HuntCase test;
+    TestOutcome outcome;
+  };
+
+  Count own_test;
+  Count other_seeds;
+  Count original;  // or the aimed crashes
+  Count pilots;
+  std::optional<Failure> failure;
+  std::string trace;          // of the run of the finding's own test; empty if it has none
+  std::string why_undecided;  // of the first test without a verdict
+
+  std::uint64_t runs() const {
+    return own_test.runs + other_seeds.runs + original.runs + pilots.runs;
+  }
+  std::uint64_t verdicts() const {
+    return own_test.verdicts + other_seeds.verdicts + original.verdicts + pilots.verdicts;
+  }
+};
+
+// How many seeds of the original test step 3 runs. If the rate of failure is unchanged, they all
+// pass with a probability below 1 %.
+std::uint32_t original_seed_count(const SavedFinding& finding);
+
+// Runs steps 1 to 3, or fewer tests if `trials` must stop. `plan` is that of the recorded search.
+ReplayedTests replay_tests(const SavedFinding& finding, const HuntPlan& plan, Trials& trials);
+
+// For steps 1 to 3 without a failure: how many tests step 4 must pass before all steps together are
+// evidence that the bug is gone. It is 0 if a search of any conclusive length suffices.
+std::uint64_t search_tests_needed(const SavedFinding& finding, const ReplayedTests& tests);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,56 @@
+// SavedFinding: a failure that a search has found, as the file finding.txt has it. The format is
+// described in docs/workbench/replay.md. It is a schedule whose comments hold the rest, so
+// --schedule reads it too. It holds no command, path or environment variable.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bruit/workbench/hunt/hunt_case.h"
+#include "bruit/workbench/hunt/hunt_plan.h"
+#include "bruit/workbench/hunt/test_jobs.h"
+
+namespace bruit::workbench {
+
+inline constexpr std::uint64_t finding_format = 1;
+
+struct SavedFinding {
+  enum class Subject : std::uint8_t { program, server, strategy };
+
+  std::string version{};               // of the bruit that wrote it
+  std::set<std::string> violations{};  // as violations_of() names them; at least one
+  std::string verdict{};               // its first sentence
+  Subject subject = Subject::program;
+  std::string program{};  // a hash, which only words a message
+
+  HuntCase test{};      // the shrunk one
+  std::string trace{};  // the hash of its run; empty if that was not repeatable
+
+  std::vector<std::string> search{};  // `search_flags` with their values
+  std::uint64_t search_seed = 0;
+  std::uint64_t found_after = 1;
+  Duration time_scale = time_scale_min;
+
+  HuntCase original{};               // its `target` is the aim of the finding
+  std::uint32_t original_fails = 0;  // of `other_seed_count`
+
+  std::size_t search_line = 0;  // in the file that it was read from, for an error in a value
+
+  // Makes `failed` the test of the finding. The verdict loses its paths and special characters.
+  void set_failure(const HuntCase& failed, const TestOutcome& outcome);
+};
+
+// The families of the violations of a test, as words of letters, digits and dashes.
+std::set<std::string> violations_of(const TestOutcome& outcome);
+
+std::string to_text(const SavedFinding& finding);
+
+// Reads a file in any encoding of plain_text.h, in linear time. Throws std::invalid_argument, whose
+// text begins with "line N: " or "the file ".
+SavedFinding parse_finding(std::string_view bytes);
+
+}  // namespace bruit::workbench
