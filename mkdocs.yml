@@ -40,6 +40,8 @@ nav:
           - workbench/cpp/challenges.md
           - workbench/virtual-time.md
           - workbench/hunt.md
+          - workbench/replay.md
+          - workbench/shards.md
           - workbench/raft.md
           - workbench/servers.md
           - workbench/mac-and-windows.md

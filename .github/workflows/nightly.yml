@@ -111,9 +111,13 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: scripts/${{ matrix.script }}
 
-  # Podman cannot run within the unprivileged container of the job above.
-  containers:
-    name: check-containers
+  # Podman and Slurm cannot run within the unprivileged container of the job above.
+  privileged:
+    name: ${{ matrix.script }}
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [check-containers, check-shards]
     runs-on: ubuntu-latest
     container:
       image: debian:12
@@ -125,7 +129,7 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: scripts/check-containers
+      - run: scripts/${{ matrix.script }}
 
   # All tests of virtual time on a real processor. check-arm64 runs a part of them under emulation.
   arm64:

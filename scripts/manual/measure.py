@@ -284,6 +284,11 @@ def hunt(bench: Bench) -> list[str]:
     return [table(head, [row]), f"`{command}`"]
 
 
+def replay(bench: Bench) -> list[str]:
+    command = f"bench/replays.py {BIN}"
+    return [bench.run(command).stdout.strip(), f"`{command}`"]
+
+
 def serial_transactions(count: int) -> Iterator[str]:
     """A valid history in which each transaction reads a list and appends to it. A key gets 16 elements."""
     for index in range(count):
@@ -314,7 +319,7 @@ def speed(bench: Bench) -> list[str]:
 SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "messages": messages, "delays": delays, "example": example, "faults": faults, "frontier": frontier,
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
-    "usual-solutions": usual_solutions, "batch-timeouts": batch_timeouts,
+    "usual-solutions": usual_solutions, "batch-timeouts": batch_timeouts, "replay": replay,
 }
 # All other sections are in docs/benchmarks.md.
 PAGES = {"delays": "bench/README.md", "batch-timeout": "bench/README.md",

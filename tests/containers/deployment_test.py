@@ -137,6 +137,13 @@ class Kubernetes(Commands):
             (self.directory / "wrong.yaml").write_text(manifest.replace(right, wrong))
             self.assertIn(sign, self.shell("kubectl apply --filename wrong.yaml", check=False).stderr)
 
+    def test_an_api_server_accepts_the_job_of_a_search(self):
+        self.start_api_server()
+        shutil.copytree(ROOT / "examples/shards", self.directory / "examples/shards")
+        self.assertNotIn("Warning", self.shell(recipe("workbench/shards.md", "kubernetes")).stderr)
+        job = json.loads(self.shell("kubectl get job bruit-hunt --output json").stdout)["spec"]
+        self.assertEqual((job["completionMode"], job["backoffLimitPerIndex"]), ("Indexed", 0))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -90,12 +90,12 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   } else if (!hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
-  say_to(out,
-         "{}The smallest failing test has {}. {}.\nAfter you change the program, this command "
-         "searches for the same bug again:\n\n  {}\n\nThis command runs only that one test:\n\n  "
-         "{}\n\n",
-         describe_conditions(find.test), in_words(workbench::size_of(find.test)),
-         describe_repeatability(find), kept.replay_command, kept.command);
+  say_to(
+      out,
+      "{}The smallest failing test has {}. {}:\n\n  {}\n\nRun that command after a change, since "
+      "it also searches near the finding. This one runs only the one test:\n\n  {}\n\n",
+      describe_conditions(find.test), in_words(workbench::size_of(find.test)),
+      describe_repeatability(find), kept.replay_command, kept.command);
   say_to(out, "{}{}", describe_course(record, find.test), describe_files(kept));
   return find.is_doubtful ? exit_unknown : exit_invalid;
 }

@@ -1,0 +1,59 @@
+# A GitHub workflow that replays the committed findings, and searches for new ones in four shards.
+# Copy it to .github/workflows/, and replace OWNER/bruit with your copy of the image.
+name: hunt
+on: [push, pull_request]
+
+jobs:
+  replay:
+    runs-on: ubuntu-latest
+    container:
+      image: OWNER/bruit
+      # Without this option, the container enforces address randomisation, and runs may not repeat.
+      options: --security-opt seccomp=unconfined
+    steps:
+      - uses: actions/checkout@v4
+      - if: hashFiles('findings/*.txt') != ''
+        run: bruit replay findings/*.txt --junit replay.xml --bin ./node.py
+
+  shard:
+    runs-on: ubuntu-latest
+    container:
+      image: OWNER/bruit
+      options: --security-opt seccomp=unconfined
+    strategy:
+      fail-fast: false  # A finding of one shard must not cancel the others.
+      matrix:
+        shard: [0, 1, 2, 3]
+    steps:
+      - uses: actions/checkout@v4
+      - run: >-
+          bruit hunt --shard ${{ matrix.shard }}/4 --parts parts --seed ${{ github.run_number }} --tests 200
+          -w broadcast --bin ./node.py
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: part-${{ matrix.shard }}
+          path: parts
+          overwrite: true
+
+  merge:
+    needs: shard
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    container:
+      image: OWNER/bruit
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: part-*
+          path: parts
+          merge-multiple: true
+      - run: bruit hunt merge parts/*.json --findings new-findings --junit hunt.xml
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: findings
+          path: |
+            new-findings
+            hunt.xml
+          overwrite: true
