@@ -15,6 +15,7 @@ from browser import console_errors, frame, open_browser, open_report
 
 BRUIT = os.path.abspath(sys.argv.pop(1))
 FAILING = Path(__file__).resolve().parents[1] / "virtual_time/nodes/failing.py"
+COPYING = FAILING.with_name("copying.py")
 HOSTILE = "</script><img src=x onerror=window.broken=1><script>window.broken=1</script><!-- @DATA@ & <u>"
 
 
@@ -77,6 +78,30 @@ class FailureTest(unittest.TestCase):
         self.assertIn("KeyError: 'the second failure'", [text for _, _, text in self.rows("line")])
         self.assertIs(self.value("bruit.data.failure.to === bruit.failure.inView().find((each) => each.node === 0).to"),
                       True)
+        traceback = self.driver.find_element(By.CSS_SELECTOR, "#reasons li code")
+        self.assertIn("Traceback", traceback.text)
+        self.assertIn("monospace", traceback.value_of_css_property("font-family"))
+
+    def test_late_and_repeated_arrivals_and_cut_links_are_drawn_and_echoes_are_hidden(self):
+        schedule = self.folder / "schedule.txt"
+        schedule.write_text("\n".join([
+            "scenario 4", "0s hold n0 -> n1 message 1", "0s double n0 -> n2 message 1 after 500ms",
+            "50ms cut n2 -> n0", "700ms release n0 -> n1 message 1",
+            "100ms client n0 write 0 1", "200ms client n0 write 0 2", "1s client n1 read 0", ""]))
+        self.bruit("test", "--virtual-time", "-w", "lin-kv", "--node-count", 3, "--concurrency", 6, "--time-limit", 2,
+                   "--network", "ideal", "--seed", 1, "--schedule", schedule, "--bin", sys.executable, "--", COPYING)
+        labels = self.value("bruit.spaceTime.stats.labels")
+        for label in ("copy late, out of order, arrives at 0.700 s", "copy duplicated, arrives at 0.600 s",
+                      "cut n2 → n0"):
+            self.assertIn(label, labels)
+        self.assertEqual(self.value("bruit.cuts.inView()"), ["n2 → n0"])
+        self.assertEqual([row[:2] for row in self.rows("delivery")],
+                         [["0.600 s", "n2 ← n0, duplicated"], ["0.700 s", "n1 ← n0, late, out of order"]])
+
+        self.assertEqual({text for _, _, text in self.rows("line")}, {"stores 1", "stores 2"})
+        self.assertRegex(self.driver.find_element(By.ID, "events").text, r"\d+ log lines that only echo a message")
+        self.driver.find_element(By.ID, "show-echoes").click()
+        self.assertTrue(any(text.startswith("Received {") for _, _, text in self.rows("line")))
 
     def test_the_finding_of_a_raft_hides_its_heartbeats_and_has_its_command(self):
         said = self.bruit("hunt", "--virtual-time", "-w", "lin-kv", "--seed", 1, "--for", "5min", "--shrink-for", "3s",

@@ -39,6 +39,19 @@ struct Explain : testing::Test {
 
 std::unique_ptr<BruitCommand> Explain::run_;
 
+TEST_F(Explain, ListsTheMessagesOfSomeNodesInAnInterval) {
+  const Finished part = explain({"--node", "n1,n2", "--from", "2s", "--to", "2999"}, store());
+  EXPECT_EQ(part.code, 0) << part.err;
+  EXPECT_THAT(part.out, AllOf(HasSubstr("client -> n1"), HasSubstr("client -> n2")));
+  EXPECT_THAT(part.out, testing::Not(HasSubstr("client -> n0")));
+  EXPECT_THAT(part.out, testing::Not(testing::ContainsRegex(" [13][0-9]{3} ms  client")));
+
+  const Finished unknown = explain({"--node", "n9"}, store());
+  EXPECT_EQ(unknown.code, bad_arguments);
+  EXPECT_THAT(unknown.err, HasSubstr("the run has no node n9; its nodes are n0, n1"));
+  EXPECT_EQ(explain({"--from", "2s", "--to", "3"}, store()).code, bad_arguments);
+}
+
 TEST_F(Explain, TellsOfTheWorstValuesWithoutAnArgument) {
   const Finished finished = explain({"latest"}, store());
   EXPECT_EQ(finished.code, 0) << finished.err;

@@ -21,6 +21,7 @@
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/examined_run.h"
+#include "bruit/cli/stored/listing_flags.h"
 #include "bruit/cli/stored/run_folder.h"
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/basics/phrases.h"
@@ -56,7 +57,7 @@ struct ExplainCommand {
   RunArgument run;
   std::string value;
   bool as_json = false;
-  bool lists_all_messages = false;
+  ListingFlags listing;
 
   ExaminedRun read(const fs::path& folder, const report::Bounds& bounds) const {
     // What is wrong with the files is for who gave them to mend.
@@ -146,11 +147,12 @@ struct ExplainCommand {
   }
 
   // The record that follows values has no bodies, so a failed run is read again.
-  static std::string interval_text(const ExaminedRun& examined) {
+  std::string interval_text(const ExaminedRun& examined) const {
     if (!examined.record.has_trace || !report::find_failure(examined.record)) return {};
     const report::RunRecord record = report::read_run(examined.record.folder);
-    return fmt::format("{}\n(--all-messages lists the whole run.)\n\n{}",
-                       report::title_of_story(record), report::story_of(record, interval_lines));
+    return fmt::format(
+        "{}\n(--all-messages lists the whole run, and --node, --from and --to a part of it.)\n\n{}",
+        report::title_of_story(record), report::story_of(record, interval_lines, listing.echoes()));
   }
 
   static void note_missing_events(const report::RunRecord& record) {
@@ -169,13 +171,19 @@ struct ExplainCommand {
     }
   }
 
-  static int list_all_messages(const report::RunRecord& record) {
+  int list_messages(const fs::path& folder) const {
+    report::RunRecord record = read(folder, report::Bounds{}).record;
     if (!record.has_trace) {
-      throw CLI::ValidationError("--all-messages",
+      throw CLI::ValidationError(listing.given_flag(),
                                  "the run has no trace, so its messages are unknown");
     }
+    if (const auto bounds = listing.bounds_for_interval(record))
+      record = read(folder, *bounds).record;
+    const std::string list =
+        report::whole_story_of(record, listing.selection(record), listing.echoes());
     note_missing_events(record);
-    fmt::print("{}", report::whole_story_of(record));
+    if (list.empty()) workbench::say("note: the selected part of the run has no events\n");
+    fmt::print("{}", list);
     return exit_valid;
   }
 
@@ -227,7 +235,7 @@ struct ExplainCommand {
       value = std::exchange(run.run, RunArgument().run);
     }
     const fs::path folder = run.folder();
-    if (lists_all_messages) return list_all_messages(read(folder, report::Bounds{}).record);
+    if (!listing.given_flag().empty()) return list_messages(folder);
     const ExaminedRun examined = read(folder, explain_bounds);
     const report::RunRecord& record = examined.record;
     const auto values = broadcast_values(record);
@@ -306,11 +314,9 @@ void add_explain_command(CLI::App& app, int& exit_code) {
                    "Explain this broadcast value. Default: the three worst values")
       ->type_name("VALUE");
   command->add_flag("--json", state->as_json, "Print JSON, with times in milliseconds");
-  command
-      ->add_flag("--all-messages", state->lists_all_messages,
-                 "List all messages, faults and log lines of the run instead of explaining it")
-      ->excludes("--json")
-      ->excludes("value");
+  for (CLI::Option* option : state->listing.add_to(*command)) {
+    option->excludes("--json")->excludes("value");
+  }
   command->footer(
       "For workloads other than broadcast, it explains the run as a whole.\n"
       "It gives the reasons of `bruit check` for a history, for a run of Jepsen or Maelstrom, and "

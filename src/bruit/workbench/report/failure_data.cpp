@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/failure.h"
 
 namespace bruit::workbench::report {
@@ -61,6 +62,7 @@ void write_failure_data(JsonObject& page, const RunRecord& record) {
   log.column("node", record.log, [&](const LogLine& line) { return lanes.of(line.node); });
   log.column("server", record.log,
              [](const LogLine& line) { return line.source == LogSource::server; });
+  log.column("echo", find_echoes(record), [](bool is_echo) { return is_echo; });
   log.column("omitted", record.log, [](const LogLine& line) { return line.omitted_before; });
   log.texts("text", record.log, [](const LogLine& line) -> const auto& { return line.text; });
 }

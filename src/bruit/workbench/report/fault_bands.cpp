@@ -16,22 +16,6 @@ namespace {
 
 std::string_view first_word(std::string_view line) { return line.substr(0, line.find(' ')); }
 
-// That of the run. One that no fault can set if the record does not know.
-LatencyModel usual_latency(const RunRecord& record) {
-  LatencyModel model{.mean = Duration::min()};
-  const auto* const latency = record.options.if_contains("latency_ms");
-  const auto* const distribution = record.options.if_contains("latency_distribution");
-  if (latency == nullptr || !latency->is_number() || distribution == nullptr ||
-      !distribution->is_string()) {
-    return model;
-  }
-  if (const auto known = parse_latency_distribution(std::string_view(distribution->get_string()))) {
-    const std::chrono::duration<double, std::milli> mean(latency->to_number<double>());
-    model = {*known, std::chrono::round<Duration>(mean)};
-  }
-  return model;
-}
-
 // A record need not know the names of its nodes: any word may be one.
 std::vector<std::string> words_of(std::span<const std::string_view> lines) {
   std::unordered_set<std::string_view> words;
@@ -106,6 +90,32 @@ class NemesisBands {
 };
 
 }  // namespace
+
+LatencyModel usual_latency(const RunRecord& record) {
+  LatencyModel model{.mean = Duration::min()};
+  const auto* const latency = record.options.if_contains("latency_ms");
+  const auto* const distribution = record.options.if_contains("latency_distribution");
+  if (latency == nullptr || !latency->is_number() || distribution == nullptr ||
+      !distribution->is_string()) {
+    return model;
+  }
+  if (const auto known = parse_latency_distribution(std::string_view(distribution->get_string()))) {
+    const std::chrono::duration<double, std::milli> mean(latency->to_number<double>());
+    model = {*known, std::chrono::round<Duration>(mean)};
+  }
+  return model;
+}
+
+std::vector<std::optional<Fault>> faults_of_nodes(const RunRecord& record) {
+  std::vector<std::string_view> lines;
+  lines.reserve(record.faults.size());
+  for (const Note& note : record.faults) lines.push_back(note.text);
+  auto faults = parse_faults(lines, record.nodes);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (record.faults[i].is_of_jepsen) faults[i].reset();
+  }
+  return faults;
+}
 
 std::vector<FaultBand> fault_bands(const RunRecord& record) {
   std::vector<std::string_view> lines;

@@ -26,4 +26,13 @@ struct FaultBand {
 // Jepsen's. Faults that it does not know last until the end.
 std::vector<FaultBand> fault_bands(const RunRecord& record);
 
+// For each line of RunRecord::faults its fault, or nothing if a schedule cannot have that line.
+// Nodes are positions in RunRecord::nodes. The services of a link follow all of those, in the order
+// of ServiceName.
+std::vector<std::optional<Fault>> faults_of_nodes(const RunRecord& record);
+
+// The latency of the run's options. If the record lacks it, its mean is Duration::min(), which no
+// fault can set.
+LatencyModel usual_latency(const RunRecord& record);
+
 }  // namespace bruit::workbench::report

@@ -11,6 +11,8 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/report/failure.h"
+#include "bruit/workbench/report/story.h"
+#include "bruit/workbench/report/suspect_deliveries.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -18,7 +20,7 @@ namespace {
 struct Event {
   Duration at{};
   std::string text;
-  bool is_named = false;  // by the verdict
+  bool is_named = false;  // by the verdict, or as a suspect; it is then always shown
 };
 
 auto whole_milliseconds(Duration time) {
@@ -107,6 +109,23 @@ void add_operations(const RunRecord& record, std::span<const NamedOperation> nam
   }
 }
 
+// Adds the suspect deliveries, and returns the line that counts the other irregular ones.
+std::string add_deliveries(const RunRecord& record, Duration until, std::size_t count,
+                           std::vector<Event>& events) {
+  const std::vector<std::size_t> suspects = suspect_deliveries(record, count);
+  for (const std::size_t position : suspects) {
+    const IrregularDelivery& delivery = record.irregular_deliveries[position];
+    events.push_back({delivery.at, delivery_text(record, delivery), true});
+  }
+  const auto is_in_time = [&](const IrregularDelivery& delivery) { return delivery.at <= until; };
+  const auto all = std::ranges::count_if(record.irregular_deliveries, is_in_time);
+  if (all <= std::ssize(suspects)) return {};
+  return fmt::format(
+      "{:>12}This omits {} of {} late, reordered or repeated arrivals. `bruit explain "
+      "--all-messages` marks all.\n",
+      "", all - std::ssize(suspects), all);
+}
+
 // The end of the `count` events that lead up to the time `to`.
 std::size_t end_of_window(const std::vector<Event>& events, Duration to, std::size_t count) {
   const auto after = std::ranges::upper_bound(events, to, {}, &Event::at);
@@ -138,6 +157,8 @@ std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t
   // In a cluster that stays down, the nodes that keep sending are candidates.
   const std::optional<Duration> heal = failed_heal(record);
   add_leaders(record, time_scale, heal ? last_success(record.history) : Duration::max(), events);
+  const std::string note_on_deliveries =
+      add_deliveries(record, failure ? failure->to : Duration::max(), lines_max / 6, events);
   add_operations(record, failure ? failure->operations : std::span<const NamedOperation>(), events);
   if (failure) {
     for (const auto& moment : failure->moments) {
@@ -166,7 +187,7 @@ std::string outline_of(const RunRecord& record, Duration time_scale, std::size_t
     outline += fmt::format("{:>10}  {}\n", time, event.text);
   }
   end_gap();
-  return outline;
+  return outline + note_on_deliveries;
 }
 
 }  // namespace bruit::workbench::report

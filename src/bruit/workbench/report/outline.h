@@ -13,7 +13,9 @@
 namespace bruit::workbench::report {
 
 // The faults, the operations and the leaders: the `lines_max` events that lead up to the failure,
-// and what the verdict names, which is marked with ">>".
+// and what the verdict names, which is marked with ">>". Up to `lines_max` / 6 messages that
+// arrived late, out of order or twice are added at their arrival, and a last line counts the
+// others.
 //
 // No message is interpreted. The heartbeat is the type that is most often sent to several nodes at
 // once. If the nodes take turns at sending it, a node leads while it does so with no pause of

@@ -15,6 +15,7 @@
 #include "bruit/workbench/report/failure_data.h"
 #include "bruit/workbench/report/fault_bands.h"
 #include "bruit/workbench/report/json_object.h"
+#include "bruit/workbench/report/network_data.h"
 #include "bruit/workbench/report/server_data.h"
 
 namespace bruit::workbench::report {
@@ -139,7 +140,6 @@ void write_messages(JsonObject& page, const RunRecord& record) {
   columns.column("to", record.messages, [&](const Message& m) { return end_of(m.to); });
   columns.column("type", record.messages, [](const Message& message) { return message.type; });
   columns.column("fate", record.messages, [](const Message& message) { return int(message.fate); });
-  columns.column("duplicated", record.messages, [](const Message& m) { return m.is_duplicated; });
   columns.column("heartbeat", record.messages, [](const Message& m) { return m.is_heartbeat; });
 }
 
@@ -351,6 +351,7 @@ std::string report_data(const RunRecord& record, const Judgement& diagnosis) {
     write_messages(page, record);
     write_values(page, record, operation_of_position);
     write_notes(page, record);
+    write_network_data(page, record);
     write_server_data(page, record);
     write_failure_data(page, record);
   }

@@ -20,6 +20,7 @@
 #include "bruit/workbench/report/body_values.h"
 #include "bruit/workbench/report/failure.h"
 #include "bruit/workbench/report/heartbeats.h"
+#include "bruit/workbench/report/irregular_deliveries.h"
 #include "bruit/workbench/report/known_values.h"
 #include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
@@ -90,6 +91,7 @@ class Recorder {
       message.sent -= zero();
       message.ended -= zero();
     }
+    for (auto& delivery : record_.irregular_deliveries) delivery.at -= zero();
     for (auto& arrival : record_.arrivals) arrival.at -= zero();
     for (auto& fault : record_.faults) fault.at -= zero();
     if (record_.faults_over) *record_.faults_over -= zero();
@@ -151,12 +153,29 @@ class Recorder {
     if (found == under_way_.end()) return;
     Message& message = record_.messages[found->second];
     message.is_duplicated = message.fate == Message::Fate::received;
+    note_order_and_copies(found->second);
     if (message.is_duplicated) return;
     end_message(found->second, Message::Fate::received);
     if (message.to == a_client) return;
     for (const ElementId element : record_.carried_by(found->second)) {
       arrive(element, message.to, found->second, Arrival::Source::message);
     }
+  }
+
+  void note_order_and_copies(std::uint32_t index) {
+    const Message& message = record_.messages[index];
+    IrregularDelivery delivery{.message = index,
+                               .at = now_,
+                               .last_sent = static_cast<std::uint32_t>(record_.messages.size()) - 1,
+                               .is_copy = message.is_duplicated};
+    // The record does not tell clients apart, so their messages have no order.
+    if (message.between_nodes()) {
+      std::uint32_t& newest = newest_arrived_[std::uint64_t{message.from} << 32U | message.to];
+      if (newest > index) delivery.overtaken_by = newest;
+      newest = std::max(newest, index);
+    }
+    if (delivery.is_copy || delivery.is_overtaken())
+      record_.irregular_deliveries.push_back(delivery);
   }
 
   void on(trace::Lost& lost) {
@@ -309,6 +328,8 @@ class Recorder {
   std::unordered_map<std::int64_t, ElementList> last_reads_;  // by process
   std::unordered_map<std::string, std::uint32_t> type_numbers_;
   std::unordered_map<std::uint64_t, std::uint32_t> under_way_;  // by id: positions in messages
+  // By sender and receiver: the highest position in messages that has arrived.
+  std::unordered_map<std::uint64_t, std::uint32_t> newest_arrived_;
   std::vector<const json::value*> found_;
   // By element and node: the message, or nothing as long as the node does not have it.
   std::vector<std::vector<std::optional<std::uint32_t>>> shown_;
@@ -442,6 +463,7 @@ void read_trace(std::istream& in, std::string_view file, const Bounds& bounds, R
   Recorder recorder(bounds, record);
   while (auto event = reader.next()) recorder.take(std::move(*event));
   recorder.finish();
+  find_late_deliveries(record);
   mark_heartbeats(record);
   record.has_trace = true;
   record.complete = reader.complete();

@@ -56,6 +56,20 @@ struct Message {
   bool between_nodes() const { return from != a_client && to != a_client; }
 };
 
+// A message that reached its receiver late, after a newer one on its link, or for a second time.
+struct IrregularDelivery {
+  std::uint32_t message = 0;  // This and the other numbers are positions in RunRecord::messages.
+  Duration at{};
+  std::uint32_t last_sent = 0;  // before the arrival; orders events of the same time
+  // The newest message on the link that had arrived before, if it is newer than this one.
+  std::uint32_t overtaken_by = no_message;
+  bool is_copy = false;
+  bool is_late = false;    // never set for a copy
+  bool met_pause = false;  // `at` is then the end of the receiver's pause
+
+  bool is_overtaken() const { return overtaken_by != no_message; }
+};
+
 struct MessageType {
   std::string name;  // of the body; "?" if it has none
   std::uint64_t between_nodes = 0;
@@ -106,6 +120,8 @@ struct RunRecord {
   std::uint64_t left_out = 0;     // events beyond the limit of the trace
   std::vector<Message> messages;  // in the order of sending
   std::size_t messages_before_load = 0;
+  // Ascending by message, and for each message by time.
+  std::vector<IrregularDelivery> irregular_deliveries;
   std::vector<MessageType> types;
   // Of messages[i], on one line: bodies[body_ends[i - 1], body_ends[i]), a line break at its end.
   std::string bodies;

@@ -8,6 +8,8 @@
 #include <chrono>
 #include <cstddef>
 #include <limits>
+#include <map>
+#include <set>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -17,9 +19,13 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/explanation.h"
 #include "bruit/workbench/report/failure.h"
+#include "bruit/workbench/report/fault_bands.h"
+#include "bruit/workbench/report/irregular_deliveries.h"
 #include "bruit/workbench/report/stale_replies.h"
+#include "bruit/workbench/report/suspect_deliveries.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -36,8 +42,13 @@ struct Line {
   bool is_routine = false;  // a message between nodes that arrived
   bool is_heartbeat = false;
   bool is_log = false;
+  bool is_echo = false;
+  bool is_delivery = false;  // an irregular one, at the time of the arrival
+  bool is_suspect = false;   // a delivery that suspect_deliveries() has chosen
   bool is_marked = false;   // the verdict names it, so it is always shown
   std::uint64_t order = 0;  // among the lines of the same microsecond
+  std::uint32_t node = a_client;  // at which it happens
+  std::uint32_t peer = a_client;  // the other end of a message
 };
 
 std::string_view end_name(const RunRecord& record, std::uint32_t end) {
@@ -65,32 +76,51 @@ std::string in_words(std::string_view type, std::string_view body) {
   return std::string(type) + shortened(fields_in_words(body));
 }
 
-std::string_view fate_of(const Message& message) {
-  switch (message.fate) {
-    case Message::Fate::received:
-      return message.is_duplicated ? "DUPLICATED" : "";
-    case Message::Fate::lost:
-      return "LOST";
-    case Message::Fate::under_way:
-      return "in flight at the end";
+// A failed run also has the arrival of each message that did not take the run's --latency.
+std::string fate_of(const RunRecord& record, std::size_t index, bool has_failed) {
+  const Message& message = record.messages[index];
+  if (message.fate == Message::Fate::lost) return "LOST";
+  if (message.fate == Message::Fate::under_way) return "in flight at the end";
+  std::string arrivals = describe_arrivals(record, index);
+  if (arrivals.empty() && has_failed && has_other_latency(record, message)) {
+    arrivals = "arrives at " + listed_time(message.ended);
   }
-  return "";
+  if (!is_stale_reply(record, index)) return arrivals;
+  return arrivals.empty() ? "STALE" : "STALE, " + arrivals;
 }
 
-Line line_of(const RunRecord& record, std::size_t index) {
+std::string message_text(const RunRecord& record, std::size_t index, std::string_view route,
+                         std::string_view fate) {
+  const std::string said =
+      in_words(record.types[record.messages[index].type].name, record.body_of(index));
+  return fate.empty() ? fmt::format("{:<14}  {}", route, said)
+                      : fmt::format("{:<14}  {:<40}  {}", route, said, fate);
+}
+
+Line line_of(const RunRecord& record, std::size_t index, bool has_failed) {
   const Message& message = record.messages[index];
-  const bool is_stale = message.fate == Message::Fate::received && is_stale_reply(record, index);
-  const std::string_view fate = is_stale ? "STALE" : fate_of(message);
-  const std::string said = in_words(record.types[message.type].name, record.body_of(index));
-  std::string text =
+  const std::string fate = fate_of(record, index, has_failed);
+  const std::string route =
       fmt::format("{} -> {}", end_name(record, message.from), end_name(record, message.to));
-  text = fate.empty() ? fmt::format("{:<14}  {}", text, said)
-                      : fmt::format("{:<14}  {:<40}  {}", text, said, fate);
   return {.at = message.sent,
-          .text = std::move(text),
+          .text = message_text(record, index, route, fate),
           .is_routine = message.between_nodes() && fate.empty(),
           .is_heartbeat = message.is_heartbeat,
-          .order = 2 * message.id + 2};
+          .order = 2 * message.id + 2,
+          .node = message.from,
+          .peer = message.to};
+}
+
+// It has the order of the last message before it. The sort is stable, so it follows that message.
+Line line_of(const RunRecord& record, const IrregularDelivery& delivery) {
+  const Message& message = record.messages[delivery.message];
+  return {.at = delivery.at,
+          .text = delivery_text(record, delivery),
+          .is_heartbeat = message.is_heartbeat,
+          .is_delivery = true,
+          .order = 2 * record.messages[delivery.last_sent].id + 2,
+          .node = message.to,
+          .peer = message.from};
 }
 
 // What starts the nodes up, at first or again, says nothing about a mistake.
@@ -155,9 +185,16 @@ std::vector<bool> choose_without_routine(const std::vector<Line>& lines, std::si
   return told;
 }
 
+// Whether the line at this position is a log line with which a node reacts to the line before it.
+bool is_reaction(const std::vector<Line>& lines, std::size_t i) {
+  return i > 0 && i < lines.size() && lines[i].is_log && lines[i - 1].is_delivery &&
+         lines[i].node == lines[i - 1].node && lines[i].at - lines[i - 1].at <= reaction_time;
+}
+
 // Which lines are told around a failure: the marked ones, and then those that most closely precede
 // one of them. Faults are preferred, since their effects last. So are the lines of a log that has
-// fewer lines than there are messages, since each of them then summarises several.
+// fewer lines than there are messages, since each of them then summarises several. The suspect
+// deliveries are told wherever they are, and a delivery is told with the reaction to it.
 std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most,
                                 const Failure& failure) {
   std::vector<bool> told(lines.size());
@@ -169,6 +206,7 @@ std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most
   for (std::size_t i = lines.size(); i-- > 0;) {
     const Line& line = lines[i];
     told[i] = line.is_marked || (line.is_fault && line.at <= failure.to && ++faults <= most / 8);
+    if (line.is_suspect || (is_reaction(lines, i) && lines[i - 1].is_suspect)) told[i] = true;
     distance = line.is_marked ? 0 : distance + 1;
     if (!told[i] && failure.from <= line.at && line.at <= failure.to) {
       candidates.emplace_back(line.is_log ? distance / weight_of_log : distance, i);
@@ -176,54 +214,128 @@ std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most
   }
   std::ranges::sort(candidates);
   for (const auto& [ignored, position] : candidates) {
-    told[position] = true;
+    if (told[position]) continue;
+    const std::size_t first =
+        is_reaction(lines, position) && !told[position - 1] ? position - 1 : position;
+    told[first] = told[position] = true;
     if (line_count(told) <= most) continue;
-    told[position] = false;
+    told[first] = told[position] = false;
     break;
   }
   return told;
 }
 
-void add_marked_lines(const Failure& failure, std::vector<Line>& lines) {
+// The positions of nodes by their names.
+class NodePositions {
+ public:
+  explicit NodePositions(const RunRecord& record) {
+    for (std::uint32_t i = 0; i < record.nodes.size(); ++i) positions_.emplace(record.nodes[i], i);
+  }
+  std::uint32_t of(std::string_view name) const {
+    const auto found = positions_.find(name);
+    return found == positions_.end() ? a_client : found->second;
+  }
+
+ private:
+  std::map<std::string_view, std::uint32_t> positions_;
+};
+
+void add_marked_lines(const RunRecord& record, const Failure& failure, std::vector<Line>& lines) {
+  const NodePositions positions(record);
   for (const NamedOperation& operation : failure.operations) {
     lines.push_back({.at = operation.end(),
                      .text = marked_text(operation),
                      .is_marked = true,
-                     .order = after_messages});
+                     .order = after_messages,
+                     .node = positions.of(operation.node)});
   }
   for (const Failure::Moment& moment : failure.moments) {
-    lines.push_back(
-        {.at = moment.at, .text = ">> " + moment.text, .is_marked = true, .order = after_messages});
+    lines.push_back({.at = moment.at,
+                     .text = ">> " + moment.text,
+                     .is_marked = true,
+                     .order = after_messages,
+                     .node = positions.of(moment.node)});
   }
 }
 
+void add_log_lines(const RunRecord& record, std::vector<Line>& lines) {
+  const NodePositions positions(record);
+  const std::vector<bool> is_echo = find_echoes(record);
+  for (std::size_t i = 0; i < record.log.size(); ++i) {
+    const LogLine& line = record.log[i];
+    if (line.node.empty()) continue;
+    const char* const source = line.source == LogSource::server ? "server" : "log";
+    lines.push_back({.at = line.at,
+                     .text = fmt::format("{:<14}  {}", fmt::format("{} {}:", line.node, source),
+                                         shortened(excerpt(line.text))),
+                     .is_log = true,
+                     .is_echo = is_echo[i],
+                     .order = 2 * line.next_message + 1,
+                     .node = positions.of(line.node)});
+  }
+}
+
+// `suspects` are ascending positions in RunRecord::irregular_deliveries.
 std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure,
-                           bool with_logs) {
+                           bool with_logs, std::span<const std::size_t> suspects = {}) {
   std::vector<Line> lines;
   // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
     lines.push_back({.at = fault.at, .text = fault.text, .is_fault = true});
   }
   const bool has_load = !record.history.ops.empty();  // or else the start-up has failed
+  const auto is_listed = [&](std::size_t i) {
+    return !is_start_up(record, i) || (failure && !has_load);
+  };
   for (std::size_t i = 0; i < record.messages.size(); ++i) {
-    if (!is_start_up(record, i) || (failure && !has_load)) lines.push_back(line_of(record, i));
+    if (is_listed(i)) lines.push_back(line_of(record, i, failure.has_value()));
   }
-  if (with_logs) {
-    for (const LogLine& line : record.log) {
-      if (line.node.empty()) continue;
-      const char* const source = line.source == LogSource::server ? "server" : "log";
-      lines.push_back({.at = line.at,
-                       .text = fmt::format("{:<14}  {}", fmt::format("{} {}:", line.node, source),
-                                           shortened(excerpt(line.text))),
-                       .is_log = true,
-                       .order = 2 * line.next_message + 1});
-    }
+  for (std::size_t i = 0; i < record.irregular_deliveries.size(); ++i) {
+    const IrregularDelivery& delivery = record.irregular_deliveries[i];
+    // Random latencies reorder many messages, which in a valid run are not worth a second line.
+    const bool is_notable = failure || delivery.is_late || delivery.is_copy;
+    if (!is_notable || !is_listed(delivery.message)) continue;
+    lines.push_back(line_of(record, delivery));
+    lines.back().is_suspect = std::ranges::binary_search(suspects, i);
   }
-  if (failure) add_marked_lines(*failure, lines);
+  if (with_logs) add_log_lines(record, lines);
+  if (failure) add_marked_lines(record, *failure, lines);
   sort_by(lines, [](const Line& line) {
     return std::pair(std::chrono::floor<std::chrono::microseconds>(line.at), line.order);
   });
   return lines;
+}
+
+// Removes the echoes unless they are wanted, and returns the line that counts them.
+std::string hide_echoes(std::vector<Line>& lines, Echoes echoes) {
+  if (echoes == Echoes::shown) return {};
+  const std::size_t count = std::erase_if(lines, [](const Line& line) { return line.is_echo; });
+  if (count == 0) return {};
+  return fmt::format("{:>10}  {} hidden. `bruit explain --echoes` shows {}.\n", "",
+                     count == 1 ? "1 log line that only echoes a message is"
+                                : fmt::format("{} log lines that only echo a message are", count),
+                     count == 1 ? "it" : "them");
+}
+
+// Faults concern all nodes, and are selected while they are in force.
+void keep_selected(const RunRecord& record, const Selection& selection, std::vector<Line>& lines) {
+  const Duration from = selection.from.value_or(Duration::min());
+  std::set<std::pair<Duration, std::string>> in_force;
+  for (const FaultBand& band : fault_bands(record)) {
+    if (!band.to || *band.to >= from) in_force.emplace(band.from, band.text);
+  }
+  const auto is_selected = [&](std::uint32_t node) {
+    return selection.nodes.empty() || std::ranges::count(selection.nodes, node) > 0;
+  };
+  std::erase_if(lines, [&](const Line& line) {
+    // The list shows what happened before the load as "start", which counts as time 0.
+    const Duration at =
+        std::chrono::floor<std::chrono::milliseconds>(std::max(line.at, Duration()));
+    if (selection.to && at > *selection.to) return true;
+    const bool is_early = std::max(line.at, Duration()) < from;
+    if (line.is_fault) return is_early && !in_force.contains({line.at, line.text});
+    return is_early || !(is_selected(line.node) || is_selected(line.peer));
+  });
 }
 
 std::string with_time(const Line& line) {
@@ -301,6 +413,13 @@ std::string marked_text(const NamedOperation& operation) {
                      std::chrono::floor<std::chrono::milliseconds>(operation.invoked).count());
 }
 
+std::string delivery_text(const RunRecord& record, const IrregularDelivery& delivery) {
+  const Message& message = record.messages[delivery.message];
+  const std::string route =
+      fmt::format("{} <- {}", end_name(record, message.to), end_name(record, message.from));
+  return message_text(record, delivery.message, route, describe_delivery(record, delivery));
+}
+
 std::string title_of_story(const RunRecord& record) {
   const std::optional<Failure> failure = find_failure(record);
   if (!failure) return "Messages of one failing run:";
@@ -309,9 +428,13 @@ std::string title_of_story(const RunRecord& record) {
                      std::max<std::int64_t>(0, end));
 }
 
-std::string story_of(const RunRecord& record, std::size_t lines_most) {
+std::string story_of(const RunRecord& record, std::size_t lines_most, Echoes echoes) {
   const std::optional<Failure> failure = find_failure(record);
-  std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value());
+  // Each suspect may take three lines: a gap, the delivery and the reaction.
+  std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value(),
+                                     suspect_deliveries(record, lines_most / 8));
+  const std::string note_on_echoes = hide_echoes(lines, echoes);
+  if (!note_on_echoes.empty()) --lines_most;
   const bool hides_heartbeats =
       failure && lines.size() > lines_most &&
       std::erase_if(lines, [](const Line& line) { return line.is_heartbeat; }) > 0;
@@ -340,15 +463,16 @@ std::string story_of(const RunRecord& record, std::size_t lines_most) {
     story += fmt::format(
         "{:>10}  Heartbeats, which repeat their link's last message, are hidden.\n", "");
   }
-  return story;
+  return story + note_on_echoes;
 }
 
-std::string whole_story_of(const RunRecord& record) {
+std::string whole_story_of(const RunRecord& record, const Selection& selection, Echoes echoes) {
+  std::vector<Line> lines = lines_of(record, find_failure(record), /*with_logs=*/true);
+  keep_selected(record, selection, lines);
+  const std::string note_on_echoes = hide_echoes(lines, echoes);
   std::string story;
-  for (const Line& line : lines_of(record, find_failure(record), /*with_logs=*/true)) {
-    story += with_time(line);
-  }
-  return story;
+  for (const Line& line : lines) story += with_time(line);
+  return story + note_on_echoes;
 }
 
 std::string loss_in_words(const RunRecord& record) {

@@ -15,7 +15,7 @@ bruit.countBefore = (list, isBefore) => {
 };
 
 bruit.axes = (() => {
-  const { data, format, countBefore } = bruit;
+  const { data, format, countBefore, deliveries } = bruit;
   const { messages } = data;
 
   const roundPositions = (from, to, step) => {
@@ -24,8 +24,9 @@ bruit.axes = (() => {
     return positions;
   };
 
-  // `sent` and `ended` are positions by message. `first` and `last` give the range of positions that
-  // a time has, and `time` is their inverse. No zoom goes below `least`.
+  // `sent` and `ended` are positions by message, and `delivered` by irregular delivery. `first` and
+  // `last` give the range of positions that a time has, and `time` is their inverse. No zoom goes below
+  // `least`.
   const complete = (axis) => ({
     ...axis,
     longest: axis.sent.reduce((most, sent, i) => Math.max(most, axis.ended[i] - sent), 0),
@@ -39,6 +40,7 @@ bruit.axes = (() => {
     least: 50,
     sent: messages.sent,
     ended: messages.sent.map((sent, i) => sent + messages.took[i]),
+    delivered: deliveries.all.map(({ at }) => at),
     first: (time) => time,
     last: (time) => time,
     time: (position) => position,
@@ -51,21 +53,27 @@ bruit.axes = (() => {
 
   // Hidden heartbeats take no room.
   const byEvents = (hidesHeartbeats) => {
-    const endTime = (i) => messages.sent[i] + messages.took[i];
-    const lastSentBeforeEnd = (i) => i + messages.sentMeanwhile[i];
-    const ends = Array.from(messages.sent.keys())
+    // Copies and deliveries after a pause are further ends, which are numbered after the messages.
+    const further = deliveries.all.filter(({ isCopy, metPause }) => isCopy || metPause);
+    const furtherEnd = (i) => further[i - messages.count];
+    const lastSentBefore = ({ at, lastSent }) => Math.max(lastSent, countBefore(messages.sent, (sent) => sent < at) - 1);
+    const endTime = (i) => (i < messages.count ? messages.sent[i] + messages.took[i] : furtherEnd(i).at);
+    const lastSentBeforeEnd = (i) => (i < messages.count ? i + messages.sentMeanwhile[i] : lastSentBefore(furtherEnd(i)));
+    const ends = Array.from({ length: messages.count + further.length }, (_, i) => i)
       .sort((a, b) => lastSentBeforeEnd(a) - lastSentBeforeEnd(b) || endTime(a) - endTime(b) || a - b);
     const sent = new Float64Array(messages.count);
-    const ended = new Float64Array(messages.count);
+    const ended = new Float64Array(ends.length);
     const times = [];
     const rank = (i, time) => {
-      if (!hidesHeartbeats || !messages.heartbeat[i]) times.push(Math.max(time, times.at(-1) ?? time));
+      if (!hidesHeartbeats || !messages.heartbeat[i < messages.count ? i : furtherEnd(i).message]) times.push(Math.max(time, times.at(-1) ?? time));
       return times.length - 1;
     };
     for (let i = 0, next = 0; i < messages.count; ++i) {
       sent[i] = rank(i, messages.sent[i]);
       for (; next < ends.length && lastSentBeforeEnd(ends[next]) === i; ++next) ended[ends[next]] = rank(ends[next], endTime(ends[next]));
     }
+    const delivered = deliveries.all.map(({ message }) => ended[message]);
+    further.forEach(({ index }, i) => { delivered[index] = ended[messages.count + i]; });
     const time = (position) => times[Math.max(0, Math.min(times.length - 1, Math.round(position)))];
     return complete({
       name: 'events',
@@ -74,6 +82,7 @@ bruit.axes = (() => {
       least: 6,
       sent,
       ended,
+      delivered,
       first: (at) => countBefore(times, (other) => other < at) - 0.25,
       last: (at) => countBefore(times, (other) => other <= at) - 0.75,
       time,

@@ -26,7 +26,6 @@ bruit.data = (() => {
     to: Int32Array.from(m.to),
     type: Int32Array.from(m.type),
     fate: Uint8Array.from(m.fate),  // 0 under way, 1 received, 2 lost
-    duplicated: Uint8Array.from(m.duplicated),
     heartbeat: Uint8Array.from(m.heartbeat),
   };
 
@@ -104,7 +103,7 @@ bruit.data = (() => {
   if (messages.count > 0) end = Math.max(end, messages.sent[messages.count - 1]);
 
   const log = { ...raw.log, count: raw.log.text.length, at: summed(raw.log.at), next: summed(raw.log.next) };
-  end = Math.max(end, raw.failure?.to ?? 0);
+  end = raw.irregular.at.reduce((latest, at) => Math.max(latest, at), Math.max(end, raw.failure?.to ?? 0));
 
   // For how many whole seconds all messages are known: a trace that reached its limit has no more.
   const seconds = Math.max(raw.between_nodes_by_second.length, raw.with_clients_by_second.length, 1);

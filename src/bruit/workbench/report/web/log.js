@@ -3,7 +3,7 @@
 'use strict';
 
 bruit.log = (() => {
-  const { data, view, theme, format, countBefore } = bruit;
+  const { data, view, theme, format, countBefore, deliveries } = bruit;
   const { log, messages } = data;
   const { element, byId, scroller } = bruit.dom;
   const rowsMax = 400;
@@ -30,13 +30,15 @@ bruit.log = (() => {
     return found;
   };
 
+  const isShown = (i) => log.node[i] >= 0 && (view.showsEchoes || !log.echo[i]);
+
   let drawn = [];
 
   // `y` gives the height of a lane, and `label` writes a text if there is room for it.
   const draw = (line, y, label) => {
     const { context } = line;
     const at = positions();
-    drawn = linesInView().filter((i) => log.node[i] >= 0);
+    drawn = linesInView().filter(isShown);
     context.fillStyle = theme.ink;
     for (const i of drawn) context.fillRect(line.x(at[i]) - 2.5, y(log.node[i]) - 2.5, 5, 5);
     if (drawn.length > rowsMax) return;
@@ -60,15 +62,16 @@ bruit.log = (() => {
     const gap = { ...place, kind: 'gap', who: '', text: `${format.count(log.omitted[i])} lines are omitted here; see node-logs/` };
     return [
       ...(log.omitted[i] > 0 ? [gap] : []),
-      ...(log.node[i] >= 0 ? [{ ...place, kind: 'line', who: sourceOf(i), text: log.text[i] }] : []),
+      ...(isShown(i) ? [{ ...place, kind: 'line', who: sourceOf(i), text: log.text[i] }] : []),
     ];
   };
 
   const fateOf = (i) => {
     if (messages.fate[i] !== 1) return messages.fate[i] === 2 ? ', lost' : ', never arrives';
     const arrival = format.moment(messages.sent[i] + messages.took[i]);
-    const delay = arrival === format.moment(messages.sent[i]) ? '' : `, arrives at ${arrival}`;
-    return messages.duplicated[i] ? `${delay}, delivered twice` : delay;
+    const marks = deliveries.of(i).map((each) => `, ${deliveries.mark(each)}: arrives ${each.isCopy ? 'again ' : ''}at ${format.moment(each.at)}`);
+    const isMarked = deliveries.of(i).some(({ isCopy }) => !isCopy);
+    return (isMarked || arrival === format.moment(messages.sent[i]) ? '' : `, arrives at ${arrival}`) + marks.join('');
   };
 
   const eventOfMessage = (i) => ({
@@ -79,6 +82,18 @@ bruit.log = (() => {
     text: messages.body(i) || data.types[messages.type[i]].name,
   });
 
+  const eventOfDelivery = (delivery) => {
+    const { index, at, message } = delivery;
+    const route = `${data.nodeName(messages.to[message])} ← ${data.nodeName(messages.from[message])}`;
+    return {
+      position: view.axis.delivered[index] - 0.01,  // before the line that the receiver logs
+      at,
+      kind: 'delivery',
+      who: `${route}, ${deliveries.mark(delivery)}`,
+      text: `${eventOfMessage(message).text}\nsent at ${format.moment(messages.sent[message])}${deliveries.cause(delivery)}`,
+    };
+  };
+
   // Of too many events the list has the last ones before the end of the failure, or of the view.
   const trimmed = (events) => {
     const lastNamed = events.findLastIndex((event) => event.kind === 'named');
@@ -86,18 +101,22 @@ bruit.log = (() => {
     return events.filter((event, i) => event.kind === 'named' || (i >= end - rowsMax && i < end));
   };
 
-  // `named` are events of the failure, and `shown` the messages that the diagram has as strokes.
-  const list = (named, shown) => {
+  // `named` are events of the failure, `shown` the messages that the diagram has as strokes, and
+  // `irregular` the deliveries that it marks.
+  const list = (named, shown, irregular) => {
     const withMessages = byId('list-messages').checked && shown.length <= listedMessagesMax;
     const events = [
       ...(withMessages ? shown.map(eventOfMessage) : []),
+      ...(withMessages ? irregular.filter(({ index }) => view.axis.delivered[index] <= view.to).map(eventOfDelivery) : []),
       ...linesInView().flatMap(eventsOfLine),
       ...named.filter(({ position }) => position >= view.from && position <= view.to),
     ].sort((a, b) => a.at - b.at || a.position - b.position);
     const rows = trimmed(events).map(({ kind, at, who, text }) => element('tr', { class: kind },
       element('td', {}, format.moment(at)), element('td', {}, who), element('td', {}, text)));
     const notes = [];
-    if (events.length === 0) notes.push('No node wrote a line in this interval.');
+    const hidden = view.showsEchoes ? 0 : linesInView().filter((i) => log.echo[i]).length;
+    if (hidden > 0) notes.push(hidden === 1 ? '1 log line that only echoes a message is hidden.' : `${format.count(hidden)} log lines that only echo a message are hidden.`);
+    else if (events.length === 0) notes.push('No node wrote a line in this interval.');
     if (rows.length < events.length) notes.push(`These are ${format.count(rows.length)} of ${format.count(events.length)} events. Zoom in to see the others.`);
     if (byId('list-messages').checked && !withMessages) notes.push('Too many messages are in view to list them.');
     byId('events').replaceChildren(

@@ -43,6 +43,32 @@
     }
   };
 
+  // The cause of a failure may lie before the interval in view, so each suspect has a button.
+  const suspectChips = () => {
+    const { suspects, label } = bruit.deliveries;
+    if (!data.failure || suspects.length === 0) return;
+    const show = ({ index, message }) => {
+      const [from, to] = [view.axis.sent[message], view.axis.delivered[index]];
+      const room = Math.max(0.25 * (to - from), view.axis.least);
+      view.show(from - room, to + room);
+      bruit.chooseMessage(message);
+    };
+    byId('suspects').append('Before the failure: ', ...suspects.toSorted((a, b) => a.at - b.at).map((delivery) => {
+      const text = `${data.nodeName(data.messages.to[delivery.message])}: ${label(delivery)}`;
+      return element('button', { type: 'button', title: text, onclick: () => show(delivery) }, text);
+    }));
+  };
+
+  const echoSwitch = () => {
+    const count = data.log.echo.filter(Boolean).length;
+    byId('echo-count').textContent = format.count(count);
+    byId('show-echoes').closest('label').hidden = count === 0;
+    byId('show-echoes').addEventListener('change', (event) => {
+      view.showsEchoes = event.target.checked;
+      view.changed();
+    });
+  };
+
   const controls = () => {
     byId('node-filter').append(...data.nodes.map((name, node) => element('option', { value: node }, name)));
     byId('node-filter').addEventListener('change', (event) => {
@@ -138,6 +164,8 @@
   if (data.messages.count > 0) {
     typeChips();
     valueChooser();
+    suspectChips();
+    echoSwitch();
     controls();
     axisChooser();
     if (data.operations.count > 0) bruit.operationsTimeline();

@@ -4,11 +4,13 @@
 'use strict';
 
 bruit.spaceTime = (() => {
-  const { data, view, theme, format } = bruit;
+  const { data, view, theme, format, deliveries } = bruit;
   const { messages } = data;
   const { element, byId } = bruit.dom;
   const strokesMost = 6000;
   const arrowsMax = 150;
+  const marksMax = 150;  // more irregular deliveries than these would hide the other messages
+  const broadMarksMax = 8;
   const clientsRow = -1;
   const lost = 2;
 
@@ -35,7 +37,7 @@ bruit.spaceTime = (() => {
   };
 
   // What was drawn last, for hovering and for tests.
-  const stats = { inView: 0, mode: 'strokes', highlighted: 0, labels: [], milliseconds: 0 };
+  const stats = { inView: 0, mode: 'strokes', highlighted: 0, marked: 0, labels: [], milliseconds: 0 };
   let drawn = [];  // messages that are there as strokes
 
   const collect = () => {
@@ -48,13 +50,17 @@ bruit.spaceTime = (() => {
     return found;
   };
 
+  // With a value chosen, only its messages are marked.
+  const collectIrregular = () => (view.value?.carriers.flatMap(deliveries.of) ?? deliveries.all)
+    .filter(({ index, message }) => view.axis.sent[message] <= view.to && view.axis.delivered[index] >= view.from && passes(message));
+
   // What fits before a line. Long names differ at their ends: "node-east-1".
   const nameAtLine = (name) => (name.length <= 8 ? name : `${name.slice(0, 2)}…${name.slice(-5)}`);
 
   const drawGrid = (line) => {
     const { context } = line;
     line.clipped(() => {
-      line.bands(top - 8, height - 12);
+      line.bands(top - 8, height - 12, bruit.cuts.shaded);
       context.strokeStyle = theme.grid;
       context.lineWidth = 1;
       context.beginPath();
@@ -135,6 +141,43 @@ bruit.spaceTime = (() => {
     }
     context.stroke();
     context.globalAlpha = 1;
+  };
+
+  const isSuspect = (delivery) => Boolean(data.failure) && deliveries.suspects.includes(delivery);
+
+  // A ring at each arrival. The suspects also get a broad stroke, and so do all others while they are
+  // few. The stroke of a copy is dotted.
+  const markDeliveries = (line, list) => {
+    const { context } = line;
+    context.strokeStyle = theme.unknown;
+    for (const delivery of list) {
+      const { index, message, isCopy } = delivery;
+      const [x, lane] = [line.x(view.axis.delivered[index]), y(messages.to[message])];
+      const isBroad = list.length <= broadMarksMax || isSuspect(delivery);
+      context.lineWidth = isBroad ? 2.25 : 1;
+      if (isBroad || isCopy) {
+        context.setLineDash(isCopy ? [2, 3] : []);
+        context.beginPath();
+        context.moveTo(line.x(view.axis.sent[message]), y(messages.from[message]));
+        context.lineTo(x, lane);
+        context.stroke();
+        context.setLineDash([]);
+      }
+      context.beginPath();
+      context.arc(x, lane, Math.min(isBroad ? 6 : 3.5, pitch / 2), 0, 2 * Math.PI);
+      context.stroke();
+    }
+  };
+
+  // The suspects are labelled first, and the others only while there are few.
+  const labelDeliveries = (line, list, label) => {
+    const suspects = list.filter(isSuspect);
+    const others = list.length > broadMarksMax ? [] : list.filter((each) => !isSuspect(each));
+    for (const delivery of [...suspects, ...others]) {
+      const at = view.axis.delivered[delivery.index];
+      const lane = y(messages.to[delivery.message]);
+      if (at <= view.to) [-15, -28, 25].some((offset) => label(deliveries.label(delivery), line.x(at), lane + offset, theme.unknown));
+    }
   };
 
   // Above each node's line what it sends, below what it receives, in columns of two pixels.
@@ -293,10 +336,17 @@ bruit.spaceTime = (() => {
     }
   };
 
-  const status = (list) => {
+  const irregularStatus = (count) => {
+    if (count === 0) return '';
+    const remark = stats.marked === count ? 'Their strokes end in an amber ring' : 'Zoom in to see them marked';
+    return ` Late, reordered or repeated arrivals: ${format.count(count)}. ${remark}.`;
+  };
+
+  const status = (list, irregular) => {
     const parts = [`${format.moment(view.axis.time(view.from))} to ${format.moment(view.axis.time(view.to))}${view.axis.name === 'events' ? ', by order of events' : ''}: ${format.count(list.length)} message${list.length === 1 ? '' : 's'} in view`];
     if (stats.mode === 'density') parts.push(`too many to show individually, so bars show the messages that a node sends (above its line) and receives (below); zoom in to see single messages (${format.count(strokesMost)} at most)`);
-    byId('spacetime-status').textContent = parts.join(': ').concat('.');
+    byId('spacetime-status').textContent = parts.join(': ').concat('.', irregularStatus(irregular.length),
+      bruit.cuts.any() ? ' A hatched node receives nothing over its cut or stalled links.' : '');
   };
 
   const draw = (line) => {
@@ -306,22 +356,31 @@ bruit.spaceTime = (() => {
     stats.inView = list.length;
     stats.mode = list.length > strokesMost ? 'density' : 'strokes';
     drawn = stats.mode === 'strokes' ? list : [];
+    const irregular = collectIrregular();
+    const marked = irregular.length <= marksMax && stats.mode === 'strokes' ? irregular : irregular.filter(isSuspect);
+    stats.marked = marked.length;
     drawGrid(line);
     line.clipped(() => {
+      bruit.cuts.draw(line, y, pitch);
       if (!(view.onlyJourney && view.value !== null)) {
         if (stats.mode === 'density') density(line, list);
         else strokes(line, list, (i) => colour(messages.type[i]), view.value === null ? (list.length > 1500 ? 0.5 : 0.8) : 0.16, 1);
       }
+      markDeliveries(line, marked);
       if (view.value !== null) drawJourney(line, view.value);
       if (view.message !== null) strokes(line, [view.message], () => theme.ink, 1, 2.5);
       const { label, finish } = labeller(line);
       bruit.failure.draw(line, y, label);
+      if (pitch >= 20) {
+        labelDeliveries(line, marked, label);
+        bruit.cuts.labelBars(line, label);
+      }
       bruit.log.draw(line, y, pitch < 20 ? () => false : label);
       labelArrows(line, drawn, label);
       finish();
     });
-    if (!byId('events-box').hidden) bruit.log.list(bruit.failure.events(), list);
-    status(list);
+    if (!byId('events-box').hidden) bruit.log.list(bruit.failure.events(), list, irregular);
+    status(list, irregular);
     stats.milliseconds = performance.now() - begun;
   };
 
@@ -357,6 +416,7 @@ bruit.spaceTime = (() => {
     return [
       element('div', {}, element('b', {}, type), ` ${data.nodeName(messages.from[i])} → ${data.nodeName(messages.to[i])}, message ${messages.id[i]}`),
       element('div', { class: 'muted' }, `sent ${format.moment(messages.sent[i])}, ${fate}`),
+      ...deliveries.of(i).map((each) => element('div', { class: 'unknown' }, `${deliveries.mark(each)}: arrives at ${format.moment(each.at)}${deliveries.cause(each)}`)),
       element('div', { class: 'body' }, messages.body(i) || 'The body is omitted from this page; it is in the trace.'),
     ];
   };
@@ -369,9 +429,14 @@ bruit.spaceTime = (() => {
       draw,
       pick: (_, point) => {
         const logLine = bruit.log.pick(line, y, point);
-        return logLine === null ? pick(line, point) : { logLine };
+        if (logLine !== null) return { logLine };
+        const cut = bruit.cuts.pick(point);
+        return pick(line, point) ?? (cut && { cut });
       },
-      describe: (found) => (typeof found === 'number' ? describe(found) : bruit.log.describe(found.logLine)),
+      describe: (found) => {
+        if (typeof found === 'number') return describe(found);
+        return found.cut ? bruit.cuts.describe(found.cut) : bruit.log.describe(found.logLine);
+      },
       choose: (found) => typeof found === 'number' && bruit.chooseMessage(found),
     });
     bruit.spaceTime.position = (i, along = 0.5) => ({

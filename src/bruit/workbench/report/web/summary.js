@@ -52,6 +52,12 @@ bruit.summary = (() => {
   };
 
   // Why, in the words that the terminal had (verdict.h in the workbench).
+  // The lines after the first are a traceback or other output, whose columns must line up.
+  const reasonItem = (text) => {
+    const end = text.indexOf('\n') + 1;
+    return end === 0 ? element('li', {}, text) : element('li', {}, text.slice(0, end), element('code', {}, text.slice(end)));
+  };
+
   const reasons = () => {
     const given = (kind) => at('verdict', kind) ?? [];
     const findings = given('findings');
@@ -66,7 +72,7 @@ bruit.summary = (() => {
     const remarks = [...given('warnings').map((text) => `Warning: ${text}`), ...given('notes').map((text) => `Note: ${text}`)];
     const isBad = byId('verdict').classList.contains('bad');
     const { words, notes, disagreement } = data.check;
-    const list = (kind, texts) => (texts.length === 0 ? '' : element('ul', { class: `notice reasons ${kind}` }, ...texts.map((text) => element('li', {}, text))));
+    const list = (kind, texts) => (texts.length === 0 ? '' : element('ul', { class: `notice reasons ${kind}` }, ...texts.map(reasonItem)));
     const stored = data.check.results ? why.map((text) => `Stored with the run: ${text}`) : why;
     byId('reasons').append(
       words ? reachable(element('p', { class: `notice words ${isBad ? 'bad' : ''}` }, words.trimEnd())) : '',

@@ -33,9 +33,9 @@ bruit.theme = (() => {
 
 // When something of a kind was broken: {group, from, to}. Faults of a kind that overlap are one stretch;
 // shaded one over the other they would hide what was measured.
-bruit.faultStretches = (() => {
+bruit.stretchesOf = (faults) => {
   const found = new Map();
-  for (const { group, from, to = bruit.data.end } of bruit.data.faults) {  // in the order of their beginnings
+  for (const { group, from, to = bruit.data.end } of faults) {  // in the order of their beginnings
     if (!found.has(group)) found.set(group, []);
     const stretches = found.get(group);
     const last = stretches.at(-1);
@@ -43,7 +43,8 @@ bruit.faultStretches = (() => {
     else stretches.push({ group, from, to });
   }
   return [...found.values()].flat();
-})();
+};
+bruit.faultStretches = bruit.stretchesOf(bruit.data.faults);
 bruit.faultGroupNames = { partition: 'partition, cut or stalled links', node: 'node killed or paused, clock or disk fault', network: 'loss, duplication, reordering, latency' };
 // A Jepsen test names its own faults.
 if (bruit.data.faults.some(({ kind }) => /^start(?!-partition$)/.test(kind))) bruit.faultGroupNames.network = 'a fault of the nemesis';

@@ -46,8 +46,8 @@ bruit.timeline = (() => {
       inside();
       context.restore();
     };
-    line.bands = (top, bottom) => {
-      for (const stretch of bruit.faultStretches) {
+    line.bands = (top, bottom, stretches = bruit.faultStretches) => {
+      for (const stretch of stretches) {
         const [from, to] = [view.axis.first(stretch.from), view.axis.last(stretch.to)];
         if (from > view.to || to < view.from) continue;
         context.fillStyle = theme.band[stretch.group];

@@ -15,6 +15,7 @@ bruit.view = (() => {
     hiddenTypes: new Set(),
     withClients: false,
     hidesHeartbeats: false,
+    showsEchoes: false,    // log lines that only echo a message
     value: null,           // whose journey is shown
     onlyJourney: false,
     message: null,         // kept in the panel
