@@ -53,6 +53,8 @@ TEST(RunResults, OfAHuntAreThoseOfItsFailingTest) {
   EXPECT_EQ(run.at("hunted"), "broadcast");
   EXPECT_THAT(std::string(run.at("replay").as_string()),
               testing::AllOf(testing::StartsWith("bruit test "), testing::HasSubstr("--schedule")));
+  EXPECT_THAT(std::string(run.at("replay_finding").as_string()),
+              testing::MatchesRegex("bruit replay .*/finding.txt --strategy flood"));
   const std::string time(run.at("time").as_string());
   EXPECT_THAT(boost::json::serialize(get(hunt.store(), "/api/run/hunt/" + time).at("files")),
               testing::HasSubstr("/report.html"));

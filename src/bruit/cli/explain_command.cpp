@@ -24,8 +24,10 @@
 #include "bruit/cli/stored/listing_flags.h"
 #include "bruit/cli/stored/run_folder.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/engine/verdict.h"
@@ -237,6 +239,18 @@ struct ExplainCommand {
     const fs::path folder = run.folder();
     if (!listing.given_flag().empty()) return list_messages(folder);
     const ExaminedRun examined = read(folder, explain_bounds);
+    const int code = explain_examined(examined, folder);
+    if (!as_json && !examined.record.replay_finding.empty()) {
+      fmt::print(
+          "\nAfter a change, this command searches for the bug again:\n  {}\n"
+          "This command runs only this test:\n  {}\n",
+          workbench::fit_to_show(workbench::trim(examined.record.replay_finding)),
+          workbench::fit_to_show(workbench::trim(examined.record.replay)));
+    }
+    return code;
+  }
+
+  int explain_examined(const ExaminedRun& examined, const fs::path& folder) const {
     const report::RunRecord& record = examined.record;
     const auto values = broadcast_values(record);
     const bool is_broadcast =

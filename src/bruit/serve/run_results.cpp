@@ -15,7 +15,6 @@
 #include "bruit/maelstrom/json.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/history/edn_json.h"
-#include "bruit/workbench/report/run_record.h"
 
 namespace bruit::serve {
 namespace {
@@ -80,8 +79,9 @@ std::optional<boost::json::value> read_results(const RunStore& store, const RunN
   }
 }
 
-std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run) {
-  const std::string name(workbench::report::replay_file_name);
+std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run,
+                                               std::string_view file_name) {
+  const std::string name(file_name);
   const ResultsText file = read_results_file(store, run, name.c_str());
   if (!file.is_whole || file.text.empty()) return std::nullopt;
   return file.text.substr(0, file.text.find_last_not_of('\n') + 1);

@@ -3,6 +3,8 @@
 
 #include <boost/json/value.hpp>
 #include <optional>
+#include <string>
+#include <string_view>
 
 #include "bruit/serve/run_store.h"
 
@@ -13,7 +15,9 @@ namespace bruit::serve {
 // has only "valid". Returns nothing if the run has no results yet.
 std::optional<boost::json::value> read_results(const RunStore& store, const RunName& run);
 
-// The command that repeats a finding of `bruit hunt`; nothing for another run.
-std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run);
+// A command that repeats a finding of `bruit hunt`; nothing for another run. `file_name` is one of
+// the two names in run_record.h.
+std::optional<std::string> read_replay_command(const RunStore& store, const RunName& run,
+                                               std::string_view file_name);
 
 }  // namespace bruit::serve

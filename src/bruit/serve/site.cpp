@@ -15,6 +15,7 @@
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/history/run_settings.h"
 #include "bruit/workbench/report/report.h"
+#include "bruit/workbench/report/run_record.h"
 #include "bruit_serve/embedded.h"
 
 namespace bruit::serve {
@@ -78,7 +79,11 @@ json::object headline(const RunStore& store, const RunName& run,
   if (!results) return line;
   if (const auto test = store.test_directory(run); test.size() > 1) {
     line["hunted"] = test[test.size() - 2];
-    if (const auto command = read_replay_command(store, run)) line["replay"] = *command;
+    for (const auto& [key, file] :
+         {std::pair("replay", workbench::report::replay_file_name),
+          std::pair("replay_finding", workbench::report::replay_finding_file_name)}) {
+      if (const auto command = read_replay_command(store, run, file)) line[key] = *command;
+    }
   }
   for (const auto& [name, pointer, content] : headlines) {
     line[name] = at(*results, pointer, content);

@@ -43,9 +43,9 @@ export function reasons(run) {
   return lines.length === 0 ? null : element("ul", { className: "reasons" }, ...lines.map((text) => element("li", {}, text)));
 }
 
-// The command that repeats a finding of `bruit hunt`. A click selects all of it.
-export function replay(run) {
-  return run.replay ? element("code", { className: "replay", title: run.replay }, run.replay) : null;
+// The commands that repeat a finding of `bruit hunt`, with `bruit replay` first. A click selects all of one.
+export function replayCommands(run) {
+  return [run.replay_finding, run.replay].filter(Boolean).map((text) => element("code", { className: "replay", title: text }, text));
 }
 
 export function ratio(value) {

@@ -1,5 +1,5 @@
 // One run: its verdict, its figures, its files.
-import { count, element, fetchJson, milliseconds, ratio, readableTime, reasons, replay, scroller, showError, verdict } from "./common.js";
+import { count, element, fetchJson, milliseconds, ratio, readableTime, reasons, replayCommands, scroller, showError, verdict } from "./common.js";
 
 const place = document.getElementById("run");
 const [, , workload, time] = location.pathname.split("/").map(decodeURIComponent);
@@ -30,7 +30,7 @@ try {
   place.replaceChildren(...[
     element("p", { className: "outcome" }, verdict(run)),
     reasons(run),
-    replay(run),
+    ...replayCommands(run),
     run.results && !run.verdict && run.files.some((file) => /^history\.(edn|jsonl?|txt)(\.gz)?$/.test(file.name)) ? checkHistory(Boolean(report)) : null,
     report ? element("p", {}, element("a", { href: link(report.name), className: "button" }, "Open the report"), element("span", { className: "faint" }, " with charts and every message")) : null,
     scroller(element("table", { className: "figures" }, element("tbody", {},

@@ -1,5 +1,5 @@
 // The list of runs: sorted by any column, filtered by any word; two of them can be compared.
-import { count, element, fetchJson, ratio, readableTime, replay, runAddress, runName, shortTime, showError, verdict } from "./common.js";
+import { count, element, fetchJson, ratio, readableTime, replayCommands, runAddress, runName, shortTime, showError, verdict } from "./common.js";
 
 const place = document.getElementById("runs");
 const submit = document.getElementById("submit");
@@ -36,7 +36,7 @@ const chosen = new Set(); // names
 // The verdict, and below it the first reason: the others are on the run's page.
 function verdictCell(run) {
   const first = [...(run.why ?? []), ...(run.missed ?? []), ...(run.warnings ?? [])][0];
-  return [verdict(run), first ? element("div", { className: "reason", title: first }, first.split("\n")[0]) : null, replay(run)];
+  return [verdict(run), first ? element("div", { className: "reason", title: first }, first.split("\n")[0]) : null, replayCommands(run)[0] ?? null];
 }
 
 function className({ number, wide }) {

@@ -53,6 +53,7 @@ void write_failure_data(JsonObject& page, const RunRecord& record) {
   const Lanes lanes(record);
   if (const auto failure = find_failure(record)) write_interval(page, *failure, lanes);
   if (!record.replay.empty()) page.text("replay", record.replay);
+  if (!record.replay_finding.empty()) page.text("replay_finding", record.replay_finding);
   JsonObject log(page.member("log"));
   log.column("at", record.log,
              [steps = Steps()](const LogLine& line) mutable { return steps(page_time(line.at)); });

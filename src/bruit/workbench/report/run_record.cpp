@@ -425,6 +425,7 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
   }
   record.why = read_text(run / "why.txt").value_or("");
   record.replay = read_text(run / replay_file_name).value_or("");
+  record.replay_finding = read_text(run / replay_finding_file_name).value_or("");
   for (const char* name : {"trace.jsonl.gz", "trace.jsonl"}) {
     if (std::error_code ignored; !fs::exists(run / name, ignored)) continue;
     const RunRecord without_trace = record;

@@ -111,6 +111,7 @@ struct RunRecord {
   std::string results_error;  // why results.edn is unreadable; empty if it is readable or absent
   std::string why;            // what is wrong with transactions or a log, in words
   std::string replay;         // the command in replay_file_name; may be empty
+  std::string replay_finding;  // likewise for replay_finding_file_name
   History history;
   std::unordered_set<ElementId> died;  // with the only node that had them, as the results say
 

@@ -51,13 +51,15 @@ bruit.summary = (() => {
     }
   };
 
-  // Why, in the words that the terminal had (verdict.h in the workbench).
+  const command = (purpose, text) => (text ? element('p', { class: 'notice plain replay' }, purpose, element('code', {}, text.trim())) : '');
+
   // The lines after the first are a traceback or other output, whose columns must line up.
   const reasonItem = (text) => {
     const end = text.indexOf('\n') + 1;
     return end === 0 ? element('li', {}, text) : element('li', {}, text.slice(0, end), element('code', {}, text.slice(end)));
   };
 
+  // Why, in the words that the terminal had (verdict.h in the workbench).
   const reasons = () => {
     const given = (kind) => at('verdict', kind) ?? [];
     const findings = given('findings');
@@ -79,7 +81,8 @@ bruit.summary = (() => {
       disagreement ? element('p', { class: 'notice' }, disagreement) : '',
       list(isBad ? 'bad' : '', stored),
       kinds.length > 0 && !data.check.results ? element('p', { id: 'kinds', class: 'notice plain' }, `Kind${kinds.length > 1 ? 's' : ''} of violation: ${kinds.join(', ')}`) : '',
-      data.replay ? element('p', { class: 'notice plain replay' }, 'This command replays the test:', element('code', {}, data.replay.trim())) : '');
+      command('After a change, this command searches for the bug again:', data.replay_finding),
+      command('This command runs only this test:', data.replay));
     byId('notices').append(list('', [...remarks, ...notes.map((text) => `Note: ${text}`)]));
   };
 
