@@ -70,8 +70,7 @@ def on_one_node(commands):
 class Launcher(unittest.TestCase):
     def setUp(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.environment = dict(os.environ, HOME=str(self.directory), SHELL="/bin/bash",
-                                TEST_LOG=str(self.directory / "tests.log"))
+        self.environment = dict(os.environ, HOME=str(self.directory), TEST_LOG=str(self.directory / "tests.log"))
         (self.directory / "node.py").write_text(NODE)
         (self.directory / "node.py").chmod(0o755)
         shutil.copytree(EXAMPLES, self.directory / "examples/shards")

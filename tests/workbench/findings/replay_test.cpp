@@ -27,6 +27,7 @@ class Machine final : public TestJobs {
   void start(const HuntCase& test, std::uint64_t ticket) override {
     started.push_back(test);
     TestOutcome outcome{.kind = node_(test), .why = "why", .mistakes = {"bug"}, .folder = {}};
+    outcome.has_ended_early = outcome.rules_out_slowness = outcome.kind == Kind::failed;
     for (int reply = 1; reply <= replies; ++reply) {
       outcome.successes.push_back({.completed = std::chrono::milliseconds(reply)});
     }
@@ -136,6 +137,21 @@ TEST(Replay, ATargetThatIsGoneIsNoEvidence) {
   Machine machine([](const HuntCase&) { return Kind::passed; });
   machine.replies = 0;
   EXPECT_EQ(search_tests_needed(aimed_finding(), machine.replay(aimed_finding())), 140U);
+}
+
+// The fourth test crashes at the moment of an interrupt, or so many tests before it.
+TEST(Findings, ACrashThatOnlyAnInterruptCanHaveCausedIsDoubtful) {
+  for (const std::size_t further_tests : {0U, 30U}) {
+    std::size_t started = 0;
+    Machine machine([&](const HuntCase&) { return ++started < 4 ? Kind::passed : Kind::failed; });
+    bool has_failed = false;
+    machine.limits.search_is_over = [] { return false; };
+    machine.limits.stop = [&] { return has_failed && started > further_tests; };
+    const HuntResult result = hunt({.faults = {}}, machine.limits, machine,
+                                   [&](const HuntProgress& now) { has_failed = now.failed > 0; });
+    ASSERT_TRUE(result.find.has_value());
+    EXPECT_EQ(result.find.value_or(HuntFind()).is_doubtful, further_tests == 0);
+  }
 }
 
 Node fails_every(std::uint64_t period) {

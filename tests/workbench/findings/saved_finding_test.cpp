@@ -135,6 +135,8 @@ TEST(SavedFinding, NamesTheLineOfAnError) {
   EXPECT_THAT(error_in(edited("power-cut n1", "power-cut")), StartsWith("line 21: "));
   EXPECT_THAT(error_in(edited("# trace", "# trail")), HasSubstr("no line \"# trace: ...\""));
   EXPECT_THAT(error_in(std::string(format_1) + std::string(format_1)), StartsWith("line 24: "));
+  EXPECT_THAT(error_in(edited("# trace", "# \x1b[1mtrace")),
+              StartsWith("line 8: the line has the"));
   EXPECT_THAT(error_in("scenario 1\n"), HasSubstr("plain schedule"));
 }
 

@@ -100,6 +100,8 @@ ReplayResult::Failure FindingReplay::keep(workbench::ReplayedTests::Failure foun
   if (!found.outcome.shared_files.empty()) {
     failure.doubt = "Another test may have caused this failure. " +
                     workbench::describe_shared_files(found.outcome.shared_files);
+  } else if (found.outcome.has_ended_early && heed_interrupts()) {
+    failure.doubt = interrupt_doubt;
   }
   failure.found = std::move(found);
   return failure;

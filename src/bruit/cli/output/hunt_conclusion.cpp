@@ -76,6 +76,8 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   if (!find.outcome.shared_files.empty()) {
     say_to(out, "The result is inconclusive, because another test may have caused it. {}\n",
            workbench::describe_shared_files(find.outcome.shared_files));
+  } else if (find.may_be_interrupt) {
+    say_to(out, "The result is inconclusive. {}\n", interrupt_doubt);
   } else if (find.is_doubtful) {
     say_to(out,
            "The result is inconclusive: the failure is too rare to tell whether the nodes are "

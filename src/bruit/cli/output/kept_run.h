@@ -13,6 +13,9 @@
 namespace bruit::cli {
 
 inline constexpr std::string_view finding_file_name = "finding.txt";
+// Why a crash just before an interrupt is no evidence.
+inline constexpr std::string_view interrupt_doubt =
+    "The signal that interrupted bruit may have ended the node too.";
 
 struct KeptRun {
   std::filesystem::path run;

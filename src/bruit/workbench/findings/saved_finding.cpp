@@ -104,6 +104,11 @@ class FindingParser {
       ++number;
       if (line.empty()) continue;
       last_line_ = number;
+      if (line.find('\x1b') != std::string_view::npos) {
+        fail(number,
+             "the line has the colour codes of a terminal. Use the file that `bruit hunt` "
+             "wrote, instead of a copy of the screen");
+      }
       if (line.starts_with(original_prefix)) {
         original_ += line.substr(original_prefix.size());
       } else if (line.starts_with('#')) {

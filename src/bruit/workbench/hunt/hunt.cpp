@@ -30,7 +30,7 @@ class Hunt {
         // The smallest test may only read what the others wrote.
         const std::set<std::string>& shared = trials_.shared_files();
         find->outcome.shared_files.assign(shared.begin(), shared.end());
-        find->is_doubtful = !shared.empty();
+        find->is_doubtful = !shared.empty() || find->may_be_interrupt;
         return {trials_.progress(), find, trials_.is_interrupted()};
       }
       if (trials_.must_stop()) break;
@@ -50,6 +50,7 @@ class Hunt {
     const HuntCase original = original_of(found);
     const std::uint32_t original_fails = count_failing_seeds(trials_, original, found.outcome);
     std::vector<FailedTest> failed = shrinker.run();
+    const bool has_recurred = original_fails > 0 || failed.size() > 1;
     Reruns reruns(trials_, found.outcome.mistakes);
     HuntFind find = surest(reruns, std::move(failed));
     if (find.failed_again == 0 && !trials_.must_stop()) {
@@ -57,6 +58,8 @@ class Hunt {
       Reruns of_found(trials_, found.outcome.mistakes);
       find = count_as_found(of_found, std::move(found));
     }
+    find.may_be_interrupt = trials_.is_interrupted() && find.outcome.has_ended_early &&
+                            !has_recurred && find.failed_again == 0;
     find.original = original;
     find.original_fails = original_fails;
     return find;

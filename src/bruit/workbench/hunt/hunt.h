@@ -157,6 +157,9 @@ struct HuntFind {
   // It failed once, with a short time to recover, so the nodes may have been merely slow. Or the
   // nodes share files with other tests, which may have caused the failure.
   bool is_doubtful = false;
+  // Slurm, systemd and others end a job by signalling all its processes. So a crash is doubtful too
+  // if the hunt was interrupted before a later test could repeat it.
+  bool may_be_interrupt = false;
   // The test before it was shrunk, and with how many other seeds it fails (other_seeds.h).
   HuntCase original{};
   std::uint32_t original_fails = 0;
