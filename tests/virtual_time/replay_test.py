@@ -128,6 +128,14 @@ class Files(Findings):
         cases = ElementTree.parse(self.directory / "replay.xml").iter("testcase")
         self.assertEqual([[child.tag for child in case] for case in cases], [["error"], ["failure"]])
 
+    def test_a_report_replaces_no_finding_and_outlives_no_refusal(self):
+        text = self.finding.read_text()
+        self.assertIn("would overwrite", self.refused("--strategy", "tree", "--junit", self.finding, self.finding))
+        self.assertEqual(self.finding.read_text(), text)
+        self.replay(self.finding, "--strategy", "tree", "--junit", "replay.xml", status=0)
+        self.refused(self.finding, "missing.txt", "--strategy", "tree", "--junit", "replay.xml")
+        self.assertFalse((self.directory / "replay.xml").exists())
+
     def test_an_interrupt_is_no_evidence(self):
         command = [BRUIT, "replay", self.finding, "--strategy", "tree", "--tests", "100000000", "--junit", "replay.xml"]
         with subprocess.Popen(command, cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.PIPE,

@@ -84,6 +84,8 @@ class Shards(Case):
         own = self.part(0, 2)
         self.merge(own, own, status=254)
         self.assertIn("shard 0 is given twice", self.said)
+        self.merge("--json", own, own, status=254)
+        self.assertIn("would overwrite", self.said)
         for which, flags, options, sign in [("1/2", [], {"seed": 2}, "seeds 1 and 2"),
                                             ("1/2", ["--node-count", 2], {}, "--node-count 2"),
                                             ("1/2", [], {"strategy": "batched-tree"}, "different programs"),

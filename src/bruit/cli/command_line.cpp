@@ -48,7 +48,8 @@ void check_command(const CLI::App& app, const std::string& word) {
   }
   std::vector<std::string> known = long_flags_of(app);
   known.insert(known.begin(), names.begin(), names.end());
-  const std::string meant = nearest_name(word, known);
+  const std::string meant =
+      word == "merge" ? "hunt merge or sweep merge" : nearest_name(word, known);
   throw std::invalid_argument(fmt::format("there is no command \"{}\". {}The commands are {}", word,
                                           meant.empty() ? "" : "Did you mean " + meant + "? ",
                                           fmt::join(names, ", ")));
@@ -71,9 +72,16 @@ std::string suggestion_for(const CLI::ExtrasError& error, const CLI::App& app) {
   }
   const std::string_view written = text.substr(begin, text.find_first_of(" =,", begin) - begin);
   std::vector<std::string> names;
-  for (const auto* command : app.get_subcommands()) names = long_flags_of(*command);
+  for (const CLI::App* command = &app; !command->get_subcommands().empty();) {
+    const CLI::App* const inner = command->get_subcommands().back();
+    if (inner->get_name().empty()) break;  // a group of options
+    names = long_flags_of(*(command = inner));
+  }
   const bool limits_search = written == "--time-limit" && app.got_subcommand("hunt");
   const std::string meant = limits_search ? "--for" : nearest_name(written, names);
+  if (meant.empty() && app.got_subcommand("replay")) {
+    return "A finding has the flags of its search. Arguments for the node go after --\n";
+  }
   return meant.empty() ? meant : "Did you mean " + meant + "?\n";
 }
 

@@ -17,6 +17,7 @@
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
+#include "bruit/cli/hunt/finding_file.h"
 #include "bruit/cli/hunt/finding_replay.h"
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
@@ -46,6 +47,7 @@ struct ReplayCommand {
 
   int run() const {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
+    remove_old_outputs({{"--json", json_file}, {"--junit", junit_file}});
     const ReplayOptions options{.subject = checked_subject(),
                                 .subject_words = words_of_subject(*app, *strategy_flags, arguments),
                                 .search_tests = tests,
@@ -67,8 +69,11 @@ struct ReplayCommand {
       strategy.expect_none();
       return server.empty() ? Subject::program : Subject::server;
     }
-    if (!server.empty() || strategy_flags->get_option("--strategy")->count() == 0) {
-      throw CLI::RequiredError("--bin PROGRAM");
+    if (!server.empty()) throw CLI::RequiredError("--bin ADAPTER");
+    if (strategy_flags->get_option("--strategy")->count() == 0) {
+      throw CLI::RequiredError(read_finding(files.front()).subject == Subject::strategy
+                                   ? "--strategy"
+                                   : "--bin PROGRAM");
     }
     if (!arguments.empty()) throw CLI::ValidationError("--bin", missing_bin(arguments.front()));
     return Subject::strategy;
@@ -144,7 +149,7 @@ void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> 
   const auto state = std::make_shared<ReplayCommand>();
   state->app = command;
   state->arguments = std::move(node_arguments);
-  command->add_option("findings", state->files, "Replay these findings, as `bruit hunt` wrote them")
+  command->add_option("FINDING", state->files, "Replay these findings, as `bruit hunt` wrote them")
       ->required()
       ->type_name("FILE");
   command

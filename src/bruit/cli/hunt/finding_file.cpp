@@ -36,7 +36,7 @@ std::string why_run_differs(const workbench::SavedFinding& finding, const std::s
                        finding.version);
   }
   return "The program file is unchanged, so its other files, the environment or the machine "
-         "differ.";
+         "differ, unless the finding was edited.";
 }
 
 std::string describe_course_of_test(const std::string& schedule, const workbench::TestRun& run,

@@ -93,8 +93,8 @@ class MergedSearch {
     if (status() == exit_unknown) {
       headline = fmt::format("The search is inconclusive after {} of {}.\n", runs, shards);
     } else if (status() == exit_invalid) {
-      headline = fmt::format("Found {} of failure in {} of {}.\n",
-                             count_of(groups().size(), "kind"), runs, shards);
+      headline =
+          fmt::format("Found {} of failure in {}.\n", count_of(groups().size(), "kind"), shards);
     }
     return headline + (status() == exit_invalid ? "" : describe_coverage()) + describe_findings() +
            describe_open_shards();
@@ -132,7 +132,11 @@ class MergedSearch {
 
   std::vector<JunitCase> junit_cases() const {
     std::map<std::uint64_t, JunitCase> cases;
-    for (const HuntPart& part : parts_) cases[part.shard.index] = {};
+    for (const HuntPart& part : parts_) {
+      const boost::json::value* const seconds = part.result.if_contains("seconds");
+      cases[part.shard.index].seconds =
+          seconds != nullptr && seconds->is_double() ? seconds->get_double() : 0;
+    }
     for (const OpenShard& shard : open_) {
       cases[shard.index].outcome = JunitCase::Outcome::unknown;
       cases[shard.index].why = describe_open_shard(shard);
@@ -294,6 +298,11 @@ struct HuntMergeCommand {
   std::vector<HuntPart> read_parts() const {
     std::vector<HuntPart> parts;
     for (const std::string& file : files) {
+      if (std::error_code ignored; std::filesystem::is_directory(file, ignored)) {
+        throw std::invalid_argument(fmt::format("{} is a directory. Name the parts in it, as in {}",
+                                                file,
+                                                (std::filesystem::path(file) / "*.json").string()));
+      }
       const std::string bytes = read_text(file, hunt_part_limit);
       try {
         parts.push_back(workbench::parse_hunt_part(bytes));
@@ -307,6 +316,7 @@ struct HuntMergeCommand {
 
   int run() const {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
+    remove_old_outputs({{"--json", json_file}, {"--junit", junit_file}});
     const MergedSearch search(read_parts(), folder);
     if (!search.findings().empty()) make_output_folder("--findings", folder);
     for (const MergedFinding& each : search.findings()) {
@@ -328,7 +338,7 @@ struct HuntMergeCommand {
 CLI::App* add_hunt_merge_command(CLI::App& hunt, int& exit_code) {
   auto* command = hunt.add_subcommand("merge", "Merge the parts that the shards of a search wrote");
   const auto state = std::make_shared<HuntMergeCommand>();
-  command->add_option("parts", state->files, "Merge these files, one from each shard")
+  command->add_option("PART", state->files, "Merge these files, one from each shard")
       ->required()
       ->type_name("FILE");
   command->add_option("--findings", state->folder, "Write the findings to this directory")

@@ -42,7 +42,9 @@ bool has_same_run(const ReplayResult& result) {
 std::uint64_t deciding_tests(const ReplayResult& result, const ReplayResult::Search& search) {
   constexpr std::uint64_t growth = 2;
   return std::max(workbench::search_tests_needed(result.finding, result.tests),
-                  search.doubt.empty() ? 0 : growth * search.tests);
+                  search.doubt.empty()
+                      ? 0
+                      : std::max(growth * search.tests, workbench::usual_replay_search_tests));
 }
 
 struct ReplayHeadline {
@@ -125,8 +127,8 @@ std::string describe_replayed_tests(const ReplayResult& result) {
       tests.runs() - tests.verdicts() + (result.search ? result.search->undecided : 0);
   if (undecided == 0) return text;
   const std::string why = tests.why_undecided.substr(0, tests.why_undecided.find('\n'));
-  return fmt::format("{}Inconclusive: {}{}{}\n", text, count_of(undecided, "test"),
-                     why.empty() ? "." : ". For example: ", why);
+  return fmt::format("{}The result takes into account that {} had no verdict{}{}\n", text,
+                     count_of(undecided, "test"), why.empty() ? "." : ". For example: ", why);
 }
 
 std::string describe_replay_doubt(const ReplayResult& result) {

@@ -25,6 +25,19 @@ int write_error(const std::string& path) {
   return ::access(where.c_str(), exists ? W_OK : W_OK | X_OK) == 0 ? 0 : errno;
 }
 
+// In `--junit findings/*.txt`, the flag takes the first of the files that were meant as input.
+void refuse_saved_search(const char* flag, const std::string& path) {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return;
+  std::string start(4096, '\0');
+  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+  std::erase(start, '\0');  // The file may be in UTF-16.
+  const bool is_part = start.find("\"hunt_part\"") != std::string::npos;
+  if (!is_part && start.find("# finding:") == std::string::npos) return;
+  throw std::invalid_argument(
+      fmt::format("{} would overwrite {}, which is {}. Give {} a file name of its own", flag, path,
+                  is_part ? "a part of a search" : "a finding", flag));
+}
+
 }  // namespace
 
 void throw_unwritable(const std::string& flag, const std::string& path, int error) {
@@ -49,6 +62,15 @@ void make_output_folder(const std::string& flag, const std::string& folder) {
   if (::access(folder.c_str(), W_OK | X_OK) != 0) throw_unwritable(flag, folder, errno);
 }
 
+void remove_old_outputs(std::initializer_list<OutputFile> files) {
+  for (const auto& [flag, path] : files) {
+    std::error_code ignored;
+    if (path != "-" && is_regular_file(std::filesystem::symlink_status(path, ignored))) {
+      std::filesystem::remove(path, ignored);
+    }
+  }
+}
+
 std::FILE* check_outputs(std::initializer_list<OutputFile> files) {
   const char* at_stdout = nullptr;
   std::map<std::string_view, const char*> flags;  // by file
@@ -59,6 +81,7 @@ std::FILE* check_outputs(std::initializer_list<OutputFile> files) {
     }
     if (path == "-") at_stdout = flag;
     if (const int error = write_error(path); error != 0) throw_unwritable(flag, path, error);
+    refuse_saved_search(flag, path);
     const auto [other, is_new] = flags.emplace(path, flag);
     std::error_code ignored;
     if (is_new || path.empty() || std::filesystem::is_character_file(path, ignored)) continue;

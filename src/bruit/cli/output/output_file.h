@@ -22,9 +22,11 @@ struct OutputFile {
 
 // To be called before long work whose results go to these files. Throws for one that cannot be
 // written as write_text() would, and std::invalid_argument if two of them are stdout, or the same
-// file. Nothing is created. Returns where text for people goes: stdout, or stderr if a file is
-// there.
+// file, or if one is a finding or a part of a search. Nothing is created. Returns where text for
+// people goes: stdout, or stderr if a file is there.
 std::FILE* check_outputs(std::initializer_list<OutputFile> files);
+// Call it after check_outputs(), so that a command that breaks off leaves no clean report behind.
+void remove_old_outputs(std::initializer_list<OutputFile> files);
 
 // The same for a folder that gets files: it is made, with those above it. Throws as write_text()
 // does if there is none then, or nothing can be written there.

@@ -371,6 +371,10 @@ class Judge {
     Speakers speakers = speakers_;
     speakers.record_citations(&cited);
     if (auto example = describe_empty_read(evidence_.history, speakers)) {
+      if (kind.count > 1) {
+        text.front() += fmt::format(
+            " It is one of {} such reads, and the next line may name another.", kind.count);
+      }
       text.push_back(*std::move(example));
     }
     add(finding_kinds::empty_read, Severity::violation, std::move(text)).operations = named(cited);

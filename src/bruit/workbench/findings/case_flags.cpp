@@ -27,6 +27,10 @@ constexpr std::chrono::seconds recorded_time_max(10'000'000);
 constexpr std::chrono::hours recorded_latency_max(1);
 
 [[noreturn]] void refuse_flag(std::string_view word) {
+  if (word.size() > 2 && word[0] == '-' && word[1] != '-') {
+    throw std::invalid_argument(fmt::format(
+        "\"{}\" needs two dashes. An editor may have replaced them with one", excerpt(word)));
+  }
   throw std::invalid_argument(fmt::format(
       "a finding cannot have \"{}\" here. The program, the server and their arguments belong on "
       "the command line of `bruit replay`",

@@ -110,8 +110,8 @@ std::string part_difference(const HuntPart& a, const HuntPart& b) {
     return fmt::format("they were run by bruit {} and {}", a.version, b.version);
   }
   if (a.program == b.program) return {};
-  return "they tested different programs, or gave them different arguments. Build the program "
-         "once, and give each shard a copy";
+  return "they tested different programs, or gave them different arguments. Every shard "
+         "needs a copy of the same build";
 }
 
 }  // namespace

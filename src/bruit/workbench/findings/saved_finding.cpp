@@ -113,7 +113,11 @@ class FindingParser {
         original_ += line.substr(original_prefix.size());
       } else if (line.starts_with('#')) {
         read_comment(trim(line.substr(1)), number);
-      } else if (fields_.empty()) {
+      } else if (!fields_.empty()) {
+        check_start_of_schedule(line, number);
+      } else if (line.find("\"hunt_part\"") != std::string_view::npos) {
+        fail(number, "this is a part of a search. `bruit hunt merge` writes the finding in it");
+      } else {
         fail(number, fmt::format("expected \"# finding: {}\" before \"{}\". `bruit hunt` writes a "
                                  "finding as finding.txt; pass a plain schedule to `bruit test`",
                                  finding_format, excerpt(line)));
@@ -127,6 +131,14 @@ class FindingParser {
       fail(last_line_, fmt::format("the file ends without the line \"# {}\", so it was cut short",
                                    finding_end));
     }
+  }
+
+  // The schedule's own parser would report the rest of a wrapped comment in its terms.
+  void check_start_of_schedule(std::string_view line, std::size_t number) {
+    if (std::exchange(has_schedule_, true) || ascii_lower(line).starts_with("scenario")) return;
+    fail(number, fmt::format("expected a comment or \"scenario\", found \"{}\". If the line above "
+                             "was wrapped, join it again",
+                             excerpt(line)));
   }
 
   // Other comments are the user's notes.
@@ -144,8 +156,9 @@ class FindingParser {
     }
     const auto [field, is_new] = fields_.try_emplace(key, Field{std::string(value), number});
     if (!is_new) {
-      fail(number, fmt::format("\"{}\" is already in line {}. A file holds one finding", key,
-                               field->second.line));
+      fail(number, fmt::format("\"{}\" is already in line {}. A file holds one finding, and a "
+                               "comment of your own cannot begin with that word and a colon",
+                               key, field->second.line));
     }
     if (key == "finding") read(key, check_format);
   }
@@ -261,6 +274,7 @@ class FindingParser {
   std::string original_;
   std::map<std::string, Field> fields_;
   std::size_t last_line_ = 0;  // that is not blank
+  bool has_schedule_ = false;
   bool has_end_ = false;
 };
 

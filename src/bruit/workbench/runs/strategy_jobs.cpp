@@ -10,6 +10,7 @@
 #include "bruit/workbench/simulator/time_needed.h"
 #include "bruit/workbench/trace/fate_log.h"
 #include "bruit/workbench/trace/load_log.h"
+#include "bruit/workbench/trace/violation.h"
 
 namespace bruit::workbench {
 
@@ -71,7 +72,7 @@ TestOutcome StrategyJobs::run(const HuntCase& test) const {
   const auto failure = failure_of(result);
   if (!failure) return outcome;
   outcome.kind = TestOutcome::Kind::failed;
-  outcome.mistakes = {std::string(to_string(*failure))};
+  outcome.mistakes = {std::string(violation_name(to_string(*failure)))};
   outcome.why = describe_failure(result);
   outcome.load = load.take();
   if (folder_.empty()) return outcome;
