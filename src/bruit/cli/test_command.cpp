@@ -36,6 +36,7 @@
 #include "bruit/cli/suggestion.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/runs/jepsen_log.h"
@@ -127,9 +128,14 @@ struct TestCommand {
 
   workbench::TestRun run_program(const workbench::TestOptions& test) const {
     const workbench::Program checked(program, arguments);
-    const bool cuts_power =
-        test.scenario != nullptr ? has_power_cut(*test.scenario) : test.nemesis_power_cut;
-    if (cuts_power && !test.sockets && !checked.wants_folder()) note_missing_directory();
+    const auto is_given = [&](workbench::FaultKind kind) {
+      return is_selected(row_of(kind), test);
+    };
+    const bool needs_disk =
+        test.scenario != nullptr
+            ? has_power_cut(*test.scenario) || has_disk_kind(*test.scenario)
+            : test.nemesis_power_cut || std::ranges::any_of(workbench::disk_kinds, is_given);
+    if (needs_disk && !test.sockets && !checked.wants_folder()) note_missing_directory();
     say("seed {}\n", test.seed);
     ProgressLine progress("test");
     return workbench::run_test(

@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/platform/virtual_disk.h"
 #include "bruit/platform/virtual_network.h"
 
 namespace bruit::platform {
@@ -89,10 +90,18 @@ class Tracer {
   // When to call advance_network() next.
   std::optional<std::chrono::nanoseconds> next_packet() const;
   // Call this right after the host's sandbox was destroyed. Its peers are not told, and its
-  // unsynced writes are undone. Returns their number. Throws std::runtime_error.
-  std::size_t cut_power(std::uint32_t host);
+  // directory becomes what `cut` leaves of it. `now` is a reading of the host's monotonic clock.
+  // Throws std::runtime_error.
+  std::vector<DiskLoss> cut_power(std::uint32_t host, const PowerCut& cut,
+                                  std::chrono::nanoseconds now);
   // Makes the writes of all hosts durable.
   void sync_disks();
+  // Call this when the host's directory was emptied, so that no power cut restores anything.
+  void forget_disk(std::uint32_t host);
+  // The condition outlasts restarts. Call note_disk_change() on the host's sandbox afterwards.
+  void set_disk(std::uint32_t host, const DiskCondition& condition);
+  // Whether a program has synced a file, on a host or not.
+  bool has_seen_sync() const;
 
   struct State;
 
@@ -113,6 +122,10 @@ class Sandbox {
     // If this is set, the host has namespaces, and sees its directory here. It is directly below
     // host_mount_directory.
     std::string mount_point{};
+    // These are called during run(). The second gets a text such as "write() on log failed with
+    // ENOSPC".
+    std::function<void(const DiskSync&)> on_sync{};
+    std::function<void(std::string)> on_disk_error{};
   };
   // A second program in the same sandbox. Its stdin is empty.
   struct Server {
@@ -156,6 +169,10 @@ class Sandbox {
   void set_wall_offset(Nanos offset);
   // With this probability, a thread is delayed by up to 8 ms before an intercepted system call.
   void set_preemption(double probability);
+  // Shortens the syncs in progress if the disk has become faster.
+  void note_disk_change();
+  // Whether a call has met a full or failing disk.
+  bool has_had_disk_error() const;
 
   // The wait status of the first process, once it has ended.
   std::optional<int> status() const;

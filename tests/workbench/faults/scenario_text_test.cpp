@@ -213,7 +213,9 @@ TEST_F(ScenarioText, ErrorsSayWhatWasExpected) {
       {"1s kill n0 n1", "expected `kill NODE` or `kill NODE keeping NUMBER`"},
       {"1s kill n0 keeping some", "\"some\" is not a number of entries"},
       {"1s pause", "expected `pause NODE`"},
-      {"1s disk n0", "expected `disk NODE full`, `disk NODE slow DURATION` or `disk NODE usual`"},
+      {"1s disk n0",
+       "expected `disk NODE full`, `disk NODE failing`, `disk NODE slow DURATION` or `disk NODE "
+       "usual`"},
       {"1s disk n0 slow soon", "soon"},
       {"1s clock n0 200ppm", "expected `clock NODE +200ppm`"},
       {"1s clock n0 +200", "expected `clock NODE +200ppm`"},

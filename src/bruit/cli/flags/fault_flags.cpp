@@ -21,6 +21,7 @@
 #include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
@@ -54,9 +55,6 @@ void note_replaced_delay(const workbench::FaultOptions& faults) {
 // Returns why a program cannot have the faults of these hosts, or nothing if it can.
 std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions& options) {
   switch (hosts) {
-    case FaultHosts::journals:
-      return "faults of disks cannot be injected into a program. Remove them, or test a built-in "
-             "strategy without --bin";
     case FaultHosts::members:
     case FaultHosts::members_with_journals:
       return fmt::format(
@@ -77,6 +75,7 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
     case FaultHosts::all:
     case FaultHosts::sandbox:
     case FaultHosts::directories:
+    case FaultHosts::journals:
       break;
   }
   return {};
@@ -103,7 +102,8 @@ std::vector<std::string> nemesis_of(const CLI::App& app) {
 
 // TestFlags has selected the faults of --nemesis that have Jepsen's distribution.
 void select_faults(const std::vector<std::string>& of_faults,
-                   const std::vector<std::string>& of_nemesis, workbench::TestOptions& options) {
+                   const std::vector<std::string>& of_nemesis, FaultFlags::Nodes nodes,
+                   workbench::TestOptions& options) {
   std::vector<NamedFault> faults = parse_random_faults("--faults", of_faults);
   for (const NamedFault& fault : parse_random_faults("--nemesis", of_nemesis)) {
     if (fault.is_optional || row_of(fault.kind).random.nemesis == nullptr) faults.push_back(fault);
@@ -119,6 +119,10 @@ void select_faults(const std::vector<std::string>& of_faults,
           fmt::format("{} is given twice, with different values", row_of(fault.kind).name));
     }
     select_fault(fault.kind, options, fault.value);
+    if (fault.kind == workbench::FaultKind::disk && !fault.is_optional &&
+        nodes == FaultFlags::Nodes::programs) {
+      for (const workbench::FaultKind kind : workbench::disk_kinds) select_fault(kind, options);
+    }
   }
 }
 
@@ -242,7 +246,7 @@ void FaultFlags::apply_to(workbench::TestOptions& options, Nodes nodes) const {
       throw CLI::ValidationError("--faults", fmt::format("{} is given twice", name));
     }
   }
-  select_faults(faults_, nemesis_of(*app_), options);
+  select_faults(faults_, nemesis_of(*app_), nodes, options);
   note_replaced_delay(options.faults);
   if (regions_ > options.nodes.size()) {
     throw CLI::ValidationError(
@@ -276,6 +280,11 @@ void FaultFlags::check_nodes(workbench::TestOptions& options, Nodes nodes) const
     for (const workbench::TimedFault& timed : options.scenario->faults) {
       needed.try_emplace(row_of(timed.fault).hosts, "--schedule");
     }
+  }
+  // The disk of a program is part of the sandbox.
+  if (const auto disk = needed.find(FaultHosts::journals);
+      disk != needed.end() && nodes == Nodes::programs) {
+    needed.try_emplace(FaultHosts::sandbox, disk->second);
   }
   if (const auto sandbox = needed.find(FaultHosts::sandbox); sandbox != needed.end()) {
     if (nodes != Nodes::programs || options.skip_waiting) {

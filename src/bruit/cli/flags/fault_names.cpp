@@ -15,6 +15,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 
 namespace bruit::cli {
@@ -117,13 +118,23 @@ std::optional<FaultKind> hunted_as(FaultKind kind) {
   return hunted.key.empty() ? hunted.as : kind;
 }
 
+// `all` lacks the faults of disks, because many programs that pass the others fail those.
+std::vector<FaultKind> hunted_kinds_in_set(std::string_view name) {
+  if (name == "disk") return {workbench::disk_kinds.begin(), workbench::disk_kinds.end()};
+  if (name != "all") return workbench::kinds_in_set(name);
+  std::vector<FaultKind> kinds = workbench::hunted_kinds();
+  std::erase_if(kinds, workbench::is_disk_kind);
+  return kinds;
+}
+
 FaultKind parse_hunted_fault(const std::string& word) {
   const std::size_t equals = word.find('=');
   const std::optional<FaultKind> kind = workbench::find_fault_kind(word.substr(0, equals));
   if (!kind) {
     throw CLI::ValidationError(
-        "--kinds", fmt::format("{} is not a valid fault; expected {}, clock, chaos, all or none",
-                               word, fmt::join(hunted_names(workbench::hunted_kinds()), ", ")));
+        "--kinds",
+        fmt::format("{} is not a valid fault; expected {}, clock, disk, chaos, all or none", word,
+                    fmt::join(hunted_names(workbench::hunted_kinds()), ", ")));
   }
   const std::optional<FaultKind> hunted = hunted_as(*kind);
   if (!hunted) throw CLI::ValidationError("--kinds", why_not_generated(*kind, "hunt"));
@@ -192,11 +203,11 @@ std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
   if (is_none("--kinds", words)) return kinds;
   for (const std::string& written : words) {
     const std::string word = with_standard_fault_name(written);
-    const std::vector<FaultKind> set =
-        word == "all" ? workbench::hunted_kinds() : workbench::kinds_in_set(word);
+    const std::vector<FaultKind> set = hunted_kinds_in_set(word);
     if (set.empty()) kinds.push_back(parse_hunted_fault(word));
     for (const FaultKind kind : set) {
-      const bool applies = has_virtual_time || word == "clock" || !needs_virtual_time(kind);
+      const bool applies =
+          has_virtual_time || word == "clock" || word == "disk" || !needs_virtual_time(kind);
       if (applies && hunted_as(kind) == kind) kinds.push_back(kind);
     }
   }
@@ -257,7 +268,8 @@ std::string faults_help() {
       "chaos selects {}\n"
       "all also selects {}\n"
       "The others are {}\n"
-      "clock selects the three faults of clocks",
+      "clock selects the three faults of clocks. For a program, disk selects torn-write, "
+      "lost-name, disk-full, disk-error and disk-slow, and no other group has them",
       entries(FaultSet::chaos), entries(FaultSet::all), entries(FaultSet::none));
 }
 
@@ -273,8 +285,9 @@ std::string hunted_faults_help() {
   std::vector<FaultKind> of_servers = default_hunted_faults(true);
   std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
   return fmt::format(
-      "Inject these faults, separated by commas: {}, clock (the three faults of clocks), chaos, "
-      "all or none. Default: {}, and with --server also {}",
+      "Inject these faults, separated by commas: {}, clock (the three faults of clocks), disk "
+      "(the five faults of disks), chaos, all (without those of disks) or none. Default: {}, and "
+      "with --server also {}",
       fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),
       all_of(hunted_names(of_servers)));
 }

@@ -119,7 +119,7 @@ json::value faults_json(const workbench::TestOptions& test) {
   using workbench::FaultOptions;
   json::object faults;
   for (const workbench::FaultRow& row : workbench::fault_rows()) {
-    if (row.random.help.empty()) continue;
+    if (row.random.help.empty() || row.hosts == workbench::FaultHosts::sandbox) continue;
     std::string key(row.name);
     std::ranges::replace(key, '-', '_');
     std::visit(

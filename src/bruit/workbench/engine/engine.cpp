@@ -130,6 +130,7 @@ void Engine::dispatch(const Event& event, Time now) {
       break;
     case EventKind::restart_timeout:
       if (faults_.is_faulty()) start_up_.excuse_servers(now);
+      if (!faults_.nodes()[event.subject].disk.is_usual()) start_up_.excuse(event.subject, now);
       start_up_.on_restart_timeout(event.subject, static_cast<std::uint32_t>(event.token), now);
       break;
     case EventKind::request_timeout:
@@ -476,10 +477,14 @@ void Engine::kill(const Kill& fault, Time now) {
   network_.set_down(fault.node, true);
   start_up_.forget(fault.node);
   host_->kill(fault.node, fault.unsynced_kept, now);
-  if (fault.cuts_power) cut_power(fault.node, now);
+  if (fault.cuts_power) cut_power(fault, now);
 }
 
-void Engine::cut_power(std::uint32_t node, Time now) { host_->cut_power(node, now); }
+void Engine::cut_power(const Kill& cut, Time now) { host_->cut_power(cut.node, cut.loss, now); }
+
+void Engine::on_exit_after_disk_error(std::uint32_t node, Time now) {
+  nemesis_.on_exit_after_disk_error(node, now);
+}
 
 // There is no case for all other faults, so that one without an effect does not compile.
 void Engine::carry_out(const Fault& fault, Time now) {
@@ -501,7 +506,10 @@ void Engine::carry_out(const Fault& fault, Time now) {
               host_->set_clock_rate(rate.node, rate.parts_per_million, now);
             },
             [&](const StepClock& step) { host_->step_clock(step.node, step.by, now); },
-            [&](const SetDisk& disk) { host_->set_disk(disk.node, disk.state, now); },
+            [&](const SetDisk& disk) {
+              start_up_.excuse(disk.node, now);
+              host_->set_disk(disk.node, disk.state, now);
+            },
             [&](const WipeDisk& wipe) { host_->wipe_disk(wipe.node, now); },
             [&](const Join& join) {
               network_.set_down(join.node, false);

@@ -180,10 +180,11 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void lapse(std::uint32_t node, Lapse kind, std::string_view what, Time now) override;
   void left_behind(std::optional<std::uint32_t> node, std::string_view what) override;
   void logged(std::uint32_t node, LogSource source, std::string_view line, Time now) override;
+  void on_exit_after_disk_error(std::uint32_t node, Time now) override;
   void fail(NodeFailure failure) override;
   // NemesisTarget
   void carry_out(const Fault& fault, Time now) override;
-  void cut_power(std::uint32_t node, Time now) override;
+  void cut_power(const Kill& cut, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
   void on_stall_over(const StallLinks& stall, Time now) override;
   void on_faults_over(Time now) override;

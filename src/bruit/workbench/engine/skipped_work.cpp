@@ -26,6 +26,9 @@ std::vector<Finding> SkippedWork::added_to(const std::vector<Finding>& known, co
   const bool meets_faults =
       flow_.has_peer_messages() || flow_.has_loss() || !outages.of_nodes.empty();
   const auto may_be_due_to_fault = [&](const ClientCall& call) {
+    // After an error of its disk, a correct program may refuse all writes until it restarts.
+    const auto has_begun = [&](const Outage& disk) { return disk.from <= call.completion->time; };
+    if (std::ranges::any_of(outages.of_disks, has_begun)) return true;
     return meets_faults && were_apart(conduct.faults(), engine.started_at() + call.invocation->time,
                                       engine.started_at() + call.completion->time);
   };

@@ -183,6 +183,12 @@ void StartUp::excuse_servers(Time now) {
   }
 }
 
+void StartUp::excuse(std::uint32_t node, Time now) {
+  for (const auto& [client, waiting] : restarting_) {
+    if (waiting.node == node && waiting.until != Time::max()) await_restart(client, node, now);
+  }
+}
+
 bool StartUp::takes(const Packet& packet, Time now) {
   const std::uint32_t client = packet.destination.index();
   const auto waiting = restarting_.find(client);

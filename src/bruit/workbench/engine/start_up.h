@@ -56,6 +56,8 @@ class StartUp {
   void on_resume(std::uint32_t node, Time now);
   // A server may need its peers to become ready, so it gets all its time again after any fault.
   void excuse_servers(Time now);
+  // The same for one node, which may be unable to start until its disk is usual.
+  void excuse(std::uint32_t node, Time now);
   // Whether `client` is one of those that talk to nodes which restart. Then this was for it.
   bool takes(const Packet& packet, Time now);
   void on_restart_timeout(std::uint32_t node, std::uint32_t client, Time now);

@@ -9,6 +9,7 @@
 
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/network/latency_matrix.h"
 #include "bruit/workbench/network/latency_replay.h"
@@ -33,6 +34,7 @@ constexpr std::uint64_t clone_stream = 46;
 constexpr std::uint64_t lifetime_stream = 47;
 constexpr std::uint64_t clock_offset_stream = 61;
 constexpr std::uint64_t hanging_disk_stream = 64;
+constexpr std::uint64_t power_loss_stream = 69;
 
 constexpr double reordered_share = 0.1;
 constexpr Duration least_reordering = std::chrono::milliseconds(10);
@@ -80,6 +82,12 @@ class Generator {
       if (faults.disk) disks();
       leave_unsynced();
     }
+    if (is_selected(row_of(FaultKind::torn_write), options_) &&
+        is_selected(row_of(FaultKind::lost_name), options_)) {
+      Random random(options_.seed, power_loss_stream);
+      combine_power_losses(scenario_, random);
+    }
+    replace_kills_beside_disk_errors(scenario_);
     sort_by(scenario_.faults, &TimedFault::at);
     return std::move(scenario_);
   }
@@ -229,15 +237,27 @@ class Generator {
     Random random(options_.seed, row.random.stream);
     const FaultDraw draw{random, count_, [&] { return draw_node(random); }, options_.capacity};
     if (!row.random.recurs) return add({}, row.draw(draw).start);
-    std::optional<Fault> end;
+    DrawnFault drawn;
     in_turn(
         random,
         [&](Duration at) {
-          DrawnFault drawn = row.draw(draw);
-          add(at, std::move(drawn.start));
-          end = std::move(drawn.end);
+          drawn = row.draw(draw);
+          add(at, drawn.start);
         },
-        [&](Duration at) { add(at, end.value()); });
+        [&](Duration at) {
+          drawn.needs_power_cut ? end_with_power_cut(at, drawn.end.value(), random)
+                                : add(at, drawn.end.value());
+        });
+  }
+
+  // Both happen within the load, because the end of the load cuts no power.
+  void end_with_power_cut(Duration at, const Fault& end, Random& random) {
+    const Duration last = options_.time_limit - Duration(1);
+    const std::uint32_t node = node_of(end).value();
+    add(std::min(at, last), end);
+    at = std::min(at + draw(random, 1), last);
+    add(at, Kill{.node = node, .cuts_power = true});
+    add(at, Restart{node});
   }
 
   void churn() {

@@ -31,6 +31,9 @@
 //   restore, revert  after U[0, 2 * interval) a node takes a snapshot, to which it returns after
 //                 U[0, interval)
 //   clone         after each U[0, 2 * interval) a node starts from the disk of another one
+//   torn-write, lost-name  a node gets that form of a power cut, at times like those of a kill
+//   disk-full, disk-error, disk-slow  the disk of a program is in that state, at the same times. A
+//                 power cut follows the first two after U[0, interval)
 //   loss, duplicate, reorder and drift last as long as the load
 //
 // and noise, which is no fault but what machines do:

@@ -7,6 +7,7 @@
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 
 namespace bruit::workbench {
@@ -28,6 +29,24 @@ DrawnFault draw_congestion(const FaultDraw& draw) {
   const std::uint64_t usual = draw.capacity > 0 ? draw.capacity : capacity_max;
   const std::uint64_t rate = std::uint64_t{draw.node_count} << draw.random.below(doublings_max + 1);
   return {SetCapacity{static_cast<std::uint32_t>(std::min(rate, usual))}, SetCapacity{}};
+}
+
+template <Kind Form>
+DrawnFault draw_damaging_cut(const FaultDraw& draw) {
+  const std::uint32_t node = draw.node();
+  return {draw_power_cut(Form, node, draw.random), Restart{node}};
+}
+
+// A slow disk adds 1 ms to 2 s to each sync.
+template <Kind State>
+DrawnFault draw_disk_state(const FaultDraw& draw) {
+  constexpr std::uint64_t doublings_max = 11;
+  SetDisk disk{draw.node(),
+               {.full = State == Kind::disk_full, .failing = State == Kind::disk_error}};
+  if (State == Kind::disk_slow) {
+    disk.state.slower_by = std::chrono::milliseconds(1U << draw.random.below(doublings_max + 1));
+  }
+  return {disk, SetDisk{disk.node, {}}, /*needs_power_cut=*/State != Kind::disk_slow};
 }
 
 // In the order of FaultKind. The number of a stream must never change, because seeds would then
@@ -176,6 +195,52 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .stream = 71},
      .hunted = {.key = "preempt", .by_default = Default::with_server},
      .draw = [](const FaultDraw&) { return DrawnFault{SetPreemption{usual_preemption}}; }},
+    // The next five fail many programs that survive a plain power cut, so no set has them.
+    {.kind = Kind::torn_write,
+     .name = "torn-write",
+     .hosts = Hosts::sandbox,
+     .group = Group::node,
+     .schedule_version = 6,
+     .random = {.help = "keep parts of unsynced writes",
+                .phrase = "torn writes",
+                .recurs = true,
+                .stream = 72},
+     .hunted = {.key = "torn-write", .occurs_in_phases = true},
+     .draw = draw_damaging_cut<Kind::torn_write>},
+    {.kind = Kind::lost_name,
+     .name = "lost-name",
+     .hosts = Hosts::sandbox,
+     .group = Group::node,
+     .schedule_version = 6,
+     .random =
+         {.help = "lose unsynced renames", .phrase = "lost names", .recurs = true, .stream = 73},
+     .hunted = {.key = "lost-name", .occurs_in_phases = true},
+     .draw = draw_damaging_cut<Kind::lost_name>},
+    {.kind = Kind::disk_full,
+     .name = "disk-full",
+     .hosts = Hosts::sandbox,
+     .group = Group::node,
+     .schedule_version = 6,
+     .random =
+         {.help = "fill a program's disk", .phrase = "full disks", .recurs = true, .stream = 74},
+     .hunted = {.key = "disk-full", .occurs_in_phases = true},
+     .draw = draw_disk_state<Kind::disk_full>},
+    {.kind = Kind::disk_error,
+     .name = "disk-error",
+     .hosts = Hosts::sandbox,
+     .group = Group::node,
+     .schedule_version = 6,
+     .random = {.help = "fail syncs", .phrase = "failing disks", .recurs = true, .stream = 75},
+     .hunted = {.key = "disk-error", .occurs_in_phases = true},
+     .draw = draw_disk_state<Kind::disk_error>},
+    // Its lines are as old as those of `disk`.
+    {.kind = Kind::disk_slow,
+     .name = "disk-slow",
+     .hosts = Hosts::sandbox,
+     .group = Group::node,
+     .random = {.help = "delay syncs", .phrase = "slow disks", .recurs = true, .stream = 76},
+     .hunted = {.key = "disk-slow", .occurs_in_phases = true},
+     .draw = draw_disk_state<Kind::disk_slow>},
     {.kind = Kind::one_way,
      .name = "oneway",
      .synonym = "one-way",
@@ -377,6 +442,8 @@ struct StepOf {
     return setting(late.probability < 1 ? Kind::reorder : Kind::slow_host, late.probability > 0);
   }
   FaultStep operator()(const Kill& kill) const {
+    if (kill.loss.tear) return {Kind::torn_write, Role::start};
+    if (kill.loss.undo > 0) return {Kind::lost_name, Role::start};
     return {kill.cuts_power ? Kind::power_cut : Kind::kill, Role::start};
   }
   FaultStep operator()(const Restart&) const { return {Kind::kill, Role::end}; }
@@ -385,7 +452,9 @@ struct StepOf {
   FaultStep operator()(const SetClockRate& rate) const {
     return {Kind::drift, rate.parts_per_million != 0 ? Role::start : Role::end};
   }
+  // A strategy's journal has the same lines for a full and a slow disk as a program.
   FaultStep operator()(const SetDisk& disk) const {
+    if (disk.state.failing) return {Kind::disk_error, Role::start};
     return {Kind::disk, disk.state.is_usual() ? Role::end : Role::start};
   }
   FaultStep operator()(const WipeDisk&) const { return {Kind::wipe, Role::start}; }

@@ -52,6 +52,8 @@ struct FaultDraw {
 struct DrawnFault {
   Fault start;
   std::optional<Fault> end{};  // set exactly if the kind recurs
+  // The node needs a power cut some time after the end, which shows what the fault has destroyed.
+  bool needs_power_cut = false;
 };
 
 // How `test`, `sim` and `sweep` offer a kind.

@@ -14,6 +14,7 @@
 #include "bruit/core/read_double.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/faults/schedule_words.h"
 #include "bruit/workbench/network/packet.h"
 
 namespace bruit::workbench {
@@ -49,7 +50,23 @@ class FaultReader {
     return Struct{probability(words[0])};
   }
 
-  Fault power_cut(Words words) { return Kill{.node = only_node(words), .cuts_power = true}; }
+  Fault power_cut(Words words) {
+    constexpr std::string_view form = "power-cut NODE [undo NUMBER] [tear SEED] [keep PATH]...";
+    expect(words.size() % 2 == 1, form);
+    Kill cut{.node = node(words[0]), .cuts_power = true};
+    for (words = words.subspan(1); !words.empty(); words = words.subspan(2)) {
+      if (words[0] == "undo" && cut.loss.undo == 0) {
+        cut.loss.undo = undone_changes(words[1]);
+      } else if (words[0] == "tear" && !cut.loss.tear) {
+        if (number(words[1], cut.loss.tear.emplace())) continue;
+        fail(fmt::format("\"{}\" is not a valid seed; expected a whole number", words[1]));
+      } else {
+        expect(words[0] == "keep", form);
+        cut.loss.spared.push_back(path_of_schedule_word(words[1]));
+      }
+    }
+    return cut;
+  }
 
   Fault heal(Words words) {
     if (words.empty()) return StopPartition{};
@@ -227,11 +244,14 @@ class FaultReader {
 
   Fault disk(Words words) {
     const bool slow = words.size() == 3 && words[1] == "slow";
-    const bool other = words.size() == 2 && (words[1] == "full" || words[1] == "usual");
-    expect(slow || other, "disk NODE full`, `disk NODE slow DURATION` or `disk NODE usual");
+    const bool other =
+        words.size() == 2 && (words[1] == "full" || words[1] == "failing" || words[1] == "usual");
+    expect(slow || other,
+           "disk NODE full`, `disk NODE failing`, `disk NODE slow DURATION` or `disk NODE usual");
     SetDisk fault{.node = node(words[0]), .state = {}};
     if (slow) fault.state.slower_by = latency_duration(words[2]);
     fault.state.full = words[1] == "full";
+    fault.state.failing = words[1] == "failing";
     return fault;
   }
 
@@ -267,6 +287,14 @@ class FaultReader {
   std::uint32_t only_node(Words words) const {
     if (words.size() != 1) fail(fmt::format("expected `{} NODE`", keyword_));
     return node(words[0]);
+  }
+
+  static std::uint32_t undone_changes(std::string_view text) {
+    std::uint32_t count = PowerLoss::all;
+    if (text == "all" || (number(text, count) && count > 0)) return count;
+    fail(fmt::format(
+        "\"{}\" is not a valid number of changes; expected a whole number of at least 1, or `all`",
+        text));
   }
 
   // A short line can describe a number of links that is quadratic in the nodes.
@@ -469,7 +497,7 @@ class Printer {
     return fmt::format("reorder {} by {}", reordering.probability, by);
   }
   std::string operator()(const Kill& kill) const {
-    if (kill.cuts_power) return "power-cut " + names_[kill.node];
+    if (kill.cuts_power) return "power-cut " + names_[kill.node] + text(kill.loss);
     std::string text = "kill " + names_[kill.node];
     if (kill.unsynced_kept == 0) return text;
     if (kill.unsynced_kept == Kill::all) return text + " keeping all";
@@ -482,6 +510,7 @@ class Printer {
   std::string operator()(const SetDisk& disk) const {
     const std::string text = "disk " + names_[disk.node];
     if (disk.state.full) return text + " full";
+    if (disk.state.failing) return text + " failing";
     if (disk.state.slower_by == Duration::zero()) return text + " usual";
     return text + " slow " + core::format_duration(disk.state.slower_by);
   }
@@ -538,6 +567,15 @@ class Printer {
   }
 
  private:
+  static std::string text(const PowerLoss& loss) {
+    std::string words;
+    if (loss.undo > 0) {
+      words = " undo " + (loss.undo == PowerLoss::all ? "all" : std::to_string(loss.undo));
+    }
+    if (loss.tear) words += " tear " + std::to_string(*loss.tear);
+    for (const std::string& path : loss.spared) words += " keep " + schedule_word_of_path(path);
+    return words;
+  }
   std::string text(const NthMessage& message) const {
     return fmt::format("{} -> {} message {}", names_[message.source], names_[message.destination],
                        message.number);

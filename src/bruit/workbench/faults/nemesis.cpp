@@ -6,6 +6,7 @@
 
 #include "bruit/core/check.h"
 #include "bruit/workbench/faults/fault_generator.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
 
 namespace bruit::workbench {
@@ -64,8 +65,23 @@ void Nemesis::stop_departed(Time now) {
   }
 }
 
+void Nemesis::on_exit_after_disk_error(std::uint32_t node, Time now) {
+  exited_.push_back(node);
+  queue_.push(now, EventKind::nemesis);
+}
+
+void Nemesis::cut_power_of_exited(Time now) {
+  while (!exited_.empty()) {
+    const std::uint32_t node = exited_.front();
+    apply(Kill{.node = node, .cuts_power = true}, now);  // which takes it off the list
+    state_.nodes()[node].disk.is_usual() ? apply(Restart{node}, now)
+                                         : awaiting_disk_.push_back(node);
+  }
+}
+
 void Nemesis::on_due(Time now) {
   stop_departed(now);
+  cut_power_of_exited(now);
   if (!running_) return;
   end_stalls(now);
   const auto& faults = scenario_->faults;
@@ -126,6 +142,14 @@ void Nemesis::apply(const Fault& fault, Time now) {
     carry_out(fault, now);
   }
   if (target_ != nullptr) target_->on_fault(fault, now);
+  if (is_one_of<Kill, Restart>(fault)) {
+    if (is_one_of<Kill>(fault)) std::erase(exited_, node_of(fault));
+    std::erase(awaiting_disk_, node_of(fault));
+  } else if (const auto* disk = std::get_if<SetDisk>(&fault)) {
+    if (disk->state.is_usual() && std::erase(awaiting_disk_, disk->node) > 0) {
+      apply(Restart{disk->node}, now);
+    }
+  }
 }
 
 void Nemesis::carry_out(const Fault& fault, Time now) {
@@ -144,7 +168,7 @@ void Nemesis::carry_out(const Fault& fault, Time now) {
   if (happens) {
     target_->carry_out(fault, now);
   } else if (is_power_cut(fault)) {
-    target_->cut_power(std::get<Kill>(fault).node, now);
+    target_->cut_power(std::get<Kill>(fault), now);
   }
 }
 

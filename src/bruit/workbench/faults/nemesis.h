@@ -27,7 +27,7 @@ class NemesisTarget {
   // The effect of a fault that FaultState has accepted, apart from that on the network's links.
   virtual void carry_out(const Fault& fault, Time now) = 0;
   // The node is down already, but its disk may have unsynced writes.
-  virtual void cut_power(std::uint32_t node, Time now) = 0;
+  virtual void cut_power(const Kill& cut, Time now) = 0;
   virtual void on_fault(const Fault& fault, Time now) = 0;
   virtual void on_stall_over(const StallLinks& stall, Time now) = 0;
   virtual void on_faults_over(Time now) = 0;
@@ -50,6 +50,9 @@ class Nemesis {
   void on_message_fault(const MessageFault& fault, Time now);
   // A member has finished leaving. Its node stops in an event of its own, at the same time.
   void on_left(const Left& left, Time now);
+  // A program has exited after an error of its disk, which is correct. Its node gets a power cut in
+  // an event of its own, at the same time, and restarts once its disk is usual.
+  void on_exit_after_disk_error(std::uint32_t node, Time now);
   // No further faults; ends those in force and records it, if there is a nemesis at all.
   void finish(Time now);
 
@@ -63,6 +66,7 @@ class Nemesis {
   // Those whose time is over.
   void end_stalls(Time now);
   void stop_departed(Time now);
+  void cut_power_of_exited(Time now);
   void carry_out(const Fault& fault, Time now);
   void record(Time now, std::string f, OpValue value);
 
@@ -75,6 +79,8 @@ class Nemesis {
   std::shared_ptr<const Scenario> scenario_;
   std::size_t next_ = 0;  // of the scenario's faults
   std::vector<Left> departed_;
+  std::vector<std::uint32_t> exited_;         // nodes that have yet to get their power cut
+  std::vector<std::uint32_t> awaiting_disk_;  // those that have had it, and are still down
   Time started_at_{};
   bool started_ = false;
   bool running_ = false;

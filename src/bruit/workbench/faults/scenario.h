@@ -25,7 +25,7 @@
 namespace bruit::workbench {
 
 // A kind of fault, as flags and schedules name it. Each has a row in fault_kinds.cpp. A search
-// draws its kinds in this order, so a new one goes after `preempt`.
+// draws its kinds in this order, so a new one goes after `disk_slow`.
 enum class FaultKind : std::uint8_t {
   loss,
   duplicate,
@@ -40,6 +40,11 @@ enum class FaultKind : std::uint8_t {
   clock_step,
   power_cut,
   preempt,
+  torn_write,
+  lost_name,
+  disk_full,
+  disk_error,
+  disk_slow,
   one_way,
   latency_jump,
   disk,
@@ -114,6 +119,7 @@ struct Kill {
   std::uint32_t unsynced_kept = 0;
   // A program also loses its unsynced writes, and its connections end without a packet.
   bool cuts_power = false;
+  PowerLoss loss{};  // plain unless it cuts the power
   friend bool operator==(const Kill&, const Kill&) = default;
 };
 // It begins anew, in another incarnation, with its journal or with nothing. Nothing happens if it
@@ -140,7 +146,7 @@ struct SetClockRate {
   friend bool operator==(const SetClockRate&, const SetClockRate&) = default;
 };
 
-// The disk of its journal, if it has one, is as `state` says from now on.
+// The disk of its program or its journal, if it has one, is as `state` says from now on.
 struct SetDisk {
   std::uint32_t node = 0;
   DiskState state;

@@ -16,8 +16,15 @@ int version_of(const Scenario& scenario) {
       scenario.operations &&
       std::ranges::any_of(*scenario.operations, &TimedOperation::is_for_node);
   int version = has_operations_for_nodes ? with_operations_for_nodes : 1;
+  const bool is_for_programs = needs_sandbox(scenario);
   for (const TimedFault& timed : scenario.faults) {
     version = std::max(version, row_of(timed.fault).schedule_version);
+    // Older versions have no `keep`, and have `disk` only for strategies.
+    const auto* const kill = std::get_if<Kill>(&timed.fault);
+    if ((kill != nullptr && !kill->loss.is_plain()) ||
+        (is_for_programs && std::holds_alternative<SetDisk>(timed.fault))) {
+      version = std::max(version, row_of(FaultKind::disk_full).schedule_version);
+    }
   }
   return version;
 }

@@ -44,7 +44,9 @@
 //     24s     power-cut n2             # version 4 adds these two; until `restart n2`
 //     24s     preempt 0.02
 //     25s     sync                     # version 5 adds this
-//     26s     capacity 200/s           # version 6 adds this; until `capacity usual`
+//     26s     capacity 200/s           # version 6 adds these; until `capacity usual`
+//     27s     disk n2 failing          # of a program, as are `full` and `slow` from now on
+//     28s     power-cut n2 undo 2 tear 17 keep data/log  # any of these; see PowerLoss
 //     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     2s      client n1 read           # version 4: any client of n1 that is idle

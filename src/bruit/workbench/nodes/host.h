@@ -71,6 +71,9 @@ class HostContext {
   virtual void left_behind(std::optional<std::uint32_t> /*node*/, std::string_view /*what*/) {}
   // The node or its server wrote this line to stderr.
   virtual void logged(std::uint32_t /*node*/, LogSource, std::string_view /*line*/, Time /*now*/) {}
+  // The node or its server has exited after an error of its disk. The host does not run the node
+  // until the engine has killed and restarted it.
+  virtual void on_exit_after_disk_error(std::uint32_t /*node*/, Time /*now*/) {}
   // The test cannot go on.
   virtual void fail(NodeFailure /*failure*/) {}
 };
@@ -95,7 +98,7 @@ class Host {
   // `unsynced_kept`: so many entries that its journal was writing are on the disk all the same.
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
   // Follows the kill() of a power cut.
-  virtual void cut_power(std::uint32_t /*node*/, Time /*now*/) {}
+  virtual void cut_power(std::uint32_t /*node*/, const PowerLoss&, Time /*now*/) {}
   // The limit of some links may have been lifted. It concerns hosts that carry packets themselves.
   virtual void drain_unlimited_links(Time /*now*/) {}
   // Nothing happens unless the nodes are programs in virtual time.
@@ -108,7 +111,7 @@ class Host {
   virtual void pause(std::uint32_t node, Time now);
   virtual void resume(std::uint32_t node, Time now);
   virtual void set_clock_rate(std::uint32_t node, std::int64_t parts_per_million, Time now);
-  // Nothing happens where nodes have no journals.
+  // Nothing happens where nodes have neither journals nor directories.
   virtual void set_disk(std::uint32_t node, DiskState state, Time now);
   virtual void wipe_disk(std::uint32_t node, Time now);
   // These need an open cluster.

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/engine/findings.h"
 #include "bruit/workbench/engine/judge.h"
 #include "bruit/workbench/engine/results.h"
@@ -68,6 +69,9 @@ class Conclusion {
       evidence.stale_cause = stale_cause_of(engine_, checked, programs_->stale.replies());
     }
     run.verdict = judge(evidence, policy_of(options));
+    if (virtual_time && run.verdict.validity() == Validity::invalid) {
+      add_disk_events(virtual_time->disk_events, run.verdict);
+    }
     run.words = checked.workload.paragraphs.text();
     run.headline = headline_of(checked, run.verdict.validity());
     if (const auto* challenge = find_in_series(recording_.challenge)) {
@@ -107,6 +111,26 @@ class Conclusion {
     }
     for (std::string& note : virtual_time->notes()) {
       observations_.push_back({.kind = "virtual-time", .text = {std::move(note)}});
+    }
+  }
+
+  // A correct program loses unsynced writes too, so these are shown only beside a violation. Of
+  // many, the last ones are most likely its cause.
+  void add_disk_events(std::span<const DiskEvent> events, Verdict& verdict) const {
+    constexpr std::size_t shown_max = 12;
+    const std::string kind(finding_kinds::disk_event);
+    if (events.size() > shown_max) {
+      const std::string count = count_of(events.size() - shown_max, "earlier event");
+      verdict.findings.push_back(
+          {.kind = kind, .text = {"The logs of the nodes have " + count + " of their disks."}});
+      events = events.last(shown_max);
+    }
+    for (const auto& [node, at, text] : events) {
+      const std::string& name = engine_.options().nodes[node];
+      verdict.findings.push_back({.kind = kind,
+                                  .text = {"On " + name + " " + at_time(at) + ", " + text + "."},
+                                  .node = name,
+                                  .time = at});
     }
   }
 

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 #include "bruit/workbench/runs/system_obstacles.h"
 
@@ -23,6 +24,7 @@ class SandboxedRun {
       : engine_(engine),
         on_progress_(on_progress),
         stop_(stop),
+        folder_(log_folder.parent_path()),
         host_(program, engine.options(), log_folder, engine.host_context(),
               {.should_stop = [this] { return is_interrupted() || engine_.early_end(); },
                .give_up =
@@ -36,7 +38,8 @@ class SandboxedRun {
   RunTiming run(const ConductLog& conduct) {
     timing_.launched = std::chrono::system_clock::now();
     offset_clocks();
-    if (needs_sandbox(engine_.scenario())) host_.intercept_writes();
+    const Scenario& scenario = engine_.scenario();
+    if (needs_sandbox(scenario) || has_fault<SetDisk>(scenario)) host_.intercept_writes();
     host_.start();
     engine_.start(host_, Time{});
     while (!engine_.finished()) step();
@@ -46,6 +49,7 @@ class SandboxedRun {
     if (timing_.first_operation) timing_.last_operation = std::chrono::system_clock::now();
     timing_.virtual_time = report();
     if (const SocketHosts* sockets = host_.sockets()) sockets->traffic().save(engine_.started_at());
+    host_.disk_log().save_syncs(folder_, engine_.started_at());
     return timing_;
   }
 
@@ -127,7 +131,10 @@ class SandboxedRun {
                              .waited = waited_,
                              .environment_hash = hash_of_environment(),
                              .shared_files = std::move(shared_files),
-                             .foreign_files = std::move(foreign_files)};
+                             .foreign_files = std::move(foreign_files),
+                             .has_synced = host_.has_seen_sync(),
+                             .disk_events = host_.disk_log().events(engine_.started_at()),
+                             .damaged_files = host_.disk_log().damaged_files()};
     for (const SystemObstacle& each : system_obstacles()) result.obstacles.emplace_back(each.cause);
     if (const SocketHosts* const sockets = host_.sockets()) {
       result.traffic = sockets->traffic().totals();
@@ -150,6 +157,7 @@ class SandboxedRun {
   Engine& engine_;
   const std::function<void(const Progress&)>& on_progress_;
   const std::atomic<bool>* stop_;
+  std::filesystem::path folder_;  // of the run
   SandboxHost host_;
   RunTiming timing_;
   Duration waited_{};

@@ -95,6 +95,13 @@ void VirtualTimeReport::add_to(EdnMap& results) const {
   results.set("environment-hash", fmt::format("{:016x}", environment_hash));
   results.set("waited-in-real-time", seconds_of(waited));
   results.set("shared-files", EdnVector{{shared_files.begin(), shared_files.end()}});
+  if (has_synced || !damaged_files.empty()) {
+    EdnVector files;
+    for (const auto& [node, path] : damaged_files) {
+      files.items.push_back(Edn::map({{"node", std::int64_t{node}}, {"path", path}}));
+    }
+    results.set("disks", Edn::map({{"synced?", has_synced}, {"damaged-files", std::move(files)}}));
+  }
   if (!traffic) return;
   results.set("sockets", Edn::map({{"connections", traffic->connections},
                                    {"packets", traffic->packets},

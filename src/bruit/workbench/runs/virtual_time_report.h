@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "bruit/core/time.h"
+#include "bruit/workbench/basics/disk_records.h"
 #include "bruit/workbench/history/edn.h"
 #include "bruit/workbench/network/link_effects.h"
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
@@ -29,6 +31,9 @@ struct VirtualTimeReport {
   LinkEffects link_effects{};                // on their packets
   std::vector<std::string> server_words{};   // by node, as SandboxHost::server_words()
   bool was_repeated = false;                 // A second run was the same.
+  bool has_synced = false;                   // A program has synced a file.
+  std::vector<DiskEvent> disk_events{};
+  std::set<DamagedFile> damaged_files{};
 
   // Adds one sentence for each kind of incident, which names the nodes.
   void add(std::span<const SandboxHost::NodeIncident> incidents,

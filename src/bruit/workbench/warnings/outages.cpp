@@ -50,7 +50,8 @@ Outages outages_of(const FaultStretches& faults, Time begun) {
 bool were_apart(const FaultStretches& faults, Time begun, Time ended) {
   const auto& stretches = faults.so_far();
   return std::any_of(stretches.begin(), stretches.end(), [&](const FaultStretch& stretch) {
-    return is_one_of<StartPartition, CutLinks, StallLinks, Kill, Pause, Suspend>(stretch.fault) &&
+    return is_one_of<StartPartition, CutLinks, StallLinks, Kill, Pause, Suspend, SetDisk>(
+               stretch.fault) &&
            stretch.from <= ended && (!stretch.to || begun <= *stretch.to + reunion);
   });
 }

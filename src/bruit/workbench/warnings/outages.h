@@ -34,8 +34,8 @@ struct Outages {
 // Those that the faults brought about. `begun` is when the load began.
 Outages outages_of(const FaultStretches& faults, Time begun);
 
-// Whether the test itself kept nodes apart, from each other or from services, at some time from
-// `begun` to `ended` or not long before. Who had to ask another then owes nobody an answer.
+// Whether the test itself kept nodes apart, from each other or from services, or broke a disk, at
+// some time from `begun` to `ended` or not long before. A node then owes nobody an answer.
 bool were_apart(const FaultStretches& faults, Time begun, Time ended);
 
 // Whether every operation of the kind `f` waited in vain for a node that was down meanwhile, or was

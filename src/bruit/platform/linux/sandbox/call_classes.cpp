@@ -11,11 +11,11 @@ namespace {
 
 constexpr std::string_view harmless_calls =
     // Memory.
-    "mprotect munmap brk mremap msync mincore madvise mlock mlock2 munlock mlockall munlockall "
+    "mprotect munmap brk mremap mincore madvise mlock mlock2 munlock mlockall munlockall "
     "remap_file_pages mbind set_mempolicy get_mempolicy set_mempolicy_home_node membarrier "
     "memfd_create memfd_secret pkey_mprotect pkey_alloc pkey_free map_shadow_stack mseal "
     // Files, whose contents and timestamps are inputs of the test.
-    "fstat lseek pwrite64 pwritev fsync fdatasync sync syncfs sync_file_range truncate "
+    "fstat lseek pwrite64 pwritev sync syncfs sync_file_range truncate "
     "ftruncate fallocate fadvise64 readahead copy_file_range getcwd fchdir rename renameat "
     "renameat2 rmdir link linkat unlink unlinkat symlink symlinkat chmod fchmod fchmodat "
     "fchmodat2 chown fchown lchown fchownat umask utime utimes futimesat utimensat mknod "

@@ -30,6 +30,7 @@ std::vector<CallRule> path_rules();
 std::vector<CallRule> signal_rules();
 std::vector<CallRule> time_rules();
 std::vector<CallRule> process_rules();
+std::vector<CallRule> real_sync_rules();
 
 // All groups together.
 std::span<const CallRule> call_rules();
@@ -48,11 +49,17 @@ std::vector<HostRule> socket_poll_rules();
 std::vector<HostRule> socket_ioctl_rules();
 std::vector<HostRule> isolation_rules();
 std::vector<HostRule> disk_rules();
+std::vector<HostRule> name_rules();
+std::vector<HostRule> sync_rules();
+
+// The size that statfs() shows on a host. Servers size their stores by the free space, so every
+// file system has the same.
+inline constexpr Word file_system_blocks = 1 << 24;
 
 // The only requests for which the rules of socket_ioctl_rules() need to see a call.
 std::vector<std::uint32_t> socket_ioctl_requests();
 
-// Without a network, a host has only the last group.
+// Without a network, a host has only the last three groups.
 std::span<const HostRule> host_rules(bool has_network);
 
 // Handles the call at which the filter has stopped the thread.

@@ -62,6 +62,7 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
       random(options.seed),
       ids(random()),
       now(options.now) {
+  if (host) disk().set_root(host->directory);
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
   // The session has no id if its leader is in another namespace.
@@ -193,7 +194,8 @@ pid_t Machine::adopt(pid_t tid, Process& parent) {
                          .clock_pages = parent.clock_pages,
                          .is_redirected = parent.is_redirected,
                          .timer_files = parent.timer_files,
-                         .fault_action = parent.fault_action});
+                         .fault_action = parent.fault_action,
+                         .sync_errors = parent.sync_errors});
     process = &processes.back();
   }
   threads.push_back({.tracee = Tracee(tid), .process = process});

@@ -98,6 +98,8 @@ struct Process {
   std::map<int, std::shared_ptr<Timer>> timer_files{};
   SignalAction fault_action{};  // what the program has chosen for SIGSEGV (instructions.h)
   int parent_death_signal = 0;
+  // The descriptors that have yet to report a failed sync of their file, with its inode.
+  std::map<int, ino_t> sync_errors{};
 };
 
 // Why a thread does not run. Every wait also ends at the thread's deadline.
@@ -111,6 +113,26 @@ enum class Wait : std::uint8_t {
   signal,   // in pause() or sigsuspend()
   blocked,  // It was interrupted in an unhandled call, which the kernel restarts.
   vfork,    // until its child calls exec or ends
+};
+
+// A call that waits for a sync (syncs.h).
+struct PendingSync {
+  enum class Scope : std::uint8_t {
+    elsewhere,  // It concerns nothing on the host's disk.
+    files,      // It commits the journal, and the contents of `inodes`.
+    disk,       // It commits everything.
+  };
+  Scope scope = Scope::elsewhere;
+  int descriptor = -1;
+  std::string path{};  // as in DiskSync
+  std::vector<ino_t> inodes{};
+  long result = 0;
+  // A write must know at its beginning whether the disk fails. Other calls learn that midway.
+  std::optional<bool> is_failing{};
+  Nanos called_at{};  // in the caller's time
+  Nanos began{};      // on the program's clock
+  Nanos length{};
+  bool has_taken_effect = false;
 };
 
 struct Thread {
@@ -128,8 +150,8 @@ struct Thread {
   bool has_futex_changed = false;
   bool may_have_signal = false;
   pid_t vfork_child = 0;
-  std::optional<Disk::Sync> sync{};  // that completes when its wait ends
-  bool was_preempted = false;        // before its current call
+  std::optional<PendingSync> sync{};
+  bool was_preempted = false;  // before its current call
 
   // Set while it is about to make the same call again, which keeps its deadline.
   bool is_repeating = false;
@@ -167,6 +189,7 @@ struct Neighbourhood {
   Door door;  // by which a program receives its clock if it cannot open it
   std::optional<Network> network;
   std::map<std::uint32_t, Disk> disks;  // by host
+  bool has_synced = false;              // A program has synced a file.
 };
 
 struct Machine {
@@ -223,6 +246,7 @@ struct Machine {
   std::uint64_t changes = 0;          // events that may have made a descriptor ready
   std::uint64_t activity = 0;         // inputs, and turns in which a thread did more than poll
   bool has_signal_driven_io = false;  // Any change may have caused SIGIO.
+  bool has_had_disk_error = false;    // A call has met a full or failing disk.
 
  private:
   Launched start(const LaunchOptions& options, pid_t parent);

@@ -108,6 +108,14 @@ void SandboxHost::launch(std::uint32_t index) {
   Node& node = nodes_[index];
   platform::Sandbox::Options sandbox;
   const Program program = prepare(index, sandbox);
+  if (sandbox.host) {
+    sandbox.host->on_sync = [this, index](const platform::DiskSync& sync) {
+      disk_log_.on_sync(index, sync, now_);
+    };
+    sandbox.host->on_disk_error = [this, index](const std::string& what) {
+      note_in_log(index, disk_log_.on_error(index, what, now_));
+    };
+  }
   sandbox.seed = node.random.below(std::numeric_limits<std::uint64_t>::max());
   sandbox.now = node.clock.shown(now_).time_since_epoch();
   sandbox.wall_offset = node.wall_offset;
@@ -121,7 +129,7 @@ void SandboxHost::launch(std::uint32_t index) {
           .after_stderr = [this, index] { files_.flush_log(index); }});
   node.process->sandbox().set_preemption(preemption_);
   lines_.on_launch(index);
-  node.is_paused = false;
+  node.is_paused = node.has_exited = false;
   node.has_input = false;
   node.busy_until = now_ + random_duration(node.random, launch_delay_max);
   if (node.process->is_run_by_sh()) {
@@ -166,7 +174,7 @@ void SandboxHost::tick(std::uint32_t index, Time now) {
 }
 
 Time SandboxHost::next_run(const Node& node) const {
-  if (!node.process || node.is_paused) return Time::max();
+  if (!node.process || node.is_paused || node.has_exited) return Time::max();
   if (node.has_input) return std::max(now_, node.busy_until);
   const auto timer = node.process->sandbox().next_timer();
   const Time due = timer ? node.clock.when_shown(Time(*timer)) : Time::max();
@@ -203,6 +211,7 @@ void SandboxHost::run(std::uint32_t index) {
   }
   advance_network();
   collect_incidents(index);
+  if (note_exit_after_disk_error(index)) return;
   node.unread_since =
       process.unread_bytes() > 0 ? std::optional(node.unread_since.value_or(now_)) : std::nullopt;
   if (const auto status = process.sandbox().status()) {
@@ -237,6 +246,32 @@ void SandboxHost::run(std::uint32_t index) {
         fmt::format("{}. Virtual time cannot run it{}{}", cause, remedy,
                     lines_.describe_input(index, process.unread_bytes()) + last_words(index)));
   }
+}
+
+bool SandboxHost::note_exit_after_disk_error(std::uint32_t index) {
+  Node& node = nodes_[index];
+  const platform::Sandbox& sandbox = node.process->sandbox();
+  if (!sandbox.has_had_disk_error() || !failure_.empty()) return false;
+  std::string how;
+  if (const auto of_server = sandbox.server_status()) {
+    how = "the server " + describe_end(*of_server);
+  } else if (const auto of_node = sandbox.status()) {
+    how = "the node " + describe_end(*of_node);
+  } else if (sandbox.has_closed_stdout()) {
+    how = "the node closed its stdout";
+  } else {
+    return false;
+  }
+  node.has_exited = true;
+  note_in_log(index, disk_log_.on_exit(index, how, now_));
+  context_.on_exit_after_disk_error(index, now_);
+  return true;
+}
+
+void SandboxHost::note_in_log(std::uint32_t index, const std::string& what) {
+  if (what.empty()) return;
+  if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
+  files_.log(index, "[bruit: " + what + "]", now_);
 }
 
 void SandboxHost::on_line(std::uint32_t index, std::string_view line) {
@@ -274,17 +309,30 @@ void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
   node.process->drain_stderr();
   node.process.reset();
   node.unread_since.reset();
-  if (node.server_log) node.server_log->note("the server was killed");
+  if (node.server_log && !node.has_exited) node.server_log->note("the server was killed");
   advance_network();
 }
 
-void SandboxHost::cut_power(std::uint32_t index, Time now) {
+void SandboxHost::cut_power(std::uint32_t index, const PowerLoss& loss, Time now) {
   now_ = now;
   advance_network();
-  const std::string what = "a power cut has undone " + count_of(tracer_.cut_power(index), "write");
+  const std::vector<platform::DiskLoss> losses =
+      tracer_.cut_power(index, {.undo = loss.undo, .tear = loss.tear, .spared = loss.spared},
+                        nodes_[index].clock.shown(now_).time_since_epoch());
   if (sockets_) sockets_->traffic().on_power_cut(index, now_);
-  if (nodes_[index].server_log) return nodes_[index].server_log->note(what);
-  files_.log(index, "[bruit: " + what + "]", now_);
+  note_in_log(index, "a power cut has undone " + count_of(losses.size(), "change"));
+  for (const platform::DiskLoss& each : losses) {
+    note_in_log(index, disk_log_.on_loss(index, each, now_));
+  }
+}
+
+void SandboxHost::set_disk(std::uint32_t index, DiskState state, Time now) {
+  now_ = now;
+  tracer_.set_disk(
+      index, {.is_full = state.full, .is_failing = state.failing, .sync_delay = state.slower_by});
+  disk_log_.on_disk_change(index);
+  if (nodes_[index].process) nodes_[index].process->sandbox().note_disk_change();
+  schedule(index);
 }
 
 void SandboxHost::drain_unlimited_links(Time now) {
@@ -350,7 +398,10 @@ void SandboxHost::step_clock(std::uint32_t index, Duration by, Time now) {
   schedule(index);
 }
 
-void SandboxHost::wipe_disk(std::uint32_t index, Time) { files_.remove_folder(index); }
+void SandboxHost::wipe_disk(std::uint32_t index, Time) {
+  files_.remove_folder(index);
+  tracer_.forget_disk(index);
+}
 
 std::string SandboxHost::last_words(std::uint32_t index) const {
   const auto& process = nodes_[index].process;

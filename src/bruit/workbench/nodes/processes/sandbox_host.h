@@ -19,6 +19,7 @@
 #include "bruit/workbench/nodes/lines.h"
 #include "bruit/workbench/nodes/node_clock.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
+#include "bruit/workbench/nodes/processes/disk_log.h"
 #include "bruit/workbench/nodes/processes/node_files.h"
 #include "bruit/workbench/nodes/processes/sandboxed_node.h"
 #include "bruit/workbench/nodes/processes/server_log.h"
@@ -57,7 +58,7 @@ class SandboxHost final : public Host {
   void deliver(std::uint32_t node, Packet&& packet, Time now) override;
   void tick(std::uint32_t node, Time now) override;
   void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now) override;
-  void cut_power(std::uint32_t node, Time now) override;
+  void cut_power(std::uint32_t node, const PowerLoss& loss, Time now) override;
   void drain_unlimited_links(Time now) override;
   void apply_to_programs(const ProgramFault& fault, Time now) override;
   void end_faults_of_programs(Time now) override;
@@ -66,6 +67,7 @@ class SandboxHost final : public Host {
   void resume(std::uint32_t node, Time now) override;
   void set_clock_rate(std::uint32_t node, std::int64_t parts_per_million, Time now) override;
   void step_clock(std::uint32_t node, Duration by, Time now) override;
+  void set_disk(std::uint32_t node, DiskState state, Time now) override;
   void wipe_disk(std::uint32_t node, Time now) override;
   bool restarts_need_init() const override { return true; }
   std::string last_words(std::uint32_t node) const override;
@@ -82,6 +84,9 @@ class SandboxHost final : public Host {
   std::optional<std::uint32_t> stuck_node(Duration length) const;
   // Null without TestOptions::sockets.
   const SocketHosts* sockets() const { return sockets_ ? &*sockets_ : nullptr; }
+  // It is empty unless writes are intercepted.
+  const DiskLog& disk_log() const { return disk_log_; }
+  bool has_seen_sync() const { return tracer_.has_seen_sync(); }
   // The end of the log of the node's server, in the form of last_words().
   std::string server_words(std::uint32_t node) const;
 
@@ -98,7 +103,8 @@ class SandboxHost final : public Host {
     std::uint32_t steps_applied = 0;           // by offset_clock()
     std::unique_ptr<SandboxedNode> process{};  // null while the node is killed
     bool is_paused = false;
-    bool has_input = false;  // since it last ran
+    bool has_exited = false;  // after an error of its disk, and is about to be killed
+    bool has_input = false;   // since it last ran
     Time busy_until{};
     std::optional<Time> unread_since{};       // while it runs and leaves input on its stdin
     Time requested_tick = Time::max();        // the earliest one that is still to come
@@ -112,6 +118,10 @@ class SandboxHost final : public Host {
   // Delivers the packets that are due, and schedules what follows.
   void advance_network();
   void run(std::uint32_t index);
+  // Returns whether the node or its server has ended in a way that an error of its disk excuses.
+  bool note_exit_after_disk_error(std::uint32_t index);
+  // Adds a line about what bruit did to the log of the server, or else of the node.
+  void note_in_log(std::uint32_t index, const std::string& what);
   Time next_run(const Node& node) const;
   void schedule(std::uint32_t index);
   void on_line(std::uint32_t index, std::string_view line);
@@ -127,6 +137,7 @@ class SandboxHost final : public Host {
   Lines lines_;
   AdoptOrphans adopt_orphans_;
   std::optional<SocketHosts> sockets_;
+  DiskLog disk_log_;
   platform::Tracer tracer_;
   std::vector<Node> nodes_;
   std::vector<NodeIncident> incidents_;

@@ -31,6 +31,7 @@ void forget_descriptors(Machine& machine, Process& process, unsigned first, unsi
   };
   std::erase_if(process.files, is_closed);
   std::erase_if(process.timer_files, is_closed);
+  std::erase_if(process.sync_errors, is_closed);
   if (first <= STDERR_FILENO && last >= STDOUT_FILENO) process.is_redirected = true;
   ++machine.changes;
 }

@@ -1,30 +1,127 @@
-// System calls that write or sync the files of a host (host/disk.h). The real disk is never synced.
+// System calls that change the contents of a host's files (host/disk.h), or need space on its disk.
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
+#include <array>
+#include <climits>
+
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/disk_paths.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
+#include "bruit/platform/linux/sandbox/syncs.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
-// A power cut during this time still loses the data.
-constexpr Nanos sync_time = std::chrono::microseconds(500);
+// A refusal takes time, so a program that repeats its write at once lets the fault end.
+constexpr Nanos refusal_time = std::chrono::microseconds(100);
 
-// Nothing if the call appends.
-std::optional<off_t> offset_of_write(const Tracee& tracee, Word flags) {
-  if ((flags & O_APPEND) != 0) return std::nullopt;
-  const bool has_offset =
-      tracee.number() != SYS_write && tracee.number() != SYS_writev && tracee.arg(3) != ~Word{0};
-  if (has_offset) return tracee.arg(3);
-  return tracee.proc_number("fdinfo/" + std::to_string(tracee.int_arg(0)), "pos:", 10);
+struct DiskWrite {
+  int descriptor = 0;
+  ino_t inode = 0;
+  DiskFile* file = nullptr;
+  Word flags = 0;  // of the open file, as the call has changed them
+  off_t offset = 0;
+  off_t size = 0;  // at most
+
+  bool syncs() const { return (flags & O_DSYNC) != 0; }
+};
+
+off_t as_file_length(Word value) {
+  return std::clamp<off_t>(static_cast<off_t>(value), 0, DiskFile::length_max);
 }
 
-Word flags_of_write(const Tracee& tracee, const OpenFile& file) {
+// Nothing unless the descriptor is open for writing to a file of the disk.
+std::optional<DiskWrite> disk_write_to(Machine& machine, Thread& thread, int descriptor) {
+  const OpenFile open = open_file_of(machine, thread, descriptor);
+  if (open.disk_inode == 0 || (open.flags & O_ACCMODE) == O_RDONLY) return std::nullopt;
+  DiskFile* const file =
+      machine.disk().file(open.disk_inode, link_of_descriptor(thread.tracee, descriptor));
+  if (file == nullptr) return std::nullopt;
+  return DiskWrite{
+      .descriptor = descriptor, .inode = open.disk_inode, .file = file, .flags = open.flags};
+}
+
+off_t offset_of_write(const Tracee& tracee, const DiskWrite& write, std::optional<Word> given) {
+  if ((write.flags & O_APPEND) != 0) return write.file->length();
+  if (given) return as_file_length(*given);
+  return as_file_length(
+      tracee.proc_number("fdinfo/" + std::to_string(write.descriptor), "pos:", 10));
+}
+
+std::string path_of_write(const Machine& machine, const Thread& thread, const DiskWrite& write) {
+  return disk_path_of(machine, thread.tracee, write.descriptor).value_or(".");
+}
+
+// How many of the bytes fit. The last block of a file may have room on a full disk too.
+off_t room_for(const Machine& machine, const DiskWrite& write) {
+  if (!machine.disk().condition.is_full) return write.size;
+  return std::clamp<off_t>(write.file->allocated() - write.offset, 0, write.size);
+}
+
+Next refuse_space(Machine& machine, Thread& thread, const DiskWrite& write) {
+  note_disk_error(machine, thread, path_of_write(machine, thread, write), "failed with ENOSPC");
+  finish(thread, -ENOSPC);
+  return machine.hold(thread, Wait::turn, {machine.clock.after(refusal_time)});
+}
+
+// Runs `call`, which writes at most `room` bytes, in place of the thread's own call.
+Next run_disk_write(Machine& machine, Thread& thread, const DiskWrite& write, const Registers& call,
+                    off_t room, PendingSync sync = {.is_failing = false}) {
+  const long result = thread.tracee.substitute(call);
+  sync.path = path_of_write(machine, thread, write);
+  if (result > 0 && result <= room && room < write.size) {
+    note_disk_error(machine, thread, sync.path,
+                    "wrote only " + std::to_string(result) + " of " + std::to_string(write.size) +
+                        " bytes, because the disk was full");
+  }
+  if (result <= 0 || !write.syncs()) return finish(thread, result);
+  machine.neighbourhood.has_synced = true;
+  sync.scope = PendingSync::Scope::files;
+  sync.descriptor = write.descriptor;
+  sync.inodes = {write.inode};
+  if (sync.result == 0) sync.result = result;
+  return begin_sync(machine, thread, std::move(sync));
+}
+
+bool has_one_buffer(const Tracee& tracee) {
+  return tracee.number() == SYS_write || tracee.number() == SYS_pwrite64;
+}
+
+// The same call for only its first bytes.
+Registers shortened_write(Machine& machine, const Thread& thread, off_t size) {
+  const Tracee& tracee = thread.tracee;
+  if (has_one_buffer(tracee)) return tracee.call_with(2, size);
+  std::array<Buffer, ClockPages::scratch_size / sizeof(Buffer)> kept{};
+  Word count = 0;
+  for (Buffer buffer : buffers_of(tracee, transfer_of(tracee))) {
+    if (size == 0 || count == kept.size()) break;
+    buffer.size = std::min<Word>(buffer.size, size);
+    size -= static_cast<off_t>(buffer.size);
+    kept[count++] = buffer;
+  }
+  Registers call = tracee.call_with(1, lend(machine, thread, kept));
+  argument(call, 2) = count;
+  return call;
+}
+
+// A write that fails leaves the position of its descriptor where it was.
+void keep_file_position(Registers& call, off_t offset) {
+  if (call_number(call) == SYS_write) call_number(call) = SYS_pwrite64;
+  if (call_number(call) == SYS_writev) call_number(call) = SYS_pwritev;
+  argument(call, 3) = offset;
+  argument(call, 4) = 0;  // the upper half of the offset
+}
+
+Word flags_of_write(const Tracee& tracee, Word of_file) {
+  constexpr Word no_append = 0x20;  // RWF_NOAPPEND
   const Word own = tracee.number() == SYS_pwritev2 ? tracee.arg(5) : 0;
-  return file.flags | ((own & RWF_APPEND) != 0 ? O_APPEND : 0) |
+  if ((own & no_append) != 0) of_file &= ~Word{O_APPEND};
+  return of_file | ((own & RWF_APPEND) != 0 ? O_APPEND : 0) |
          ((own & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
 }
 
@@ -33,58 +130,117 @@ std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
   const int descriptor = tracee.int_arg(0);
   const bool is_standard = descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO;
   if (is_standard && !thread.process->is_redirected) return Next::run;
-  const OpenFile file = open_file_of(machine, thread, descriptor);
-  if (file.disk_inode == 0) return std::nullopt;
+  std::optional<DiskWrite> write = disk_write_to(machine, thread, descriptor);
+  if (!write) return std::nullopt;
   machine.spin_detector.note_write();
-  Disk& disk = machine.disk();
-  const Word flags = flags_of_write(tracee, file);
-  if ((flags & O_DSYNC) != 0) {
-    // Undoing an earlier write could destroy this one, so it counts as a sync of the whole file.
-    disk.complete(disk.begin_sync(file.disk_inode));
-    return Next::run;
+  write->flags = flags_of_write(tracee, write->flags);
+  const bool has_offset =
+      tracee.number() != SYS_write && tracee.number() != SYS_writev && tracee.arg(3) != ~Word{0};
+  write->offset =
+      offset_of_write(tracee, *write, has_offset ? std::optional(tracee.arg(3)) : std::nullopt);
+  for (const Buffer& buffer : buffers_of(tracee, transfer_of(tracee))) {
+    write->size += static_cast<off_t>(std::min<Word>(buffer.size, INT_MAX));
   }
-  Word size = 0;
-  for (const Buffer& buffer : buffers_of(tracee, transfer_of(tracee))) size += buffer.size;
-  const std::string path = tracee.proc_path("fd/" + std::to_string(descriptor));
-  if (!disk.note_write(file.disk_inode, path, offset_of_write(tracee, flags), size)) {
-    machine.note(Incident::Kind::remark, "wrote to a file whose writes a power cut cannot undo");
+  if (write->size == 0) return Next::run;
+  const off_t room = room_for(machine, *write);
+  if (room == 0) return refuse_space(machine, thread, *write);
+  write->file->before_write(write->offset, write->offset + room, machine.now);
+  if (room == write->size && !write->syncs()) return Next::run;
+  Registers call = room < write->size ? shortened_write(machine, thread, room) : tracee.call();
+  PendingSync sync{.is_failing = machine.disk().condition.is_failing};
+  if (write->syncs() &&
+      (take_sync_error(*thread.process, descriptor, write->inode) || *sync.is_failing)) {
+    keep_file_position(call, write->offset);
+    sync.result = -EIO;
   }
-  return Next::run;
+  return run_disk_write(machine, thread, *write, call, room, std::move(sync));
 }
 
-// No signal interrupts a sync.
-Next await_sync(Machine& machine, Thread& thread, std::optional<Disk::Sync> sync) {
-  thread.sync = sync;
-  finish(thread, 0);
-  return machine.hold(thread, Wait::turn, {machine.clock.after(sync_time)});
+// For the calls in which the kernel moves the bytes. The parameters are the arguments with the
+// descriptor, the address of the offset or else 0, and the size.
+template <int Target, int Offset, int Size>
+std::optional<Next> on_file_copy(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  std::optional<DiskWrite> write = disk_write_to(machine, thread, tracee.int_arg(Target));
+  if (!write || tracee.arg(Size) == 0) return std::nullopt;
+  const bool has_offset = Offset != 0 && tracee.arg(Offset) != 0;
+  write->offset = offset_of_write(
+      tracee, *write,
+      has_offset ? std::optional(tracee.get<Word>(tracee.arg(Offset))) : std::nullopt);
+  write->size = static_cast<off_t>(std::min<Word>(tracee.arg(Size), INT_MAX));
+  const off_t room = room_for(machine, *write);
+  // A splice may wait for its pipe, so it cannot run as a substitute. Callers fall back to write()
+  // if a file does not support splicing.
+  const bool is_splice = tracee.number() == SYS_splice;
+  if (is_splice && write->syncs()) return finish(thread, -EINVAL);
+  if (room == 0 || (is_splice && room < write->size)) return refuse_space(machine, thread, *write);
+  write->file->before_write(write->offset, write->offset + room, machine.now);
+  if (room == write->size && !write->syncs()) return std::nullopt;
+  return run_disk_write(machine, thread, *write, tracee.call_with(Size, room), room);
 }
 
-std::optional<Next> on_file_sync(Machine& machine, Thread& thread) {
-  const OpenFile file = open_file_of(machine, thread, thread.tracee.int_arg(0));
-  if (file.disk_inode != 0) {
-    return await_sync(machine, thread, machine.disk().begin_sync(file.disk_inode));
+std::optional<Next> on_allocation(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  std::optional<DiskWrite> write = disk_write_to(machine, thread, tracee.int_arg(0));
+  if (!write) return std::nullopt;
+  const int mode = tracee.int_arg(1) & ~FALLOC_FL_KEEP_SIZE;
+  write->offset = as_file_length(tracee.arg(2));
+  write->size = as_file_length(tracee.arg(3));
+  const off_t end = write->offset + write->size;
+  if (mode == 0 || mode == FALLOC_FL_ZERO_RANGE) {
+    if (room_for(machine, *write) < write->size) return refuse_space(machine, thread, *write);
+    write->file->before_allocation(end, machine.now);
   }
-  // The kernel reports the error for anything but a directory or a file elsewhere.
-  return file.can_sync ? await_sync(machine, thread, std::nullopt) : Next::run;
+  if (mode != 0) {
+    // Collapsing or inserting a range moves all that follows it.
+    const bool moves = (mode & (FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)) != 0;
+    const off_t length = write->file->length();
+    write->file->before_write(write->offset, moves ? length + write->size : std::min(end, length),
+                              machine.now);
+  } else if (const auto path = disk_path_of(machine, tracee, write->descriptor)) {
+    machine.disk().before_change({*path});
+  }
+  return std::nullopt;
 }
 
-std::optional<Next> on_disk_sync(Machine& machine, Thread& thread) {
-  return await_sync(machine, thread, machine.disk().begin_sync(0));
+std::optional<Next> on_shared_mapping(Machine& machine, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const bool is_shared = (tracee.arg(3) & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED;
+  if (!is_shared || (tracee.arg(2) & PROT_WRITE) == 0) return std::nullopt;
+  if (const auto write = disk_write_to(machine, thread, tracee.int_arg(4))) {
+    write->file->before_mapping(machine.now);
+  }
+  return std::nullopt;
 }
 
-// The file of a mapping is not known here, so all files are synced.
-std::optional<Next> on_mapping_sync(Machine& machine, Thread& thread) {
-  return (thread.tracee.arg(2) & MS_SYNC) == 0 ? Next::run : on_disk_sync(machine, thread);
+// A program may exit when it sees that no space is left, so this counts as an error.
+std::optional<Next> on_free_space(Machine& machine, Thread& thread) {
+  if (!machine.disk().condition.is_full) return std::nullopt;
+  Tracee& tracee = thread.tracee;
+  const auto path = tracee.number() == SYS_statfs
+                        ? disk_path_of(machine, tracee, {.index = 0, .follows_link = true})
+                        : disk_path_of(machine, tracee, tracee.int_arg(0));
+  if (!path) return std::nullopt;
+  const long result = tracee.substitute(tracee.call());
+  if (result == 0) {
+    auto system = tracee.get<struct statfs>(tracee.arg(1));
+    system.f_blocks = system.f_files = system.f_ffree = file_system_blocks;
+    system.f_bfree = system.f_bavail = 0;
+    tracee.put(tracee.arg(1), system);
+    note_disk_error(machine, thread, *path, "showed no free space");
+  }
+  return finish(thread, result);
 }
 
 }  // namespace
 
 std::vector<HostRule> disk_rules() {
-  return {{SYS_write, on_file_write},    {SYS_writev, on_file_write},
-          {SYS_pwrite64, on_file_write}, {SYS_pwritev, on_file_write},
-          {SYS_pwritev2, on_file_write}, {SYS_fsync, on_file_sync},
-          {SYS_fdatasync, on_file_sync}, {SYS_sync, on_disk_sync},
-          {SYS_syncfs, on_disk_sync},    {SYS_msync, on_mapping_sync}};
+  return {{SYS_write, on_file_write},          {SYS_writev, on_file_write},
+          {SYS_pwrite64, on_file_write},       {SYS_pwritev, on_file_write},
+          {SYS_pwritev2, on_file_write},       {SYS_sendfile, on_file_copy<0, 0, 3>},
+          {SYS_splice, on_file_copy<2, 3, 4>}, {SYS_copy_file_range, on_file_copy<2, 3, 4>},
+          {SYS_fallocate, on_allocation},      {SYS_mmap, on_shared_mapping},
+          {SYS_statfs, on_free_space},         {SYS_fstatfs, on_free_space}};
 }
 
 }  // namespace bruit::platform::sandbox

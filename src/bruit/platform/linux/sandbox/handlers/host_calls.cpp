@@ -26,9 +26,8 @@ std::optional<Next> on_uname(Machine& machine, Thread& thread) {
                 thread.tracee.write(thread.tracee.arg(0), &names, sizeof names) ? 0 : -EFAULT);
 }
 
-// Servers size their stores by the free space, so every file system has the same.
 std::optional<Next> on_file_system_status(Machine&, Thread& thread) {
-  constexpr fsblkcnt_t count = 1 << 24;
+  constexpr fsblkcnt_t count = file_system_blocks;
   Tracee& tracee = thread.tracee;
   const long result = tracee.substitute(tracee.call());
   if (result == 0) {

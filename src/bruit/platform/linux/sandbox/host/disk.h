@@ -1,56 +1,85 @@
-// Disk: an undo log of the writes that no sync has covered, so that a power cut can lose them.
+// Disk: what a power cut would leave of the real directory that the programs of a host use.
 //
-// It covers the contents and sizes of files. Changes of directories, truncations and writes through
-// a mapping are durable at once, so the model errs towards losing less.
+// It produces only states that ext4, XFS or btrfs can leave. docs/workbench/virtual-time-model.md
+// states the rules. Each file has a durable image (disk_file.h). Changes of names, and explicit
+// changes of lengths, form one journal. Any sync commits all of it, and a power cut keeps a prefix.
 #pragma once
 
 #include <sys/types.h>
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
-#include "bruit/platform/descriptor.h"
+#include "bruit/platform/linux/sandbox/host/disk_file.h"
+#include "bruit/platform/virtual_disk.h"
 
 namespace bruit::platform::sandbox {
 
+// Functions throw std::runtime_error if the real directory cannot be read or written.
 class Disk {
  public:
-  // A sync covers the writes that were made before it began.
-  struct Sync {
-    ino_t inode = 0;  // 0 for all files
-    std::uint64_t writes = 0;
-  };
+  using Time = DiskFile::Time;
 
-  // Call this before a write to the file that `path` opens. No offset means an append. Returns
-  // false if the file cannot be read, so that the write cannot be undone.
-  bool note_write(ino_t inode, const std::string& path, std::optional<off_t> offset,
-                  std::size_t size);
-  Sync begin_sync(ino_t inode) const { return {inode, writes_}; }
-  void complete(const Sync& sync);
-  // Returns how many writes were undone. Throws std::runtime_error.
-  std::size_t cut_power();
+  // `root` is the path of the directory for the tracer. Other paths are relative to it.
+  void set_root(std::string root) { root_ = std::move(root); }
+  // The host's monotonic clock, which dates the changes.
+  void set_time(Time now) { now_ = now; }
+
+  DiskCondition condition;
+
+  // The regular file with this inode, which the tracer can open by `link`. Null if it cannot. The
+  // pointer is valid until the next call.
+  DiskFile* file(ino_t inode, const std::string& link);
+  // The same, but null if the file has not changed since it was last synced.
+  DiskFile* changed_file(ino_t inode);
+
+  // Call these before a call that may create, delete or link one name, or rename the first of two
+  // names to the second.
+  void before_change(const std::vector<std::string>& paths);
+  // The same for one that may also set the length of the file.
+  void before_resize(const std::string& path, off_t length);
+
+  void commit_journal();
+  void sync_all();
+  // Changes the real directory, and returns the losses: those of the journal in its order, and then
+  // those of contents by path.
+  std::vector<DiskLoss> cut_power(const PowerCut& cut);
+  // All that the directory contains now counts as durable.
+  void forget();
 
  private:
-  struct Write {
-    std::uint64_t number = 0;
-    off_t size_before = 0;
-    off_t offset = 0;
-    std::string bytes_before{};
+  using FileRef = std::shared_ptr<DiskFile>;
+  struct Entry {
+    std::string path;
+    FileRef before{}, after{};  // null if the name is free
   };
-  struct File {
-    Descriptor descriptor;     // It also keeps the inode from being reused.
-    std::deque<Write> writes;  // `size_before` never descends.
+  struct Change {
+    Time at{};
+    std::vector<Entry> entries{};   // two for a rename, and otherwise one
+    off_t length_before = 0;        // of the first entry, if that is a regular file
+    std::optional<off_t> length{};  // set if the change is one of that length, and of no name
   };
 
-  // Returns the size of the file, beyond which a truncation has made the log obsolete.
-  static off_t follow_truncation(File& file);
+  FileRef track(const std::string& path, bool is_own_path);
+  void settle();
+  void commit(std::size_t count);
+  void undo(const Change& change) const;
+  void restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) const;
+  static std::string describe(const Change& change);
 
-  std::map<ino_t, File> files_;
-  std::uint64_t writes_ = 0;
+  std::string root_;
+  Time now_{};
+  // By whether the file is regular, and its inode. In an overlay, directories have their own
+  // inodes.
+  std::map<std::pair<bool, ino_t>, FileRef> files_;
+  std::deque<Change> journal_;
+  std::optional<Change> running_;  // Its result is looked up before the disk's next event.
 };
 
 }  // namespace bruit::platform::sandbox

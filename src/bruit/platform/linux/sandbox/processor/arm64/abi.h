@@ -28,6 +28,12 @@
 #define SYS_getpgrp (-17)
 #define SYS_time (-18)
 #define SYS_epoll_wait (-19)
+#define SYS_rename (-20)
+#define SYS_link (-21)
+#define SYS_symlink (-22)
+#define SYS_unlink (-23)
+#define SYS_rmdir (-24)
+#define SYS_mknod (-25)
 
 namespace bruit::platform::sandbox {
 

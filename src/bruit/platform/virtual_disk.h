@@ -1,0 +1,45 @@
+// The disk of a host in virtual time (sandbox.h): its faults, and what it reports.
+//
+// Paths are relative to the host's directory. An age is measured on the host's monotonic clock.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace bruit::platform {
+
+struct DiskCondition {
+  bool is_full = false;     // A write that needs a new block fails with ENOSPC.
+  bool is_failing = false;  // A sync of unsynced pages fails with EIO, and drops them.
+  std::chrono::nanoseconds sync_delay{};  // Each sync takes this much longer.
+};
+
+// By default, a power cut keeps all changes of names and lengths, and loses all unsynced contents.
+struct PowerCut {
+  std::size_t undo = 0;                 // This many of the newest unsynced changes are lost too.
+  std::optional<std::uint64_t> tear{};  // This seed chooses parts of the contents that are kept.
+  std::vector<std::string> spared{};    // These files keep their contents.
+};
+
+// One thing that a power cut has undone.
+struct DiskLoss {
+  std::string what;                // "the rename of a to b was lost, because no sync followed it"
+  std::string file{};              // set if it lost contents, which PowerCut::spared can prevent
+  std::chrono::nanoseconds age{};  // of the oldest change that it concerns
+};
+
+// A sync, at the moment at which it takes effect.
+struct DiskSync {
+  std::string call;                // "fdatasync()"
+  std::string path;                // "." for the directory itself, and for all files
+  std::chrono::nanoseconds age{};  // of the call
+  bool has_writes = false;         // The file may have had unsynced contents.
+  // Set if one of those writes needed a new block: the age of the first.
+  std::optional<std::chrono::nanoseconds> growth_age{};
+};
+
+}  // namespace bruit::platform

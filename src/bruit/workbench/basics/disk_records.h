@@ -1,0 +1,38 @@
+// What a run of programs records about their disks. Times count from the start of the load, and
+// paths from the node's directory.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "bruit/core/time.h"
+
+namespace bruit::workbench {
+
+struct SyncRecord {
+  std::uint32_t node = 0;
+  core::Duration began{};
+  core::Duration took_effect{};
+  bool has_writes = false;  // The file may have had unsynced contents.
+  // When the first of those writes needed a new block, if any did.
+  std::optional<core::Duration> grew{};
+  std::string call{};  // "fdatasync()"
+  std::string path{};  // one line that is fit to be shown
+};
+
+// A file whose unsynced contents a power cut has lost, wholly or in part.
+struct DamagedFile {
+  std::uint32_t node = 0;
+  std::string path;
+  friend auto operator<=>(const DamagedFile&, const DamagedFile&) = default;
+};
+
+// A loss in a power cut, an error that a program has received, or its exit after one.
+struct DiskEvent {
+  std::uint32_t node = 0;
+  core::Duration at{};
+  std::string text;  // a clause that is fit to be shown
+};
+
+}  // namespace bruit::workbench

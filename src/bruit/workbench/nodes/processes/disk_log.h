@@ -1,0 +1,47 @@
+// DiskLog: the syncs of a test's programs, and what the faults of their disks did to them.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "bruit/core/time.h"
+#include "bruit/platform/virtual_disk.h"
+#include "bruit/workbench/basics/disk_records.h"
+
+namespace bruit::workbench {
+
+class DiskLog {
+ public:
+  void on_sync(std::uint32_t node, const platform::DiskSync& sync, core::Time now);
+  // These three return the text for the node's log. That of an error is empty if the node has had
+  // the same one since its disk last changed, because a program may repeat a call without end.
+  std::string on_loss(std::uint32_t node, const platform::DiskLoss& loss, core::Time now);
+  std::string on_error(std::uint32_t node, std::string_view what, core::Time now);
+  std::string on_exit(std::uint32_t node, std::string_view who_and_how, core::Time now);
+  void on_disk_change(std::uint32_t node);
+
+  std::vector<DiskEvent> events(core::Time load_began) const;
+  const std::set<DamagedFile>& damaged_files() const { return damaged_files_; }
+  // Writes syncs.tsv into the folder of a run that had a sync. Errors are ignored, because only a
+  // search reads that file, and it can do without.
+  void save_syncs(const std::filesystem::path& folder, core::Time load_began) const;
+
+ private:
+  std::string add(std::uint32_t node, std::string_view text, core::Time now);
+
+  // The times of these two count from the start of the run.
+  std::vector<SyncRecord> syncs_;
+  std::vector<DiskEvent> events_;
+  std::set<DamagedFile> damaged_files_;
+  std::set<std::pair<std::uint32_t, std::string>> recent_errors_;  // with their nodes
+};
+
+// What DiskLog::save_syncs() has written, in the order in which the syncs took effect.
+std::vector<SyncRecord> read_syncs(const std::filesystem::path& folder);
+
+}  // namespace bruit::workbench
