@@ -27,6 +27,7 @@
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/engine/judge.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/runs/process_jobs.h"
@@ -287,7 +288,8 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
   }
   strategy_.expect_none();
   const workbench::Program checked(program_, arguments_);
-  const bool cuts_power = std::ranges::count(plan.faults, FaultKind::power_cut) > 0;
+  const bool cuts_power = plan.allows(FaultKind::power_cut) ||
+                          std::ranges::any_of(plan.faults, workbench::is_disk_kind);
   if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
   return std::make_unique<workbench::ProcessJobs>(
       workbench::ProcessJobOptions{.bruit = platform::executable_path(),
@@ -311,6 +313,7 @@ workbench::HuntPlan HuntSetup::make_plan() const {
       std::max(plan.nodes_most, plan.long_test_nodes(workbench::long_test_sizes.back())));
   plan.has_real_threads = !bounds_.is_counted();
   plan.syncs_first = !skips_initial_sync_;
+  plan.event_limit = event_limit_;
   plan.has_directories =
       sockets_.has_server() ||
       (!hunts_strategy() && workbench::Program(program_, arguments_).wants_folder());

@@ -13,8 +13,10 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/hunt/conditions.h"
 #include "bruit/workbench/hunt/coverage.h"
+#include "bruit/workbench/hunt/sync_cases.h"
 
 namespace bruit::cli {
 namespace {
@@ -103,6 +105,8 @@ std::string describe_aims(const HuntProgress& progress) {
   for (const auto& [count, what] :
        {std::pair(progress.checked_recovery, "checked that the cluster recovers from its faults"),
         std::pair(progress.aimed_crashes, "had a crash just after a reply"),
+        std::pair(progress.aimed_at_syncs, "had a fault aimed at a sync"),
+        std::pair(progress.aged_pilots, "had a crash after hundreds or thousands of changes"),
         std::pair(progress.crossing_tests, "had rounds of crossing transactions")}) {
     if (count > 0) text += fmt::format("{} {}.\n", workbench::count_of(count, "test"), what);
   }
@@ -130,8 +134,7 @@ std::string describe_intolerance(const workbench::TimeScale& scale) {
 }
 
 std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFlagsGiven& given) {
-  if (plan.challenge || plan.sockets || plan.allows(FaultKind::kill) ||
-      plan.allows(FaultKind::power_cut)) {
+  if (plan.challenge || plan.sockets || !workbench::sync_kinds_of(plan).empty()) {
     return {};
   }
   return fmt::format(
@@ -139,6 +142,16 @@ std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFl
       given.has_program && !plan.has_directories
           ? " An argument {node} gives each node a directory for it."
           : "");
+}
+
+std::string describe_missing_disk_faults(const HuntProgress& progress,
+                                         const workbench::HuntPlan& plan) {
+  if (!progress.has_synced || plan.challenge ||
+      std::ranges::any_of(plan.faults, workbench::is_disk_kind)) {
+    return {};
+  }
+  return "The program syncs files. To test it on disks that tear writes, lose renames, fill up or "
+         "fail, search with --kinds disk.\n";
 }
 
 double seconds_of(const HuntProgress& progress, HuntProgress::Phase phase) {
@@ -298,7 +311,7 @@ std::string what_was_tried(const workbench::HuntResult& result, const workbench:
         "bug.\n",
         workbench::count_of(progress.failed, "run"));
   }
-  return text + describe_missing_kills(plan, given);
+  return text + describe_missing_kills(plan, given) + describe_missing_disk_faults(progress, plan);
 }
 
 std::string describe_doubt(const workbench::HuntResult& result) {
@@ -360,6 +373,8 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   whole["long_tests"] = progress.long_tests;
   whole["checked_recovery"] = progress.checked_recovery;
   whole["aimed_crashes"] = progress.aimed_crashes;
+  whole["aimed_at_syncs"] = progress.aimed_at_syncs;
+  whole["aged_pilots"] = progress.aged_pilots;
   whole["crossing_tests"] = progress.crossing_tests;
   whole["runaways"] = progress.runaways;
   whole["with_unread_data"] = progress.with_unread_data;

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
-#include <numeric>
 #include <optional>
 #include <utility>
 
-#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/draw_faults.h"
+#include "bruit/workbench/hunt/sync_cases.h"
 
 namespace bruit::workbench {
 namespace {
@@ -16,17 +16,8 @@ namespace {
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 
-// draw_case() uses the streams from zero up.
-constexpr std::uint64_t first_aimed_stream = std::uint64_t{1} << 40U;
-constexpr std::uint64_t aimed_seeds = 1'000'000;
-
-constexpr std::int32_t burst_count = 2;
-constexpr std::uint32_t burst_changes = 16;
-constexpr microseconds burst_length(4000);
-// From the crash to the reads. A server needs some seconds to start, even if it is quick otherwise.
-constexpr int restart_units = 8;
-constexpr Duration restart_wait_min = std::chrono::seconds(6);
-constexpr milliseconds read_gap(10);
+// So many tests follow each pilot of a replay that aims at syncs.
+constexpr int strikes_per_pilot = 10;
 
 constexpr std::int32_t crossing_rounds = 200;
 // A transaction of a node that is this far from its data lasts some round trips.
@@ -39,47 +30,19 @@ microseconds draw_below(Random& random, microseconds bound) {
   return microseconds(random.below(static_cast<std::uint64_t>(bound.count())));
 }
 
-// A node may store a `cas` in another way than a write.
-Invocation change_in_burst(Workload workload, std::int32_t burst, std::int32_t key) {
-  Invocation change = change_of(workload, key);
-  if (workload != Workload::lin_kv || burst == 0) return change;
-  const std::int32_t written = change.arguments[1];
-  return {Verb::cas, {key, written + burst - 1, written + burst}};
-}
-
-// The operation that shows whether `change` was lost. The other workloads have final reads.
-std::optional<Invocation> check_of(Workload workload, const Invocation& change) {
-  if (workload == Workload::lin_kv) return Invocation{Verb::read, {change.arguments[0]}};
-  if (workload == Workload::unique_ids) return change;
-  if (!has_transactions(workload)) return std::nullopt;
-  return Invocation{.verb = Verb::txn, .steps = {{KeyAccess::Kind::read, change.steps[0].key}}};
-}
-
-// Replaces everything after `at` by a crash of `nodes`, their restart, and reads on every node.
-void crash_at(const HuntPlan& plan, HuntCase& test, Duration at,
-              std::span<const std::uint32_t> nodes, bool cuts_power) {
-  const Duration unit = time_unit(plan);
-  auto& faults = test.scenario.faults;
-  faults.clear();
-  for (const std::uint32_t node : nodes) faults.push_back({at, Kill{node, 0, cuts_power}});
-  for (const std::uint32_t node : nodes) faults.push_back({at + unit, Restart{node}});
-  auto& operations = *test.scenario.operations;
-  std::erase_if(operations, [at](const TimedOperation& operation) { return operation.at >= at; });
-  Duration next =
-      std::chrono::ceil<milliseconds>(at) + std::max(restart_wait_min, restart_units * unit);
-  for (const TimedOperation& change : std::vector(operations)) {
-    const std::optional<Invocation> check = check_of(test.workload, change.what);
-    for (std::uint32_t node = 0; check && node < test.nodes; ++node, next += read_gap) {
-      operations.push_back({.at = next, .client = node, .what = *check, .is_for_node = true});
-    }
+// The plan of a search for only the faults of `aimed`, in its cluster.
+HuntPlan plan_like(HuntPlan plan, const HuntCase& aimed) {
+  plan.nodes_most = aimed.nodes;
+  plan.has_fixed_node_count = true;
+  plan.faults = {has_power_cut(aimed.scenario) ? FaultKind::power_cut : FaultKind::kill};
+  for (const FaultKind kind : disk_kinds) {
+    const auto is_of_kind = [&](const TimedFault& timed) {
+      return is_of_disk_kind(timed.fault, kind);
+    };
+    if (std::ranges::any_of(aimed.scenario.faults, is_of_kind)) plan.faults.push_back(kind);
   }
-  test.time_limit = std::chrono::ceil<std::chrono::seconds>(next);
-}
-
-std::vector<std::uint32_t> all_nodes_of(const HuntCase& test) {
-  std::vector<std::uint32_t> nodes(test.nodes);
-  std::iota(nodes.begin(), nodes.end(), 0U);
-  return nodes;
+  if (crash_kinds_of(plan).size() > 1) std::erase(plan.faults, FaultKind::power_cut);
+  return plan;
 }
 
 bool can_aim(const HuntPlan& plan) { return plan.virtual_time && !plan.challenge; }
@@ -95,42 +58,15 @@ Invocation crossing(Workload workload, std::int32_t read, std::int32_t changed, 
 }  // namespace
 
 bool has_aimed_crashes(const HuntPlan& plan) {
-  return can_aim(plan) && plan.workload != Workload::echo &&
-         (plan.allows(FaultKind::kill) || plan.allows(FaultKind::power_cut));
-}
-
-HuntCase draw_pilot(const HuntPlan& plan, std::uint64_t number) {
-  Random random(plan.seed, first_aimed_stream + number);
-  HuntCase test = blank_case(plan, std::min(plan.nodes_most, pick_from(random, {1U, 3U})));
-  test.seed = random.below(aimed_seeds);
-  test.aim = HuntCase::Aim::pilot;
-  test.syncs_first = plan.syncs_first;  // It also makes the nodes' own syncs take time.
-  test.clients = burst_changes * test.nodes;
-  test.warm_up = 2 * time_unit(plan);
-  test.request_timeout = client_patience(plan);
-  auto& operations = test.scenario.operations.emplace();
-  Duration begin{};
-  for (std::int32_t burst = 0; burst < burst_count; ++burst, begin += *test.request_timeout) {
-    for (std::int32_t key = 0; key < std::int32_t{burst_changes}; ++key) {
-      operations.push_back({.at = begin + draw_below(random, burst_length),
-                            .client = static_cast<std::uint32_t>(random.below(test.nodes)),
-                            .what = change_in_burst(plan.workload, burst, key),
-                            .is_for_node = true});
-    }
-  }
-  sort_by(operations, &TimedOperation::at);
-  // A power cut loses all that a kill loses.
-  const bool cuts_power =
-      plan.allows(FaultKind::power_cut) && (!plan.allows(FaultKind::kill) || random.chance(0.75));
-  crash_at(plan, test, begin, all_nodes_of(test), cuts_power);
-  expect_reads(plan, test);
-  return test;
+  return can_aim(plan) && plan.workload != Workload::echo && !sync_kinds_of(plan).empty();
 }
 
 std::vector<HuntCase> aim_crashes(const HuntPlan& plan, const HuntCase& pilot,
                                   std::span<const Success> successes) {
   Random random(plan.seed, first_aimed_stream + pilot.seed);
-  const TimedFault& pilot_crash = pilot.scenario.faults.front();
+  const TimedFault& pilot_crash = crash_of(pilot);
+  const std::vector<FaultKind> kinds = crash_kinds_of(plan);
+  const bool has_forms = std::ranges::any_of(kinds, is_disk_kind);
   std::vector<HuntCase> tests;
   std::optional<Duration> previous;
   for (const Success& success : successes) {
@@ -139,26 +75,37 @@ std::vector<HuntCase> aim_crashes(const HuntPlan& plan, const HuntCase& pilot,
     HuntCase& test = tests.emplace_back(pilot);
     test.aim = HuntCase::Aim::crash;
     test.target = "reply";
+    const Kill crash = has_forms ? draw_crash(plan, pick_from(random, kinds), random)
+                                 : std::get<Kill>(pilot_crash.fault);
     crash_at(plan, test, success.completed + microseconds(1),
-             random.chance(0.5) ? all_nodes_of(pilot) : std::vector{success.node},
-             is_power_cut(pilot_crash.fault));
+             random.chance(0.5) ? all_nodes_of(pilot) : std::vector{success.node}, crash);
   }
   random.shuffle(std::span(tests));
   return tests;
 }
 
 HuntCase draw_pilot_like(const HuntPlan& plan, const HuntCase& aimed, std::uint64_t number) {
-  HuntPlan narrowed = plan;
-  narrowed.nodes_most = aimed.nodes;
-  narrowed.has_fixed_node_count = true;
-  narrowed.faults = {has_power_cut(aimed.scenario) ? FaultKind::power_cut : FaultKind::kill};
-  return draw_pilot(narrowed, number);
+  const std::optional<SyncTarget> target = parse_sync_target(aimed.target);
+  return draw_pilot(plan_like(plan, aimed), number, target ? target->pilot_shape() : PilotShape());
 }
 
 std::vector<HuntCase> aim_like(const HuntPlan& plan, const HuntCase& aimed, const HuntCase& pilot,
                                const TestOutcome& outcome) {
-  std::vector<HuntCase> tests = aim_crashes(plan, pilot, outcome.successes);
-  std::erase_if(tests, [&](const HuntCase& test) { return test.target != aimed.target; });
+  HuntPlan narrowed = plan_like(plan, aimed);
+  std::vector<HuntCase> tests;
+  const std::optional<SyncTarget> target = parse_sync_target(aimed.target);
+  if (!target) {
+    tests = aim_crashes(narrowed, pilot, outcome.successes);
+    std::erase_if(tests, [&](const HuntCase& test) { return test.target != aimed.target; });
+    return tests;
+  }
+  if (!narrowed.allows(target->kind)) narrowed.faults.push_back(target->kind);
+  Random random(plan.seed, first_aimed_stream + pilot.seed);
+  SyncGroups groups;
+  groups.add(narrowed, pilot, outcome.syncs, random);
+  for (int strike = 0; strike < strikes_per_pilot; ++strike) {
+    if (auto test = groups.aim_at(narrowed, *target, random)) tests.push_back(*std::move(test));
+  }
   return tests;
 }
 

@@ -25,6 +25,19 @@ ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
   return any ? ConditionScope::challenge : ConditionScope::maelstrom;
 }
 
+std::string describe_crash(const Kill& kill) {
+  if (!kill.cuts_power) return "a node that crashes and restarts";
+  std::vector<std::string> effects;
+  if (kill.loss.tear) effects.emplace_back("tears writes");
+  if (kill.loss.undo > 0) effects.emplace_back("loses changes of names");
+  return effects.empty() ? "a power cut" : "a power cut that " + enumerate(effects);
+}
+
+std::string describe_disk(const DiskState& state) {
+  if (state.full) return "a full disk";
+  return state.failing ? "a disk that fails its syncs" : "a slow disk";
+}
+
 std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& test) {
   const auto beyond = [](std::string what) {
     return HuntCondition{.what = std::move(what), .scope = ConditionScope::bruit};
@@ -48,9 +61,9 @@ std::optional<HuntCondition> condition_of(const Fault& fault, const HuntCase& te
             [&](const SetDuplication&) { return beyond("duplicated messages"); },
             [&](const StallLinks&) { return beyond("messages held back between groups of nodes"); },
             [&](const Pause&) { return beyond("a paused node"); },
-            [&](const Kill& kill) {
-              return beyond(kill.cuts_power ? "a power cut" : "a node that crashes and restarts");
-            },
+            [&](const Kill& kill) { return beyond(describe_crash(kill)); },
+            [&](const SetDisk& disk) { return beyond(describe_disk(disk.state)); },
+            [&](const WipeDisk&) { return beyond("a repetition of the first start"); },
             [&](const SetPreemption&) { return beyond("threads that are preempted"); },
             [&](const SetLoss&) { return beyond("lost packets"); },
             [&](const SetClockRate&) { return beyond("a clock that drifts"); },

@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_state.h"
+#include "bruit/workbench/hunt/pilots.h"
 
 namespace bruit::workbench {
 namespace {
@@ -16,14 +18,16 @@ namespace {
 constexpr std::uint64_t verdicts_min = 5;
 constexpr std::uint64_t tests_per_fault_min = 3;
 
-// The kind of a drawn fault; nothing for one that only ends others.
-std::optional<FaultKind> kind_of(const TimedFault& timed) {
+// The kinds of a drawn fault; none for one that only ends others.
+std::vector<FaultKind> kinds_of(const TimedFault& timed) {
+  std::vector kinds(disk_kinds.begin(), disk_kinds.end());
+  std::erase_if(kinds, [&](FaultKind kind) { return !is_of_disk_kind(timed.fault, kind); });
   const FaultStep step = step_of(timed.fault);
-  if (step.role == FaultStep::Role::end) return std::nullopt;
+  if (!kinds.empty() || step.role == FaultStep::Role::end) return kinds;
   if (step.kind == FaultKind::clock_step && timed.at == Duration::zero()) {
-    return FaultKind::clock_offset;
+    return {FaultKind::clock_offset};
   }
-  return row_of(step.kind).hunted.as.value_or(step.kind);
+  return {row_of(step.kind).hunted.as.value_or(step.kind)};
 }
 
 // How many messages a fault of links has met. Returns nothing for a fault of nodes.
@@ -52,15 +56,26 @@ std::array<FaultUse, fault_kind_count> uses_in(const HuntCase& test, const LinkE
   std::array<FaultUse, fault_kind_count> uses{};
   FaultState state(test.nodes, LatencyModel{});
   for (const TimedFault& timed : test.scenario.faults) {
-    const bool has_struck = state.apply(timed.fault, Time{timed.at});
-    const std::optional<FaultKind> kind = kind_of(timed);
-    if (!kind) continue;
-    const std::optional<std::uint64_t> messages = messages_met(*kind, effects);
-    const bool is_effective = messages ? *messages > 0 : has_struck;
-    FaultUse& use = uses[static_cast<std::size_t>(*kind)];
-    use = std::max(use, is_effective ? FaultUse::effective : FaultUse::idle);
+    const auto* const disk = std::get_if<SetDisk>(&timed.fault);
+    const bool has_struck = state.apply(timed.fault, Time{timed.at}) &&
+                            (disk == nullptr || !state.nodes()[disk->node].dead);
+    for (const FaultKind kind : kinds_of(timed)) {
+      const std::optional<std::uint64_t> messages = messages_met(kind, effects);
+      const bool is_effective = messages ? *messages > 0 : has_struck;
+      FaultUse& use = uses[static_cast<std::size_t>(kind)];
+      use = std::max(use, is_effective ? FaultUse::effective : FaultUse::idle);
+    }
   }
   return uses;
+}
+
+void count_aim(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress) {
+  using Aim = HuntCase::Aim;
+  if (test.aim == Aim::crash) ++progress.aimed_crashes;
+  if (test.aim == Aim::sync) ++progress.aimed_at_syncs;
+  if (test.aim == Aim::pilot && shape_of(test).changes > young_changes) ++progress.aged_pilots;
+  if (test.aim == Aim::crossing) ++progress.crossing_tests;
+  progress.has_synced = progress.has_synced || outcome.has_synced;
 }
 
 }  // namespace
@@ -75,8 +90,7 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   if (test.time == HuntTime::real_threads) ++progress.with_real_threads;
   if (test.time_scale && has_verdict) ++progress.long_tests;
   if (test.expected_recovery && has_verdict) ++progress.checked_recovery;
-  if (test.aim == HuntCase::Aim::crash) ++progress.aimed_crashes;
-  if (test.aim == HuntCase::Aim::crossing) ++progress.crossing_tests;
+  count_aim(test, outcome, progress);
   workbench::add(progress.fates, outcome.fates);
   for (const auto& [kind, example] : outcome.warnings) {
     HuntWarning& warning = progress.warnings[kind];

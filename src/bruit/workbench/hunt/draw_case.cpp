@@ -11,6 +11,7 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/smaller_scenario.h"
 #include "bruit/workbench/hunt/draw_faults.h"
 
@@ -320,6 +321,7 @@ class LongDrawing {
 HuntCase draw_case(const HuntPlan& plan, std::uint64_t number) {
   HuntCase test = is_long_test(plan, number) ? LongDrawing(plan, number).run()
                                              : ShortDrawing(plan, number).run();
+  replace_kills_beside_disk_errors(test.scenario);
   expect_reads(plan, test);
   return test;
 }

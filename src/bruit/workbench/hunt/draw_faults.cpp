@@ -8,6 +8,7 @@
 #include "bruit/core/check.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/hunt/pilots.h"
 
 namespace bruit::workbench {
 namespace {
@@ -22,6 +23,7 @@ constexpr std::uint64_t message_number_max = 8;
 // A client of a node that is down waits for five seconds. So the rate is low, and some clients are
 // still idle when the node is back.
 constexpr double rate_with_crash = 5;
+constexpr double rate_with_broken_disk = 20;
 constexpr Duration load_with_crash = seconds(3);
 constexpr std::uint32_t clients_with_crash = 4;
 constexpr double long_outage_share = 0.2;  // of the cuts
@@ -63,11 +65,16 @@ void FaultGenerator::add(FaultKind kind, const FaultPhase* phase) {
     case FaultKind::partition:
       return plan_.challenge ? partition() : cut(phase);
     case FaultKind::kill:
-    case FaultKind::power_cut: {
-      const bool cuts_power = kind == FaultKind::power_cut;
-      test_.syncs_first = test_.syncs_first || (cuts_power && plan_.syncs_first);
-      return phase == nullptr ? crash_once(cuts_power) : crash_often(cuts_power, *phase);
-    }
+    case FaultKind::power_cut:
+    case FaultKind::torn_write:
+    case FaultKind::lost_name:
+      test_.syncs_first = test_.syncs_first || (kind != FaultKind::kill && plan_.syncs_first);
+      return phase == nullptr ? crash_once(kind) : crash_often(kind, *phase);
+    case FaultKind::disk_full:
+    case FaultKind::disk_error:
+    case FaultKind::disk_slow:
+      test_.syncs_first = test_.syncs_first || plan_.syncs_first;
+      return break_disk(row_of(kind), phase);
     case FaultKind::slow_host:
       // It would replace the reordering.
       if (!has_fault<SetReordering>(test_.scenario)) draw_from(row_of(kind), phase);
@@ -226,8 +233,33 @@ void FaultGenerator::disturb_clock(FaultKind kind, const FaultPhase* phase) {
   put(at, StepClock{node, sign * length});
 }
 
+void FaultGenerator::put_crash(Duration at, FaultKind kind, std::uint32_t node) {
+  Kill crash = draw_crash(plan_, kind, random_);
+  crash.node = node;
+  put(at, std::move(crash));
+}
+
+// The load goes on after the fault, until a power cut shows what the node has made of it.
+void FaultGenerator::break_disk(const FaultRow& row, const FaultPhase* phase) {
+  if (phase == nullptr) {
+    test_.rate = std::min(test_.rate, rate_with_broken_disk);
+    test_.time_limit = std::max(test_.time_limit, load_with_crash);
+    test_.clients = clients_with_crash * test_.nodes;
+  }
+  const std::uint32_t node = phase != nullptr ? phase->order.front() : draw_node();
+  const DrawnFault drawn = row.draw({random_, test_.nodes, [node] { return node; }});
+  const Duration length = phase != nullptr ? phase->length : test_.time_limit;
+  const Duration begin = phase != nullptr ? phase->begin : Duration::zero();
+  const Duration at = begin + share_of(length, random_.unit() / 3);
+  put(at, drawn.start);
+  put(at + share_of(length, pick({0.05, 0.15, 0.33})), drawn.end.value());
+  if (!drawn.needs_power_cut) return;
+  put_crash(begin + length - time_step, FaultKind::power_cut, node);
+  put(begin + length - time_step, Restart{node});
+}
+
 // One node, or two at once. A power cut often strikes all, so that no copy in memory survives.
-void FaultGenerator::crash_once(bool cuts_power) {
+void FaultGenerator::crash_once(FaultKind kind) {
   test_.rate = std::min(test_.rate, rate_with_crash);
   test_.time_limit = std::max(test_.time_limit, load_with_crash);
   test_.clients = clients_with_crash * test_.nodes;
@@ -236,19 +268,19 @@ void FaultGenerator::crash_once(bool cuts_power) {
   const std::uint32_t first = draw_node();
   std::vector<std::uint32_t> nodes{first};
   if (test_.nodes > 1 && random_.chance(0.25)) nodes.push_back((first + 1) % test_.nodes);
-  if (cuts_power && random_.chance(0.5)) {
+  if (kind != FaultKind::kill && random_.chance(0.5)) {
     nodes.resize(test_.nodes);
     std::iota(nodes.begin(), nodes.end(), 0U);
   }
-  for (const std::uint32_t node : nodes) put(at, Kill{node, 0, cuts_power});
+  for (const std::uint32_t node : nodes) put_crash(at, kind, node);
   for (const std::uint32_t node : nodes) put(at + downtime, Restart{node});
 }
 
 // One node restarts several times, so that some restart falls into an election. Sometimes other
 // nodes restart together.
-void FaultGenerator::crash_often(bool cuts_power, const FaultPhase& phase) {
+void FaultGenerator::crash_often(FaultKind kind, const FaultPhase& phase) {
   const auto restart = [&](std::uint32_t node, Duration at) {
-    put(at, Kill{node, 0, cuts_power});
+    put_crash(at, kind, node);
     put(at + milliseconds(1), Restart{node});
   };
   const std::span order(phase.order);

@@ -79,8 +79,10 @@ class FaultGenerator {
   void draw_from(const FaultRow& row, const FaultPhase* phase);
   void reorder();
   void disturb_clock(FaultKind kind, const FaultPhase* phase);
-  void crash_once(bool cuts_power);
-  void crash_often(bool cuts_power, const FaultPhase& phase);
+  void put_crash(Duration at, FaultKind kind, std::uint32_t node);
+  void break_disk(const FaultRow& row, const FaultPhase* phase);
+  void crash_once(FaultKind kind);
+  void crash_often(FaultKind kind, const FaultPhase& phase);
 
   const HuntPlan& plan_;
   HuntCase& test_;

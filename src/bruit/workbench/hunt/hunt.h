@@ -130,6 +130,9 @@ struct HuntProgress {
   std::map<std::string, HuntWarning> warnings;   // of the search, by kind
   std::map<std::string, std::uint64_t> ignored;  // tests of the search, by kind of violation
   std::uint64_t aimed_crashes = 0;               // tests of the search, with their pilots
+  std::uint64_t aimed_at_syncs = 0;
+  std::uint64_t aged_pilots = 0;
+  bool has_synced = false;  // as in TestOutcome, in any test of the search
   std::uint64_t crossing_tests = 0;
   std::uint64_t checked_recovery = 0;
   std::uint64_t runaways = 0;

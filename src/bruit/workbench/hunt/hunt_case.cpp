@@ -9,6 +9,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
@@ -30,7 +31,8 @@ bool have_same_target(const Fault& end, const Fault& begin) {
 
 Scenario whole_scenario(const HuntCase& test) {
   Scenario scenario = test.scenario;
-  if (test.syncs_first && test.time == HuntTime::virtual_time && has_fault<Kill>(scenario)) {
+  if (test.syncs_first && test.time == HuntTime::virtual_time &&
+      has_fault<Kill, SetDisk>(scenario)) {
     scenario.faults.insert(scenario.faults.begin(), {{}, SyncDisks{}});
   }
   return scenario;
@@ -53,6 +55,8 @@ void set_policy(const HuntCase& test, TestOptions& options) {
   // Its check of sets misses a value that one node lacks, unless that node is read last.
   if (test.workload == Workload::broadcast || test.workload == Workload::g_set) {
     options.fails_on = {"last-read-lacks"};
+    // A node that trusts a damaged record returns a value that no client has sent.
+    if (has_disk_kind(test.scenario)) options.fails_on.emplace_back("phantom");
   }
 }
 
@@ -75,6 +79,8 @@ std::string_view kind_of_test(const HuntCase& test) {
       return "the pilot of aimed crashes";
     case HuntCase::Aim::crash:
       return "an aimed crash";
+    case HuntCase::Aim::sync:
+      return "a fault aimed at a sync";
     case HuntCase::Aim::crossing:
       return "a test of crossing transactions";
     case HuntCase::Aim::none:
@@ -85,7 +91,9 @@ std::string_view kind_of_test(const HuntCase& test) {
 
 bool ends(const Fault& end, const Fault& begin) {
   const FaultStep first = step_of(begin);
-  const FaultKind kind = first.kind == FaultKind::power_cut ? FaultKind::kill : first.kind;
+  FaultKind kind = first.kind;
+  if (is_one_of<Kill>(begin)) kind = FaultKind::kill;
+  if (is_one_of<SetDisk>(begin)) kind = FaultKind::disk;
   return first.role == FaultStep::Role::start && is_end(end) && step_of(end).kind == kind &&
          node_of(end) == node_of(begin) && have_same_target(end, begin);
 }

@@ -43,14 +43,15 @@ struct HuntCase {
   std::optional<Duration> time_scale{};
   bool is_probe = false;     // Only TestOutcome::successes matter.
   bool has_sockets = false;  // TestJobs adds the flag.
-  // As in aimed_cases.h. Later tests aim at the TestOutcome::successes of a pilot.
-  enum class Aim : std::uint8_t { none, pilot, crash, crossing };
+  // As in aimed_cases.h. Later tests aim at the TestOutcome::successes and the syncs of a pilot.
+  enum class Aim : std::uint8_t { none, pilot, crash, sync, crossing };
   Aim aim = Aim::none;
   // Of an aimed crash: the group of moments that it strikes, such as "reply". It is one line of
   // ASCII that means the same in every run, because a finding stores it.
   std::string target{};
-  // If the test has a crash and runs in virtual time, its schedule begins with a sync. That is not
-  // part of `scenario`, so that shrinking cannot remove it and arrive at another bug.
+  // If the test has a crash or a broken disk and runs in virtual time, its schedule begins with a
+  // sync. That is not part of `scenario`, so that shrinking cannot remove it and arrive at another
+  // bug.
   bool syncs_first = false;
   struct Recovery {
     Duration within{};

@@ -1,5 +1,6 @@
 #include "bruit/workbench/hunt/hunt_plan.h"
 
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/options/challenge.h"
 
@@ -32,6 +33,7 @@ Duration client_patience(const HuntPlan& plan) {
 
 bool must_recover(const HuntPlan& plan, const HuntCase& test) {
   return !has_fault<StepClock, SetClockRate>(test.scenario) &&
+         are_disk_errors_cleared(test.scenario) &&
          (plan.has_directories || !has_fault<Kill>(test.scenario));
 }
 

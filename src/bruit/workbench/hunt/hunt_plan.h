@@ -76,6 +76,7 @@ struct HuntPlan {
   bool syncs_first = true;            // as in HuntCase, for the tests in which a sync matters
   bool has_directories = false;       // a restarted node can have kept its state
   bool are_faults_requested = false;  // the user named each of `faults`
+  std::optional<std::uint64_t> event_limit{};  // if the user set one, which aged pilots must keep
 
   bool allows(FaultKind kind) const { return std::ranges::count(faults, kind) > 0; }
   // Whether the kind has no effect on a single node. A delay also affects the messages of services,
@@ -101,7 +102,7 @@ Duration short_warm_up(const HuntPlan& plan);
 Duration client_patience(const HuntPlan& plan);
 
 // Whether a correct cluster must recover from the faults of the test. It may stay down if a node
-// has lost its state or its sense of time.
+// has lost its state or its sense of time, or has had no power cut since an error of its disk.
 bool must_recover(const HuntPlan& plan, const HuntCase& test);
 // How long a check waits for a cluster whose faults have lasted for `faults_length`.
 Duration recovery_wait(const HuntPlan& plan, Duration faults_length);

@@ -5,6 +5,7 @@
 
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/plainer_disk_cases.h"
 #include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
 
@@ -41,6 +42,24 @@ void HuntShrinker::cut_off() {
   is_cut_off_ = failed_.size() > 1;
 }
 
+// Each of these tests is tried alone, because the first one that fails makes the others needless.
+bool HuntShrinker::take_first_failure(std::vector<HuntCase> tests) {
+  const std::size_t before = failed_.size();
+  for (HuntCase& test : tests) {
+    if (is_over() || failed_.size() > before) break;
+    if (std::ranges::count(tried_alone_, test) > 0) continue;
+    tried_alone_.push_back(test);
+    try_out({std::move(test)});
+  }
+  return failed_.size() > before;
+}
+
+void HuntShrinker::simplify_disk_faults() {
+  while (
+      take_first_failure(with_plainer_disk_faults(best_, failed_.back().outcome.damaged_files))) {
+  }
+}
+
 bool HuntShrinker::is_over() const {
   const HuntLimits& limits = trials_.limits();
   const std::uint64_t tests = trials_.progress().runs - runs_before_;
@@ -53,6 +72,9 @@ bool HuntShrinker::is_over() const {
 std::vector<FailedTest> HuntShrinker::run() {
   trials_.begin(HuntProgress::Phase::shrink);
   cut_off();
+  take_first_failure(with_earlier_crash(best_, found_.outcome.syncs));
+  // This comes first too, because the rounds below may use up the budget.
+  simplify_disk_faults();
   const TestOutcome& outcome = found_.outcome;
   guesses_ = near_named_operations(best_, outcome.named_operations, outcome.named_end);
   guesses_.push_back(around_faults(best_));
@@ -63,6 +85,7 @@ std::vector<FailedTest> HuntShrinker::run() {
     if (tests.empty() && size_of(best_).operations <= few_operations) break;
     try_out(tests.empty() ? other_tests() : std::move(tests));
   }
+  simplify_disk_faults();
   trials_.progress().is_shrinking_cut_short = !is_exhausted;
   std::reverse(failed_.begin(), failed_.end());
   sort_by(failed_, [](const FailedTest& failure) { return weight_of(failure.test); });
@@ -100,6 +123,8 @@ std::vector<HuntCase> HuntShrinker::other_tests() {
 
 void HuntShrinker::try_out(std::vector<HuntCase> tests) {
   const std::uint32_t tries = found_.outcome.is_repeatable ? 1 : trials_.limits().tries;
+  std::erase_if(tests, [](const HuntCase& test) { return !is_fair(test); });
+  std::ranges::for_each(tests, drop_unfair_expectations);
   sort_by(tests, weight_of);
   std::vector<Reruns::Tally> tallies =
       reruns_.run_all(tests, 1, tries, [this] { return is_over(); });

@@ -25,6 +25,8 @@ class HuntShrinker {
 
  private:
   void cut_off();
+  bool take_first_failure(std::vector<HuntCase> tests);
+  void simplify_disk_faults();
   bool is_over() const;
   std::size_t round_size() const;
   std::vector<HuntCase> candidates(std::uint32_t round);
@@ -40,8 +42,9 @@ class HuntShrinker {
   std::uint64_t runs_before_;
   std::vector<FailedTest> failed_;  // in the order in which they were found
   HuntCase best_;
-  bool is_cut_off_ = false;        // `best_` has ended shortly after its failure from the start
-  std::vector<HuntCase> guesses_;  // They are tried beside what the queue has.
+  bool is_cut_off_ = false;            // `best_` has ended shortly after its failure from the start
+  std::vector<HuntCase> guesses_;      // They are tried beside what the queue has.
+  std::vector<HuntCase> tried_alone_;  // by take_first_failure()
   ShrinkQueue queue_;
 };
 

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bruit/workbench/basics/disk_records.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 #include "bruit/workbench/network/link_effects.h"
@@ -78,6 +79,9 @@ struct TestOutcome {
   // TestJobs::interrupt() has ended it, and nothing suggests that it would not have ended anyway.
   bool was_merely_stopped = false;
   std::string trace_hash{};  // of a run in virtual time, as its results have it
+  bool has_synced = false;   // A program has synced a file.
+  std::vector<SyncRecord> syncs{};  // of a pilot, and of a test that aimed at one and failed
+  std::vector<DamagedFile> damaged_files{};  // by node and path
 
   // Whether the nodes did something wrong, even if that was before the first operation.
   bool has_violation() const { return kind == Kind::failed || broke_at_start; }

@@ -5,10 +5,11 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
-#include <vector>
 
 #include "bruit/workbench/hunt/hunt_plan.h"
+#include "bruit/workbench/hunt/sync_cases.h"
 #include "bruit/workbench/hunt/test_jobs.h"
 
 namespace bruit::workbench {
@@ -37,12 +38,14 @@ class TestSequence {
 
   bool awaits_pilot() const;
   std::optional<HuntCase> aimed_test() const;
+  void note_pilot(const HuntCase& pilot, const TestOutcome& outcome);
 
   const HuntPlan& plan_;
   Position next_;
-  Position noted_;                 // after the last test with an outcome
-  std::deque<Position> pending_;   // after each test without one
-  std::vector<HuntCase> crashes_;  // after the replies of the last pilot
+  Position noted_;                // after the last test with an outcome
+  std::deque<Position> pending_;  // after each test without one
+  SyncGroups groups_;
+  std::map<std::uint64_t, HuntCase> aimed_;  // by place, in the cycle of the last young pilot
 };
 
 }  // namespace bruit::workbench

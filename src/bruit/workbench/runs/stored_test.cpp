@@ -33,6 +33,15 @@ LinkEffects link_effects_in(const Edn& results) {
   return effects;
 }
 
+std::vector<DamagedFile> damaged_files_in(const Edn& results) {
+  std::vector<DamagedFile> files;
+  for (const Edn& file : edn_items(results.at("disks", "damaged-files"))) {
+    files.push_back(
+        {static_cast<std::uint32_t>(edn_integer(file.at("node"))), edn_text(file.at("path"))});
+  }
+  return files;
+}
+
 }  // namespace
 
 std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) {
@@ -56,7 +65,9 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
       .obstacles = edn_texts(results.at("not-repeatable-because")),
       .shared_files = edn_texts(results.at("shared-files")),
       .why_real_time = edn_text(results.at("needs-real-time-because")),
-      .trace_hash = edn_text(results.at("trace-hash"))};
+      .trace_hash = edn_text(results.at("trace-hash")),
+      .has_synced = edn_is_true(results.at("disks", "synced?")),
+      .damaged_files = damaged_files_in(results)};
 }
 
 }  // namespace bruit::workbench

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bruit/workbench/basics/disk_records.h"
 #include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/network/link_effects.h"
@@ -28,6 +29,8 @@ struct StoredTest {
   std::vector<std::string> shared_files{};
   std::string why_real_time{};  // if virtual time could not run a node
   std::string trace_hash{};
+  bool has_synced = false;
+  std::vector<DamagedFile> damaged_files{};
 };
 
 // Nothing if `folder` has no readable results with a verdict, as on a full disk.

@@ -14,6 +14,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history_io.h"
+#include "bruit/workbench/nodes/processes/disk_log.h"
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
 #include "bruit/workbench/warnings/outages.h"
@@ -119,7 +120,9 @@ TestOutcome describe_run(StoredTest& stored) {
       .why_not_repeatable = stored.obstacles.empty() ? std::string() : stored.obstacles.back(),
       .shared_files = std::move(stored.shared_files),
       .has_ended_early = end != nullptr,
-      .trace_hash = std::move(stored.trace_hash)};
+      .trace_hash = std::move(stored.trace_hash),
+      .has_synced = stored.has_synced,
+      .damaged_files = std::move(stored.damaged_files)};
   for (const Verdict::Finding& finding : verdict.findings) {
     if (finding.severity != Severity::warning) continue;
     outcome.warnings.emplace(finding.kind, finding.text.front());
@@ -197,6 +200,7 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   if (test.is_probe || test.aim == HuntCase::Aim::pilot) {
     const History history = history_in(run);
     outcome.successes = successes_in(history, test);
+    outcome.syncs = read_syncs(run);
     if (test.is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
   }
   if (test.is_probe) {
@@ -225,6 +229,10 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   if (!outcome.rules_out_slowness && has_final_reads(test.workload)) {
     outcome.why += describe_timeouts(history);
   }
+  for (const Verdict::Finding& finding : verdict.findings) {
+    if (finding.kind == finding_kinds::disk_event) outcome.why += "\n" + finding.text.front();
+  }
+  if (test.aim == HuntCase::Aim::sync) outcome.syncs = read_syncs(run);
   if (!test.scenario.operations) outcome.load = load_of(history, options_of(test));
   return outcome;
 }

@@ -1,0 +1,28 @@
+// What to try once a test with a power cut or a broken disk has failed, so that its finding names
+// only the losses that matter. The operations of the test are listed.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "bruit/workbench/basics/disk_records.h"
+#include "bruit/workbench/hunt/hunt_case.h"
+
+namespace bruit::workbench {
+
+// `from` with its first crash inside an earlier one of its `syncs`, the earliest first, and without
+// the operations between the two. To remove only operations would move the syncs away from the
+// crash.
+std::vector<HuntCase> with_earlier_crash(const HuntCase& from, std::span<const SyncRecord> syncs);
+
+// The boldest first: without `tear`, with less `undo`, with some of the `damaged` files spared, and
+// with a disk that is usual again sooner. Every chain of these changes ends.
+std::vector<HuntCase> with_plainer_disk_faults(const HuntCase& from,
+                                               std::span<const DamagedFile> damaged);
+
+// Shrinking can arrive at a test that a correct program fails. The first function recognises one
+// that must not run, and the second repairs another.
+bool is_fair(const HuntCase& test);
+void drop_unfair_expectations(HuntCase& test);
+
+}  // namespace bruit::workbench

@@ -1,0 +1,352 @@
+// durable_set DESIGN VARIANT [DIRECTORY]: one node of g-set that keeps its set in files. Each
+// design has one bug in the variant `wrong`, and none in the others. The directory defaults to
+// $BRUIT_DIR.
+//
+//     design      the bug                                                other variants
+//     mapped      It does not sync its mapping.                          right
+//     records     It trusts a last record that has its full length.      right
+//     replaced    It does not sync the directory after a rename.         right, file-each
+//     short-write It takes a short write for a whole one.                right, exits
+//     sync-again  It repeats a failed sync without writing again.        right, exits
+//     compacts    At every 20th value, it empties its log too early.     right
+//     idle        It does the same whenever it is idle.                  right
+//     recovers    It does the same at its start.                         right
+//     aged        At every 150th value, it does not sync its snapshot.   right
+//     very-aged   It does the same at every 2000th value.                right
+//     identity    It creates its identity in place, and refuses an       right
+//                 empty one.
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace {
+
+std::string_view variant;
+
+bool is_wrong() { return variant == "wrong"; }
+
+[[noreturn]] void give_up(const char* why) {
+  std::fprintf(stderr, "%s\n", why);
+  std::exit(1);
+}
+
+void must(bool holds, const char* otherwise) {
+  if (!holds) give_up(otherwise);
+}
+
+int open_file(const std::string& name, int flags = 0) {
+  const int file = ::open(name.c_str(), O_RDWR | O_CREAT | flags, 0600);
+  must(file >= 0, "cannot open a file");
+  return file;
+}
+
+void sync_file(int file) { must(::fsync(file) == 0, "cannot sync"); }
+
+void sync_directory() {
+  const int directory = ::open(".", O_RDONLY);
+  sync_file(directory);
+  ::close(directory);
+}
+
+void write_all(int file, std::span<const int> words) {
+  const auto size = static_cast<ssize_t>(words.size_bytes());
+  must(::write(file, words.data(), words.size_bytes()) == size, "cannot write");
+}
+
+// Files hold each element plus one, so that zeros are none.
+std::vector<int> read_words(const std::string& name) {
+  std::vector<int> words;
+  const int file = ::open(name.c_str(), O_RDONLY);
+  std::array<int, 4096> block{};
+  for (ssize_t size = 0; (size = ::read(file, block.data(), sizeof block)) > 0;) {
+    words.insert(words.end(), block.begin(), block.begin() + size / ssize_t{sizeof(int)});
+  }
+  ::close(file);
+  return words;
+}
+
+void write_file(const std::string& name, std::span<const int> words, bool syncs = true) {
+  const int file = open_file(name, O_TRUNC);
+  write_all(file, words);
+  if (syncs) sync_file(file);
+  ::close(file);
+}
+
+void replace_file(const std::string& name, std::span<const int> words, bool syncs = true) {
+  write_file(name + ".new", words, syncs);
+  must(std::rename((name + ".new").c_str(), name.c_str()) == 0, "cannot rename");
+}
+
+class Store {
+ public:
+  virtual ~Store() = default;
+  // Returns whether the word may be acknowledged.
+  virtual bool put(int word) = 0;
+  virtual void when_idle() {}
+
+  std::set<int> words;
+
+ protected:
+  void load(const std::string& name) {
+    for (const int word : read_words(name)) words.insert(word);
+    words.erase(0);
+  }
+  std::vector<int> all_words_and(int word) const {
+    std::vector<int> all(words.begin(), words.end());
+    all.push_back(word);
+    return all;
+  }
+};
+
+class Mapped final : public Store {
+ public:
+  Mapped() {
+    const int file = open_file("slots");
+    must(::ftruncate(file, size) == 0, "cannot extend the file");
+    slots_ = static_cast<int*>(::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
+    load("slots");
+  }
+  bool put(int word) override {
+    slots_[word] = word;
+    return is_wrong() || ::msync(slots_, size, MS_SYNC) == 0;
+  }
+
+ private:
+  static constexpr std::size_t size = 1 << 16;
+  int* slots_;
+};
+
+// A record repeats its word, so any other word in it is damage.
+class Records final : public Store {
+ public:
+  Records() {
+    const std::vector<int> all = read_words("log");
+    std::size_t end = 0;
+    for (; end + length <= all.size(); end += length) {
+      const auto record = std::span(all).subspan(end, length);
+      const bool is_intact = record[0] != 0 && std::ranges::count(record, record[0]) == length;
+      if (!is_intact && !is_wrong() && end + 2 * length > all.size()) break;
+      must(is_intact, "a record is damaged");
+      words.insert(record[0]);
+    }
+    must(::ftruncate(log_, static_cast<off_t>(end * sizeof(int))) == 0, "cannot truncate");
+    sync_file(log_);
+  }
+  bool put(int word) override {
+    write_all(log_, std::vector(length, word));
+    sync_file(log_);
+    return true;
+  }
+
+ private:
+  static constexpr int length = 1500;
+  int log_ = open_file("log", O_APPEND);
+};
+
+class Replaced final : public Store {
+ public:
+  Replaced() {
+    load("set");
+    for (; !read_words(std::to_string(files_)).empty(); ++files_) load(std::to_string(files_));
+  }
+  // On ext4, XFS and btrfs, the sync of a new file covers its name.
+  bool put(int word) override {
+    if (variant == "file-each") {
+      write_file(std::to_string(files_++), std::array{word});
+      return true;
+    }
+    replace_file("set", all_words_and(word));
+    if (!is_wrong()) sync_directory();
+    return true;
+  }
+
+ private:
+  int files_ = 0;
+};
+
+// Each word ends a slot, which it reaches only if the whole slot was written.
+class Slots : public Store {
+ public:
+  explicit Slots(std::size_t length) : slot_(length) {
+    load("log");
+    next_ = static_cast<off_t>(read_words("log").size() / length);
+  }
+
+ protected:
+  ssize_t size() const { return static_cast<ssize_t>(slot_.size() * sizeof(int)); }
+  ssize_t write_slot(int word) {
+    slot_.back() = word;
+    return ::pwrite(log_, slot_.data(), slot_.size() * sizeof(int), next_ * size());
+  }
+
+  int log_ = open_file("log");
+  off_t next_ = 0;
+
+ private:
+  std::vector<int> slot_;
+};
+
+class ShortWrite final : public Slots {
+ public:
+  ShortWrite() : Slots(700) {}
+  bool put(int word) override {
+    const ssize_t written = write_slot(word);
+    must(written == size() || variant != "exits", "the disk is full");
+    if (is_wrong() ? written < 0 : written < size()) return false;
+    sync_file(log_);
+    ++next_;
+    return true;
+  }
+};
+
+class SyncAgain final : public Slots {
+ public:
+  SyncAgain() : Slots(1024) {}
+  bool put(int word) override {
+    if (write_slot(word) < size()) return false;
+    while (::fdatasync(log_) != 0) {
+      must(variant != "exits", "a sync has failed");
+      if (!is_wrong()) write_slot(word);
+    }
+    ++next_;
+    return true;
+  }
+};
+
+// A log, which a snapshot replaces from time to time.
+class Compacting final : public Store {
+ public:
+  enum class When { counted, idle, at_start };
+  enum class Bug { empties_log_first, leaves_snapshot_unsynced };
+
+  Compacting(When when, Bug bug, std::size_t period = 0) : when_(when), bug_(bug), period_(period) {
+    load("snapshot");
+    load("log");
+    if (when == When::at_start && !words.empty()) compact(0);
+  }
+  bool put(int word) override {
+    write_all(log_, std::array{word});
+    sync_file(log_);
+    has_changed_ = true;
+    if (when_ == When::counted && (words.size() + 1) % period_ == 0) compact(word);
+    return true;
+  }
+  void when_idle() override {
+    if (when_ == When::idle && has_changed_) compact(0);
+  }
+
+ private:
+  void compact(int newest) {
+    has_changed_ = false;
+    if (is_wrong() && bug_ == Bug::empties_log_first) empty_log();
+    replace_file("snapshot", all_words_and(newest),
+                 !is_wrong() || bug_ != Bug::leaves_snapshot_unsynced);
+    sync_directory();
+    empty_log();
+  }
+  void empty_log() const {
+    must(::ftruncate(log_, 0) == 0, "cannot truncate");
+    sync_file(log_);
+  }
+
+  When when_;
+  Bug bug_;
+  std::size_t period_;
+  int log_ = open_file("log", O_APPEND);
+  bool has_changed_ = false;
+};
+
+void create_identity() {
+  if (::access("identity", F_OK) != 0) {
+    is_wrong() ? write_file("identity", std::array{1}) : replace_file("identity", std::array{1});
+  }
+  must(!read_words("identity").empty(), "the identity is empty");
+}
+
+std::unique_ptr<Store> open_store(std::string_view design) {
+  using enum Compacting::When;
+  using enum Compacting::Bug;
+  if (design == "mapped") return std::make_unique<Mapped>();
+  if (design == "records") return std::make_unique<Records>();
+  if (design == "replaced") return std::make_unique<Replaced>();
+  if (design == "short-write") return std::make_unique<ShortWrite>();
+  if (design == "sync-again") return std::make_unique<SyncAgain>();
+  if (design == "compacts") return std::make_unique<Compacting>(counted, empties_log_first, 20);
+  if (design == "idle") return std::make_unique<Compacting>(idle, empties_log_first);
+  if (design == "recovers") return std::make_unique<Compacting>(at_start, empties_log_first);
+  if (design == "aged" || design == "very-aged") {
+    return std::make_unique<Compacting>(counted, leaves_snapshot_unsynced,
+                                        design == "aged" ? 150 : 2000);
+  }
+  must(design == "identity", "unknown design");
+  create_identity();
+  variant = "right";
+  return std::make_unique<Records>();
+}
+
+// The value of a key in one of bruit's own requests, without quotes.
+std::string field(const std::string& request, const std::string& key) {
+  const std::size_t begin =
+      request.find_first_not_of('"', request.find('"' + key + "\":") + key.size() + 3);
+  return request.substr(begin, request.find_first_of("\",}", begin) - begin);
+}
+
+void serve(Store& store, const std::string& request) {
+  const std::string type = field(request, "type");
+  std::string reply = R"("type":")" + type + "_ok\"";
+  if (type == "add") {
+    const int word = std::stoi(field(request, "element")) + 1;
+    if (store.put(word)) {
+      store.words.insert(word);
+    } else {
+      reply = R"("type":"error","code":13)";
+    }
+  } else if (type == "read") {
+    std::string list;
+    for (const int word : store.words) list += (list.empty() ? "" : ",") + std::to_string(word - 1);
+    reply += R"(,"value":[)" + list + "]";
+  }
+  std::printf("{\"src\":\"%s\",\"dest\":\"%s\",\"body\":{%s,\"in_reply_to\":%s}}\n",
+              field(request, "dest").c_str(), field(request, "src").c_str(), reply.c_str(),
+              field(request, "msg_id").c_str());
+  std::fflush(stdout);
+}
+
+}  // namespace
+
+int main(int count, char** arguments) {
+  constexpr int idle_milliseconds = 900;
+  must(count >= 3, "usage: durable_set DESIGN VARIANT [DIRECTORY]");
+  variant = arguments[2];
+  const char* const directory = count > 3 ? arguments[3] : std::getenv("BRUIT_DIR");
+  must(directory != nullptr && ::chdir(directory) == 0, "cannot enter the directory");
+  const std::unique_ptr<Store> store = open_store(arguments[1]);
+  std::string input;
+  while (true) {
+    for (std::size_t end = 0; (end = input.find('\n')) != std::string::npos;) {
+      serve(*store, input.substr(0, end));
+      input.erase(0, end + 1);
+    }
+    pollfd waiting{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+    if (::poll(&waiting, 1, idle_milliseconds) == 0) {
+      store->when_idle();
+      continue;
+    }
+    std::array<char, 4096> bytes{};
+    const ssize_t size = ::read(STDIN_FILENO, bytes.data(), bytes.size());
+    if (size <= 0) return 0;
+    input.append(bytes.data(), static_cast<std::size_t>(size));
+  }
+}
