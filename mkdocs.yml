@@ -44,6 +44,7 @@ nav:
           - workbench/shards.md
           - workbench/raft.md
           - workbench/servers.md
+          - workbench/crash-safety.md
           - workbench/mac-and-windows.md
           - workbench/serve.md
           - workbench/simulator.md

@@ -85,7 +85,8 @@ jobs:
       - run: cmake --build build/release --target bruit bruit-agent
       - run: |
           export PATH="$PWD/build/release/bin:$PATH"
-          bruit hunt -w ${{ matrix.workload }} --kinds cut,kill,power-cut,clock,preempt --for 20min --shrink-for 5min \
+          bruit hunt -w ${{ matrix.workload }} --kinds cut,kill,power-cut,clock,preempt,disk \
+            --for 20min --shrink-for 5min \
             --server examples/servers/start-agent.sh --bin examples/servers/agent_${{ matrix.feature }}.py
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -270,7 +270,7 @@ class Tester:
                   (["--strategy", "rounds", "--journal"], {"strategies", "`rounds`", "`--journal`"})]
         if self.has_virtual_time:
             claims.append(([*program, "--virtual-time"], {"Programs", "Virtual time"}))
-        if targets == {"Virtual time"}:
+        if targets - {"`--journal`"} == {"Virtual time"}:
             del claims[0]  # Such a fault implies virtual time.
         for nodes, words in claims:
             with tempfile.TemporaryDirectory() as store:
