@@ -17,10 +17,10 @@
 #include "bruit/cli/hunt/hunt_setup.h"
 #include "bruit/cli/hunt/hunt_shard.h"
 #include "bruit/cli/output/exit_codes.h"
-#include "bruit/cli/output/hunt_conclusion.h"
+#include "bruit/cli/hunt/hunt_conclusion.h"
 #include "bruit/cli/output/hunt_report.h"
 #include "bruit/cli/output/junit.h"
-#include "bruit/cli/output/kept_run.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/workbench/basics/say.h"
 

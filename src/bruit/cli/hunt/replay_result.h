@@ -7,7 +7,7 @@
 #include <string>
 
 #include "bruit/cli/output/junit.h"
-#include "bruit/cli/output/kept_run.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/workbench/findings/replay.h"
 
 namespace bruit::cli {

@@ -1,4 +1,4 @@
-#include "bruit/cli/output/kept_run.h"
+#include "bruit/cli/hunt/kept_run.h"
 
 #include <fmt/format.h>
 

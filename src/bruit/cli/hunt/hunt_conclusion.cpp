@@ -1,4 +1,4 @@
-#include "bruit/cli/output/hunt_conclusion.h"
+#include "bruit/cli/hunt/hunt_conclusion.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/hunt_report.h"
-#include "bruit/cli/output/kept_run.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
