@@ -18,6 +18,7 @@ PLACES = {
     "workbench/network": (295, 5), "workbench/check": (565, 5), "workbench/faults": (295, 6),
     "workbench/nodes": (85, 6), "workbench/trace": (295, 7), "workbench/hunt": (690, 8),
     "workbench/warnings": (CENTRE, 8), "workbench/workloads": (CENTRE, 9), "workbench/engine": (CENTRE, 10),
+    "workbench/findings": (690, 9),
     "workbench/report": (565, 11), "workbench/simulator": (CENTRE, 12), "workbench/runs": (CENTRE, 14),
     "simulation": (330, 15.4), "serve": (640, 15.4), "playground": (720, 16.4), "cli": (CENTRE, 17.4),
 }

@@ -7,9 +7,9 @@
 #include <system_error>
 
 #include "bruit/cli/flags/input_file.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/hunt/program_hash.h"
 #include "bruit/cli/output/build_name.h"
-#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/workbench/history/edn_fields.h"
 
 namespace bruit::cli {

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "bruit/cli/flags/input_file.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/hunt_report.h"
 #include "bruit/cli/output/junit.h"
-#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/core/fnv.h"
 #include "bruit/workbench/basics/excerpt.h"

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "bruit/cli/output/junit.h"
 #include "bruit/cli/hunt/kept_run.h"
+#include "bruit/cli/output/junit.h"
 #include "bruit/workbench/findings/replay.h"
 
 namespace bruit::cli {
