@@ -42,7 +42,8 @@ constexpr std::array<CommandGuide, 18> command_guides{{
      "bruit challenge 5b --bin ./node.py\n"
      "# Run 3a to 3e in virtual time\n"
      "bruit challenge all --sim\n"},
-    {"bruit explain", "",
+    {"bruit explain",
+     "--all-messages --node --from --to --echoes --json --trace --store --workload",
      "# Explain the last test\n"
      "bruit explain latest\n"
      "# Follow broadcast value 17 through the cluster\n"

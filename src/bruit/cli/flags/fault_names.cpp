@@ -259,7 +259,9 @@ void note_substitute(FaultKind kind, std::string_view instead, std::string_view 
 std::string faults_help() {
   const auto entries = [](FaultSet set) {
     const auto texts = describe_rows(
-        [set](const FaultRow& row) { return is_random(row) && row.random.set == set; },
+        [set](const FaultRow& row) {
+          return is_random(row) && row.random.set == set && !workbench::is_disk_kind(row.kind);
+        },
         [](const FaultRow& row) { return fmt::format("{} ({})", form_of(row), row.random.help); });
     return fmt::format("{}", fmt::join(texts, ", "));
   };
@@ -269,7 +271,7 @@ std::string faults_help() {
       "all also selects {}\n"
       "The others are {}\n"
       "clock selects the three faults of clocks. For a program, disk selects torn-write, "
-      "lost-name, disk-full, disk-error and disk-slow, and no other group has them",
+      "lost-name, disk-full, disk-error and disk-slow",
       entries(FaultSet::chaos), entries(FaultSet::all), entries(FaultSet::none));
 }
 

@@ -111,6 +111,7 @@ class FindingParser {
       }
       if (line.starts_with(original_prefix)) {
         original_ += line.substr(original_prefix.size());
+        has_original_ = true;
       } else if (line.starts_with('#')) {
         read_comment(trim(line.substr(1)), number);
       } else if (!fields_.empty()) {
@@ -149,8 +150,16 @@ class FindingParser {
       fail(number, "the line begins with a flag. If a line above was wrapped, join it again");
     }
     has_end_ = has_end_ || key == finding_end;
+    if (has_original_ && !has_end_) {
+      fail(
+          number,
+          "expected \"#>\" at the start of the line. If the line above was wrapped, join it again");
+    }
     if (colon == std::string_view::npos || std::ranges::count(finding_keys, key) == 0) return;
     const std::string_view value = trim(comment.substr(colon + 1));
+    if (value.empty() && key != "hunt" && key != "verdict") {
+      fail(number, key + " has no value. If the line was wrapped, join it again");
+    }
     if (value.size() > finding_value_max) {
       fail(number, fmt::format("the value exceeds the limit of {} bytes", finding_value_max));
     }
@@ -275,6 +284,7 @@ class FindingParser {
   std::map<std::string, Field> fields_;
   std::size_t last_line_ = 0;  // that is not blank
   bool has_schedule_ = false;
+  bool has_original_ = false;
   bool has_end_ = false;
 };
 
