@@ -34,8 +34,8 @@ class Machine final : public TestJobs {
     running_.push_back({ticket, std::move(outcome)});
   }
   std::optional<Done> wait(std::chrono::milliseconds /*timeout*/) override {
-    Done done = std::move(running_.back());
-    running_.pop_back();
+    Done done = std::move(running_.front());
+    running_.pop_front();
     return done;
   }
   void cancel() override { running_.clear(); }
