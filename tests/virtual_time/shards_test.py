@@ -43,8 +43,8 @@ class Shards(Case):
 
     def test_a_launcher_counts_only_with_a_flag_of_shards(self):
         slurm = dict(os.environ, SLURM_PROCID="2", SLURM_NTASKS="4")
-        self.assertEqual(self.bruit("hunt", "--seed", 1, "--tests", 16, "--strategy", "tree", env=slurm).results["seed"],
-                         1)
+        plain = self.bruit("hunt", "--seed", 1, "--tests", 16, "--strategy", "tree", env=slurm)
+        self.assertEqual(plain.results["seed"], 1)
         self.assertEqual(list(self.directory.iterdir()), [])
         self.assertNotEqual(self.shard(None, env=slurm)["seed"], 1)
         self.assertTrue(self.part(2).exists())

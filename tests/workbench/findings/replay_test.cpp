@@ -36,6 +36,7 @@ class Machine final : public TestJobs {
   std::optional<Done> wait(std::chrono::milliseconds /*timeout*/) override {
     Done done = std::move(running_.front());
     running_.pop_front();
+    if (done.outcome.has_violation()) ++failures;
     return done;
   }
   void cancel() override { running_.clear(); }
@@ -60,6 +61,7 @@ class Machine final : public TestJobs {
 
   HuntLimits limits{.search_is_over = {}, .stop = {}};
   int replies = 8;
+  std::size_t failures = 0;  // that have ended
   std::vector<HuntCase> started;
 
  private:
@@ -144,11 +146,9 @@ TEST(Findings, ACrashThatOnlyAnInterruptCanHaveCausedIsDoubtful) {
   for (const std::size_t further_tests : {0U, 30U}) {
     std::size_t started = 0;
     Machine machine([&](const HuntCase&) { return ++started < 4 ? Kind::passed : Kind::failed; });
-    bool has_failed = false;
     machine.limits.search_is_over = [] { return false; };
-    machine.limits.stop = [&] { return has_failed && started > further_tests; };
-    const HuntResult result = hunt({.faults = {}}, machine.limits, machine,
-                                   [&](const HuntProgress& now) { has_failed = now.failed > 0; });
+    machine.limits.stop = [&] { return machine.failures > further_tests; };
+    const HuntResult result = hunt({.faults = {}}, machine.limits, machine);
     ASSERT_TRUE(result.find.has_value());
     EXPECT_EQ(result.find.value_or(HuntFind()).is_doubtful, further_tests == 0);
   }

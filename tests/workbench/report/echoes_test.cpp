@@ -40,8 +40,8 @@ TEST(Echoes, AreRecognisedInEachLanguage) {
   for (const std::string& text : std::vector<std::string>{
            "2026/01/02 15:04:05 Received {n0 n1 " + vote + "}",
            R"(Got {"id":41,"src":"n0","dest":"n1","body":)" + vote + "}",
-           "Received {:id=>41, :src=>\"n0\", :dest=>\"n1\", :body=>{:type=>\"vote\", :term=>3, "
-           ":granted=>true, :log=>[[1, nil]], :msg_id=>7}}",
+           ("Received {:id=>41, :src=>\"n0\", :dest=>\"n1\", :body=>{:type=>\"vote\", :term=>3, "
+            ":granted=>true, :log=>[[1, nil]], :msg_id=>7}}"),
            "2026-01-02 15:04:05.123456 Received\n{'body': {'granted': True,\n  'log': [[1, "
            "None]],\n"
            "  'msg_id': 7,\n  'term': 3,\n  'type': 'vote'},\n 'dest': 'n1',\n 'src': 'n0'}",

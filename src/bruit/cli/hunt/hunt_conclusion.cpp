@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/hunt_report.h"
-#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"

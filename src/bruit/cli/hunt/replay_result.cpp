@@ -122,7 +122,7 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   }
   if (result.search) add(result.search->runs, "test", " of a search");
   if (parts.empty()) return {};
-  const std::string text = fmt::format("Tried: {}.\n", workbench::enumerate(parts));
+  std::string text = fmt::format("Tried: {}.\n", workbench::enumerate(parts));
   const std::uint64_t undecided =
       tests.runs() - tests.verdicts() + (result.search ? result.search->undecided : 0);
   if (undecided == 0) return text;

@@ -31,6 +31,8 @@ constexpr std::array<std::string_view, 15> finding_keys{
 constexpr std::string_view original_prefix = "#>";
 // A file that was cut short would otherwise be a valid finding with a milder test.
 constexpr std::string_view finding_end = "end of finding";
+constexpr std::string_view wrapped_original =
+    "expected \"#>\" at the start of the line. If the line above was wrapped, join it again";
 constexpr std::string_view no_trace = "none";
 constexpr std::size_t finding_value_max = 4096;
 constexpr std::size_t verdict_size_max = 300;
@@ -136,6 +138,7 @@ class FindingParser {
 
   // The schedule's own parser would report the rest of a wrapped comment in its terms.
   void check_start_of_schedule(std::string_view line, std::size_t number) {
+    if (has_original_) fail(number, wrapped_original);
     if (std::exchange(has_schedule_, true) || ascii_lower(line).starts_with("scenario")) return;
     fail(number, fmt::format("expected a comment or \"scenario\", found \"{}\". If the line above "
                              "was wrapped, join it again",
@@ -150,11 +153,7 @@ class FindingParser {
       fail(number, "the line begins with a flag. If a line above was wrapped, join it again");
     }
     has_end_ = has_end_ || key == finding_end;
-    if (has_original_ && !has_end_) {
-      fail(
-          number,
-          "expected \"#>\" at the start of the line. If the line above was wrapped, join it again");
-    }
+    if (has_original_ && !has_end_) fail(number, wrapped_original);
     if (colon == std::string_view::npos || std::ranges::count(finding_keys, key) == 0) return;
     const std::string_view value = trim(comment.substr(colon + 1));
     if (value.empty() && key != "hunt" && key != "verdict") {

@@ -1,5 +1,7 @@
 #include "bruit/workbench/runs/conclusion.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <iterator>
@@ -128,7 +130,7 @@ class Conclusion {
     for (const auto& [node, at, text] : events) {
       const std::string& name = engine_.options().nodes[node];
       verdict.findings.push_back({.kind = kind,
-                                  .text = {"On " + name + " " + at_time(at) + ", " + text + "."},
+                                  .text = {fmt::format("On {} {}, {}.", name, at_time(at), text)},
                                   .node = name,
                                   .time = at});
     }

@@ -192,6 +192,7 @@ std::vector<DiskLoss> Disk::cut_power(const PowerCut& cut) {
   settle();
   commit(journal_.size() - std::min(cut.undo, journal_.size()));
   std::vector<DiskLoss> losses;
+  losses.reserve(journal_.size());
   for (const Change& change : journal_) {
     losses.push_back({.what = describe(change) + " was lost, because no sync followed it",
                       .age = now_ - change.at});
