@@ -42,11 +42,11 @@ TEST(Echoes, AreRecognisedInEachLanguage) {
            R"(Got {"id":41,"src":"n0","dest":"n1","body":)" + vote + "}",
            ("Received {:id=>41, :src=>\"n0\", :dest=>\"n1\", :body=>{:type=>\"vote\", :term=>3, "
             ":granted=>true, :log=>[[1, nil]], :msg_id=>7}}"),
-           "2026-01-02 15:04:05.123456 Received\n{'body': {'granted': True,\n  'log': [[1, "
-           "None]],\n"
-           "  'msg_id': 7,\n  'term': 3,\n  'type': 'vote'},\n 'dest': 'n1',\n 'src': 'n0'}",
-           "Sending {\n  src: 'n0',\n  dest: 'n1',\n"
-           "  body: { type: 'vote', term: 3, granted: true, log: [ [Array] ], msg_id: 7 }\n}",
+           ("2026-01-02 15:04:05.123456 Received\n{'body': {'granted': True,\n  'log': [[1, "
+            "None]],\n"
+            "  'msg_id': 7,\n  'term': 3,\n  'type': 'vote'},\n 'dest': 'n1',\n 'src': 'n0'}"),
+           ("Sending {\n  src: 'n0',\n  dest: 'n1',\n"
+            "  body: { type: 'vote', term: 3, granted: true, log: [ [Array] ], msg_id: 7 }\n}"),
            "[n1] INFO received vote from n0", vote}) {
     EXPECT_THAT(find_echoes(logged(text)), Each(true)) << text;
     EXPECT_THAT(find_echoes(logged(text, "n0")), Each(true)) << text;
