@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -51,12 +52,6 @@ bool is_cut_off(std::string_view text) {
   return text.ends_with(" bytes)") && text.rfind("... (") != std::string_view::npos;
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
 // Runs of letters, digits and underscores. An escape such as \n separates words.
 Words split_into_words(std::string_view text) {
   Words words;
@@ -84,7 +79,7 @@ bool is_timestamp(std::string_view word) {
 class EntryContent {
  public:
   explicit EntryContent(std::string_view text)
-      : text_(in_lower_case(text)), is_cut_off_(is_cut_off(text)) {
+      : text_(ascii_lower(text)), is_cut_off_(is_cut_off(text)) {
     if (is_cut_off_) text_.resize(text_.rfind("... ("));
     const std::size_t brace = text_.find('{');
     erase_timestamps(std::min(brace, text_.size()));
@@ -115,14 +110,13 @@ class EntryContent {
 
   bool echoes(const RunRecord& record, std::size_t index) const {
     const Message& message = record.messages[index];
-    const std::string type = in_lower_case(record.types[message.type].name);
+    const std::string type = ascii_lower(record.types[message.type].name);
     if (!is_cut_off_ && text_.find(type) == std::string::npos) return false;
     const std::string_view body = record.body_of(index);
-    std::string source = in_lower_case(body);
+    std::string source = ascii_lower(body);
     for (const std::uint32_t end : {message.from, message.to}) {
       // An entry may name an end both in its prefix and in the envelope.
-      if (end != a_client)
-        source += in_lower_case(" " + record.nodes[end] + " " + record.nodes[end]);
+      if (end != a_client) source += ascii_lower(" " + record.nodes[end] + " " + record.nodes[end]);
     }
     if (is_cut_off(body)) return fits_beginning(source + " " + type);
     const auto is_absent = [&](std::string_view word) { return source.find(word) == source.npos; };
