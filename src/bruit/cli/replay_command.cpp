@@ -108,7 +108,7 @@ struct ReplayCommand {
       FindingReplay& first = *open.front();
       const auto rest = std::stable_partition(
           open.begin(), open.end(), [&](const auto* each) { return each->has_same_search(first); });
-      if (!heed_interrupts()) first.run_search({open.begin() + 1, rest}, "");
+      if (!heed_interrupts()) first.run_search({open.begin() + 1, rest});
       std::for_each(open.begin(), rest, [&](const auto* each) { print(*each, out); });
       open.erase(open.begin(), rest);
     }

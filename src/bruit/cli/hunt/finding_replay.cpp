@@ -131,11 +131,11 @@ void FindingReplay::run_tests(const std::string& label) {
   result_.seconds += seconds_elapsed_since(began);
 }
 
-void FindingReplay::run_search(std::span<FindingReplay* const> others, const std::string& label) {
+void FindingReplay::run_search(std::span<FindingReplay* const> others) {
   const auto began = std::chrono::steady_clock::now();
   HuntFolder folder(options_.store);
   const std::unique_ptr<workbench::TestJobs> jobs = setup_.make_jobs(plan_, folder.path());
-  const workbench::HuntResult hunt = setup_.search(plan_, *jobs, label + "a new search, ");
+  const workbench::HuntResult hunt = setup_.search(plan_, *jobs, "a new search, ");
   if (hunt.was_interrupted && !hunt.find) return;
   result_.search = {.tests = options_.search_tests,
                     .runs = hunt.find ? hunt.find->found_after : hunt.progress.runs,

@@ -34,7 +34,7 @@ class FindingReplay {
   // Steps 1 to 3. The progress line begins with `label`.
   void run_tests(const std::string& label);
   // Step 4, whose outcome also holds for `others`. They have the same search.
-  void run_search(std::span<FindingReplay* const> others, const std::string& label);
+  void run_search(std::span<FindingReplay* const> others);
 
   bool has_same_search(const FindingReplay& other) const;
   const ReplayResult& result() const { return result_; }

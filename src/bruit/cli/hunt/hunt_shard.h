@@ -3,7 +3,6 @@
 
 #include <CLI/App.hpp>
 #include <boost/json/object.hpp>
-#include <optional>
 #include <string>
 
 #include "bruit/cli/hunt/hunt_setup.h"
