@@ -93,6 +93,23 @@ TEST(HuntFindings, NameWhatMaelstromAndTheChallengesDoNotHave) {
             "The failure occurs with 2 nodes and 2 clients per node.\n");
 }
 
+TEST(HuntFindings, NameATearingCutOnceAndWithoutMaelstrom) {
+  HuntCase test{.workload = Workload::g_set, .nodes = 1, .clients = 1};
+  test.scenario.faults = {{.at = {}, .fault = workbench::Kill{.cuts_power = true}}};
+  EXPECT_THAT(describe_conditions(test), HasSubstr("Maelstrom cannot produce a power cut.\n"));
+  test.scenario.faults.push_back(
+      {.at = {}, .fault = workbench::Kill{.cuts_power = true, .loss = {.tear = 1}}});
+  EXPECT_EQ(describe_conditions(test), "The failure occurs with a power cut that tears writes.\n");
+}
+
+TEST(HuntFindings, TheProgressLineSaysWhyATestWithManyOperationsIsSlow) {
+  HuntCase test{.workload = Workload::g_set, .nodes = 1, .clients = 1};
+  test.scenario.operations.emplace(100);
+  EXPECT_THAT(std::string(workbench::kind_of_test(test)), Not(HasSubstr("thousands")));
+  test.scenario.operations.emplace(5000);
+  EXPECT_THAT(std::string(workbench::kind_of_test(test)), HasSubstr("thousands of operations"));
+}
+
 TEST(HuntFindings, NothingFoundListsTheWarnings) {
   BruitCommand hunt("hunt", {"--challenge", "3a", "--bin", bad_node("repeats-values"), "--tests",
                              "8", "--jobs", "2"});

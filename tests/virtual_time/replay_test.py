@@ -1,5 +1,6 @@
 """`bruit replay`: a finding fails through harmless edits, and is not found again after the fix."""
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -137,12 +138,15 @@ class Files(Findings):
         self.assertFalse((self.directory / "replay.xml").exists())
 
     def test_an_interrupt_is_no_evidence(self):
-        command = [BRUIT, "replay", self.finding, "--strategy", "tree", "--tests", "100000000", "--junit", "replay.xml"]
+        copy = shutil.copy(self.finding, self.directory / "copy.txt")  # The two files share one search.
+        command = [BRUIT, "replay", self.finding, copy, "--strategy", "tree", "--tests", "100000000",
+                   "--junit", "replay.xml"]
         with subprocess.Popen(command, cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                               text=True) as replay:
             next(line for line in replay.stderr if "a new search" in line)
             replay.send_signal(signal.SIGINT)
-            self.assertRegex(replay.communicate(timeout=120)[0], r"tests of an unfinished search\.\n.* was interrupted")
+            said = replay.communicate(timeout=120)[0]
+        self.assertEqual(len(re.findall(r"tests of an unfinished search\.\n.* was interrupted", said)), 2, said)
         self.assertEqual(replay.returncode, 2)
         self.assertIn("<error", (self.directory / "replay.xml").read_text())
 

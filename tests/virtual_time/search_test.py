@@ -141,6 +141,7 @@ class Interrupts(Search):
         self.assertEqual((results["inconclusive"], results["interrupted"]), (True, True))
         self.assertRegex((self.directory / "result.xml").read_text(), "<(error|skipped).*was interrupted")
         self.assertNotRegex(said, "--for|--jobs")
+        self.assertIn("a second signal stops it immediately", said)
         return said
 
     def test_no_report_of_an_interrupted_search_is_clean(self):

@@ -188,6 +188,7 @@ void FindingReplay::run_search(std::span<FindingReplay* const> others) {
   const workbench::HuntResult hunt = setup_.search(plan_, *jobs, "a new search, ");
   if (hunt.was_interrupted && !hunt.find) {
     result_.interrupted_search_runs = hunt.progress.runs;
+    for (FindingReplay* other : others) other->result_.interrupted_search_runs = hunt.progress.runs;
     return;
   }
   if (hunt.progress.application.is_fragile) {

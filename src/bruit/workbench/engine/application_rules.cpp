@@ -244,9 +244,10 @@ class ApplicationJudge {
     }
     if (parts.empty() || evidence_.early_end) return;
     add(finding_kinds::service_restarted, Severity::note,
-        {fmt::format("{}. A service that exits is restarted after 1 s, or after up to 8 s if it "
+        {fmt::format("{}. A service that exits is restarted after {} s, or after up to {} s if it "
                      "keeps failing.",
-                     enumerate(parts))});
+                     enumerate(parts), service_restart_delay.count(),
+                     service_restart_delay_max.count())});
   }
 
   void note_assertions() {

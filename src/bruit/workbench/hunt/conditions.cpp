@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -25,12 +26,14 @@ ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
   return any ? ConditionScope::challenge : ConditionScope::maelstrom;
 }
 
+constexpr std::string_view plain_power_cut = "a power cut";
+
 std::string describe_crash(const Kill& kill) {
   if (!kill.cuts_power) return "a node that crashes and restarts";
   std::vector<std::string> effects;
   if (kill.loss.tear) effects.emplace_back("tears writes");
   if (kill.loss.undo > 0) effects.emplace_back("loses changes of names");
-  return effects.empty() ? "a power cut" : "a power cut that " + enumerate(effects);
+  return std::string(plain_power_cut) + (effects.empty() ? "" : " that " + enumerate(effects));
 }
 
 std::string describe_disk(const DiskState& state) {
@@ -105,6 +108,13 @@ std::vector<HuntCondition> conditions_of(const HuntCase& test) {
     if (!condition) continue;
     if (std::find(conditions.begin(), conditions.end(), *condition) != conditions.end()) continue;
     conditions.push_back(*std::move(condition));
+  }
+  // Conditions are kinds of faults, and a cut with further effects includes the plain kind.
+  if (std::ranges::any_of(conditions, [](const HuntCondition& each) {
+        return each.what.starts_with(plain_power_cut) && each.what != plain_power_cut;
+      })) {
+    std::erase_if(conditions,
+                  [](const HuntCondition& each) { return each.what == plain_power_cut; });
   }
   if (test.time_limit > quiet_period && !test.scenario.faults.empty()) {
     conditions.push_back({"a test of " + core::format_duration(test.time_limit),

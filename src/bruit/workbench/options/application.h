@@ -27,6 +27,11 @@ inline constexpr std::uint32_t step_host = 0;
 inline constexpr std::string_view step_host_name = "test";
 inline constexpr std::uint32_t service_hosts_max = 50;
 
+// Each start costs CPU time, so a service that keeps failing waits longer, as under Docker. The
+// longest wait is below that before the second attempt of the check.
+inline constexpr std::chrono::seconds service_restart_delay{1};
+inline constexpr std::chrono::seconds service_restart_delay_max{8};
+
 enum class Step : std::uint8_t { setup, load, check };
 std::string_view to_string(Step step);
 

@@ -16,11 +16,7 @@
 namespace bruit::workbench {
 namespace {
 
-constexpr Duration service_restart_delay = std::chrono::seconds(1);
-// Each start costs CPU time, so a service that keeps failing waits longer, as under Docker. The
-// longest wait is below that before the second attempt of the check.
 constexpr std::uint32_t early_failures_without_backoff = 5;
-constexpr Duration service_restart_delay_max = std::chrono::seconds(8);
 constexpr Duration early_failure_time = std::chrono::seconds(10);
 constexpr Duration setup_retry_delay = std::chrono::seconds(1);
 // Without `setup`, the services get this long to begin listening.
