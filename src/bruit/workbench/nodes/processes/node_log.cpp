@@ -23,7 +23,8 @@ NodeLog::~NodeLog() {
 }
 
 void NodeLog::put(std::string_view line) {
-  std::fwrite(line.data(), 1, line.size(), file_.get());
+  // An empty view may hold a null pointer, which fwrite() must not be given.
+  if (!line.empty()) std::fwrite(line.data(), 1, line.size(), file_.get());
   std::fputc('\n', file_.get());
 }
 
