@@ -291,18 +291,24 @@ class Others(AgentTest):
         a.call("MSET", "config:a", 1, "config:b", 2, "other", 3)
         wait_for(lambda: b.call("EXISTS", "config:a", "config:b") == 2)
 
-        def follow(client):
-            with contextlib.suppress(redis.ConnectionError):
-                code["follow"](client, cache)
-
-        follower = threading.Thread(target=follow, args=[self.python_client(b)], daemon=True)
+        client, synced, stop = self.python_client(b), threading.Event(), threading.Event()
+        self.addCleanup(stop.set)
+        client.connection_pool.max_connections = 1  # A connection that is not released would end the reconnects.
+        follower = threading.Thread(target=code["follow"], args=[client, cache, synced, stop], daemon=True)
         follower.start()
-        wait_for(lambda: cache == {b"config:a": b"1", b"config:b": b"2"})
+        self.assertTrue(synced.wait(PATIENCE))
+        self.assertEqual(cache, {b"config:a": b"1", b"config:b": b"2"})
         a.client().pipeline([("SET", "config:a", 4), ("DEL", "config:b")])
         wait_for(lambda: cache == {b"config:a": b"4"})
+        b.stop()
+        a.call("SET", "config:c", 5)
+        b.start()
+        wait_for(lambda: cache == {b"config:a": b"4", b"config:c": b"5"})
         self.assertFalse(cache.lacked_a_key)
+        stop.set()
         b.stop()
         follower.join(PATIENCE)
+        self.assertFalse(follower.is_alive())
 
     @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_cache_with_announcements_outlasts_a_restart_of_its_agent(self):
