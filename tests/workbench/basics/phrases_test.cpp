@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <span>
 #include <string>
 #include <vector>
@@ -14,6 +15,11 @@ TEST(Phrases, ListsAreCutShort) {
   EXPECT_EQ(enumerate(std::span(items).first(2)), "1 and 2");
   EXPECT_EQ(enumerate(std::span(items).first(6)), "1, 2, 3, 4, 5 and 6");
   EXPECT_EQ(enumerate(items), "1, 2, 3, 4, 5 and 2 more");
+}
+
+TEST(Phrases, RoundAMomentDownAsListsOfEventsDo) {
+  EXPECT_EQ(at_time(std::chrono::microseconds(4'999)), "at 0.004 s");
+  EXPECT_EQ(moment_text(std::chrono::milliseconds(1'203)), "1.203 s");
 }
 
 TEST(Phrases, CountThings) {

@@ -7,9 +7,12 @@
 
 namespace bruit::workbench {
 
-std::string at_time(core::Duration time) {
-  return fmt::format("at {:.3f} s", std::chrono::duration<double>(time).count());
+std::string moment_text(core::Duration time) {
+  const auto whole = std::chrono::floor<std::chrono::milliseconds>(time);
+  return fmt::format("{:.3f} s", std::chrono::duration<double>(whole).count());
 }
+
+std::string at_time(core::Duration time) { return "at " + moment_text(time); }
 
 std::string enumerate(std::span<const std::string> items, std::size_t shown,
                       std::string_view before_last) {

@@ -10,6 +10,8 @@
 
 namespace bruit::workbench {
 
+// "1.203 s". It is rounded down, as the milliseconds in lists of events are.
+std::string moment_text(core::Duration time);
 // "at 1.203 s"
 std::string at_time(core::Duration time);
 

@@ -9,7 +9,6 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/has_fault.h"
@@ -106,7 +105,7 @@ void FaultStory::on_log_line(std::uint32_t node, LogSource /*source*/, std::stri
 }
 
 std::string FaultStory::timed(std::string_view text, Time now) const {
-  return fmt::format("\n    {:7.3f} s  {}", seconds_of(now - load_began_.value_or(now)), text);
+  return fmt::format("\n    {:>9}  {}", moment_text(now - load_began_.value_or(now)), text);
 }
 
 std::string FaultStory::logs_around_faults() const {

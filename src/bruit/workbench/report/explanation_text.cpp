@@ -20,7 +20,7 @@ using Outcome = Explanation::Outcome;
 constexpr std::size_t shown_nodes = 60;
 constexpr std::size_t shown_lost = 12;
 
-std::string at(Duration time) { return fmt::format("{:.3f} s", seconds_of(time)); }
+std::string at(Duration time) { return moment_text(time); }
 std::string milliseconds_text(Duration time) {
   const double count = milliseconds_of(time);
   return count < 10 ? fmt::format("{:.1f} ms", count) : fmt::format("{:.0f} ms", count);

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/set/mistaken_kind.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/warnings/refused_reads.h"
@@ -111,9 +112,8 @@ class ReadCheck {
       const Op& op = history_.ops[read];
       const std::string kind =
           conduct == Conduct::phantom ? mistaken_kind(history_.elements, element) : std::string();
-      return fmt::format("{}, in a read of process {} at {:.3f} s{}{}",
-                         history_.elements.text(element), op.process.id, seconds_of(op.time),
-                         kind.empty() ? "" : ". ", kind);
+      return fmt::format("{}, in a read of process {} {}{}{}", history_.elements.text(element),
+                         op.process.id, at_time(op.time), kind.empty() ? "" : ". ", kind);
     });
   }
 
@@ -129,10 +129,9 @@ class ReadCheck {
       if (!is_missing(*entry)) continue;
       shown.has_element[entry->element] = false;
       findings_.add(Conduct::vanished, node, [&] {
-        return fmt::format("{}, returned at {:.3f} s and missing at {:.3f} s",
-                           history_.elements.text(entry->element),
-                           seconds_of(history_.ops[entry->since].time),
-                           seconds_of(history_.ops[ended].time));
+        return fmt::format("{}, returned {} and missing {}", history_.elements.text(entry->element),
+                           at_time(history_.ops[entry->since].time),
+                           at_time(history_.ops[ended].time));
       });
     }
     shown.entries.erase(std::remove_if(first, shown.entries.end(), is_missing),
@@ -378,8 +377,8 @@ Findings check_conduct(const History& history, const Cluster& cluster,
         return was_down
                    ? fmt::format("each cost its client {:.0f} s, which does not indicate a bug",
                                  seconds_of(op.time - asked_at))
-                   : fmt::format("`{}` at {:.3f} s; {:.0f} s later the client timed out", op.f,
-                                 seconds_of(asked_at), seconds_of(op.time - asked_at));
+                   : fmt::format("`{}` {}; {:.0f} s later the client timed out", op.f,
+                                 at_time(asked_at), seconds_of(op.time - asked_at));
       });
     } else if (says_that_it_cannot(op.error)) {
       findings.add(Conduct::error_answer, cluster.node_of(op.process),

@@ -6,6 +6,7 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/quantile.h"
 #include "bruit/workbench/network/client_codec.h"
 
@@ -193,8 +194,7 @@ void ConductLog::on_lapse(std::optional<std::uint32_t> node, Lapse kind, std::st
     }
     // There is no time to tell yet, or it is the end.
     if (!started_at_ || kind == Lapse::silent) return std::string(what);
-    const auto since = now - *started_at_;
-    return fmt::format("at {:.3f} s, {}", std::chrono::duration<double>(since).count(), what);
+    return fmt::format("{}, {}", at_time(now - *started_at_), what);
   });
 }
 

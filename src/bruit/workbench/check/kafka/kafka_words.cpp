@@ -93,8 +93,8 @@ class Writer {
     const std::string_view name = op.function == Function::send   ? "send"
                                   : op.function == Function::poll ? "poll"
                                                                   : "transaction";
-    return fmt::format("The {} at index {} (process {}, {:.3f} s)", name, cite(id), op.process,
-                       static_cast<double>(op.time_ns) / 1e9);
+    return fmt::format("The {} at index {} (process {}, {})", name, cite(id), op.process,
+                       moment_text(std::chrono::nanoseconds(op.time_ns)));
   }
   // Returns the operation's index.
   std::uint64_t cite(OpId id) const {
@@ -322,8 +322,8 @@ class Writer {
       for (const Record& polled : history_.polled(id)) {
         if (polled.message == no_message || begun[polled.message] == no_op) continue;
         if (id >= begun[polled.message]) continue;
-        add("  {} returned {} before its send began at {:.3f} s.", op(id), named(polled.message),
-            static_cast<double>(history_.ops()[begun[polled.message]].time_ns) / 1e9);
+        add("  {} returned {} before its send began {}.", op(id), named(polled.message),
+            at_time(std::chrono::nanoseconds(history_.ops()[begun[polled.message]].time_ns)));
         return;
       }
     }
