@@ -58,7 +58,7 @@ class Explanations(Case):
 
     def test_a_poll_that_timed_out_is_named(self):
         self.assertRegex(self.hunt("kafka", "slow-polls", "--node-count", 1).results["why"],
-                         "timed out without a reply; the last was the `poll`")
+                         "timed out without a reply; the last was the `poll` invoked at ")
 
     def test_a_message_with_the_value_in_an_unknown_field_is_not_denied(self):
         runs = [self.hunt("broadcast", "drops-gossip", "--exact-node-count", 2, shrink_tests=tests) for tests in (0, 4)]

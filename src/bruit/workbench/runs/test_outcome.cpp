@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -64,13 +65,15 @@ std::uint32_t reading_nodes_in(const History& history, const HuntCase& probe) {
 std::string describe_timeouts(const History& history) {
   std::uint64_t count = 0;
   const Op* last = nullptr;
+  std::map<std::int64_t, const Op*> invocations;  // the latest of each process
   for (const Op& op : history.ops) {
+    if (op.type == OpType::invoke) invocations[op.process.id] = &op;
     if (!is_timeout(op.error)) continue;
     ++count;
-    last = &op;
+    last = invocations[op.process.id];
   }
   if (last == nullptr) return {};
-  return fmt::format("\n{} timed out without a reply; the last was the `{}` {}",
+  return fmt::format("\n{} timed out without a reply; the last was the `{}` invoked {}",
                      count_of(count, "operation"), last->f, at_time(last->time));
 }
 
