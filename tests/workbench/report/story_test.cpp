@@ -149,6 +149,39 @@ TEST(Story, AlwaysHasEachOperationThatTheVerdictNames) {
       << story;
 }
 
+TEST(Story, HasTheAdditionsOfLostValuesBeforeManyFinalReads) {
+  using std::chrono::milliseconds;
+  std::string text =
+      R"({"at":0,"event":"start","workload":"g-set","nodes":["n0"],"options":{"concurrency":1}}
+{"at":0,"event":"load"}
+)";
+  const auto call = [&](int at, std::string_view f, std::string_view fields, std::string_view asked,
+                        std::string_view answered) {
+    text += fmt::format(
+        R"({{"at":{0},"event":"operation","type":"invoke","process":0,"f":"{1}","value":{3}}}
+{{"at":{0},"event":"sent","id":{0},"from":"c1","to":"n0","body":{{"type":"{1}"{2}}}}}
+{{"at":{0},"event":"received","id":{0},"from":"c1","to":"n0"}}
+{{"at":{0},"event":"operation","type":"ok","process":0,"f":"{1}","value":{4}}}
+)",
+        at, f, fields, asked, answered);
+  };
+  for (int value = 1; value <= 9; ++value) {
+    const std::string element = std::to_string(value);
+    call(value, "add", R"(,"element":)" + element, element, element);
+  }
+  for (int at = 100; at < 200; ++at) call(at, "read", "", "null", "[1,2,4,5,6,8,9]");
+  std::istringstream trace(text);
+  RunRecord record;
+  read_trace(trace, "trace.jsonl", {}, record);
+  record.results = results_with_violation(
+      {.kind = "lost-value",
+       .operations = {{216, "", 0, "n0", milliseconds(199), milliseconds(199), "read"}}});
+  const std::string story = story_of(record, 24);
+  EXPECT_THAT(story, testing::HasSubstr(line(3, "client -> n0    add element=3")));
+  EXPECT_THAT(story, testing::HasSubstr(line(7, "client -> n0    add element=7")));
+  EXPECT_THAT(story, testing::Not(testing::HasSubstr("element=5")));
+}
+
 TEST(Story, OfALongRunLeavesOutWhatNodesSayToEachOtherAllTheTime) {
   RunRecord record = long_run();
   // Some of these beats are requests of clients.

@@ -19,6 +19,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/explanation.h"
 #include "bruit/workbench/report/failure.h"
@@ -45,6 +46,7 @@ struct Line {
   bool is_echo = false;
   bool is_delivery = false;  // an irregular one, at the time of the arrival
   bool is_suspect = false;   // a delivery that suspect_deliveries() has chosen
+  bool is_lost_addition = false;
   bool is_marked = false;   // the verdict names it, so it is always shown
   std::uint64_t order = 0;  // among the lines of the same microsecond
   std::uint32_t node = a_client;  // at which it happens
@@ -198,7 +200,8 @@ bool is_reaction(const std::vector<Line>& lines, std::size_t i) {
 // Which lines are told around a failure: the marked ones, and then those that most closely precede
 // one of them. Faults are preferred, since their effects last. So are the lines of a log that has
 // fewer lines than there are messages, since each of them then summarises several. The suspect
-// deliveries are told wherever they are, and a delivery is told with the reaction to it.
+// deliveries and the lost additions are told wherever they are, and a delivery is told with the
+// reaction to it.
 std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most,
                                 const Failure& failure) {
   std::vector<bool> told(lines.size());
@@ -211,6 +214,7 @@ std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most
     const Line& line = lines[i];
     told[i] = line.is_marked || (line.is_fault && line.at <= failure.to && ++faults <= most / 8);
     if (line.is_suspect || (is_reaction(lines, i) && lines[i - 1].is_suspect)) told[i] = true;
+    if (line.is_lost_addition) told[i] = true;
     distance = line.is_marked ? 0 : distance + 1;
     if (!told[i] && failure.from <= line.at && line.at <= failure.to) {
       candidates.emplace_back(line.is_log ? distance / weight_of_log : distance, i);
@@ -297,9 +301,11 @@ void drop_notes_of_moments(const RunRecord& record, const Failure& failure, std:
   });
 }
 
-// `suspects` are ascending positions in RunRecord::irregular_deliveries.
+// `suspects` are ascending positions in RunRecord::irregular_deliveries, and `lost_additions` are
+// positions in RunRecord::messages.
 std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure,
-                           bool with_logs, std::span<const std::size_t> suspects = {}) {
+                           bool with_logs, std::span<const std::size_t> suspects = {},
+                           const std::set<std::size_t>& lost_additions = {}) {
   std::vector<Line> lines;
   // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
@@ -311,7 +317,9 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
     return !is_of_application(record) && (!is_start_up(record, i) || (failure && !has_load));
   };
   for (std::size_t i = 0; i < record.messages.size(); ++i) {
-    if (is_listed(i)) lines.push_back(line_of(record, i, failure.has_value()));
+    if (!is_listed(i)) continue;
+    lines.push_back(line_of(record, i, failure.has_value()));
+    lines.back().is_lost_addition = lost_additions.contains(i);
   }
   for (std::size_t i = 0; i < record.irregular_deliveries.size(); ++i) {
     const IrregularDelivery& delivery = record.irregular_deliveries[i];
@@ -379,6 +387,29 @@ bool mentions(const RunRecord& record, std::size_t message, const std::string& v
     if (!joins(at - 1) && !joins(at + value.size())) return true;
   }
   return false;
+}
+
+// The requests with which clients added the first lost values, as positions in RunRecord::messages.
+// The verdict names the operations of only one such value.
+std::set<std::size_t> requests_of_lost_values(const RunRecord& record, std::size_t most) {
+  const Verdict verdict = stored_verdict(record.results).value_or(Verdict());
+  if (verdict.find(finding_kinds::lost_value) == nullptr) return {};
+  const std::vector<ElementId> lost = check_set_full(record.history).lost;
+  std::set<std::size_t> requests;
+  for (const ElementId element : std::span(lost).first(std::min(most, lost.size()))) {
+    const auto addition = std::ranges::find(record.history.ops, OpValue(element), &Op::value);
+    if (addition == record.history.ops.end()) continue;
+    // The trace has coarser times than the history.
+    const Duration since = std::chrono::floor<std::chrono::milliseconds>(addition->time);
+    for (std::size_t i = 0; i < record.messages.size(); ++i) {
+      const Message& message = record.messages[i];
+      if (message.from != a_client || message.sent < since || is_start_up(record, i)) continue;
+      if (!mentions(record, i, record.history.elements.text(element))) continue;
+      requests.insert(i);
+      break;
+    }
+  }
+  return requests;
 }
 
 // No message to `node` is known to have carried the value.
@@ -468,9 +499,11 @@ std::string title_of_story(const RunRecord& record) {
 
 std::string story_of(const RunRecord& record, std::size_t lines_most, Echoes echoes) {
   const std::optional<Failure> failure = find_failure(record);
-  // Each suspect may take three lines: a gap, the delivery and the reaction.
+  // Each suspect may take three lines: a gap, the delivery and the reaction. A request may take
+  // two.
   std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value(),
-                                     suspect_deliveries(record, lines_most / 8));
+                                     suspect_deliveries(record, lines_most / 8),
+                                     requests_of_lost_values(record, lines_most / 12));
   const std::string note_on_echoes = hide_echoes(lines, echoes);
   if (!note_on_echoes.empty()) --lines_most;
   const bool hides_heartbeats =
