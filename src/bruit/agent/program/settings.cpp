@@ -111,7 +111,7 @@ constexpr auto settings = std::to_array<Setting>({
     {"cluster", "Cluster", "NAME", "bruit", "Refuse agents that have another cluster name",
      [](Config& config, Text text) { config.mesh.cluster = text; }},
     {"max-latency", "Cluster", "DURATION", "100ms",
-     "Deliver messages to every agent within this time",
+     "Aim to reach every agent within this time; faults can delay a message further",
      [](Config& config, Text text) { config.mesh.max_latency = duration_value(text); }},
     {"message-allowance", "Cluster", "N", "4000",
      "Spend up to N messages per second on beating --max-latency; 0 sends the fewest",
