@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import BRUIT, Case, python
+from harness import BRUIT, Case, printed_command, python
 from languages import NODES
 
 ECHO = ["-w", "echo", "--node-count", 1, "--time-limit", 1, "--rate", 10, "--seed", 1, "--no-report"]
@@ -82,6 +82,12 @@ class Hunts(Case):
                         status=2)
         self.assertRegex(run.said, r"Inconclusive: \d+ runs?. For example: No `\w+` succeeded")
         self.assertNotIn("Nothing found", run.said)
+
+    def test_a_test_without_a_verdict_can_be_run_again(self):
+        run = self.hunt("-w", "g-counter", "--kinds", "kill", "--tests", 4, *beginner("refuses"), status=2)
+        self.assertIn("This command runs the first test without a verdict again:", run.said)
+        self.assertEqual([file.name for file in self.directory.glob("store/hunt/2*/*")], ["schedule.txt"])
+        self.assertRegex(self.bruit(*printed_command(run), status=2).said, r"No `\w+` succeeded")
 
 
 class Flags(Case):

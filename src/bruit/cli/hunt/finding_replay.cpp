@@ -142,6 +142,13 @@ ReplayResult::Failure FindingReplay::keep(workbench::ReplayedTests::Failure foun
   return failure;
 }
 
+void FindingReplay::keep_undecided(const workbench::HuntCase& test, const std::string& why,
+                                   const workbench::TestJobs& jobs, HuntFolder& folder) {
+  folder.keep();
+  result_.why_undecided = why;
+  result_.undecided_command = keep_test(folder.path(), jobs, test);
+}
+
 void FindingReplay::run_tests(const std::string& label) {
   if (const auto& date = setup_.date()) {
     workbench::say("{}date {}\n", label, workbench::format_date(*date));
@@ -177,23 +184,34 @@ void FindingReplay::run_tests(const std::string& label) {
     renewed.program = result_.program;
     renewed.set_failure(found->test, found->outcome);
     result_.failure = keep(*found, renewed, *jobs, folder);
+  } else if (const auto& test = result_.tests.undecided_test; test && !result_.tests.fragile) {
+    keep_undecided(*test, result_.tests.why_undecided, *jobs, folder);
   }
   result_.seconds += seconds_elapsed_since(began);
 }
 
 void FindingReplay::run_search(std::span<FindingReplay* const> others) {
   const auto began = std::chrono::steady_clock::now();
+  search();
+  result_.seconds += seconds_elapsed_since(began);
+  for (FindingReplay* other : others) {
+    other->result_.search = result_.search;
+    other->result_.interrupted_search_runs = result_.interrupted_search_runs;
+    other->result_.failure = result_.failure;
+    other->result_.fragile = result_.fragile;
+  }
+}
+
+void FindingReplay::search() {
   HuntFolder folder(options_.store);
   const std::unique_ptr<workbench::TestJobs> jobs = setup_.make_jobs(plan_, folder.path());
   const workbench::HuntResult hunt = setup_.search(plan_, *jobs, "a new search, ");
   if (hunt.was_interrupted && !hunt.find) {
     result_.interrupted_search_runs = hunt.progress.runs;
-    for (FindingReplay* other : others) other->result_.interrupted_search_runs = hunt.progress.runs;
     return;
   }
   if (hunt.progress.application.is_fragile) {
     result_.fragile = hunt.progress.why_unchecked;
-    for (FindingReplay* other : others) other->result_.fragile = result_.fragile;
     return;
   }
   result_.search = {.tests = options_.search_tests,
@@ -210,11 +228,9 @@ void FindingReplay::run_search(std::span<FindingReplay* const> others) {
           "recover.",
           core::format_duration(find->test.recovery));
     }
-  }
-  result_.seconds += seconds_elapsed_since(began);
-  for (FindingReplay* other : others) {
-    other->result_.search = result_.search;
-    other->result_.failure = result_.failure;
+  } else if (const auto& test = hunt.progress.undecided_test;
+             test && result_.undecided_command.empty()) {
+    keep_undecided(*test, hunt.progress.why_undecided, *jobs, folder);
   }
 }
 

@@ -56,7 +56,10 @@ int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   say_to(out, "{} {}.\n{}", outcome, workbench::count_of(progress.runs, "run"),
          what_was_tried(hunt.result, hunt.plan, hunt.given) +
              describe_warnings(progress, hunt.given.is_strict));
-  if (hunt.keeps_run()) {
+  if (hunt.result.has_undecided_test()) {
+    say_to(out, "\n{}",
+           describe_undecided_test(keep_test(hunt.folder, hunt.jobs, *progress.undecided_test)));
+  } else if (hunt.keeps_run()) {
     const auto& [test, stopped] = *progress.stopped;
     const KeptRun kept = keep_run(hunt.folder, hunt.jobs, test, stopped.folder);
     say_to(out,
@@ -122,7 +125,9 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
 
 }  // namespace
 
-bool HuntConclusion::keeps_run() const { return result.find || result.has_stopped_test(); }
+bool HuntConclusion::keeps_run() const {
+  return result.find || result.has_stopped_test() || result.has_undecided_test();
+}
 
 int HuntConclusion::print(std::FILE* out) const {
   return result.find ? print_failure(*this, *result.find, out) : print_nothing_found(*this, out);

@@ -21,7 +21,7 @@ struct HuntConclusion {
   const workbench::SavedFinding* finding = nullptr;  // set if the result has a find
   std::vector<std::string> subject{};                // as for keep_finding()
 
-  // Whether a run in `folder` shows the result: a failure, or a test without a verdict.
+  // Whether `folder` has what shows the result: a failure, or a test without a verdict.
   bool keeps_run() const;
   // Deletes the other runs, and returns the exit status.
   int print(std::FILE* out) const;

@@ -83,6 +83,21 @@ KeptRun keep_finding(const fs::path& folder, const workbench::TestJobs& jobs,
   return kept;
 }
 
+std::string keep_test(const fs::path& folder, const workbench::TestJobs& jobs,
+                      const workbench::HuntCase& test) {
+  const fs::path schedule = folder / "schedule.txt";
+  keep_only(schedule, folder);
+  workbench::write_whole_file(schedule, workbench::schedule_of(test));
+  std::vector<std::string> words = jobs.command(test, schedule);
+  words.insert(words.begin(), "bruit");
+  return shell_line(words);
+}
+
+std::string describe_undecided_test(std::string_view command) {
+  return fmt::format("This command runs the first test without a verdict again:\n\n  {}\n\n",
+                     command);
+}
+
 std::string describe_course(const workbench::report::RunRecord& record,
                             const workbench::HuntCase& test) {
   constexpr std::size_t story_lines = 60;

@@ -32,6 +32,12 @@ KeptRun keep_run(const std::filesystem::path& folder, const workbench::TestJobs&
 KeptRun keep_finding(const std::filesystem::path& folder, const workbench::TestJobs& jobs,
                      const workbench::HuntCase& test, const std::filesystem::path& run,
                      const workbench::SavedFinding& finding, std::span<const std::string> subject);
+// Deletes all runs in `folder`, and writes the schedule of `test`. Returns its `bruit test`
+// command.
+std::string keep_test(const std::filesystem::path& folder, const workbench::TestJobs& jobs,
+                      const workbench::HuntCase& test);
+// The lines that offer that command for a test without a verdict.
+std::string describe_undecided_test(std::string_view command);
 
 std::string replay_command_for(const std::string& file, std::span<const std::string> subject);
 // An absolute path, made relative if it is below the current directory.

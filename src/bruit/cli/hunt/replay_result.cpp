@@ -133,9 +133,11 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   const std::uint64_t undecided =
       tests.runs() - tests.verdicts() + (result.search ? result.search->undecided : 0);
   if (undecided == 0) return text;
-  const std::string why = tests.why_undecided.substr(0, tests.why_undecided.find('\n'));
-  return fmt::format("{}The result takes into account that {} had no verdict{}{}\n", text,
-                     count_of(undecided, "test"), why.empty() ? "." : ". For example: ", why);
+  const std::string why = result.why_undecided.substr(0, result.why_undecided.find('\n'));
+  text += fmt::format("The result takes into account that {} had no verdict{}{}\n",
+                      count_of(undecided, "test"), why.empty() ? "." : ". For example: ", why);
+  if (!result.undecided_command.empty()) text += describe_undecided_test(result.undecided_command);
+  return text;
 }
 
 std::string describe_replay_doubt(const ReplayResult& result) {

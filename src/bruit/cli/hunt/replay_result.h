@@ -37,6 +37,9 @@ struct ReplayResult {
   std::uint64_t interrupted_search_runs = 0;
   std::optional<Failure> failure{};
   std::string fragile{};  // how an application fails without faults, if it does
+  // The first test without a verdict, of any step.
+  std::string why_undecided{};
+  std::string undecided_command{};
   double seconds = 0;
 
   // One of exit_codes.h.

@@ -77,6 +77,7 @@ class Replay {
         ++count.verdicts;
       } else if (result_.why_undecided.empty()) {
         result_.why_undecided = last_.why;
+        result_.undecided_test = std::move(trial.test);
       }
       return !result_.failure;
     });

@@ -44,6 +44,7 @@ struct ReplayedTests {
   std::optional<TestOutcome> fragile;
   std::string trace;          // of the run of the finding's own test; empty if it has none
   std::string why_undecided;  // of the first test without a verdict
+  std::optional<HuntCase> undecided_test;  // that one
 
   std::uint64_t runs() const {
     return own_test.runs + other_seeds.runs + original.runs + pilots.runs;

@@ -104,7 +104,10 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   }
   ++progress.undecided;
   if (outcome.never_began) ++progress.never_began;
-  if (progress.why_undecided.empty() && !outcome.is_runaway) progress.why_undecided = outcome.why;
+  if (progress.why_undecided.empty() && !outcome.is_runaway) {
+    progress.why_undecided = outcome.why;
+    if (!outcome.was_merely_stopped) progress.undecided_test = test;
+  }
   if (outcome.is_runaway) ++progress.runaways;
   if (outcome.has_unread_data) ++progress.with_unread_data;
   const auto rank = [](const TestOutcome& kept) {

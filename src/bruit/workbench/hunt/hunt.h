@@ -137,6 +137,7 @@ struct HuntProgress {
   std::uint64_t undecided = 0;
   std::uint64_t never_began = 0;  // of these: nodes did not get as far as the first operation
   std::string why_undecided;      // the first of them that gave a reason
+  std::optional<HuntCase> undecided_test;  // that one, unless the search's end stopped it
   // Tests of the search by kind of fault: those in which it met a message or struck a running node,
   // and those that had it in vain.
   std::array<std::uint64_t, fault_kind_count> with_fault{};
@@ -200,6 +201,11 @@ struct HuntResult {
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {
     return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);
+  }
+  // Whether `progress.undecided_test` does. If no test began, the command is at fault.
+  bool has_undecided_test() const {
+    return !find && progress.undecided_test && !has_stopped_test() &&
+           !progress.application.is_fragile && progress.never_began < progress.runs;
   }
 };
 
