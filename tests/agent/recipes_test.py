@@ -9,6 +9,7 @@ import os
 import random
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import threading
@@ -301,6 +302,7 @@ class Others(AgentTest):
         a.client().pipeline([("SET", "config:a", 4), ("DEL", "config:b")])
         wait_for(lambda: cache == {b"config:a": b"4"})
         b.stop()
+        wait_for(lambda: not synced.is_set())
         a.call("SET", "config:c", 5)
         b.start()
         wait_for(lambda: cache == {b"config:a": b"4", b"config:c": b"5"})
@@ -309,6 +311,35 @@ class Others(AgentTest):
         b.stop()
         follower.join(PATIENCE)
         self.assertFalse(follower.is_alive())
+
+    @unittest.skipUnless(redis, "redis-py is missing")
+    def test_a_heartbeat_shows_that_the_agent_of_a_cache_is_frozen(self):
+        code, cache, synced, stop = {}, {}, threading.Event(), threading.Event()
+        exec(recipe("agent/recipes.md", "cache") + recipe("agent/recipes.md", "heartbeat"), code)
+        a, b = self.cluster("ab")
+        writer = self.python_client(a)
+        self.addCleanup(stop.set)
+        follower = threading.Thread(target=code["follow"], args=[self.python_client(b), cache, synced, stop],
+                                    daemon=True)
+        follower.start()
+
+        def is_fresh_after_a_beat():
+            code["beat"](writer)
+            return code["is_fresh"](cache, synced)
+
+        self.assertTrue(synced.wait(PATIENCE))
+        self.assertFalse(code["is_fresh"](cache, synced))
+        wait_for(is_fresh_after_a_beat)
+        b.process.send_signal(signal.SIGSTOP)
+        try:
+            wait_for(lambda: not is_fresh_after_a_beat())
+            self.assertTrue(synced.is_set())
+        finally:
+            b.process.send_signal(signal.SIGCONT)
+        wait_for(is_fresh_after_a_beat)
+        stop.set()
+        b.stop()
+        follower.join(PATIENCE)
 
     @unittest.skipUnless(redis, "redis-py is missing")
     def test_a_cache_with_announcements_outlasts_a_restart_of_its_agent(self):
