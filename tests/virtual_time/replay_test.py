@@ -87,6 +87,7 @@ class Edits(Findings):
         self.write_node("reply.update({} if body['type'] == 'init' else {'type': 'error', 'code': 11})")
         self.assertEqual(self.replay(self.finding, "--tests", 6, *self.node, status=2)["result"], "cannot-tell")
         self.assertIn("This command runs the first test without a verdict again:", self.run_of_replay.said)
+        self.assertNotIn("With --tests", self.run_of_replay.said)
         self.bruit(*printed_command(self.run_of_replay), status=2)
 
 

@@ -29,6 +29,16 @@ std::uint64_t all_runs(const ReplayResult& result) {
          (result.search ? result.search->runs : result.interrupted_search_runs);
 }
 
+std::uint64_t all_undecided(const ReplayResult& result) {
+  return result.tests.runs() - result.tests.verdicts() +
+         (result.search ? result.search->undecided : 0);
+}
+
+// A longer search would have as few verdicts.
+bool mostly_lacks_verdicts(const ReplayResult& result) {
+  return all_runs(result) <= 2 * all_undecided(result);
+}
+
 bool has_same_violation(const ReplayResult& result, const workbench::TestOutcome& outcome) {
   return std::ranges::any_of(workbench::violations_of(outcome), [&](const std::string& kind) {
     return result.finding.violations.contains(kind);
@@ -130,8 +140,7 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   add(result.interrupted_search_runs, "test", " of an unfinished search");
   if (parts.empty()) return {};
   std::string text = fmt::format("Tried: {}.\n", workbench::enumerate(parts));
-  const std::uint64_t undecided =
-      tests.runs() - tests.verdicts() + (result.search ? result.search->undecided : 0);
+  const std::uint64_t undecided = all_undecided(result);
   if (undecided == 0) return text;
   const std::string why = result.why_undecided.substr(0, result.why_undecided.find('\n'));
   text += fmt::format("The result takes into account that {} had no verdict{}{}\n",
@@ -142,6 +151,10 @@ std::string describe_replayed_tests(const ReplayResult& result) {
 
 std::string describe_replay_doubt(const ReplayResult& result) {
   if (!result.search) return "The replay was interrupted.\n";
+  if (mostly_lacks_verdicts(result)) {
+    return "At least half of the tests had no verdict. Remove the cause of that, and replay "
+           "again.\n";
+  }
   const ReplayResult::Search& search = *result.search;
   std::string why = "Too few seeds of the original test had a verdict";
   if (!search.doubt.empty()) {
@@ -191,7 +204,7 @@ boost::json::object ReplayResult::json() const {
     whole["run"] = failure->kept.run.string();
   } else if (!fragile.empty()) {
     whole["why"] = fragile;
-  } else if (search && status() == exit_unknown) {
+  } else if (search && status() == exit_unknown && !mostly_lacks_verdicts(*this)) {
     whole["tests_needed"] = deciding_tests(*this, *search);
   }
   return whole;
