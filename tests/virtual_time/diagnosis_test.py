@@ -9,6 +9,17 @@ from pathlib import Path
 from harness import BRUIT, Case, printed_command, python
 from languages import NODES
 
+BUSY_SET = '''
+import json, sys
+
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    reply = {"init": {"type": "init_ok"}, "read": {"type": "read_ok", "value": []},
+             "add": {"type": "error", "code": 11, "text": "try later"}}[body["type"]]
+    reply["in_reply_to"] = body["msg_id"]
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+'''
+
 ECHO = ["-w", "echo", "--node-count", 1, "--time-limit", 1, "--rate", 10, "--seed", 1, "--no-report"]
 
 
@@ -88,6 +99,14 @@ class Hunts(Case):
         self.assertIn("This command runs the first test without a verdict again:", run.said)
         self.assertEqual([file.name for file in self.directory.glob("store/hunt/2*/*")], ["schedule.txt"])
         self.assertRegex(self.bruit(*printed_command(run), status=2).said, r"No `\w+` succeeded")
+
+    def test_allowed_failures_are_noted_with_the_error_of_the_node(self):
+        (self.directory / "node.py").write_text(BUSY_SET)
+        flags = ["--time-limit", 2, "--seed", 1, "--allow-failures"]
+        run = self.virtual("-w", "g-set", *flags, *python(self.directory / "node.py"), status=2)
+        self.assertRegex(run.said, r"note: No `add` succeeded in \d+ attempts?\. First example: .*try later")
+        run = self.virtual("-w", "g-counter", *flags, *beginner("refuses"), status=1)
+        self.assertEqual(run.said.count("No `add` succeeded"), 1, run.said)
 
 
 class Flags(Case):

@@ -60,7 +60,7 @@ class Kinds(DiskSearch):
         (self.directory / "full.txt").write_text("scenario 6\n0s disk n0 full\n")
         run = self.virtual("-w", "g-set", "--node-count", 1, "--time-limit", 1, "--seed", 1, "--allow-failures",
                            "--schedule", "full.txt", "--bin", NODE, "--", "short-write", "right", "{node}", status=2)
-        self.assertIn("no value was acknowledged", run.said)
+        self.assertIn("No value was acknowledged", run.said)
 
     def test_a_search_without_them_suggests_them_to_a_program_that_syncs(self):
         for variant, is_suggested in ("right", True), ("wrong", False):

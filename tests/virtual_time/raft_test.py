@@ -60,7 +60,7 @@ class Flags(Case):
         self.virtual(*flags, *self.schedule(failing_cas), "--allow-failures", status=1)
         flags += self.schedule("0s client n1 write 0 1", failing_cas)
         self.virtual(*flags, status=1)
-        self.assertIn("note: No `cas` succeeded.", self.virtual(*flags, "--allow-failures").said)
+        self.assertIn("note: No `cas` succeeded in ", self.virtual(*flags, "--allow-failures").said)
 
     def test_each_operation_of_a_node_gets_an_idle_client_that_waits_for_its_timeout(self):
         lines = ["0s cut n2 <-> n0,n1", *["0s client n2 write 0 1"] * 3]

@@ -349,9 +349,19 @@ class Judge {
       add(finding_kinds::no_final_read, Severity::note,
           {"No final read succeeded, so nothing shows that the nodes have kept their values."});
     }
-    for (const auto& [f, counts] : evidence_.checked.stats.by_f) {
-      if (counts.ok > 0 || !policy_.allows_failures) continue;
-      add(finding_kinds::no_success, Severity::note, {fmt::format("No `{}` succeeded.", f)});
+    if (policy_.allows_failures) note_allowed_failures();
+  }
+
+  void note_allowed_failures() {
+    StatsResult stats = evidence_.checked.stats;
+    if (stats.validity() != Validity::valid) return;  // judge_successes() has named them.
+    stats.allows_failures = false;
+    const std::vector<Futility> futile = futile_operations(stats, evidence_.history, speakers_);
+    for (const auto& [f, counts] : stats.by_f) {
+      if (counts.ok > 0) continue;
+      const auto explained = std::ranges::find(futile, f, &Futility::f);
+      add(finding_kinds::no_success, Severity::note,
+          {explained == futile.end() ? fmt::format("No `{}` succeeded.", f) : explained->text});
     }
   }
 

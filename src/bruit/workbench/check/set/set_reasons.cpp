@@ -172,14 +172,13 @@ Sentences set_reasons(const SetFullResult& result, const History& history,
   if (result.validity == Validity::valid) return {};
   if (result.validity == Validity::unknown) {
     if (result.attempt_count == 0)
-      return {"The test is inconclusive: no value was added.",
-              "Use a longer test or more operations."};
+      return {"No value was added.", "Use a longer test or more operations."};
     const auto acknowledges_a_value = [](const Op& op) {
       return op.type == OpType::ok && std::holds_alternative<ElementId>(op.value);
     };
     if (std::ranges::none_of(history.ops, acknowledges_a_value))
-      return {"The test is inconclusive: no value was acknowledged, so none could be lost."};
-    return {"The test is inconclusive: no read confirmed any value. Check that reads succeed."};
+      return {"No value was acknowledged, so none could be lost."};
+    return {"No read confirmed any value. Check that reads succeed."};
   }
   std::vector<std::string> lost;
   for (const ElementId element : result.lost) lost.push_back(history.elements.text(element));
