@@ -9,13 +9,18 @@ from pathlib import Path
 from harness import BRUIT, Case, printed_command, python
 from languages import NODES
 
+# With an argument it accepts additions, and keeps them in memory.
 BUSY_SET = '''
 import json, sys
 
+values = []
 for message in map(json.loads, sys.stdin):
     body = message["body"]
-    reply = {"init": {"type": "init_ok"}, "read": {"type": "read_ok", "value": []},
+    reply = {"init": {"type": "init_ok"}, "read": {"type": "read_ok", "value": values},
              "add": {"type": "error", "code": 11, "text": "try later"}}[body["type"]]
+    if body["type"] == "add" and sys.argv[1:]:
+        values.append(body["element"])
+        reply = {"type": "add_ok"}
     reply["in_reply_to"] = body["msg_id"]
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
 '''
@@ -105,6 +110,11 @@ class Hunts(Case):
         flags = ["--time-limit", 2, "--seed", 1, "--allow-failures"]
         run = self.virtual("-w", "g-set", *flags, *python(self.directory / "node.py"), status=2)
         self.assertRegex(run.said, r"note: No `add` succeeded in \d+ attempts?\. First example: .*try later")
+        self.assertIn('received the error temporarily-unavailable, "try later"', run.said)
+        found = self.hunt("-w", "g-set", "--exact-node-count", 1, "--kinds", "kill", "--tests", 20, "--shrink-tests", 0,
+                          *python(self.directory / "node.py", "accepts"))
+        run = self.bruit("replay", found.results["finding"], "--tests", 1, *python(self.directory / "node.py"), status=2)
+        self.assertRegex(run.said, "had no verdict. For example: No value was acknowledged.*try later")
         run = self.virtual("-w", "g-counter", *flags, *beginner("refuses"), status=1)
         self.assertEqual(run.said.count("No `add` succeeded"), 1, run.said)
 

@@ -60,7 +60,7 @@ class Kinds(Search):
 
     def test_a_few_tests_are_not_enough(self):
         run = self.hunt("-w", "unique-ids", "--kinds", "none", *node("chatters", 1), tests=2, status=2)
-        self.assertIn("Only 2 tests had a verdict", run.said)
+        self.assertIn("inconclusive for these reasons:\n  Only 2 tests had a verdict", run.said)
 
 
 class Crashes(Search):

@@ -307,7 +307,8 @@ std::string what_was_tried(const workbench::HuntResult& result, const workbench:
   if (progress.runs <= 2 * progress.undecided) {
     text += "Too few tests had a verdict, so the search as a whole is inconclusive.\n";
   }
-  for (const std::string& gap : progress.gaps) text += gap + "\n";
+  if (!progress.gaps.empty()) text += "The search is inconclusive for these reasons:\n";
+  for (const std::string& gap : progress.gaps) text += "  " + gap + "\n";
   if (!progress.why_unchecked.empty()) {
     text += fmt::format("{}: {}.\n",
                         progress.why_real_time.empty() ? "The search is inconclusive"

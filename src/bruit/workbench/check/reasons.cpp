@@ -29,6 +29,12 @@ std::string outcome_of(const Op& completion) {
       text != nullptr && text->ends_with("Client read timeout")) {
     return "received no reply";
   }
+  // The client has added this word, in the workloads in which Maelstrom trusts no error.
+  constexpr std::string_view distrust = "indeterminate: ";
+  if (const auto* text = completion.error.get_if<std::string>();
+      text != nullptr && text->starts_with(distrust)) {
+    return "received the error " + text->substr(distrust.size());
+  }
   // [:malformed-reply "what is wrong"], [:not-supported "no such thing"]
   const auto* parts = completion.error.get_if<EdnVector>();
   if (parts == nullptr || parts->items.size() != 2)

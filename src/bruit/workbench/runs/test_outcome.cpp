@@ -95,6 +95,12 @@ std::string summary_of(const Verdict& verdict) {
   std::vector<std::string> lines =
       verdict.texts(is_invalid ? Severity::violation : Severity::doubt);
   lines.resize(std::min(lines.size(), sentences_max));
+  // Operations that were allowed to fail are the likely reason why a history proves nothing.
+  if (const Verdict::Finding* failures = verdict.find(finding_kinds::no_success);
+      !is_invalid && !lines.empty() && failures != nullptr &&
+      failures->severity == Severity::note) {
+    lines.front() += " " + failures->text.front();
+  }
   const std::vector<std::string> violated = verdict.violation_kinds();
   for (const Verdict::Finding& finding : verdict.findings) {
     const bool is_meant = finding.severity == Severity::warning &&
