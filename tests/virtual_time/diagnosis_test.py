@@ -113,7 +113,8 @@ class Hunts(Case):
         self.assertIn('received the error temporarily-unavailable, "try later"', run.said)
         found = self.hunt("-w", "g-set", "--exact-node-count", 1, "--kinds", "kill", "--tests", 20, "--shrink-tests", 0,
                           *python(self.directory / "node.py", "accepts"))
-        run = self.bruit("replay", found.results["finding"], "--tests", 1, *python(self.directory / "node.py"), status=2)
+        run = self.bruit("replay", found.results["finding"], "--tests", 1, *python(self.directory / "node.py"),
+                         status=2)
         self.assertRegex(run.said, "had no verdict. For example: No value was acknowledged.*try later")
         run = self.virtual("-w", "g-counter", *flags, *beginner("refuses"), status=1)
         self.assertEqual(run.said.count("No `add` succeeded"), 1, run.said)
