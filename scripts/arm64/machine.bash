@@ -60,8 +60,8 @@ run_in_machine() {
     shares+=(-fsdev "local,id=$name,path=${path//,/,,},security_model=none,readonly=$is_read_only"
       -device "virtio-9p-device,fsdev=$name,mount_tag=$name")
   done
-  # The machine's clock counts 1 ns for each instruction. The slowness of the emulator and the load of the host
-  # therefore do not reach the sandbox's watchdog.
+  # The machine's clock counts 1 ns for each instruction, so the slowness of the emulator does not reach the sandbox's
+  # watchdog. An idle machine leaps to its next timer. On a busy host, it can leap by many seconds in any program.
   timeout --foreground 1h qemu-system-aarch64 -machine virt -accel tcg -icount shift=0,sleep=off -cpu "$2" -m 2G \
     -nodefaults -nic none -display none -serial stdio -no-reboot "${shares[@]}" \
     -kernel "$kernel/image" -initrd "$kernel/initramfs.cpio" \
