@@ -39,6 +39,15 @@ void tune_allocator([[maybe_unused]] const mesh::Options& options) {
   if (start == MAP_FAILED) return;
   std::align(segment_bytes, size, start, mapped);
   if (::madvise(start, size, MADV_HUGEPAGE) != 0) return;
+#if MI_MALLOC_VERSION >= 300
+  // These versions have reserved a range of their own before main(), and fill it first. No call
+  // returns that range, but an allocation this early lies within its first segment.
+  const std::size_t reserved = mi_option_get_size(mi_option_arena_reserve);
+  if (void* const early = mi_malloc_aligned(1, 64 * kibibyte); early != nullptr) {
+    if (reserved > segment_bytes) ::madvise(early, reserved - segment_bytes, MADV_HUGEPAGE);
+    mi_free(early);
+  }
+#endif
   mi_manage_os_memory(start, size, /*is_committed=*/false, /*is_large=*/false, /*is_zero=*/true,
                       /*numa_node=*/-1);
 #endif
