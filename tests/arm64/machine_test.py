@@ -7,7 +7,7 @@ import re
 import shlex
 from pathlib import Path
 
-from harness import COUNTER, NODES, Case, printed_command, python
+from harness import COUNTER, HAS_REAL_COUNTER, NODES, Case, printed_command, python
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILT = Path(os.environ["BRUIT_NODES_BUILT"])
@@ -53,7 +53,8 @@ class Hunt(MachineCase):
         words = shlex.split(re.search(r"^\$ bruit (hunt -w .*)", (ROOT / "README.md").read_text(), re.MULTILINE)[1])
         hunt = self.bruit(*(ROOT / word if "/" in word else word for word in words), status=1)
         self.assertIn("final reads is wrong", hunt.said)
-        self.assertIn("2 nodes, 1 operation, 1 fault. It fails in 2 of 2 runs", hunt.said)
+        runs = 10 if HAS_REAL_COUNTER else 2  # A test that is known to repeat needs fewer.
+        self.assertIn(f"2 nodes, 1 operation, 1 fault. It fails in {runs} of {runs} runs", hunt.said)
         self.assertIn("--virtual-time", printed_command(hunt))
         self.assertIn("final reads is wrong", self.bruit(*printed_command(hunt), status=1).said)
 
