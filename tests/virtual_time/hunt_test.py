@@ -1,8 +1,10 @@
 """`bruit hunt` with programs in virtual time, and with failures that do not repeat."""
 import os
+import shutil
+import subprocess
 from pathlib import Path
 
-from harness import Case, NODES, WRONG_NODES, printed_command, python
+from harness import BRUIT, Case, NODES, WRONG_NODES, printed_command, python
 from languages import EXAMPLES
 
 
@@ -30,6 +32,21 @@ class Findings(Case):
         run = self.find("--kinds", "none", "--exact-node-count", 4, "--shrink-tests", 20, "--seed", 1,
                         *python(WRONG_NODES / "keeps-to-itself"))
         self.assertEqual(run.results["nodes"], 4)
+
+
+class Upgrade(Case):
+    def test_a_hunt_goes_on_with_its_own_build_when_that_file_is_deleted_or_replaced(self):
+        installed = self.directory / "bruit"
+        for successor in (None, shutil.which("false")):
+            with self.subTest(successor=successor), open(shutil.copy(BRUIT, installed), "rb") as image:
+                installed.unlink()
+                if successor:
+                    shutil.copy(successor, installed)
+                hunt = subprocess.run([installed, "hunt", "--kinds", "none", "--tests", "20", "--seed", "1",
+                                       *python(EXAMPLES / "broadcast.py")],
+                                      executable=f"/proc/self/fd/{image.fileno()}", pass_fds=[image.fileno()],
+                                      cwd=self.directory, capture_output=True, text=True, timeout=300, check=False)
+                self.assertIn("Nothing found in 20 runs.", hunt.stdout, hunt.stderr)
 
 
 class Explanations(Case):

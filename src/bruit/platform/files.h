@@ -12,9 +12,14 @@ namespace bruit::platform {
 // Records argv[0]. Call it at the start of main(), before the working directory or PATH changes.
 void set_invocation_name(const char* name);
 
-// Returns the canonical path of the running program. The POSIX implementation resolves the
-// invocation name as a shell does. Throws std::runtime_error if the program cannot be located.
+// Returns the canonical path of the running program, although an upgrade may since have replaced or
+// deleted that file. The POSIX implementation resolves the invocation name as a shell does. Throws
+// std::runtime_error if the program cannot be located.
 std::filesystem::path executable_path();
+
+// Returns a path that a forked child can execute to run this same build, even after such an
+// upgrade. The POSIX implementation has only executable_path().
+std::filesystem::path running_build_path();
 
 // Opens a new file in `directory` for writing. The file has no name, so it disappears if the
 // process dies. Returns its descriptor, or -1 if the system or the file system has no such files.

@@ -24,7 +24,6 @@
 #include "bruit/cli/output/round_report.h"
 #include "bruit/cli/output/status_line.h"
 #include "bruit/cli/suggestion.h"
-#include "bruit/platform/files.h"
 #include "bruit/platform/wait_state.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
@@ -348,8 +347,7 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
                           std::ranges::any_of(plan.faults, workbench::is_disk_kind);
   if (cuts_power && !plan.sockets && !checked.wants_folder()) note_missing_directory();
   return std::make_unique<workbench::ProcessJobs>(
-      workbench::ProcessJobOptions{.bruit = platform::executable_path(),
-                                   .flags = common_flags(plan),
+      workbench::ProcessJobOptions{.flags = common_flags(plan),
                                    .program = application_ ? application_->file : checked.path(),
                                    .arguments = checked.arguments(),
                                    .folder = folder,

@@ -7,12 +7,37 @@
 #include <fstream>
 #include <sstream>
 #include <string>
+#include <string_view>
+#include <system_error>
 
 namespace bruit::platform {
+namespace {
+
+constexpr const char* own_image = "/proc/self/exe";
+
+bool is_own_image(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::equivalent(path, own_image, ignored);
+}
+
+}  // namespace
 
 void set_invocation_name(const char* /*name*/) {}
 
-std::filesystem::path executable_path() { return std::filesystem::canonical("/proc/self/exe"); }
+std::filesystem::path executable_path() {
+  constexpr std::string_view unlinked_suffix = " (deleted)";  // See proc_pid_exe(5).
+  std::string path = std::filesystem::read_symlink(own_image);
+  if (path.ends_with(unlinked_suffix) && !is_own_image(path)) {
+    path.resize(path.size() - unlinked_suffix.size());
+  }
+  return path;
+}
+
+// The usual path is preferred, because it gives the child its name in `ps` and `top`.
+std::filesystem::path running_build_path() {
+  const std::filesystem::path path = executable_path();
+  return is_own_image(path) ? path : own_image;
+}
 
 int open_unnamed_file(const std::filesystem::path& directory) {
   return ::open(directory.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);

@@ -48,6 +48,8 @@ fs::path executable_path() {
   return located_executable();
 }
 
+fs::path running_build_path() { return executable_path(); }
+
 int open_unnamed_file(const fs::path& /*directory*/) { return -1; }
 
 fs::path path_of_descriptor(int descriptor) { return "/dev/fd/" + std::to_string(descriptor); }

@@ -139,8 +139,10 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
   // The command of a server may have relative paths.
   const std::string directory = options_.has_sockets ? "." : node_directory;
+  const Program bruit = options_.bruit.empty() ? Program::running_build(std::move(words))
+                                               : Program(options_.bruit, std::move(words));
   running_.emplace(ticket,
-                   Job{ChildProcess(Program(options_.bruit, std::move(words)), directory),
+                   Job{ChildProcess(bruit, directory),
                        folder,
                        test,
                        JobPace::Clock::now(),

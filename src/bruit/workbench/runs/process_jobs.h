@@ -19,7 +19,7 @@
 namespace bruit::workbench {
 
 struct ProcessJobOptions {
-  std::filesystem::path bruit;                 // the command itself
+  std::filesystem::path bruit{};               // runs in place of this build, if it is set
   std::vector<std::string> flags;              // of `bruit test`, for every test
   std::string program;                         // --bin, absolute, or --app
   std::vector<std::string> arguments;          // of the program

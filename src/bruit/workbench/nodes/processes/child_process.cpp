@@ -18,6 +18,7 @@
 #include <thread>
 #include <utility>
 
+#include "bruit/platform/files.h"
 #include "bruit/platform/processes.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/nodes/processes/descendants.h"
@@ -179,6 +180,13 @@ Program::Program(const std::filesystem::path& path, std::vector<std::string> arg
         path.string()));
   }
   path_ = canonical.string();
+}
+
+Program Program::running_build(std::vector<std::string> arguments) {
+  Program program;
+  program.path_ = platform::running_build_path();
+  program.arguments_ = std::move(arguments);
+  return program;
 }
 
 bool Program::wants_folder() const {

@@ -22,7 +22,9 @@ class Program {
   // `path` relative to the current directory or absolute. Throws std::invalid_argument with a
   // message for people.
   Program(const std::filesystem::path& path, std::vector<std::string> arguments);
-  // Canonical.
+  // This build of bruit, even if its file has been replaced. Use the result at once.
+  static Program running_build(std::vector<std::string> arguments);
+  // Canonical, except that of running_build().
   const std::string& path() const { return path_; }
   const std::vector<std::string>& arguments() const { return arguments_; }
   // Whether an argument asks for a folder that belongs to the node alone, by this word.
@@ -34,6 +36,8 @@ class Program {
   std::string command() const;
 
  private:
+  Program() = default;
+
   std::string path_;
   std::vector<std::string> arguments_;
 };
