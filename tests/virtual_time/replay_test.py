@@ -1,4 +1,5 @@
 """`bruit replay`: a finding fails through harmless edits, and is not found again after the fix."""
+import contextlib
 import os
 import re
 import shlex
@@ -89,6 +90,31 @@ class Edits(Findings):
         self.assertIn("This command runs the first test without a verdict again:", self.run_of_replay.said)
         self.assertNotIn("With --tests", self.run_of_replay.said)
         self.bruit(*printed_command(self.run_of_replay), status=2)
+
+    def test_each_finding_of_a_shared_search_names_its_test_without_a_verdict(self):
+        text = self.finding.read_text()
+        self.assertIn("--exact-node-count 1", text)
+        files = [self.directory / name for name in ("first.txt", "second.txt")]
+        for file in files:  # Only the search has two nodes, and only they refuse.
+            file.write_text(text.replace("--exact-node-count 1", "--exact-node-count 2"))
+        self.write_node("peers = body['node_ids'][1:] if body['type'] == 'init' else peers; "
+                        "reply.update({'type': 'error', 'code': 11} if peers and body['type'] != 'init' else {})", "-1")
+        self.replay(*files, "--tests", 6, *self.node, status=2)
+        self.assertEqual(self.run_of_replay.said.count("runs the first test without a verdict again:"), 2)
+
+    def test_a_terminal_shows_the_progress(self):
+        self.write_node(bound="-1")
+        terminal, errors = os.openpty()
+        self.addCleanup(os.close, terminal)
+        command = [BRUIT, "replay", self.finding, "--tests", "1", "--jobs", "1", *map(str, self.node)]
+        shown = b""
+        with subprocess.Popen(command, cwd=self.directory, stdout=subprocess.DEVNULL, stderr=errors,
+                              env=dict(os.environ, TERM="xterm")):
+            os.close(errors)
+            with contextlib.suppress(OSError):  # Linux ends a terminal's output with EIO.
+                while output := os.read(terminal, 4096):
+                    shown += output
+        self.assertRegex(shown.decode(), r"\d+ s, \d+ of about \d+ tests near the finding")
 
 
 class Files(Findings):

@@ -32,6 +32,12 @@ double seconds_elapsed_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
+ReplayResult::Undecided keep_undecided(const workbench::HuntCase& test, const std::string& why,
+                                       const workbench::TestJobs& jobs, HuntFolder& folder) {
+  folder.keep();
+  return {.why = why, .command = keep_test(folder.path(), jobs, test)};
+}
+
 }  // namespace
 
 FindingReplay::FindingReplay(const std::string& file, const ReplayOptions& options)
@@ -142,13 +148,6 @@ ReplayResult::Failure FindingReplay::keep(workbench::ReplayedTests::Failure foun
   return failure;
 }
 
-void FindingReplay::keep_undecided(const workbench::HuntCase& test, const std::string& why,
-                                   const workbench::TestJobs& jobs, HuntFolder& folder) {
-  folder.keep();
-  result_.why_undecided = why;
-  result_.undecided_command = keep_test(folder.path(), jobs, test);
-}
-
 void FindingReplay::run_tests(const std::string& label) {
   if (const auto& date = setup_.date()) {
     workbench::say("{}date {}\n", label, workbench::format_date(*date));
@@ -184,8 +183,8 @@ void FindingReplay::run_tests(const std::string& label) {
     renewed.program = result_.program;
     renewed.set_failure(found->test, found->outcome);
     result_.failure = keep(*found, renewed, *jobs, folder);
-  } else if (const auto& test = result_.tests.undecided_test; test && !result_.tests.fragile) {
-    keep_undecided(*test, result_.tests.why_undecided, *jobs, folder);
+  } else if (const auto& first = result_.tests.undecided; first && !result_.tests.fragile) {
+    result_.first_undecided = keep_undecided(first->test, first->outcome.why, *jobs, folder);
   }
   result_.seconds += seconds_elapsed_since(began);
 }
@@ -228,9 +227,9 @@ void FindingReplay::search() {
           "recover.",
           core::format_duration(find->test.recovery));
     }
-  } else if (const auto& test = hunt.progress.undecided_test;
-             test && result_.undecided_command.empty()) {
-    keep_undecided(*test, hunt.progress.why_undecided, *jobs, folder);
+  } else if (const auto& test = hunt.progress.undecided_test) {
+    result_.search->first_undecided =
+        keep_undecided(*test, hunt.progress.why_undecided, *jobs, folder);
   }
 }
 

@@ -50,8 +50,6 @@ class FindingReplay {
   ReplayResult::Failure keep(workbench::ReplayedTests::Failure found,
                              const workbench::SavedFinding& finding,
                              const workbench::TestJobs& jobs, HuntFolder& folder) const;
-  void keep_undecided(const workbench::HuntCase& test, const std::string& why,
-                      const workbench::TestJobs& jobs, HuntFolder& folder);
   void search();
 
   const ReplayOptions& options_;

@@ -32,12 +32,20 @@ void keep_only(const fs::path& run, const fs::path& folder) {
   }
 }
 
+fs::path schedule_file_in(const fs::path& folder) { return folder / "schedule.txt"; }
+
+// Writes the schedule of `test`, and returns `words` as a command.
+std::string store_schedule(const fs::path& folder, const workbench::HuntCase& test,
+                           std::vector<std::string> words) {
+  workbench::write_whole_file(schedule_file_in(folder), workbench::schedule_of(test));
+  words.insert(words.begin(), "bruit");
+  return shell_line(words);
+}
+
 KeptRun keep_with_command(const fs::path& folder, const workbench::HuntCase& test,
                           const fs::path& run, std::vector<std::string> words) {
   keep_only(run, folder);
-  workbench::write_whole_file(folder / "schedule.txt", workbench::schedule_of(test));
-  words.insert(words.begin(), "bruit");
-  KeptRun kept{.run = run, .command = shell_line(words)};
+  KeptRun kept{.run = run, .command = store_schedule(folder, test, std::move(words))};
   workbench::write_whole_file(run / workbench::report::replay_file_name, kept.command + "\n");
   return kept;
 }
@@ -59,7 +67,7 @@ std::string replay_command_for(const std::string& file, std::span<const std::str
 
 KeptRun keep_run(const fs::path& folder, const workbench::TestJobs& jobs,
                  const workbench::HuntCase& test, const fs::path& run) {
-  KeptRun kept = keep_with_command(folder, test, run, jobs.command(test, folder / "schedule.txt"));
+  KeptRun kept = keep_with_command(folder, test, run, jobs.command(test, schedule_file_in(folder)));
   kept.report = workbench::report::write_report(run);
   return kept;
 }
@@ -85,12 +93,9 @@ KeptRun keep_finding(const fs::path& folder, const workbench::TestJobs& jobs,
 
 std::string keep_test(const fs::path& folder, const workbench::TestJobs& jobs,
                       const workbench::HuntCase& test) {
-  const fs::path schedule = folder / "schedule.txt";
+  const fs::path schedule = schedule_file_in(folder);
   keep_only(schedule, folder);
-  workbench::write_whole_file(schedule, workbench::schedule_of(test));
-  std::vector<std::string> words = jobs.command(test, schedule);
-  words.insert(words.begin(), "bruit");
-  return shell_line(words);
+  return store_schedule(folder, test, jobs.command(test, schedule));
 }
 
 std::string describe_undecided_test(std::string_view command) {

@@ -142,11 +142,12 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   std::string text = fmt::format("Tried: {}.\n", workbench::enumerate(parts));
   const std::uint64_t undecided = all_undecided(result);
   if (undecided == 0) return text;
-  const std::string why = result.why_undecided.substr(0, result.why_undecided.find('\n'));
+  const auto& first = result.first_undecided || !result.search ? result.first_undecided
+                                                               : result.search->first_undecided;
+  const std::string why = first ? first->why.substr(0, first->why.find('\n')) : "";
   text += fmt::format("The result takes into account that {} had no verdict{}{}\n",
                       count_of(undecided, "test"), why.empty() ? "." : ". For example: ", why);
-  if (!result.undecided_command.empty()) text += describe_undecided_test(result.undecided_command);
-  return text;
+  return first ? text + describe_undecided_test(first->command) : text;
 }
 
 std::string describe_replay_doubt(const ReplayResult& result) {

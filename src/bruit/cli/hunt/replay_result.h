@@ -19,6 +19,11 @@ struct ReplayResult {
     std::string course{};  // as describe_course() gives it
     std::string doubt{};   // why it may not be the fault of the program
   };
+  // A test without a verdict.
+  struct Undecided {
+    std::string why;
+    std::string command;  // that runs it again
+  };
   // Step 4.
   struct Search {
     std::uint64_t tests = 0;  // that it was given
@@ -26,6 +31,7 @@ struct ReplayResult {
     std::uint64_t undecided = 0;
     std::string doubt{};    // why it is inconclusive
     std::string command{};  // that repeats it, and shrinks its failure
+    std::optional<Undecided> first_undecided{};
   };
 
   std::string file;
@@ -37,9 +43,7 @@ struct ReplayResult {
   std::uint64_t interrupted_search_runs = 0;
   std::optional<Failure> failure{};
   std::string fragile{};  // how an application fails without faults, if it does
-  // The first test without a verdict, of any step.
-  std::string why_undecided{};
-  std::string undecided_command{};
+  std::optional<Undecided> first_undecided{};  // of steps 1 to 3
   double seconds = 0;
 
   // One of exit_codes.h.

@@ -75,9 +75,8 @@ class Replay {
       if (last_.has_violation()) result_.failure = {step, std::move(trial.test), last_};
       if (last_.has_violation() || last_.kind == TestOutcome::Kind::passed) {
         ++count.verdicts;
-      } else if (result_.why_undecided.empty()) {
-        result_.why_undecided = last_.why;
-        result_.undecided_test = std::move(trial.test);
+      } else if (!result_.undecided || result_.undecided->outcome.why.empty()) {
+        result_.undecided = {std::move(trial.test), last_};
       }
       return !result_.failure;
     });

@@ -42,9 +42,8 @@ struct ReplayedTests {
   std::optional<Failure> failure;
   // The outcome of a pilot of an application that fails without faults. Nothing can be told then.
   std::optional<TestOutcome> fragile;
-  std::string trace;          // of the run of the finding's own test; empty if it has none
-  std::string why_undecided;  // of the first test without a verdict
-  std::optional<HuntCase> undecided_test;  // that one
+  std::string trace;  // of the run of the finding's own test; empty if it has none
+  std::optional<StoppedTest> undecided;  // the first test without a verdict that gave a reason
 
   std::uint64_t runs() const {
     return own_test.runs + other_seeds.runs + original.runs + pilots.runs;
