@@ -115,7 +115,8 @@ TEST(HuntFindings, NothingFoundListsTheWarnings) {
                              "8", "--jobs", "2"});
   const Finished hunted = hunt.finish();
   EXPECT_EQ(hunted.code, 0) << hunted.out << hunted.err;
-  EXPECT_THAT(hunted.out, testing::ContainsRegex("Add --strict[^\n]*\n  in [0-9]+ runs?: "));
+  EXPECT_THAT(hunted.out,
+              testing::ContainsRegex("Add --strict[^\n]*\n  in [2-8] runs, for example: "));
 }
 
 TEST(HuntFindings, AreKeptHoweverThePathOfTheStoreIsWritten) {

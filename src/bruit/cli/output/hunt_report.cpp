@@ -345,7 +345,8 @@ std::string describe_warnings(const HuntProgress& progress, bool is_strict) {
                          ? "The tests had warnings:\n"
                          : "The tests had warnings. Add --strict to treat them as failures:\n";
   for (const auto& entry : progress.warnings) {
-    text += fmt::format("  in {}: {}\n", workbench::count_of(entry.second.runs, "run"),
+    text += fmt::format("  in {}{}: {}\n", workbench::count_of(entry.second.runs, "run"),
+                        entry.second.runs > 1 ? ", for example" : "",
                         workbench::fit_to_show(entry.second.example));
   }
   return text;
