@@ -208,6 +208,10 @@ TEST(Conduct, ATimeoutAndAnErrorAreRemarksOnly) {
   EXPECT_FALSE(is_breach(error[0].conduct));
   EXPECT_EQ(describe(error[0], names),
             "n1 replied to 1 request with an error; the first: `read`: [:not-supported \"what?\"]");
+  history.ops.back().error = Edn("indeterminate: crash, \"two\nlines\"");
+  const auto untrusted = check_conduct(history, cluster).sorted();
+  ASSERT_EQ(untrusted.size(), 1U);
+  EXPECT_EQ(untrusted[0].example, "`read`: crash, \"two\\x0alines\"");
   // What a node may well say.
   history.ops.back().error = parse_edn("[:temporarily-unavailable \"later\"]");
   EXPECT_THAT(check_conduct(history, cluster).sorted(), IsEmpty());

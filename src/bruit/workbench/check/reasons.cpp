@@ -15,6 +15,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/objects/echo.h"
 #include "bruit/workbench/check/objects/unique_ids.h"
+#include "bruit/workbench/history/client_error.h"
 
 namespace bruit::workbench {
 namespace {
@@ -24,16 +25,9 @@ std::string outcome_of(const Op& completion) {
   if (completion.error.is_nil()) {
     return completion.type == OpType::fail ? "received a failure" : "did not learn the outcome";
   }
-  if (completion.error.is_keyword("net-timeout")) return "received no reply";
-  if (const auto* text = completion.error.get_if<std::string>();
-      text != nullptr && text->ends_with("Client read timeout")) {
-    return "received no reply";
-  }
-  // The client has added this word, in the workloads in which Maelstrom trusts no error.
-  constexpr std::string_view distrust = "indeterminate: ";
-  if (const auto* text = completion.error.get_if<std::string>();
-      text != nullptr && text->starts_with(distrust)) {
-    return "received the error " + text->substr(distrust.size());
+  if (is_timeout(completion.error)) return "received no reply";
+  if (indeterminate_cause(completion.error)) {
+    return "received the error " + describe_client_error(completion.error);
   }
   // [:malformed-reply "what is wrong"], [:not-supported "no such thing"]
   const auto* parts = completion.error.get_if<EdnVector>();

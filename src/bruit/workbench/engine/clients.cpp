@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {
@@ -289,8 +290,7 @@ void Clients::take_error(std::uint32_t index, const ErrorReply& error, Time now)
   const std::string_view name = maelstrom::to_string(error.code);
   rules_.on_error(index, workers_[index].operation, error.code);
   if (!rules_.understands_errors()) {
-    complete(index, OpType::info, Nil{},
-             Edn(fmt::format("indeterminate: {}, \"{}\"", name, error.text.value_or(""))), now);
+    complete(index, OpType::info, Nil{}, indeterminate_error(name, error.text.value_or("")), now);
     return;
   }
   const bool did_not_happen =
@@ -304,7 +304,7 @@ void Clients::on_timeout(std::uint32_t index, std::uint64_t token, Time now) {
   if (!worker.busy || worker.token != token) return;
   worker.given_up.push_back(worker.msg_id);
   if (!rules_.understands_errors()) {
-    complete(index, OpType::info, Nil{}, Edn("indeterminate: Client read timeout"), now);
+    complete(index, OpType::info, Nil{}, indeterminate_timeout(), now);
     return;
   }
   complete(index, rules_.is_idempotent(worker.operation) ? OpType::fail : OpType::info, Nil{},

@@ -16,6 +16,7 @@
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/check/txn/anomaly.h"
 #include "bruit/workbench/engine/application_rules.h"
+#include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/history/cluster.h"
 
 namespace bruit::workbench {
@@ -299,7 +300,7 @@ class Judge {
                      at_time(began), core::format_duration(*options_.expected_reads),
                      enumerate(silent)),
          fmt::format("The last read on {} ended with {}.", silent.front(),
-                     excerpt(to_string(evidence_.history.ops[cited.front().index].error))),
+                     describe_client_error(evidence_.history.ops[cited.front().index].error)),
          fmt::format("The test expects {} to answer, and {} did.",
                      count_of(options_.reading_nodes, "node"), check.reading())});
     finding.operations = named(cited);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/hunt/sync_cases.h"
@@ -20,7 +21,6 @@
 #include "bruit/workbench/nodes/processes/disk_log.h"
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
-#include "bruit/workbench/warnings/outages.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/workloads/workloads.h"
 

@@ -12,6 +12,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/check/set/mistaken_kind.h"
 #include "bruit/workbench/check/set/set_full.h"
+#include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/warnings/refused_reads.h"
 
 namespace bruit::workbench {
@@ -146,17 +147,11 @@ class ReadCheck {
   std::vector<Shown> shown_;  // by node
 };
 
-// What clients that look at no error (workload_rules.h) note before it.
-constexpr std::string_view indeterminate = "indeterminate: ";
-
 // Errors that say that the node did not know what to do, and not that it could not.
 bool says_that_it_cannot(const Edn& error) {
   constexpr std::array names{"not-supported", "malformed-request", "crash", "unknown"};
-  if (const auto* text = error.get_if<std::string>(); text != nullptr) {
-    return text->starts_with(indeterminate) &&
-           std::any_of(names.begin(), names.end(), [&](const char* name) {
-             return text->substr(indeterminate.size()).starts_with(name);
-           });
+  if (const auto cause = indeterminate_cause(error)) {
+    return std::ranges::any_of(names, [&](const char* name) { return cause->starts_with(name); });
   }
   const auto* parts = error.get_if<EdnVector>();
   return parts != nullptr && !parts->items.empty() &&
@@ -382,7 +377,7 @@ Findings check_conduct(const History& history, const Cluster& cluster,
       });
     } else if (says_that_it_cannot(op.error)) {
       findings.add(Conduct::error_answer, cluster.node_of(op.process),
-                   [&] { return fmt::format("`{}`: {}", op.f, to_string(op.error)); });
+                   [&] { return fmt::format("`{}`: {}", op.f, describe_client_error(op.error)); });
     }
   }
   compare(last_reads, history.elements, findings);

@@ -8,6 +8,7 @@
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/quantile.h"
+#include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/network/client_codec.h"
 
 namespace bruit::workbench {

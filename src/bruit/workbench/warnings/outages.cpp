@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/history/client_error.h"
 
 namespace bruit::workbench {
 namespace {
@@ -79,13 +80,6 @@ bool explain_failures(const Outages& outages, std::string_view f, const History&
     if (!was_down && (f == "read" || !is_in(outages.of_disks))) return false;
   }
   return any;
-}
-
-bool is_timeout(const Edn& error) {
-  // Clients that look at no error (workload_rules.h) note the second.
-  const auto* text = error.get_if<std::string>();
-  return error.is_keyword("net-timeout") ||
-         (text != nullptr && *text == "indeterminate: Client read timeout");
 }
 
 }  // namespace bruit::workbench

@@ -44,7 +44,4 @@ bool were_apart(const FaultStretches& faults, Time begun, Time ended);
 bool explain_failures(const Outages& outages, std::string_view f, const History& history,
                       const Cluster& cluster);
 
-// What clients note when they gave up waiting.
-bool is_timeout(const Edn& error);
-
 }  // namespace bruit::workbench

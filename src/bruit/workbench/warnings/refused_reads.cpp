@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "bruit/workbench/history/client_error.h"
+
 namespace bruit::workbench {
 
 void find_refused_reads(const History& history, const Cluster& cluster, Findings& findings) {
@@ -28,7 +30,7 @@ void find_refused_reads(const History& history, const Cluster& cluster, Findings
     findings.add({.conduct = Conduct::reads_refused,
                   .node = index,
                   .count = node.refused,
-                  .example = to_string(node.first->error)});
+                  .example = describe_client_error(node.first->error)});
   }
 }
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/check/stats.h"
+#include "bruit/workbench/history/client_error.h"
 
 namespace bruit::workbench {
 namespace {
@@ -75,7 +75,7 @@ void find_refused_final_reads(Workload workload, std::span<const ClientCall> cal
     findings.add({.conduct = Conduct::final_read_refused,
                   .node = node,
                   .count = tally.failed,
-                  .example = excerpt(to_string(tally.example->error))});
+                  .example = describe_client_error(tally.example->error)});
   }
 }
 
@@ -105,7 +105,7 @@ void find_refused_operations(Workload workload, std::span<const ClientCall> call
                   .count = tally.failed,
                   .example = fmt::format("{} of {} {} succeeded; the last failure was {}", tally.ok,
                                          tally.ok + tally.failed, kind,
-                                         excerpt(to_string(tally.example->error)))});
+                                         describe_client_error(tally.example->error))});
   }
 }
 
