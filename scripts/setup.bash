@@ -312,12 +312,65 @@ link_program() {
   fail "not found: $name. Install it, or add it to the PATH."
 }
 
+# install_npm_packages SOURCE PREFIX DESCRIPTION: installs the versions of the lock file in SOURCE below PREFIX.
+install_npm_packages() {
+  local source=$1 prefix=$2
+  [[ ${BRUIT_INSTALL:-yes} != no ]] || return 0
+  cmp -s "$source/package-lock.json" "$prefix/installed.json" && return
+  mkdir -p "$prefix"
+  cp "$source/package.json" "$source/package-lock.json" "$prefix"
+  logged_step "installing $3" "$3 installed" "$prefix.log" \
+    npm ci --prefix "$prefix" --include=dev --ignore-scripts --no-audit --no-fund &&
+    cp "$source/package-lock.json" "$prefix/installed.json"
+}
+
+# install_from_conda DIRECTORY PROGRAM PACKAGE...: fills build/conda/DIRECTORY. Does nothing without micromamba.
+install_from_conda() {
+  local prefix=$root/build/conda/$1 name=$2
+  if [[ ! -e $prefix/bin/$name && ${BRUIT_INSTALL:-yes} != no ]] && command -v micromamba > /dev/null; then
+    logged_step "installing $3" "$3 installed" "$root/build/conda.log" \
+      micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "${@:3}" ||
+      exit "$exit_not_started"
+  fi
+}
+
 # Makes BRUIT an absolute path, if the user has set it.
 resolve_given_bruit() {
   local path
   [[ -n ${BRUIT:-} ]] || return 0
   path=$(command -v "$BRUIT") || fail "not found: $BRUIT. Set BRUIT to a bruit program, or unset it to build one."
   BRUIT=$(realpath "$path")
+}
+
+# Reads the arguments [--unpack] [PATTERN] of a field script, which defines `usage`, into $only_unpack and $pattern.
+# shellcheck disable=SC2034  # The scripts read these variables.
+read_field_arguments() {
+  local argument
+  only_unpack=no pattern=''
+  for argument in "$@"; do
+    case $argument in
+      --unpack) only_unpack=yes ;;
+      -h | --help)
+        usage
+        exit 0
+        ;;
+      -*) fail_arguments "unknown argument \"$argument\" (try scripts/${0##*/} --help)" ;;
+      *)
+        [[ -z $pattern ]] || fail_arguments "there are two patterns, \"$pattern\" and \"$argument\"; give one"
+        pattern=$argument
+        ;;
+    esac
+  done
+  resolve_given_bruit
+}
+
+# build_unless_given TARGET...: does nothing if BRUIT names a program.
+build_unless_given() {
+  [[ -z ${BRUIT:-} ]] || return 0
+  install_packages build
+  # An existing build keeps its options. A new one does without the libraries of the other tests.
+  [[ -e $root/build/release/build.ninja ]] || configure release -DBUILD_TESTING=OFF -DBRUIT_BENCH=OFF
+  build release "$@"
 }
 
 # fail_with_packages REASON PACKAGE...

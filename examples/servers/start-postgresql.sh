@@ -14,6 +14,7 @@ if [ ! -e "$data" ]; then
   fi
   sync
   mv "$data.new" "$data"
+  sync
 fi
 
 set -- postgres -D "$data" -h "$BRUIT_ADDRESS" -k '' -c shared_buffers=16MB "$@"

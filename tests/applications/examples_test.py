@@ -16,7 +16,7 @@ EXAMPLES = Path(__file__).resolve().parents[2] / "examples/applications"
 DATE = "2027-03-01"
 JOBS = len(os.sched_getaffinity(0))
 ASLR = "this system enforces address randomisation"
-SEARCH_TESTS_MAX = 150
+SEARCH_TESTS_MAX = 100
 CORRECTED_TESTS_MIN = 100
 REPLAY_TESTS_MAX = 100
 # Other variables could change the examples, as BUG and PYTHONDONTWRITEBYTECODE do.

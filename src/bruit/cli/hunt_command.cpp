@@ -74,7 +74,7 @@ struct HuntCommand {
     JunitCase test = junit_case_of(conclusion, took.count());
     test.why += others.text;
     shard.finish(code, code == exit_unknown ? test.why : "", json, finding ? to_text(*finding) : "",
-                 result.progress.application.files);
+                 result.progress.rounds.files);
     if (!json_file.empty()) write_text("--json", json_file, boost::json::serialize(json) + "\n");
     if (!junit_file.empty()) write_text("--junit", junit_file, junit_xml("bruit hunt", {&test, 1}));
     return code;

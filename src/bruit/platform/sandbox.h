@@ -131,9 +131,11 @@ class Sandbox {
     // If this is set, the host has namespaces, and sees its directory here. It is directly below
     // host_mount_directory.
     std::string mount_point{};
-    // These are called during run(). The second gets a text such as "write() on log failed with
-    // ENOSPC".
+    // These are called during run(). If the second returns false, the call does not run, and
+    // neither does any thread of the sandbox from then on. The third gets a text such as "write()
+    // on log failed with ENOSPC".
     std::function<void(const DiskSync&)> on_sync{};
+    std::function<bool(const DiskChange&)> on_change{};
     std::function<void(std::string)> on_disk_error{};
     // Absolute paths outside `directory`, of files in which no process can erase what another has
     // written. The sandbox creates those that are missing, and every user may write them. Each

@@ -16,6 +16,7 @@ struct DiskCondition {
   bool is_full = false;     // A write that needs a new block fails with ENOSPC.
   bool is_failing = false;  // A sync of unsynced pages fails with EIO, and drops them.
   std::chrono::nanoseconds sync_delay{};  // Each sync takes this much longer.
+  std::uint64_t free_blocks = 0;  // of 4,096 bytes, which writes use up before the disk is full
 };
 
 // By default, a power cut keeps all changes of names and lengths, and loses all unsynced contents.
@@ -25,11 +26,19 @@ struct PowerCut {
   std::vector<std::string> spared{};    // These files keep their contents.
 };
 
-// One thing that a power cut has undone.
+// One thing that a power cut has undone, or a deletion that it has kept beside such a loss.
 struct DiskLoss {
   std::string what;                // "the rename of a to b was lost, because no sync followed it"
   std::string file{};              // set if it lost contents, which PowerCut::spared can prevent
   std::chrono::nanoseconds age{};  // of the oldest change that it concerns
+  bool is_kept_deletion = false;
+};
+
+// A call that is about to change the contents, the length or the name of a file.
+struct DiskChange {
+  std::string call;  // "rename()"
+  std::string path;
+  std::uint64_t new_blocks = 0;  // that it needs
 };
 
 // A sync, at the moment at which it takes effect.

@@ -124,10 +124,10 @@ class ApplicationParser {
           "the file has no `check`. Add the command that tests your application, as in "
           "check = \"pytest\", above the first [table]");
     }
-    if (application_.hosts.size() == 1) {
+    if (application_.is_command() && application_.load.text.empty()) {
       throw std::invalid_argument(
           "the file has no service. Add the line [services], and below it one line for each, as in "
-          "api = \"python3 api.py\"");
+          "api = \"python3 api.py\". To test a single command instead, name it in `load`");
     }
     if (application_.load.text.empty()) {
       use_check_as_load(file.contains("load-timeout"), file.contains("check-timeout"));

@@ -45,7 +45,22 @@ void refuse_flags_of(const CLI::App& group, std::initializer_list<std::string_vi
   }
 }
 
+// Empty if the host of the steps can have the fault.
+std::string_view why_steps_are_spared(const workbench::Application& application,
+                                      const workbench::TimedFault& timed) {
+  if (!application.is_command()) return "Only its links can have faults";
+  if (timed.precedes_load()) return "It can have faults only once `setup` has passed";
+  return can_strike_command(step_of(timed.fault).kind) ? ""
+                                                       : "It can have only crashes and disk faults";
+}
+
 }  // namespace
+
+bool can_strike_command(workbench::FaultKind kind) {
+  using workbench::FaultShape;
+  return kind == workbench::FaultKind::disk || shape_of(kind) == FaultShape::crash ||
+         shape_of(kind) == FaultShape::disk;
+}
 
 CLI::Option* add_application_option(CLI::App& command, std::string& file,
                                     std::string_view more_help) {
@@ -109,13 +124,13 @@ void finish_application_test(workbench::TestOptions& test) {
     throw CLI::ValidationError("--schedule",
                                "an application has no clients. Remove the line `client none`");
   }
-  for (const auto& [at, fault] : scenario.faults) {
-    if (node_of(fault) != workbench::step_host) continue;
-    throw CLI::ValidationError(
-        "--schedule",
-        fmt::format("`{}` strikes the host on which the load and the check run. Only its links can "
-                    "have faults",
-                    to_text(fault, test.nodes)));
+  for (const workbench::TimedFault& timed : scenario.faults) {
+    if (node_of(timed.fault) != workbench::step_host) continue;
+    if (const std::string_view why = why_steps_are_spared(*test.application, timed); !why.empty()) {
+      throw CLI::ValidationError(
+          "--schedule", fmt::format("`{}` strikes the host on which the load and the check run. {}",
+                                    to_text(timed.fault, test.nodes), why));
+    }
   }
   workbench::settle_application_test(test);
 }

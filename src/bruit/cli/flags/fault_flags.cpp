@@ -76,7 +76,6 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
     case FaultHosts::sandbox:
     case FaultHosts::directories:
     case FaultHosts::journals:
-    case FaultHosts::applications:
       break;
   }
   return {};

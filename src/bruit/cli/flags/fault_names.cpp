@@ -119,25 +119,25 @@ std::optional<FaultKind> hunted_as(FaultKind kind) {
 }
 
 // `all` lacks the faults of disks, because many programs that pass the others fail those.
-std::vector<FaultKind> hunted_kinds_in_set(std::string_view name, bool in_application) {
+std::vector<FaultKind> hunted_kinds_in_set(std::string_view name) {
   if (name == "disk") return {workbench::disk_kinds.begin(), workbench::disk_kinds.end()};
   if (name != "all") return workbench::kinds_in_set(name);
-  std::vector<FaultKind> kinds = workbench::hunted_kinds(in_application);
+  std::vector<FaultKind> kinds = workbench::hunted_kinds();
   std::erase_if(kinds, workbench::is_disk_kind);
   return kinds;
 }
 
-FaultKind parse_hunted_fault(const std::string& word, bool in_application) {
+FaultKind parse_hunted_fault(const std::string& word) {
   const std::size_t equals = word.find('=');
   const std::optional<FaultKind> kind = workbench::find_fault_kind(word.substr(0, equals));
   if (!kind) {
     throw CLI::ValidationError(
         "--kinds",
         fmt::format("{} is not a valid fault; expected {}, clock, disk, chaos, all or none", word,
-                    fmt::join(hunted_names(workbench::hunted_kinds(in_application)), ", ")));
+                    fmt::join(hunted_names(workbench::hunted_kinds()), ", ")));
   }
   const std::optional<FaultKind> hunted = hunted_as(*kind);
-  if (!hunted || (row_of(*kind).hosts == FaultHosts::applications && !in_application)) {
+  if (!hunted) {
     throw CLI::ValidationError("--kinds", why_not_generated(*kind, "hunt"));
   }
   if (equals != std::string::npos) {
@@ -200,13 +200,13 @@ bool can_occur(const FaultRow& row, const workbench::TestOptions& options) {
 }
 
 std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
-                                           bool has_virtual_time, bool in_application) {
+                                           bool has_virtual_time) {
   std::vector<FaultKind> kinds;
   if (is_none("--kinds", words)) return kinds;
   for (const std::string& written : words) {
     const std::string word = with_standard_fault_name(written);
-    const std::vector<FaultKind> set = hunted_kinds_in_set(word, in_application);
-    if (set.empty()) kinds.push_back(parse_hunted_fault(word, in_application));
+    const std::vector<FaultKind> set = hunted_kinds_in_set(word);
+    if (set.empty()) kinds.push_back(parse_hunted_fault(word));
     for (const FaultKind kind : set) {
       const bool applies =
           has_virtual_time || word == "clock" || word == "disk" || !needs_virtual_time(kind);
@@ -228,11 +228,7 @@ std::vector<FaultKind> default_hunted_faults(bool has_server) {
 std::string why_not_generated(FaultKind kind, std::string_view command) {
   const FaultRow& row = row_of(kind);
   const std::string refusal = fmt::format("{} does not generate the fault {}", command, row.name);
-  if (row.hosts == FaultHosts::applications) {
-    return fmt::format("{}, which needs an application. Use bruit hunt --app FILE --kinds {}",
-                       refusal, row.name);
-  }
-  if (!is_random(row) && !row.random.as) {
+  if (!is_random(row) && !row.random.as && row.hunted.key.empty()) {
     return refusal + ", which only a schedule has. Use bruit test or bruit sim with --schedule";
   }
   const std::string_view name = row_of(row.random.as.value_or(kind)).name;
@@ -295,9 +291,10 @@ std::string hunted_faults_help() {
   return fmt::format(
       "Inject these faults, separated by commas: {}, clock (the three faults of clocks), disk "
       "(the five faults of disks), chaos, all (without those of disks) or none. Default: {}, and "
-      "with --server also {}. With --app, which alone has stop: kill, stop, pause and cut",
-      fmt::join(hunted_names(workbench::hunted_kinds(/*in_application=*/true)), ", "),
-      all_of(hunted_names(usual)), all_of(hunted_names(of_servers)));
+      "with --server also {}. With --app: kill, stop, pause and cut, or "
+      "kill, power-cut and disk if it has no services",
+      fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),
+      all_of(hunted_names(of_servers)));
 }
 
 }  // namespace bruit::cli

@@ -31,8 +31,7 @@ void note_absent_faults(const workbench::TestOptions& options);
 // The kinds that the --kinds of `hunt` select. A set omits the kinds that need virtual time, unless
 // the search has that.
 std::vector<workbench::FaultKind> parse_hunted_faults(std::span<const std::string> words,
-                                                      bool has_virtual_time,
-                                                      bool in_application = false);
+                                                      bool has_virtual_time);
 // Those of a search without --kinds.
 std::vector<workbench::FaultKind> default_hunted_faults(bool has_server);
 

@@ -21,7 +21,7 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/hunt/applications/application_rounds.h"
+#include "bruit/workbench/hunt/subjects/application_subject.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/virtual_time_report.h"
 
@@ -211,7 +211,7 @@ void FindingReplay::search() {
     result_.interrupted_search_runs = hunt.progress.runs;
     return;
   }
-  if (hunt.progress.application.is_fragile) {
+  if (hunt.progress.rounds.is_fragile) {
     result_.fragile = hunt.progress.why_unchecked;
     return;
   }

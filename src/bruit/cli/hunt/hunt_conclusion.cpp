@@ -59,7 +59,7 @@ std::string describe_newer_rules(const workbench::Application& application) {
 
 int print_nothing_found(const HuntConclusion& hunt, std::FILE* out) {
   const workbench::HuntProgress& progress = hunt.result.progress;
-  if (progress.application.is_fragile) return print_fragile_test(hunt, out);
+  if (progress.rounds.is_fragile) return print_fragile_test(hunt, out);
   const bool is_inconclusive = hunt.result.is_inconclusive();
   const std::string_view outcome = hunt.result.was_interrupted ? "Interrupted; nothing found in"
                                    : is_inconclusive           ? "The search is inconclusive after"

@@ -241,7 +241,7 @@ class MergedSearch {
     if (sum("runs") == 0) return {};
     std::string text = fmt::format("Tried: {} without faults", sum("without_faults"));
     std::map<std::string, std::uint64_t> faults = sum_of_faults();
-    for (const workbench::FaultKind kind : workbench::hunted_kinds(/*in_application=*/true)) {
+    for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
       const std::uint64_t tests = faults[std::string(row_of(kind).hunted.key)];
       if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(kind));
     }

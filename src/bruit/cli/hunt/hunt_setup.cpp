@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <random>
 #include <thread>
 #include <utility>
@@ -243,7 +244,7 @@ SavedFinding HuntSetup::finding_of(const workbench::HuntFind& find, const workbe
       .version = std::string(build_name()),
       .subject = subject(),
       .program = program_hash(),
-      .files = progress.application.files,
+      .files = progress.rounds.files,
       .search = search_words(),
       .search_seed = plan.seed,
       .found_after = std::max<std::uint64_t>(1, find.found_after),
@@ -385,11 +386,19 @@ std::uint64_t HuntSetup::chosen_seed() const {
 
 workbench::HuntPlan HuntSetup::plan_of_application() const {
   sockets_.expect_room_for(application_->hosts.size());
+  std::vector kinds{FaultKind::kill, FaultKind::stop, FaultKind::pause, FaultKind::partition};
+  if (application_->is_command()) {
+    kinds = workbench::hunted_kinds();
+    std::erase_if(kinds, std::not_fn(can_strike_command));
+  }
+  if (!kinds_.empty()) kinds = parse_hunted_faults(kinds_, /*has_virtual_time=*/true);
+  if (application_->is_command() && std::erase_if(kinds, std::not_fn(can_strike_command)) > 0 &&
+      kinds.empty()) {
+    throw CLI::ValidationError(
+        "--kinds", "an application without services can have only kill, power-cut and disk");
+  }
   return {.workload = workbench::Workload::application,
-          .faults = kinds_.empty() ? std::vector{FaultKind::kill, FaultKind::stop, FaultKind::pause,
-                                                 FaultKind::partition}
-                                   : parse_hunted_faults(kinds_, /*has_virtual_time=*/true,
-                                                         /*in_application=*/true),
+          .faults = std::move(kinds),
           .nodes_most = static_cast<std::uint32_t>(application_->hosts.size()),
           .seed = chosen_seed(),
           .sockets = true,

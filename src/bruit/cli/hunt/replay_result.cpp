@@ -146,7 +146,7 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   add(tests.own_test.runs, "run", " of the finding's test");
   add(tests.other_seeds.runs, "other seed", " of it");
   add(tests.pilots.runs, "pilot", "");
-  if (result.finding.original.target.empty()) {
+  if (result.finding.original.aims.empty()) {
     add(tests.original.runs, "seed", " of the test from which it was shrunk");
   } else if (result.finding.test.is_of_application()) {
     add(tests.original.runs, "aimed fault", "");
@@ -177,7 +177,7 @@ std::string describe_replay_doubt(const ReplayResult& result) {
   std::string why = "Too few seeds of the original test had a verdict";
   if (!search.doubt.empty()) {
     why = "The search is inconclusive: " + search.doubt.substr(0, search.doubt.find('\n'));
-  } else if (result.finding.original_fails == 0 && result.finding.original.target.empty()) {
+  } else if (result.finding.original_fails == 0 && result.finding.original.aims.empty()) {
     why = fmt::format("The bug was found after {}, and no other seed of that test is known to fail",
                       count_of(result.finding.found_after, "test"));
   }

@@ -1,8 +1,8 @@
 // The playground spreads values and does nothing else. This takes the place of
 // workbench/workloads/workloads.cpp and workbench/check/table.cpp, which would bring all other
 // workloads and their checkers along.
-#include "bruit/workbench/check/kafka/past_exceptions.h"
 #include "bruit/workbench/workloads/workloads.h"
+#include "bruit/workbench/check/kafka/past_exceptions.h"
 
 #include "bruit/core/check.h"
 #include "bruit/workbench/check/model_remark.h"

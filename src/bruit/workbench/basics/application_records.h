@@ -19,6 +19,7 @@ struct CommandRun {
   core::Time ended{};
   bool has_passed = false;  // It exited with status 0.
   bool has_timed_out = false;
+  bool was_crashed = false;    // A fault has killed its host.
   bool lacks_program = false;  // The shell could not find or execute a program.
   std::string ending{};        // "exited with status 1"
   std::string message{};       // the line of its output that best names a failure; may be empty
@@ -76,11 +77,11 @@ struct PacketRecord {
   std::string words{};
 };
 
-// A sync during which its host has crashed.
-struct InterruptedSync {
+// A call at which its host has crashed.
+struct InterruptedCall {
   core::Time at{};
   std::uint32_t host = 0;
-  std::string what{};  // "fsync() of log", fit to be shown
+  std::string what{};  // "during fsync() of log", fit to be shown
 };
 
 struct ApplicationRecord {
@@ -97,7 +98,7 @@ struct ApplicationRecord {
   std::vector<PacketRecord> setup_packets{};  // those before the load, if that has begun
   std::vector<LinkRate> rates{};
   std::optional<core::Time> outage_ended{};  // when a fault was first ended before its time
-  std::vector<InterruptedSync> interrupted_syncs{};
+  std::vector<InterruptedCall> interrupted_calls{};
   // Sentences on the names that did not resolve and the connections that were refused.
   std::vector<std::string> connection_hints{};
 };

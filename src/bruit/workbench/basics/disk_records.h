@@ -22,6 +22,15 @@ struct SyncRecord {
   bool follows_deletion = false;  // A name was deleted since the previous sync.
 };
 
+// A call that changes the contents, the length or the name of a file.
+struct ChangeRecord {
+  std::uint32_t node = 0;
+  core::Duration at{};  // Computing takes no time, so several calls of a node can share it.
+  std::uint64_t new_blocks = 0;
+  std::string call{};  // "rename()"
+  std::string path{};  // one line that is fit to be shown
+};
+
 // A file whose unsynced contents a power cut has lost, wholly or in part.
 struct DamagedFile {
   std::uint32_t node = 0;
@@ -33,7 +42,8 @@ struct DamagedFile {
 struct DiskEvent {
   std::uint32_t node = 0;
   core::Duration at{};
-  std::string text;  // a clause that is fit to be shown
+  std::string text;    // a clause that is fit to be shown
+  std::string file{};  // set if the event is the loss of that file's contents
 };
 
 }  // namespace bruit::workbench

@@ -223,7 +223,7 @@ class ApplicationJudge {
   }
 
   void judge_load() {
-    if (!record_.load || record_.load->has_passed) return;
+    if (!record_.load || record_.load->has_passed || record_.load->was_crashed) return;
     const CommandRun& load = *record_.load;
     const std::string_view kind = finding_kinds::load_failed;
     const bool had_fault = !faults_.empty() && faults_.front().at <= load.ended;
@@ -249,13 +249,15 @@ class ApplicationJudge {
     if (application_.flags.checks_without_services) return judge_blindness(last);
     if (last.has_passed) return judge_repetition();
     if (application_.flags.waits_for_check) note_late_check();
-    Verdict::Finding& finding =
-        add(finding_kinds::check_failed, Severity::violation,
-            {fmt::format("The check failed {}.", cause_at(last.ended)),
-             fmt::format("The check was tried {} times in {}{}. The last attempt {}",
-                         record_.checks.size(), time_between(record_.checks.front(), last),
-                         faults_.empty() ? "" : ", while no fault was active",
-                         describe_end_of(Step::check, last))});
+    const std::string attempt =
+        record_.checks.size() == 1
+            ? "The check"
+            : fmt::format("The check was tried {} times in {}{}. The last attempt",
+                          record_.checks.size(), time_between(record_.checks.front(), last),
+                          faults_.empty() ? "" : ", while no fault was active");
+    Verdict::Finding& finding = add(finding_kinds::check_failed, Severity::violation,
+                                    {fmt::format("The check failed {}.", cause_at(last.ended)),
+                                     attempt + " " + describe_end_of(Step::check, last)});
     finding.operations = last_operation(Step::check);
     std::ranges::move(last_operation(Step::load), std::back_inserter(finding.operations));
     finding.message = last.message;
@@ -266,6 +268,8 @@ class ApplicationJudge {
       if (record_.load->message == last.message) finding.text.pop_back();
     } else if (record_.load->has_passed) {
       finding.text.emplace_back("The load had passed.");
+    } else if (record_.load->was_crashed) {
+      finding.text.emplace_back("The crash had ended the load.");
     } else {
       finding.text.push_back(
           fmt::format("The load had failed too, as it may under faults. It {}. {}",

@@ -373,6 +373,7 @@ void Engine::send_as_guest(std::uint32_t client, std::uint32_t node, JsonBody bo
 void Engine::strike(const Fault& fault, Time now) { nemesis_.strike(fault, now); }
 
 void Engine::restart(std::uint32_t node, Time now) {
+  if (host_->defers_restart(node)) return;
   network_.set_down(node, false);
   host_->restart(node, now);
   if (host_->restarts_need_init() && !finished()) start_up_.ask_again(node, now);
@@ -481,6 +482,10 @@ void Engine::kill(const Kill& fault, Time now) {
   if (fault.is_stop) return host_->terminate(fault.node, now);
   host_->kill(fault.node, fault.unsynced_kept, now);
   if (fault.cuts_power) cut_power(fault, now);
+}
+
+void Engine::halt_before_change(std::uint32_t node, std::uint32_t change) {
+  host_->halt_before_change(node, change);
 }
 
 void Engine::cut_power(const Kill& cut, Time now) { host_->cut_power(cut.node, cut.loss, now); }

@@ -181,12 +181,15 @@ class Engine final : private NetworkObserver, private HostContext, private Nemes
   void left_behind(std::optional<std::uint32_t> node, std::string_view what) override;
   void logged(std::uint32_t node, LogSource source, std::string_view line, Time now) override;
   void on_exit_after_disk_error(std::uint32_t node, Time now) override;
+  void on_halt(std::uint32_t node, Time now) override { nemesis_.on_halt(node, now); }
+  void restart_stopped(std::uint32_t node, Time now) override { restart(node, now); }
   std::optional<Duration> first_fault() const override;
   bool has_active_fault() const override { return faults_.is_faulty(); }
   bool end_outage(Time now) override { return nemesis_.end_outage(now); }
   void fail(NodeFailure failure) override;
   // NemesisTarget
   void carry_out(const Fault& fault, Time now) override;
+  void halt_before_change(std::uint32_t node, std::uint32_t change) override;
   void cut_power(const Kill& cut, Time now) override;
   void on_fault(const Fault& fault, Time now) override;
   void on_stall_over(const StallLinks& stall, Time now) override;

@@ -48,6 +48,7 @@ std::string name_of_packet(const PacketRecord& packet, const Fault& fault,
 }
 
 std::string describe_disk_state(const DiskState& state) {
+  if (state.free_blocks > 0) return "had room for only " + count_of(state.free_blocks, "block");
   if (state.full) return "was full";
   return state.failing ? "failed its syncs" : "was slow";
 }
@@ -125,12 +126,16 @@ std::string FaultStory::describe_links(const Links& links) const {
     for (const std::uint32_t host : hosts) all.push_back(options_.nodes[host]);
     return enumerate(all);
   };
+  if (links.both_ways && links.sources.size() + links.destinations.size() > 2) {
+    return fmt::format("from {} to {}, and back,", names(links.sources), names(links.destinations));
+  }
   return fmt::format("{} {} {} {}", links.both_ways ? "between" : "from", names(links.sources),
                      links.both_ways ? "and" : "to", names(links.destinations));
 }
 
 std::string FaultStory::describe_effect(const Fault& fault) const {
-  const std::string host = node_of(fault) ? options_.nodes[*node_of(fault)] : "";
+  std::string host = node_of(fault) ? options_.nodes[*node_of(fault)] : "";
+  if (options_.application->is_command()) host = "the command's host";
   return std::visit(
       Match{[&](const Kill& kill) {
               if (kill.is_stop) return host + " was stopped with SIGTERM";
@@ -166,7 +171,7 @@ std::string FaultStory::describe_length(std::size_t stretch) const {
   const FaultStretch& each = stretches_.so_far()[stretch];
   const auto undone = undone_steps_.find(stretch);
   const std::optional<Time> end = undone == undone_steps_.end() ? each.to : undone->second;
-  if (!end || *end == each.from) return {};
+  if (!end || *end == each.from || options_.application->is_command()) return {};
   const auto length = std::chrono::ceil<std::chrono::milliseconds>(*end - each.from);
   return ", for " + core::format_duration(length);
 }
@@ -210,13 +215,13 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     entry.detail += fmt::format(" The first words of that packet are \"{}\".", packet.words);
   };
   const auto is_own = [&](const PacketRecord& packet) { return node_of(fault) == packet.from; };
-  const auto sync =
-      std::ranges::find_if(record.interrupted_syncs, [&](const InterruptedSync& each) {
+  const auto call =
+      std::ranges::find_if(record.interrupted_calls, [&](const InterruptedCall& each) {
         return is_one_of<Kill>(fault) && each.at == at && node_of(fault) == each.host;
       });
-  if (sync != record.interrupted_syncs.end()) {
-    entry.moment += " during " + sync->what;
-  } else if (record.load && at >= record.load->ended) {
+  if (call != record.interrupted_calls.end()) {
+    entry.moment += " " + call->what;
+  } else if (record.load && at >= record.load->ended && !record.load->was_crashed) {
     entry.moment += " when the load had ended";
   } else if (has_next && is_one_of<Kill>(fault) && !std::get<Kill>(fault).is_stop &&
              is_own(*next) && next->at == at) {

@@ -60,7 +60,10 @@ void replace_kills_beside_disk_errors(Scenario& scenario) {
   };
   if (std::ranges::none_of(scenario.faults, is_error)) return;
   for (TimedFault& timed : scenario.faults) {
-    if (auto* const kill = std::get_if<Kill>(&timed.fault)) kill->cuts_power = true;
+    if (auto* const kill = std::get_if<Kill>(&timed.fault)) {
+      kill->cuts_power = true;
+      kill->is_stop = false;
+    }
   }
 }
 

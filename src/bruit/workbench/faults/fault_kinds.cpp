@@ -16,6 +16,7 @@ namespace {
 using Kind = FaultKind;
 using Hosts = FaultHosts;
 using Group = FaultGroup;
+using Shape = FaultShape;
 using Default = HuntedFaults::Default;
 
 template <typename Start, typename End>
@@ -37,7 +38,8 @@ DrawnFault draw_damaging_cut(const FaultDraw& draw) {
   return {draw_power_cut(Form, node, draw.random), Restart{node}};
 }
 
-// A slow disk adds 1 ms to 2 s to each sync.
+// A slow disk adds 1 ms to 2 s to each sync. Half of the full disks have 1 to 32 free blocks, so
+// that a write to a new file can be cut short.
 template <Kind State>
 DrawnFault draw_disk_state(const FaultDraw& draw) {
   constexpr std::uint64_t doublings_max = 11;
@@ -45,6 +47,10 @@ DrawnFault draw_disk_state(const FaultDraw& draw) {
                {.full = State == Kind::disk_full, .failing = State == Kind::disk_error}};
   if (State == Kind::disk_slow) {
     disk.state.slower_by = std::chrono::milliseconds(1U << draw.random.below(doublings_max + 1));
+  }
+  if (State == Kind::disk_full && draw.random.chance(0.5)) {
+    constexpr std::uint64_t block_doublings_max = 5;
+    disk.state.free_blocks = 1U << draw.random.below(block_doublings_max + 1);
   }
   return {disk, SetDisk{disk.node, {}}, /*needs_power_cut=*/State != Kind::disk_slow};
 }
@@ -79,7 +85,8 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .hunted = {.key = "hold",
                 .by_default = Default::on,
                 .effect = MessageEffect::held,
-                .occurs_in_phases = true}},
+                .occurs_in_phases = true,
+                .shape = Shape::link}},
     {.kind = Kind::partition,
      .name = "partition",
      .synonym = "cut",
@@ -95,7 +102,8 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .name = "cut",
                 .by_default = Default::on,
                 .effect = MessageEffect::cut,
-                .occurs_in_phases = true}},
+                .occurs_in_phases = true,
+                .shape = Shape::link}},
     {.kind = Kind::pause,
      .name = "pause",
      .synonym = "freeze",
@@ -107,7 +115,10 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .set = FaultSet::chaos,
                 .recurs = true,
                 .stream = 12},
-     .hunted = {.key = "freeze", .by_default = Default::on, .occurs_in_phases = true},
+     .hunted = {.key = "freeze",
+                .by_default = Default::on,
+                .occurs_in_phases = true,
+                .shape = Shape::pause},
      .draw = draw_on_node<Pause, Resume>},
     // Most programs keep nothing on a disk, and would fail by any kill.
     {.kind = Kind::kill,
@@ -121,7 +132,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .set = FaultSet::chaos,
                 .recurs = true,
                 .stream = 13},
-     .hunted = {.key = "kill", .occurs_in_phases = true},
+     .hunted = {.key = "kill", .occurs_in_phases = true, .shape = Shape::crash},
      .draw = draw_on_node<Kill, Restart>},
     {.kind = Kind::slow_host,
      .name = "slow-host",
@@ -169,7 +180,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .field = &FaultOptions::clock_step,
                 .set = FaultSet::all,
                 .recurs = true},
-     .hunted = {.key = "clock-step", .occurs_in_phases = true}},
+     .hunted = {.key = "clock-step", .occurs_in_phases = true, .shape = Shape::clock_step}},
     {.kind = Kind::power_cut,
      .name = "power-cut",
      .synonym = "powercut",
@@ -181,7 +192,10 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .field = &TestOptions::nemesis_power_cut,
                 .nemesis = &TestOptions::nemesis_power_cut,
                 .recurs = true},
-     .hunted = {.key = "power-cut", .by_default = Default::with_server, .occurs_in_phases = true}},
+     .hunted = {.key = "power-cut",
+                .by_default = Default::with_server,
+                .occurs_in_phases = true,
+                .shape = Shape::crash}},
     {.kind = Kind::preempt,
      .name = "preempt",
      .synonym = "preemption",
@@ -205,7 +219,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
                 .phrase = "torn writes",
                 .recurs = true,
                 .stream = 72},
-     .hunted = {.key = "torn-write", .occurs_in_phases = true},
+     .hunted = {.key = "torn-write", .occurs_in_phases = true, .shape = Shape::crash},
      .draw = draw_damaging_cut<Kind::torn_write>},
     {.kind = Kind::lost_name,
      .name = "lost-name",
@@ -214,7 +228,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .schedule_version = 6,
      .random =
          {.help = "lose unsynced renames", .phrase = "lost names", .recurs = true, .stream = 73},
-     .hunted = {.key = "lost-name", .occurs_in_phases = true},
+     .hunted = {.key = "lost-name", .occurs_in_phases = true, .shape = Shape::crash},
      .draw = draw_damaging_cut<Kind::lost_name>},
     {.kind = Kind::disk_full,
      .name = "disk-full",
@@ -223,7 +237,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .schedule_version = 6,
      .random =
          {.help = "fill a program's disk", .phrase = "full disks", .recurs = true, .stream = 74},
-     .hunted = {.key = "disk-full", .occurs_in_phases = true},
+     .hunted = {.key = "disk-full", .occurs_in_phases = true, .shape = Shape::disk},
      .draw = draw_disk_state<Kind::disk_full>},
     {.kind = Kind::disk_error,
      .name = "disk-error",
@@ -231,7 +245,7 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .group = Group::node,
      .schedule_version = 6,
      .random = {.help = "fail syncs", .phrase = "failing disks", .recurs = true, .stream = 75},
-     .hunted = {.key = "disk-error", .occurs_in_phases = true},
+     .hunted = {.key = "disk-error", .occurs_in_phases = true, .shape = Shape::disk},
      .draw = draw_disk_state<Kind::disk_error>},
     // Its lines are as old as those of `disk`.
     {.kind = Kind::disk_slow,
@@ -239,14 +253,14 @@ constexpr std::array<FaultRow, fault_kind_count> fault_table{{
      .hosts = Hosts::sandbox,
      .group = Group::node,
      .random = {.help = "delay syncs", .phrase = "slow disks", .recurs = true, .stream = 76},
-     .hunted = {.key = "disk-slow", .occurs_in_phases = true},
+     .hunted = {.key = "disk-slow", .occurs_in_phases = true, .shape = Shape::disk},
      .draw = draw_disk_state<Kind::disk_slow>},
     {.kind = Kind::stop,
      .name = "stop",
-     .hosts = Hosts::applications,
+     .hosts = Hosts::sandbox,
      .group = Group::node,
      .schedule_version = 7,
-     .hunted = {.key = "stop"}},
+     .hunted = {.key = "stop", .occurs_in_phases = true, .shape = Shape::stop}},
     {.kind = Kind::one_way,
      .name = "oneway",
      .synonym = "one-way",
@@ -587,10 +601,8 @@ std::vector<FaultKind> kinds_in_set(std::string_view name) {
   });
 }
 
-std::vector<FaultKind> hunted_kinds(bool in_application) {
-  return kinds_with([in_application](const FaultRow& row) {
-    return !row.hunted.key.empty() && (in_application || row.hosts != Hosts::applications);
-  });
+std::vector<FaultKind> hunted_kinds() {
+  return kinds_with([](const FaultRow& row) { return !row.hunted.key.empty(); });
 }
 
 std::string hunted_name(FaultKind kind) {

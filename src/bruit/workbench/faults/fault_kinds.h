@@ -21,15 +21,14 @@ namespace bruit::workbench {
 // The nodes that can have a kind of fault.
 enum class FaultHosts : std::uint8_t {
   all,
-  without_sockets,        // all whose messages pass the workbench's network
-  clocks,                 // programs in virtual time, and every strategy
-  wall_clocks,            // programs in virtual time, and the members of an open cluster
-  sandbox,                // programs in virtual time
-  directories,            // programs, and strategies with journals
-  journals,               // strategies with journals
-  members,                // the members of an open cluster
-  members_with_journals,  // the same, with journals
-  applications            // the services of an application
+  without_sockets,       // all whose messages pass the workbench's network
+  clocks,                // programs in virtual time, and every strategy
+  wall_clocks,           // programs in virtual time, and the members of an open cluster
+  sandbox,               // programs in virtual time
+  directories,           // programs, and strategies with journals
+  journals,              // strategies with journals
+  members,               // the members of an open cluster
+  members_with_journals  // the same, with journals
 };
 
 // A report shades the faults of a group in one colour.
@@ -41,6 +40,9 @@ enum class FaultSet : std::uint8_t { chaos, all, none };
 
 // What a fault of links does to a message that it meets.
 enum class MessageEffect : std::uint8_t { none, lost, duplicated, held, cut, delayed };
+
+// How a search aims a kind (hunt/aims/strike.h). One of the shape `whole` lasts for the whole load.
+enum class FaultShape : std::uint8_t { whole, crash, stop, disk, pause, link, clock_step };
 
 // What a row needs to draw one fault.
 struct FaultDraw {
@@ -85,7 +87,8 @@ struct HuntedFaults {
   Default by_default = Default::off;
   MessageEffect effect = MessageEffect::none;  // such a fault counts only if it met a message
   bool occurs_in_phases = false;               // of a long test; the others last for the whole test
-  std::optional<FaultKind> as{};               // without `key`: the kind that the name selects
+  FaultShape shape = FaultShape::whole;
+  std::optional<FaultKind> as{};  // without `key`: the kind that the name selects
 };
 
 struct FaultRow {
@@ -146,7 +149,8 @@ std::vector<FaultKind> kinds_in_set(std::string_view name);
 // --- Searches ---
 
 // The kinds that a search generates.
-std::vector<FaultKind> hunted_kinds(bool in_application = false);
+std::vector<FaultKind> hunted_kinds();
+inline FaultShape shape_of(FaultKind kind) { return row_of(kind).hunted.shape; }
 // The name in the text of a search, such as "cut".
 std::string hunted_name(FaultKind kind);
 

@@ -51,11 +51,16 @@ class FaultReader {
   }
 
   Fault power_cut(Words words) {
-    constexpr std::string_view form = "power-cut NODE [undo NUMBER] [tear SEED] [keep PATH]...";
-    expect(words.size() % 2 == 1, form);
+    constexpr std::string_view form =
+        "power-cut NODE [before change NUMBER] [undo NUMBER] [tear SEED] [keep PATH]...";
+    expect(!words.empty(), form);
     Kill cut{.node = node(words[0]), .cuts_power = true};
     for (words = words.subspan(1); !words.empty(); words = words.subspan(2)) {
-      if (words[0] == "undo" && cut.loss.undo == 0) {
+      expect(words.size() >= 2, form);
+      if (names_change(words) && cut.before_change == 0) {
+        cut.before_change = change_number(words[2]);
+        words = words.subspan(1);
+      } else if (words[0] == "undo" && cut.loss.undo == 0) {
         cut.loss.undo = undone_changes(words[1]);
       } else if (words[0] == "tear" && !cut.loss.tear) {
         if (number(words[1], cut.loss.tear.emplace())) continue;
@@ -219,8 +224,12 @@ class FaultReader {
   }
 
   Fault kill(Words words) {
+    if (words.size() == 4 && names_change(words.subspan(1))) {
+      return Kill{.node = node(words[0]), .before_change = change_number(words[3])};
+    }
     const bool keeps = words.size() == 3 && words[1] == "keeping";
-    expect(words.size() == 1 || keeps, "kill NODE` or `kill NODE keeping NUMBER");
+    expect(words.size() == 1 || keeps,
+           "kill NODE`, `kill NODE before change NUMBER` or `kill NODE keeping NUMBER");
     Kill fault{.node = node(words[0])};
     if (!keeps) return fault;
     if (words[2] == "all") {
@@ -248,9 +257,16 @@ class FaultReader {
     const bool slow = words.size() == 3 && words[1] == "slow";
     const bool other =
         words.size() == 2 && (words[1] == "full" || words[1] == "failing" || words[1] == "usual");
-    expect(slow || other,
-           "disk NODE full`, `disk NODE failing`, `disk NODE slow DURATION` or `disk NODE usual");
+    const bool has_room = words.size() == 5 && words[1] == "full" && words[2] == "after" &&
+                          (words[4] == "blocks" || words[4] == "block");
+    expect(slow || other || has_room,
+           "disk NODE full`, `disk NODE full after NUMBER blocks`, `disk NODE failing`, `disk NODE "
+           "slow DURATION` or `disk NODE usual");
     SetDisk fault{.node = node(words[0]), .state = {}};
+    if (has_room && !number(words[3], fault.state.free_blocks)) {
+      fail(
+          fmt::format("\"{}\" is not a valid number of blocks; expected a whole number", words[3]));
+    }
     if (slow) fault.state.slower_by = latency_duration(words[2]);
     fault.state.full = words[1] == "full";
     fault.state.failing = words[1] == "failing";
@@ -289,6 +305,17 @@ class FaultReader {
   std::uint32_t only_node(Words words) const {
     if (words.size() != 1) fail(fmt::format("expected `{} NODE`", keyword_));
     return node(words[0]);
+  }
+
+  static bool names_change(Words words) {
+    return words.size() >= 3 && words[0] == "before" && words[1] == "change";
+  }
+
+  static std::uint32_t change_number(std::string_view text) {
+    std::uint32_t position = 0;
+    if (number(text, position) && position > 0) return position;
+    fail(fmt::format(
+        "\"{}\" is not a valid number of a change; expected a whole number of at least 1", text));
   }
 
   static std::uint32_t undone_changes(std::string_view text) {
@@ -501,8 +528,10 @@ class Printer {
   }
   std::string operator()(const Kill& kill) const {
     if (kill.is_stop) return "stop " + names_[kill.node];
-    if (kill.cuts_power) return "power-cut " + names_[kill.node] + text(kill.loss);
-    std::string text = "kill " + names_[kill.node];
+    std::string target = names_[kill.node];
+    if (kill.before_change > 0) target += fmt::format(" before change {}", kill.before_change);
+    if (kill.cuts_power) return "power-cut " + target + text(kill.loss);
+    std::string text = "kill " + target;
     if (kill.unsynced_kept == 0) return text;
     if (kill.unsynced_kept == Kill::all) return text + " keeping all";
     return fmt::format("{} keeping {}", text, kill.unsynced_kept);
@@ -513,6 +542,9 @@ class Printer {
   std::string operator()(const SyncDisks&) const { return "sync"; }
   std::string operator()(const SetDisk& disk) const {
     const std::string text = "disk " + names_[disk.node];
+    if (const std::uint32_t blocks = disk.state.free_blocks; blocks > 0) {
+      return fmt::format("{} full after {} block{}", text, blocks, blocks == 1 ? "" : "s");
+    }
     if (disk.state.full) return text + " full";
     if (disk.state.failing) return text + " failing";
     if (disk.state.slower_by == Duration::zero()) return text + " usual";

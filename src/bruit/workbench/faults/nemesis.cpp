@@ -98,7 +98,17 @@ void Nemesis::cut_power_of_exited(Time now) {
   }
 }
 
+void Nemesis::on_halt(std::uint32_t node, Time now) {
+  halted_.push_back(node);
+  queue_.push(now, EventKind::nemesis);
+}
+
+void Nemesis::apply_waiting_crash(std::uint32_t node, Time now) {
+  if (auto crash = waiting_crashes_.extract(node)) apply(crash.mapped(), now);
+}
+
 void Nemesis::on_due(Time now) {
+  for (const std::uint32_t node : std::exchange(halted_, {})) apply_waiting_crash(node, now);
   stop_departed(now);
   cut_power_of_exited(now);
   if (!running_) return;
@@ -133,7 +143,12 @@ void Nemesis::apply_due(Time now) {
   for (; is_next_due(now); ++next_) {
     const auto& [at, fault] = faults[next_];
     const auto strikes = as_message_fault(fault);
-    if (!strikes) {
+    if (is_one_of<Kill, Restart>(fault)) apply_waiting_crash(node_of(fault).value(), now);
+    if (const auto* kill = std::get_if<Kill>(&fault); kill != nullptr && kill->before_change > 0) {
+      BRUIT_CHECK(target_ != nullptr);
+      waiting_crashes_.emplace(kill->node, *kill);
+      target_->halt_before_change(kill->node, kill->before_change);
+    } else if (!strikes) {
       apply(fault, now);
     } else if (at > Duration::zero()) {
       network_.strike(*strikes);
@@ -213,6 +228,7 @@ void Nemesis::finish(Time now) {
       options_.scenario == nullptr ? options_.partition : state_.partition().has_value();
   if (has_partitions) apply(StopPartition{}, now);
   for (std::uint32_t index = 0; index < state_.nodes().size(); ++index) {
+    apply_waiting_crash(index, now);
     const FaultState::Node& node = state_.nodes()[index];
     if (!node.disk.is_usual()) apply(SetDisk{index, {}}, now);
     if (node.leaving || node.has_left) apply(Join{index}, now);

@@ -6,6 +6,7 @@
 // that says what was done.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +27,8 @@ class NemesisTarget {
   virtual ~NemesisTarget() = default;
   // The effect of a fault that FaultState has accepted, apart from that on the network's links.
   virtual void carry_out(const Fault& fault, Time now) = 0;
+  // The node must not get past that call (Kill::before_change), and Nemesis::on_halt() follows.
+  virtual void halt_before_change(std::uint32_t node, std::uint32_t change) = 0;
   // The node is down already, but its disk may have unsynced writes.
   virtual void cut_power(const Kill& cut, Time now) = 0;
   virtual void on_fault(const Fault& fault, Time now) = 0;
@@ -55,6 +58,9 @@ class Nemesis {
   // A program has exited after an error of its disk, which is correct. Its node gets a power cut in
   // an event of its own, at the same time, and restarts once its disk is usual.
   void on_exit_after_disk_error(std::uint32_t node, Time now);
+  // A program has come to the call for which its crash was waiting. That crash happens in an event
+  // of its own, at the same time.
+  void on_halt(std::uint32_t node, Time now);
   // If the next faults of the scenario only end others, they happen in an event of their own, at
   // the same time. Returns whether there are such faults.
   bool end_outage(Time now);
@@ -74,6 +80,7 @@ class Nemesis {
   void end_stalls(Time now);
   void stop_departed(Time now);
   void cut_power_of_exited(Time now);
+  void apply_waiting_crash(std::uint32_t node, Time now);
   void carry_out(const Fault& fault, Time now);
   void record(Time now, std::string f, OpValue value);
 
@@ -87,6 +94,8 @@ class Nemesis {
   std::size_t next_ = 0;  // of the scenario's faults
   std::size_t early_ = 0;  // The faults before this one are due, whatever their times.
   std::vector<Left> departed_;
+  std::map<std::uint32_t, Kill> waiting_crashes_;  // by node; each has Kill::before_change
+  std::vector<std::uint32_t> halted_;              // nodes whose waiting crash is due
   std::vector<std::uint32_t> exited_;         // nodes that have yet to get their power cut
   std::vector<std::uint32_t> awaiting_disk_;  // those that have had it, and are still down
   Time run_began_{};

@@ -102,9 +102,16 @@ bool has_power_cut(const Scenario& scenario) {
   return std::ranges::any_of(scenario.faults, is_power_cut, &TimedFault::fault);
 }
 
+bool counts_calls(const Fault& fault) {
+  const auto* const kill = std::get_if<Kill>(&fault);
+  const auto* const disk = std::get_if<SetDisk>(&fault);
+  return (kill != nullptr && kill->before_change > 0) ||
+         (disk != nullptr && disk->state.free_blocks > 0);
+}
+
 bool needs_sandbox(const Scenario& scenario) {
   return std::ranges::any_of(scenario.faults, [](const TimedFault& timed) {
-    return row_of(timed.fault).hosts == FaultHosts::sandbox;
+    return row_of(timed.fault).hosts == FaultHosts::sandbox || counts_calls(timed.fault);
   });
 }
 

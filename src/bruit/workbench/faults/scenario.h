@@ -122,9 +122,12 @@ struct Kill {
   // A program also loses its unsynced writes, and its connections end without a packet.
   bool cuts_power = false;
   PowerLoss loss{};  // plain unless it cuts the power
-  // The service of an application first gets SIGTERM and `stop_grace_period` to end by itself. A
+  // A program first gets SIGTERM and `stop_grace_period` to end by itself. A
   // Restart within that time takes effect when it has ended. This excludes `cuts_power`.
   bool is_stop = false;
+  // If set, the program runs on until it is about to make this one of its next calls that change a
+  // file, counted from 1. The crash comes at the node's next Restart at the latest.
+  std::uint32_t before_change = 0;
   friend bool operator==(const Kill&, const Kill&) = default;
 };
 // It begins anew, in another incarnation, with its journal or with nothing. Nothing happens if it
@@ -295,6 +298,8 @@ bool undoes_step(const Fault& second, const Fault& first);
 
 bool is_power_cut(const Fault& fault);
 bool has_power_cut(const Scenario& scenario);
+// Whether the fault waits for a number of changes or blocks, which only a sandbox can count.
+bool counts_calls(const Fault& fault);
 // Whether it has a fault that only programs in virtual time can have.
 bool needs_sandbox(const Scenario& scenario);
 

@@ -133,9 +133,7 @@ class ScenarioParser {
   }
 
   void add_fault(Duration at, Words words) {
-    Fault fault = in_line([&] { return read_fault(words, context_); });
-    if (row_of(fault).hosts == FaultHosts::applications) expect_application(words[0]);
-    scenario_.faults.push_back({at, std::move(fault)});
+    scenario_.faults.push_back({at, in_line([&] { return read_fault(words, context_); })});
   }
 
   void expect_application(std::string_view word) const {

@@ -19,7 +19,7 @@ int version_of(const Scenario& scenario) {
   const bool is_for_programs = needs_sandbox(scenario);
   for (const TimedFault& timed : scenario.faults) {
     version = std::max(version, row_of(timed.fault).schedule_version);
-    if (timed.precedes_load())
+    if (timed.precedes_load() || counts_calls(timed.fault))
       version = std::max(version, row_of(FaultKind::stop).schedule_version);
     // Older versions have no `keep`, and have `disk` only for strategies.
     const auto* const kill = std::get_if<Kill>(&timed.fault);

@@ -47,9 +47,11 @@
 //     26s     capacity 200/s           # version 6 adds these; until `capacity usual`
 //     27s     disk n2 failing          # of a program, as are `full` and `slow` from now on
 //     28s     power-cut n2 undo 2 tear 17 keep data/log  # any of these; see PowerLoss
-//     29s     stop db                  # version 7 adds these for applications; until `restart db`
-//     setup 2s kill db                 # before the load, and above all lines without `setup`
-//     0s      client 3 broadcast       # if there is any operation, there is no random load
+//     29s     stop n2                  # version 7 adds these; until `restart n2`
+//     30s     kill n2 before change 3  # or a power cut; see Kill
+//     31s     disk n2 full after 2 blocks
+//     setup 2s kill db                 # before the load of an application, and above all other
+//     lines 0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     2s      client n1 read           # version 4: any client of n1 that is idle
 //     0s      client none              # alone: neither operations nor a random load

@@ -2,15 +2,16 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/hunt/aimed_cases.h"
-#include "bruit/workbench/hunt/applications/application_rounds.h"
-#include "bruit/workbench/hunt/applications/application_strikes.h"
+#include "bruit/workbench/hunt/aims/aimed_tests.h"
 #include "bruit/workbench/hunt/other_seeds.h"
+#include "bruit/workbench/hunt/subjects/application_subject.h"
+#include "bruit/workbench/hunt/subjects/cluster_subject.h"
 
 namespace bruit::workbench {
 namespace {
@@ -34,6 +35,8 @@ class Replay {
     plan_.time_scale = {.start = {},
                         .unit = finding.time_scale,
                         .do_all_nodes_read = finding.original.do_all_nodes_read};
+    if (!plan_.application) plan_ = plan_like(plan_, finding.original);
+    subject_ = make_subject(plan_);
   }
 
   ReplayedTests run() && {
@@ -43,13 +46,13 @@ class Replay {
     if (plan_.application && !result_.has_passed_pilot) {
       HuntCase without_faults = finding_.test;
       without_faults.scenario = {};
-      without_faults.aim = HuntCase::Aim::pilot;
+      without_faults.stage = SearchStage::pilot;
       run_step(ReplayStep::pilot, {without_faults}, result_.pilots);
     }
     const std::uint32_t times = own_test_count(finding_, trials_.limits());
     run_step(ReplayStep::own_test, std::vector(times, finding_.test), result_.own_test);
     result_.trace = last_.trace_hash;
-    if (finding_.original.target.empty()) {
+    if (finding_.original.aims.empty()) {
       run_step(ReplayStep::other_seeds, with_other_seeds(finding_.test, other_seed_count),
                result_.other_seeds);
       run_step(ReplayStep::original,
@@ -92,26 +95,24 @@ class Replay {
   // Returns whether the replay can go on after this test without faults.
   bool note_pilot() {
     if (result_.files.empty()) result_.files = last_.files.project;
-    if (!result_.has_passed_pilot && is_fragile(last_)) result_.fragile = last_;
+    if (!result_.has_passed_pilot && subject_->is_fragile(last_)) result_.fragile = last_;
     pilot_rates_ = last_.rates;
     result_.has_passed_pilot = !result_.fragile;
     return result_.has_passed_pilot;
   }
 
   void strike_target() {
-    const HuntCase& aimed = finding_.original;
+    const std::vector<Aim>& aims = finding_.original.aims;
     std::uint32_t idle_pilots = 0;
     for (std::uint64_t number = 0;
          !is_over() && result_.original.runs < aimed_strikes && idle_pilots < idle_pilots_max;
          ++number) {
-      // The search of step 4 begins with the pilot of number 0.
-      const HuntCase pilot = plan_.application ? draw_application_pilot(plan_, number + 1)
-                                               : draw_pilot_like(plan_, aimed, number);
+      const HuntCase pilot = subject_->draw_pilot_for(aims.front(), number);
       run_step(plan_.application ? ReplayStep::pilot : ReplayStep::aimed, {pilot}, result_.pilots);
       if (is_over()) return;
+      Random random(plan_.seed, first_aimed_stream + pilot.seed);
       std::vector<HuntCase> strikes =
-          plan_.application ? ApplicationStrikes(plan_, pilot, last_).like(aimed.target)
-                            : aim_like(plan_, aimed, pilot, last_);
+          aim_like(*subject_, subject_->survey(pilot, last_), aims, random);
       if (strikes.empty()) ++idle_pilots;
       strikes.resize(std::min<std::size_t>(strikes.size(), aimed_strikes - result_.original.runs));
       run_step(ReplayStep::aimed, std::move(strikes), result_.original);
@@ -120,6 +121,7 @@ class Replay {
 
   const SavedFinding& finding_;
   HuntPlan plan_;
+  std::unique_ptr<SearchSubject> subject_;
   Trials& trials_;
   ReplayedTests result_;
   TestOutcome last_;
@@ -129,13 +131,13 @@ class Replay {
 }  // namespace
 
 std::uint32_t original_seed_count(const SavedFinding& finding) {
-  if (!finding.original.target.empty()) return aimed_strikes;
+  if (!finding.original.aims.empty()) return aimed_strikes;
   const std::uint32_t fails = finding.original_fails;
   return fails == 0 ? other_seed_count : (expected_failures * other_seed_count + fails - 1) / fails;
 }
 
 std::uint64_t replayed_test_count(const SavedFinding& finding, const HuntLimits& limits) {
-  const std::uint32_t other_seeds = finding.original.target.empty() ? other_seed_count : 0;
+  const std::uint32_t other_seeds = finding.original.aims.empty() ? other_seed_count : 0;
   return own_test_count(finding, limits) + other_seeds + original_seed_count(finding);
 }
 
@@ -144,7 +146,7 @@ ReplayedTests replay_tests(const SavedFinding& finding, const HuntPlan& plan, Tr
 }
 
 std::uint64_t search_tests_needed(const SavedFinding& finding, const ReplayedTests& tests) {
-  const bool could_fail = finding.original_fails > 0 || !finding.original.target.empty();
+  const bool could_fail = finding.original_fails > 0 || !finding.original.aims.empty();
   const bool was_tested = 2 * tests.original.verdicts >= original_seed_count(finding);
   return could_fail && was_tested ? 0 : search_length_factor * finding.found_after;
 }

@@ -18,6 +18,7 @@
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/faults/schedule_words.h"
+#include "bruit/workbench/findings/aim_words.h"
 #include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/hunt/other_seeds.h"
 #include "bruit/workbench/options/application.h"
@@ -96,7 +97,10 @@ class FindingParser {
       fail(last_line_, "the lines of the original test, which begin with \"#>\", are missing");
     finding.original = read_test("original", original_, finding.time_scale);
     finding.original_fails = read("original-fails", parse_rate);
-    if (fields_.contains("aim")) finding.original.target = printable(fields_.at("aim").value);
+    if (fields_.contains("aim")) {
+      finding.original.aims =
+          parse_aims(printable(fields_.at("aim").value), finding.original.scenario);
+    }
     if (finding.original.workload != finding.test.workload) {
       fail(fields_.at("original").line, "the two tests have different workloads");
     }
@@ -260,7 +264,7 @@ class FindingParser {
 
   static std::vector<std::string> parse_hosts(const std::string& value) {
     std::vector<std::string> names = split_flags(value);
-    if (names.size() < 2 || names.front() != step_host_name ||
+    if (names.empty() || names.front() != step_host_name ||
         std::set(names.begin(), names.end()).size() < names.size()) {
       throw std::invalid_argument(
           fmt::format("expected {} and the hosts of the services, each once", step_host_name));
@@ -382,7 +386,7 @@ std::string to_text(const SavedFinding& finding) {
   add("time-scale", core::format_duration(finding.time_scale));
   add("original", fmt::to_string(fmt::join(recorded_flags_of(finding.original), " ")));
   add("original-fails", fmt::format("{}/{}", finding.original_fails, other_seed_count));
-  if (!finding.original.target.empty()) add("aim", printable(finding.original.target));
+  if (!finding.original.aims.empty()) add("aim", printable(to_text(finding.original.aims)));
   text += schedule_of(finding.test);
   for (const auto& [name, hash] : finding.files) {
     add("file", fmt::format("{} {}", hash, schedule_word_of_path(name)));

@@ -37,7 +37,7 @@ struct SavedFinding {
   std::uint64_t found_after = 1;
   Duration time_scale = time_scale_min;
 
-  HuntCase original{};               // its `target` is the aim of the finding
+  HuntCase original{};               // its `aims` are those of the finding
   std::uint32_t original_fails = 0;  // of `other_seed_count`
 
   std::size_t search_line = 0;  // in the file that it was read from, for an error in a value

@@ -9,8 +9,6 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_state.h"
-#include "bruit/workbench/hunt/applications/strike.h"
-#include "bruit/workbench/hunt/pilots.h"
 
 namespace bruit::workbench {
 namespace {
@@ -53,16 +51,15 @@ std::optional<std::uint64_t> messages_met(FaultKind kind, const LinkEffects& eff
 // What a kind of fault has done in one test. The greatest value of its faults counts.
 enum class FaultUse : std::uint8_t { absent, idle, effective };
 
-// The kind that the test of an application injects is that of its target. Its other
-// faults, such as the step that ends a clock's offset, only serve that one.
+// An aimed test injects the kinds of its aims. Its other faults, such as the step that ends a
+// clock's offset, only serve those.
 bool serves_other_kind(const HuntCase& test, FaultKind kind) {
-  if (test.aim != HuntCase::Aim::application) return false;
-  const std::optional<StrikeAim> aim = parse_strike_aim(test.target);
-  const std::optional<FaultKind> own = aim ? std::optional(aim->kind) : std::nullopt;
-  const auto is_form_of_cut = [](std::optional<FaultKind> each) {
+  const auto is_form_of_cut = [](FaultKind each) {
     return each == FaultKind::torn_write || each == FaultKind::lost_name;
   };
-  return kind != own && !(is_form_of_cut(kind) && is_form_of_cut(own));
+  return !test.aims.empty() && std::ranges::none_of(test.aims, [&](const Aim& aim) {
+    return aim.kind == kind || (is_form_of_cut(aim.kind) && is_form_of_cut(kind));
+  });
 }
 
 std::array<FaultUse, fault_kind_count> uses_in(const HuntCase& test, const TestOutcome& outcome) {
@@ -85,14 +82,22 @@ std::array<FaultUse, fault_kind_count> uses_in(const HuntCase& test, const TestO
   return uses;
 }
 
-void count_aim(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress) {
-  using Aim = HuntCase::Aim;
-  if (test.aim == Aim::crash) ++progress.aimed_crashes;
-  if (test.aim == Aim::sync) ++progress.aimed_at_syncs;
-  const bool sends_changes = test.aim == Aim::pilot && !test.is_of_application();
-  if (sends_changes && shape_of(test).changes > young_changes) ++progress.aged_pilots;
-  if (test.aim == Aim::crossing) ++progress.crossing_tests;
+void count_stage(const HuntCase& test, const TestOutcome& outcome, HuntProgress& progress) {
+  StageProgress& stage = progress.stages.at(static_cast<std::size_t>(test.stage));
+  if (!outcome.was_merely_stopped) ++stage.tests;
+  if (outcome.has_violation()) ++stage.failures;
+  if (test.stage == SearchStage::aimed && test.scenario.operations) {
+    ++(test.aims.front().site.place == StrikePlace::reply ? progress.aimed_crashes
+                                                          : progress.aimed_at_syncs);
+  }
+  if (test.stage == SearchStage::aged_pilot) ++progress.aged_pilots;
+  if (test.stage == SearchStage::crossing) ++progress.crossing_tests;
   progress.has_synced = progress.has_synced || outcome.has_synced;
+}
+
+// Such a round has tried all that its pilot offers, however few tests that took.
+bool has_finished_round(const HuntPlan& plan, const HuntProgress& progress) {
+  return !plan.has_random_tests() && !plan.faults.empty() && progress.rounds.finished > 0;
 }
 
 }  // namespace
@@ -107,7 +112,7 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   if (test.time == HuntTime::real_threads) ++progress.with_real_threads;
   if (test.time_scale && has_verdict) ++progress.long_tests;
   if (test.expected_recovery && has_verdict) ++progress.checked_recovery;
-  count_aim(test, outcome, progress);
+  count_stage(test, outcome, progress);
   workbench::add(progress.fates, outcome.fates);
   progress.remarks.add_test(outcome.remarks, outcome.assertions);
   for (const std::string& kind : outcome.ignored) ++progress.ignored[kind];
@@ -154,19 +159,18 @@ void SearchCoverage::add_faults(const HuntCase& test, const TestOutcome& outcome
 
 std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
                                               const HuntProgress& progress) const {
-  std::vector<std::string> gaps{progress.application.blind_check,
-                                progress.application.leaked_state};
+  std::vector<std::string> gaps{progress.rounds.blind_check, progress.rounds.leaked_state};
   std::erase(gaps, std::string());
   if (progress.runaways > 0) {
     gaps.push_back(fmt::format("{} ran away.", count_of(progress.runaways, "test")));
   }
   if (progress.runs <= 2 * progress.undecided) return gaps;  // which says enough
-  if (verdicts_ < verdicts_min) {
+  if (verdicts_ < verdicts_min && !has_finished_round(plan, progress)) {
     gaps.push_back(fmt::format("Only {} had a verdict. {}.", count_of(verdicts_, "test"),
                                progress.how_to_search_longer()));
   } else {
     add_fault_gaps(plan, progress, gaps);
-    if (progress.application.awaits_blind_test) {
+    if (progress.rounds.awaits_blind_test) {
       gaps.push_back(fmt::format("The test of the check without services did not finish. {}.",
                                  progress.how_to_search_longer()));
     }
@@ -178,14 +182,27 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
 // only to services meet few.
 void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& progress,
                                     std::vector<std::string>& gaps) const {
+  const std::uint64_t tests_min = has_finished_round(plan, progress) ? 1 : tests_per_fault_min;
+  const auto is_tried = [&](FaultKind kind) {
+    return with_fault_[static_cast<std::size_t>(kind)] >= tests_min;
+  };
   if (!plan.are_faults_requested) {
-    if (plan.faults.empty() || with_any_fault_ >= tests_per_fault_min) return;
+    const auto disk_kind = std::ranges::find_if(plan.faults, is_disk_kind);
+    if (disk_kind != plan.faults.end() && std::ranges::none_of(disk_kinds, is_tried)) {
+      return gaps.push_back(describe_gap(*disk_kind, plan, progress));
+    }
+    if (plan.faults.empty() || with_any_fault_ >= tests_min) return;
     gaps.push_back(fmt::format("Only {} with a verdict had a fault. {}.",
                                count_of(with_any_fault_, "test"), progress.how_to_search_longer()));
     return;
   }
-  for (const FaultKind kind : hunted_kinds(/*in_application=*/true)) {
-    if (plan.allows(kind) && with_fault_[static_cast<std::size_t>(kind)] < tests_per_fault_min) {
+  for (const FaultKind kind : hunted_kinds()) {
+    // A command that never syncs, for example, offers no moment to a disk that fails its syncs.
+    const bool has_no_moment = has_finished_round(plan, progress) && is_disk_kind(kind) &&
+                               progress.with_fault[static_cast<std::size_t>(kind)] == 0 &&
+                               std::ranges::any_of(disk_kinds, is_tried) &&
+                               progress.with_idle_fault[static_cast<std::size_t>(kind)] == 0;
+    if (plan.allows(kind) && !is_tried(kind) && !has_no_moment) {
       gaps.push_back(describe_gap(kind, plan, progress));
     }
   }
@@ -198,7 +215,7 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
   std::string_view remedy = progress.how_to_search_longer();
   if (progress.with_idle_fault[index] > 0 && is_disk_kind(kind)) {
     if (count == 0) {
-      remedy = plan.application ? "It strikes only the files that a service keeps in $BRUIT_DIR"
+      remedy = plan.application ? "It strikes only the files in $BRUIT_DIR"
                                 : "It strikes only the files in a node's own directory";
     }
     return fmt::format("The fault {} met a file in {} with a verdict. {}.", hunted_name(kind),

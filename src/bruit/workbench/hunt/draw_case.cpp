@@ -180,6 +180,7 @@ class LongDrawing {
   void choose_cluster() {
     test_ = blank_case(plan_, plan_.long_test_nodes(pick_from(random_, long_test_sizes)));
     test_.seed = random_.below(drawn_seeds);
+    test_.stage = SearchStage::long_random;
     test_.time_scale = unit_;
     test_.warm_up = share_of(unit_, 1.5);
     test_.request_timeout = client_patience(plan_);

@@ -7,8 +7,8 @@
 
 #include "bruit/core/check.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/has_fault.h"
-#include "bruit/workbench/hunt/pilots.h"
 
 namespace bruit::workbench {
 namespace {
@@ -53,6 +53,28 @@ std::vector<FaultKind> applicable_faults(const HuntPlan& plan, const HuntCase& t
   return kinds;
 }
 
+bool strikes_disk(FaultKind kind) {
+  return shape_of(kind) == FaultShape::crash || shape_of(kind) == FaultShape::disk;
+}
+
+std::vector<FaultKind> crash_kinds_of(const HuntPlan& plan) {
+  std::vector<FaultKind> kinds = hunted_kinds();
+  std::erase_if(kinds, [&](FaultKind kind) {
+    return shape_of(kind) != FaultShape::crash || !plan.allows(kind);
+  });
+  return kinds;
+}
+
+Kill draw_crash(const HuntPlan& plan, FaultKind kind, Random& random) {
+  if (kind == FaultKind::kill || kind == FaultKind::stop)
+    return {.is_stop = kind == FaultKind::stop};
+  Scenario scenario{.faults = {{{}, draw_power_cut(kind, 0, random)}}, .operations = {}};
+  if (plan.allows(FaultKind::torn_write) && plan.allows(FaultKind::lost_name)) {
+    combine_power_losses(scenario, random);
+  }
+  return std::get<Kill>(scenario.faults.front().fault);
+}
+
 void FaultGenerator::add(FaultKind kind, const FaultPhase* phase) {
   if (!can_affect(kind, plan_, test_)) return;
   switch (kind) {
@@ -65,10 +87,12 @@ void FaultGenerator::add(FaultKind kind, const FaultPhase* phase) {
     case FaultKind::partition:
       return plan_.challenge ? partition() : cut(phase);
     case FaultKind::kill:
+    case FaultKind::stop:
+      return phase == nullptr ? crash_once(kind) : crash_often(kind, *phase);
     case FaultKind::power_cut:
     case FaultKind::torn_write:
     case FaultKind::lost_name:
-      test_.syncs_first = test_.syncs_first || (kind != FaultKind::kill && plan_.syncs_first);
+      test_.syncs_first = test_.syncs_first || plan_.syncs_first;
       return phase == nullptr ? crash_once(kind) : crash_often(kind, *phase);
     case FaultKind::disk_full:
     case FaultKind::disk_error:
@@ -268,7 +292,7 @@ void FaultGenerator::crash_once(FaultKind kind) {
   const std::uint32_t first = draw_node();
   std::vector<std::uint32_t> nodes{first};
   if (test_.nodes > 1 && random_.chance(0.25)) nodes.push_back((first + 1) % test_.nodes);
-  if (kind != FaultKind::kill && random_.chance(0.5)) {
+  if (kind != FaultKind::kill && kind != FaultKind::stop && random_.chance(0.5)) {
     nodes.resize(test_.nodes);
     std::iota(nodes.begin(), nodes.end(), 0U);
   }

@@ -45,6 +45,13 @@ struct FaultPhase {
 // The kinds of the plan that can affect `test`, which has its cluster and its kind of time.
 std::vector<FaultKind> applicable_faults(const HuntPlan& plan, const HuntCase& test);
 
+// Whether it is a crash or a state of a disk.
+bool strikes_disk(FaultKind kind);
+// The kinds of the plan that are a kill or a power cut.
+std::vector<FaultKind> crash_kinds_of(const HuntPlan& plan);
+// A crash of that kind, or a stop. A power cut may also have the other form that the plan allows.
+Kill draw_crash(const HuntPlan& plan, FaultKind kind, Random& random);
+
 class FaultGenerator {
  public:
   // References outlive the object. `test` has its cluster and its kind of time. Only a short test

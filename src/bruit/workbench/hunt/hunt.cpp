@@ -4,12 +4,12 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/hunt/applications/application_rounds.h"
 #include "bruit/workbench/hunt/other_seeds.h"
 #include "bruit/workbench/hunt/reruns.h"
 #include "bruit/workbench/hunt/search.h"
 #include "bruit/workbench/hunt/shrinker.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
+#include "bruit/workbench/hunt/subjects/application_subject.h"
 #include "bruit/workbench/hunt/trials.h"
 
 namespace bruit::workbench {

@@ -78,7 +78,7 @@ struct HuntLimits {
   std::uint32_t repetitions_if_repeatable = 2;
   // Whether HuntFind::original_fails is measured. That takes up to a quarter of the shrinking.
   bool counts_other_seeds = false;
-  // The search in an application ends after its first round (application_rounds.h).
+  // A search without random tests ends after its first round (stages.h).
   bool ends_after_round = false;
 };
 
@@ -96,22 +96,28 @@ struct StoppedTest {
   TestOutcome outcome;
 };
 
-struct ApplicationProgress {
-  // Of the first round and its pilot.
-  std::uint64_t round_size = 0;
+struct StageProgress {
+  // In the first round that has the stage. Until the other stages of that round have ended, the
+  // last one plans as many tests as it may have.
+  std::uint64_t planned = 0;
+  std::uint64_t tests = 0;  // that have ended by themselves, in all rounds
+  std::uint64_t failures = 0;
+};
+
+struct PassProgress {
+  std::uint64_t tests = 0;
+  std::uint64_t successes = 0;  // times that it has found a simpler test
+};
+
+struct RoundProgress {
+  // Of the first round and its pilot. The size is zero in a search with random tests.
+  std::uint64_t size = 0;
   std::uint64_t packet_groups = 0;
+  std::uint64_t disk_calls = 0;  // changes and syncs
   Duration load_length{};
   std::string why_not_repeatable{};
 
-  struct Stage {
-    std::uint64_t planned = 0;
-    std::uint64_t ended = 0;
-  };
-  // By SearchStage. Until the other stages have ended, the last one plans as many tests as it may
-  // have, and `round_size` includes these.
-  std::array<Stage, search_stage_count> stages{};
-
-  std::uint64_t finished_rounds = 0;
+  std::uint64_t finished = 0;
   bool is_fragile = false;         // HuntProgress::stopped is the first pilot, which did not pass.
   FileHashes files{};              // of the project, as the first pilot has read them
   bool awaits_blind_test = false;  // It is due, and has not ended.
@@ -166,7 +172,9 @@ struct HuntProgress {
   std::vector<std::string> gaps;
   // The search has ended at its count of tests, so more time would not have extended it.
   bool has_used_all_tests = false;
-  ApplicationProgress application;
+  RoundProgress rounds;
+  std::array<StageProgress, search_stage_count> stages{};
+  std::map<std::string, PassProgress> passes;  // of shrinking, by name
 
   // Advice on the bound that has ended the search, without a full stop.
   std::string_view how_to_search_longer() const {
@@ -204,7 +212,7 @@ struct HuntResult {
   bool is_mostly_undecided() const { return progress.runs <= 2 * progress.undecided; }
   bool is_inconclusive() const {
     return was_interrupted || is_mostly_undecided() || !progress.why_unchecked.empty() ||
-           !progress.gaps.empty() || progress.application.is_fragile;
+           !progress.gaps.empty() || progress.rounds.is_fragile;
   }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {
@@ -212,8 +220,8 @@ struct HuntResult {
   }
   // Whether `progress.undecided_test` does. If no test began, the command is at fault.
   bool has_undecided_test() const {
-    return !find && progress.undecided_test && !has_stopped_test() &&
-           !progress.application.is_fragile && progress.never_began < progress.runs;
+    return !find && progress.undecided_test && !has_stopped_test() && !progress.rounds.is_fragile &&
+           progress.never_began < progress.runs;
   }
 };
 

@@ -82,37 +82,29 @@ std::vector<std::string> application_flags_of(const HuntCase& test) {
 }  // namespace
 
 StageNames names_of(SearchStage stage) {
-  constexpr std::array<StageNames, search_stage_count> names{{{"opening", "the opening"},
-                                                              {"aimed", "the aimed faults"},
-                                                              {"setup", "the faults during setup"},
-                                                              {"again", "the second faults"}}};
+  constexpr std::array<StageNames, search_stage_count> names{
+      {{"probe", "a probe of the time scale"},
+       {"random", "a short test"},
+       {"long", "a long test"},
+       {"crossing", "a test of crossing transactions"},
+       {"pilot", "the pilot of aimed crashes"},
+       {"aged_pilot", "the pilot of aimed crashes"},
+       {"blind", "the check without services"},
+       {"opening", "the opening"},
+       {"aimed", "the aimed faults"},
+       {"setup", "the faults during setup"},
+       {"again", "the second faults"}}};
   return names.at(static_cast<std::size_t>(stage));
 }
 
 std::string_view kind_of_test(const HuntCase& test) {
   constexpr std::size_t thousands = 2000;
-  if (test.application.checks_without_services) return "the check without services";
-  if (test.is_probe) return "a probe of the time scale";
   if (test.scenario.operations && test.scenario.operations->size() >= thousands) {
     return "a test with thousands of operations, which takes much longer";
   }
-  if (test.time_scale) return "a long test";
   if (test.time == HuntTime::real_threads) return "a test in real time";
-  switch (test.aim) {
-    case HuntCase::Aim::pilot:
-      return test.is_of_application() ? "a test without faults" : "the pilot of aimed crashes";
-    case HuntCase::Aim::application:
-      return names_of(test.stage).text;
-    case HuntCase::Aim::crash:
-      return "an aimed crash";
-    case HuntCase::Aim::sync:
-      return "a fault aimed at a sync";
-    case HuntCase::Aim::crossing:
-      return "a test of crossing transactions";
-    case HuntCase::Aim::none:
-      break;
-  }
-  return "a short test";
+  if (is_pilot(test.stage) && test.scenario.faults.empty()) return "a test without faults";
+  return names_of(test.stage).text;
 }
 
 bool ends(const Fault& end, const Fault& begin) {
@@ -146,7 +138,11 @@ std::size_t weight_of(const HuntCase& test) { return size_of(test).weight(); }
 Duration full_recovery(const HuntCase& test) {
   const bool is_long = test.time_limit > quiet_period && has_final_reads(test.workload);
   const Duration least = test.has_sockets ? 3 * quiet_period : quiet_period;
-  return is_long ? std::max(least, 2 * test.time_limit) : least;
+  const bool has_stop = std::ranges::any_of(test.scenario.faults, [&](const TimedFault& timed) {
+    return step_of(timed.fault).kind == FaultKind::stop && !test.is_of_application();
+  });
+  return (is_long ? std::max(least, 2 * test.time_limit) : least) +
+         (has_stop ? stop_grace_period : Duration());
 }
 
 TestOptions options_of(const HuntCase& test) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bruit/workbench/faults/scenario.h"
+#include "bruit/workbench/hunt/aims/aim.h"
 #include "bruit/workbench/options/application.h"
 #include "bruit/workbench/options/options.h"
 
@@ -22,9 +23,24 @@ enum class HuntTime : std::uint8_t {
   real_threads,  // programs, in real time and without skipping, so that their threads can race
 };
 
-// The stages of a round in an application, in their order.
-enum class SearchStage : std::uint8_t { opening, aimed, setup, again };
-inline constexpr std::size_t search_stage_count = 4;
+// stages.cpp has the table that orders them. The last four strike the run of a pilot.
+enum class SearchStage : std::uint8_t {
+  probe,  // Only TestOutcome::successes matter.
+  random,
+  long_random,
+  crossing,
+  pilot,
+  aged_pilot,
+  blind,  // of the check without services
+  opening,
+  aimed,
+  setup,
+  again
+};
+inline constexpr std::size_t search_stage_count = static_cast<std::size_t>(SearchStage::again) + 1;
+inline bool is_pilot(SearchStage stage) {
+  return stage == SearchStage::pilot || stage == SearchStage::aged_pilot;
+}
 struct StageNames {
   std::string_view key;   // in JSON
   std::string_view text;  // "the opening"
@@ -51,14 +67,9 @@ struct HuntCase {
   // Set in a long test (draw_case.h). Such a test has an ideal network, on which a message
   // that is held back does not block the others.
   std::optional<Duration> time_scale{};
-  bool is_probe = false;     // Only TestOutcome::successes matter.
   bool has_sockets = false;  // TestJobs adds the flag.
-  // As in aimed_cases.h. Later tests aim at the TestOutcome::successes and the syncs of a pilot.
-  enum class Aim : std::uint8_t { none, pilot, crash, sync, crossing, application };
-  Aim aim = Aim::none;
-  // Of an aimed crash: the group of moments that it strikes, such as "reply". It is one line of
-  // ASCII that means the same in every run, because a finding stores it.
-  std::string target{};
+  SearchStage stage = SearchStage::random;
+  std::vector<Aim> aims{};  // of its first fault and its second, if they strike a pilot
   // If the test has a crash or a broken disk and runs in virtual time, its schedule begins with a
   // sync. That is not part of `scenario`, so that shrinking cannot remove it and arrive at another
   // bug.
@@ -84,7 +95,6 @@ struct HuntCase {
   // faults, and its file says the rest.
   std::vector<std::string> hosts{};
   ApplicationFlags application{};
-  SearchStage stage{};  // if `aim` is `application`
 
   bool is_of_application() const { return workload == Workload::application; }
   std::vector<std::string> node_names() const {

@@ -78,13 +78,16 @@ struct HuntPlan {
   bool has_directories = false;       // a restarted node can have kept its state
   bool are_faults_requested = false;  // the user named each of `faults`
   std::optional<std::uint64_t> event_limit{};  // if the user set one, which aged pilots must keep
-  // If set, the tests are those of application_rounds.h, and only the seed, the faults and
-  // `syncs_first` of the fields above shape them.
+  // If set, only the seed, the faults and `syncs_first` of the fields above shape the tests.
   std::shared_ptr<const Application> application{};
   // A pilot has passed before this search, so one that fails is a finding.
   bool has_passed_pilot = false;
 
   bool allows(FaultKind kind) const { return std::ranges::count(faults, kind) > 0; }
+  // Whether a test can repeat the run of another exactly, and may differ from a challenge.
+  bool can_aim() const { return virtual_time && !challenge; }
+  // Whether the search can draw a load of its own.
+  bool has_random_tests() const { return workload != Workload::application; }
   // Whether the kind has no effect on a single node. A delay also affects the messages of services,
   // but a host with sockets talks to itself without one.
   bool needs_peers(FaultKind kind) const {

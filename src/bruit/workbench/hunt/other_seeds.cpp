@@ -9,6 +9,8 @@ namespace bruit::workbench {
 HuntCase original_of(const FailedTest& found) {
   HuntCase test = found.test;
   test.recovery = std::max(test.recovery, full_recovery(test));
+  // A load that its seed generates has no moments to aim at again.
+  if (!test.scenario.operations && !test.is_of_application()) test.aims.clear();
   if (!found.outcome.lacks_recovery) test.expected_recovery.reset();
   return test;
 }
@@ -42,7 +44,7 @@ std::uint32_t count_failing_seeds(Trials& trials, const HuntCase& original,
   const HuntLimits& limits = trials.limits();
   const bool is_quick = found.is_repeatable || original.time == HuntTime::virtual_time;
   // Another seed would move an aimed crash off its moment.
-  if (!limits.counts_other_seeds || !is_quick || !original.target.empty()) return 0;
+  if (!limits.counts_other_seeds || !is_quick || !original.aims.empty()) return 0;
   std::uint64_t seeds = other_seed_count;
   if (limits.shrinking_tests_max) {
     seeds = std::min(seeds, *limits.shrinking_tests_max / budget_divisor);

@@ -91,15 +91,18 @@ std::vector<HuntCase> with_earlier_crash(const HuntCase& from, std::span<const S
   constexpr std::size_t consecutive = 4;  // Later syncs are tried at growing distances.
   std::vector<HuntCase> cases;
   const auto& faults = from.scenario.faults;
-  if (from.aim != HuntCase::Aim::sync || size_of(from).operations <= few_operations ||
-      faults.empty() || !is_one_of<Kill>(faults.front().fault)) {
+  const bool is_at_sync =
+      !from.aims.empty() && (from.aims.front().site.place == StrikePlace::sync ||
+                             from.aims.front().site.place == StrikePlace::killed_sync);
+  if (!is_at_sync || size_of(from).operations <= few_operations || faults.empty() ||
+      !is_one_of<Kill>(faults.front().fault)) {
     return cases;
   }
   const Duration crash = faults.front().at;
   std::size_t seen = 0;
   std::size_t wanted = 0;
   for (const SyncRecord& sync : syncs) {
-    const Duration at = sync.took_effect - std::chrono::microseconds(1);
+    const Duration at = sync.took_effect - strike_margin;
     if (at >= crash || cases.size() == cases_max) break;
     if (at <= from.scenario.operations->front().at || seen++ < wanted) continue;
     wanted += 1 + wanted / consecutive;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/hunt/subjects/application_subject.h"
 #include "bruit/workbench/hunt/time_scale.h"
 
 namespace bruit::workbench {
@@ -23,9 +24,7 @@ HuntSearch::HuntSearch(HuntPlan& plan, Trials& trials)
       limits_(trials.limits()),
       progress_(trials.progress()),
       sequence_(plan),
-      is_hurried_(!limits_.keep_going) {
-  if (plan.application) rounds_.emplace(plan);
-}
+      is_hurried_(!limits_.keep_going) {}
 
 std::optional<FailedTest> HuntSearch::run() {
   trials_.begin(HuntProgress::Phase::search);
@@ -41,14 +40,14 @@ std::optional<FailedTest> HuntSearch::run() {
   if (!smallest_ && cancelled_failure_) note_failure(*std::exchange(cancelled_failure_, {}));
   if (!smallest_ && !trials_.is_interrupted() && !is_hopeless()) conclude();
   trials_.cancel();
-  rounds_ ? rounds_->rewind() : sequence_.rewind();
+  sequence_.rewind();
   is_hurried_ = is_repeating_ = false;
   broken_start_.reset();
   return std::exchange(smallest_, std::nullopt);
 }
 
 bool HuntSearch::is_hopeless() const {
-  return progress_.application.is_fragile ||
+  return progress_.rounds.is_fragile ||
          (progress_.runs >= limits_.hopeless && progress_.never_began == progress_.runs);
 }
 
@@ -62,7 +61,7 @@ bool HuntSearch::is_over() const {
 }
 
 std::optional<std::uint64_t> HuntSearch::tests_max() const {
-  return rounds_ && limits_.ends_after_round ? rounds_->first_round_size() : limits_.tests_max;
+  return limits_.ends_after_round ? sequence_.first_round_size() : limits_.tests_max;
 }
 
 bool HuntSearch::has_tests_left() const {
@@ -75,7 +74,7 @@ bool HuntSearch::may_be_unready() const {
 }
 
 bool HuntSearch::needs_probe() const {
-  return plan_.virtual_time && !plan_.challenge && !rounds_ && !has_probed_ &&
+  return plan_.can_aim() && plan_.has_random_tests() && !has_probed_ &&
          (plan_.has_servers || may_be_unready() ||
           sequence_.drawn() >= limits_.tests_before_probes);
 }
@@ -111,7 +110,8 @@ void HuntSearch::probe() {
 }
 
 // Tests with real threads are few and do not repeat, so they always get the full time. So do all
-// tests if failures pile up, because only one of them is examined.
+// tests if failures pile up, because only one of them is examined, and those of the opening, after
+// whose outage a correct node may back off for long.
 void HuntSearch::fill() {
   const bool can_probe = progress_.runs > progress_.never_began || plan_.has_servers;
   if (needs_probe() && can_probe && (may_be_unready() || trials_.pending_in_virtual_time() == 0)) {
@@ -122,11 +122,13 @@ void HuntSearch::fill() {
   const auto awaits_probe = [this] { return needs_probe() && trials_.pending() > 0; };
   const HuntTime time = plan_.virtual_time ? HuntTime::virtual_time : HuntTime::usual;
   while (trials_.running() < trials_.jobs().width(time) && has_tests_left() && !awaits_probe()) {
-    std::optional<HuntCase> test = rounds_ ? rounds_->next() : sequence_.next();
+    std::optional<HuntCase> test = sequence_.next();
     if (!test) return;
     const bool has_real_threads = test->time == HuntTime::real_threads;
     if (has_real_threads && !has_room_for_real_threads()) continue;
-    test->recovery = is_hurried_ && !has_real_threads ? limits_.recovery : full_recovery(*test);
+    const bool has_long_outage = !test->aims.empty() && !test->scenario.operations;
+    test->recovery = is_hurried_ && !has_real_threads && !has_long_outage ? limits_.recovery
+                                                                          : full_recovery(*test);
     trials_.start({.test = *std::move(test), .is_beside = has_real_threads});
   }
 }
@@ -140,14 +142,10 @@ bool HuntSearch::has_room_for_real_threads() const {
 
 void HuntSearch::take(std::optional<Trial> trial) {
   if (!trial) return;
-  if (rounds_) {
-    rounds_->note_outcome(trial->test, trial->outcome, progress_.application);
-    if (trial->test.application.checks_without_services) {
-      return progress_.remarks.add_test(trial->outcome.remarks, {});
-    }
-    if (note_fragile_pilot(*trial)) return;
-  } else if (trial->tag != repeated_tag) {
-    sequence_.note_outcome(trial->test, trial->outcome);
+  if (sequence_.is_fragile(trial->test, trial->outcome)) return note_fragile_pilot(*trial);
+  if (trial->tag != repeated_tag) sequence_.note_outcome(trial->test, trial->outcome, progress_);
+  if (trial->test.stage == SearchStage::blind) {
+    return progress_.remarks.add_test(trial->outcome.remarks, {});
   }
   if (leaves_virtual_time(trial->outcome)) return repeat_in_real_time(*std::move(trial));
   ++ended_;
@@ -156,17 +154,12 @@ void HuntSearch::take(std::optional<Trial> trial) {
   note_failure(*std::move(trial));
 }
 
-// A test that has never passed without faults says nothing about faults, so the search ends.
-bool HuntSearch::note_fragile_pilot(const Trial& trial) {
-  if (trial.test.aim != HuntCase::Aim::pilot || rounds_->has_passed_pilot() ||
-      !is_fragile(trial.outcome))
-    return false;
+void HuntSearch::note_fragile_pilot(const Trial& trial) {
   ++progress_.runs;
-  progress_.application.is_fragile = true;
+  progress_.rounds.is_fragile = true;
   progress_.why_unchecked = describe_fragile(trial.outcome);
   progress_.stopped.reset();
   if (!trial.outcome.folder.empty()) progress_.stopped = {trial.test, trial.outcome};
-  return true;
 }
 
 void HuntSearch::note_failure(Trial trial) {

@@ -5,7 +5,6 @@
 #include <optional>
 #include <vector>
 
-#include "bruit/workbench/hunt/applications/application_rounds.h"
 #include "bruit/workbench/hunt/coverage.h"
 #include "bruit/workbench/hunt/hunt_plan.h"
 #include "bruit/workbench/hunt/test_sequence.h"
@@ -40,7 +39,7 @@ class HuntSearch {
   void fill();
   bool has_room_for_real_threads() const;
   void take(std::optional<Trial> trial);
-  bool note_fragile_pilot(const Trial& trial);
+  void note_fragile_pilot(const Trial& trial);
   void note_failure(Trial trial);
   void await_last_tests();
   void stop_last_tests();
@@ -56,7 +55,6 @@ class HuntSearch {
   const HuntLimits& limits_;
   HuntProgress& progress_;
   TestSequence sequence_;
-  std::optional<ApplicationRounds> rounds_;  // It replaces `sequence_` for an application.
   SearchCoverage coverage_;
   std::optional<FailedTest> smallest_;
   std::vector<FailedTest> distinct_;

@@ -109,6 +109,16 @@ void add_with_fewer_faults(const HuntCase& from, std::vector<HuntCase>& cases) {
   }
 }
 
+template <typename Add>
+std::vector<HuntCase> lighter_cases(const HuntCase& from, const Add& add) {
+  std::vector<HuntCase> cases;
+  add(from, cases);
+  std::erase_if(cases, [&](const HuntCase& test) {
+    return test.scenario.operations->empty() || weight_of(test) >= weight_of(from);
+  });
+  return cases;
+}
+
 }  // namespace
 
 std::vector<HuntCase> shorter_cases(const HuntCase& from) {
@@ -133,17 +143,18 @@ std::optional<HuntCase> cut_off_after(const HuntCase& test, Duration failed_at) 
   return cut;
 }
 
-std::vector<HuntCase> first_shorter_cases(const HuntCase& from, std::uint32_t round) {
-  constexpr std::uint64_t seeds_per_ending = 6;
-  std::vector<HuntCase> cases;
-  if (!from.time_scale) return cases;
-  if (round == 0) add_beginnings(from, cases);
-  if (round == 1) add_endings(from, seeds_per_ending, cases);
-  if (round == 2) add_with_one_key(from, cases);
-  std::erase_if(cases, [&](const HuntCase& test) {
-    return test.scenario.operations->empty() || weight_of(test) >= weight_of(from);
-  });
-  return cases;
+std::vector<HuntCase> beginnings_of(const HuntCase& from) {
+  return lighter_cases(from, add_beginnings);
+}
+
+std::vector<HuntCase> endings_of(const HuntCase& from) {
+  static constexpr std::uint64_t seeds = 6;
+  return lighter_cases(from,
+                       [](const auto& test, auto& cases) { add_endings(test, seeds, cases); });
+}
+
+std::vector<HuntCase> with_one_key(const HuntCase& from) {
+  return lighter_cases(from, add_with_one_key);
 }
 
 }  // namespace bruit::workbench

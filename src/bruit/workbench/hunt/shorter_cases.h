@@ -19,9 +19,10 @@ std::vector<HuntCase> shorter_cases(const HuntCase& from);
 // nothing if that removes no operation or fault, or every operation. Its operations are listed.
 std::optional<HuntCase> cut_off_after(const HuntCase& test, Duration failed_at);
 
-// The candidates that are most likely to fail, for the first rounds of shrinking: beginnings of the
-// test, then its last phases with several seeds, then single keys. All are lighter than `from`.
-// Returns none for later rounds, and for a test that is not long.
-std::vector<HuntCase> first_shorter_cases(const HuntCase& from, std::uint32_t round);
+// The candidates that are most likely to fail: beginnings of the test, its last phases with several
+// seeds, and single keys. All are lighter than `from`, which is a long test.
+std::vector<HuntCase> beginnings_of(const HuntCase& from);
+std::vector<HuntCase> endings_of(const HuntCase& from);
+std::vector<HuntCase> with_one_key(const HuntCase& from);
 
 }  // namespace bruit::workbench

@@ -1,11 +1,14 @@
 #include "bruit/workbench/hunt/shrinker.h"
 
 #include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/hunt/applications/milder_faults.h"
 #include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/milder_faults.h"
 #include "bruit/workbench/hunt/plainer_disk_cases.h"
 #include "bruit/workbench/hunt/shorter_cases.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
@@ -19,6 +22,45 @@ constexpr std::size_t repeatable_tests_per_round = 20;
 
 }  // namespace
 
+struct HuntShrinker::Pass {
+  enum class Mode : std::uint8_t {
+    once,           // Its candidates run together, and only in the first sweep of the table.
+    once_in_turn,   // The same, but the first one that fails makes the later ones needless.
+    in_turn,        // Likewise, and it goes on from each failure.
+    until_empty,    // It proposes several at a time, until it has none.
+    once_per_sweep  // It proposes several, from which the earlier passes may go on.
+  };
+
+  std::string_view name;
+  Mode mode;
+  bool (*applies)(const HuntCase&);
+  Tests (HuntShrinker::*propose)();
+};
+
+// The disk faults come early, because the later passes may use up the budget.
+std::span<const HuntShrinker::Pass> HuntShrinker::passes() {
+  using Mode = Pass::Mode;
+  constexpr auto always = [](const HuntCase&) { return true; };
+  constexpr auto is_listed = [](const HuntCase& test) {
+    return test.scenario.operations.has_value();
+  };
+  constexpr auto is_long = [](const HuntCase& test) { return test.time_scale.has_value(); };
+  constexpr auto is_aimed = [](const HuntCase& test) { return !test.aims.empty(); };
+  static constexpr auto table = std::to_array<Pass>({
+      {"cut_off", Mode::once, is_listed, &HuntShrinker::cut_off},
+      {"earlier_crash", Mode::once_in_turn, is_listed, &HuntShrinker::earlier_crash},
+      {"milder_faults", Mode::in_turn, is_aimed, &HuntShrinker::milder_faults},
+      {"plainer_disk_faults", Mode::in_turn, always, &HuntShrinker::plainer_disk_faults},
+      {"named_operations", Mode::once, is_listed, &HuntShrinker::named_operations},
+      {"beginnings", Mode::once, is_long, &HuntShrinker::beginnings},
+      {"endings", Mode::once, is_long, &HuntShrinker::endings},
+      {"single_keys", Mode::once, is_long, &HuntShrinker::single_keys},
+      {"smaller_tests", Mode::until_empty, is_listed, &HuntShrinker::smaller_tests},
+      {"other_tests", Mode::once_per_sweep, is_listed, &HuntShrinker::other_tests},
+  });
+  return table;
+}
+
 HuntShrinker::HuntShrinker(const HuntPlan& plan, std::uint64_t next_drawn, Trials& trials,
                            const FailedTest& found)
     : plan_(plan),
@@ -30,35 +72,9 @@ HuntShrinker::HuntShrinker(const HuntPlan& plan, std::uint64_t next_drawn, Trial
       failed_{found},
       best_(found.listed()) {
   if (!found.outcome.lacks_recovery) best_.expected_recovery.reset();
-  if (!best_.is_of_application()) queue_.restart_from(best_);
-}
-
-// One run makes every later candidate cheaper, and replaces the round that tries the beginnings of
-// a long test.
-void HuntShrinker::cut_off() {
-  if (!found_.outcome.failed_at || !found_.outcome.is_repeatable || is_over()) return;
-  std::optional<HuntCase> cut = cut_off_after(best_, *found_.outcome.failed_at);
-  if (!cut) return;
-  try_out({*std::move(cut)});
-  is_cut_off_ = failed_.size() > 1;
-}
-
-// Each of these tests is tried alone, because the first one that fails makes the others needless.
-bool HuntShrinker::take_first_failure(std::vector<HuntCase> tests) {
-  const std::size_t before = failed_.size();
-  for (HuntCase& test : tests) {
-    if (is_over() || failed_.size() > before) break;
-    if (std::ranges::count(tried_alone_, test) > 0) continue;
-    tried_alone_.push_back(test);
-    try_out({std::move(test)});
-  }
-  return failed_.size() > before;
-}
-
-void HuntShrinker::simplify_disk_faults() {
-  while (
-      take_first_failure(with_plainer_disk_faults(best_, failed_.back().outcome.damaged_files))) {
-  }
+  if (!best_.scenario.operations) return;
+  queue_.restart_from(best_);
+  is_exhausted_ = false;
 }
 
 bool HuntShrinker::is_over() const {
@@ -72,32 +88,49 @@ bool HuntShrinker::is_over() const {
 
 std::vector<FailedTest> HuntShrinker::run() {
   trials_.begin(HuntProgress::Phase::shrink);
-  if (best_.is_of_application()) {
-    while (take_first_failure(with_milder_faults(best_))) {
+  bool has_candidates = true;
+  for (bool is_first_sweep = true; has_candidates && !is_over(); is_first_sweep = false) {
+    has_candidates = false;
+    for (const Pass& pass : passes()) {
+      const bool is_spent = !is_first_sweep && (pass.mode == Pass::Mode::once ||
+                                                pass.mode == Pass::Mode::once_in_turn);
+      if (!is_spent && pass.applies(best_) && run_pass(pass)) has_candidates = true;
     }
-    simplify_disk_faults();
-    trials_.progress().is_shrinking_cut_short = is_over();
-    return {failed_.rbegin(), failed_.rend()};
   }
-  cut_off();
-  take_first_failure(with_earlier_crash(best_, found_.outcome.syncs));
-  // This comes first too, because the rounds below may use up the budget.
-  simplify_disk_faults();
-  const TestOutcome& outcome = found_.outcome;
-  guesses_ = near_named_operations(best_, outcome.named_operations, outcome.named_end);
-  guesses_.push_back(around_faults(best_));
-  bool is_exhausted = false;  // It has tried every smaller test.
-  for (std::uint32_t round = 0; round < trials_.limits().shrinking_rounds && !is_over(); ++round) {
-    std::vector<HuntCase> tests = candidates(round);
-    is_exhausted = tests.empty();
-    if (tests.empty() && size_of(best_).operations <= few_operations) break;
-    try_out(tests.empty() ? other_tests() : std::move(tests));
-  }
-  simplify_disk_faults();
-  trials_.progress().is_shrinking_cut_short = !is_exhausted;
+  trials_.progress().is_shrinking_cut_short =
+      !is_exhausted_ || (!best_.scenario.operations && is_over());
   std::reverse(failed_.begin(), failed_.end());
   sort_by(failed_, [](const FailedTest& failure) { return weight_of(failure.test); });
   return std::move(failed_);
+}
+
+bool HuntShrinker::run_pass(const Pass& pass) {
+  using Mode = Pass::Mode;
+  const bool is_in_turn = pass.mode == Mode::in_turn || pass.mode == Mode::once_in_turn;
+  bool has_tried = false;
+  while (!is_over() && (is_in_turn || rounds_ < trials_.limits().shrinking_rounds)) {
+    Tests tests = (this->*pass.propose)();
+    std::erase_if(tests, [&](const HuntCase& test) {
+      return test == best_ || (is_in_turn && std::ranges::count(tried_alone_, test) > 0);
+    });
+    if (tests.empty()) break;
+    if (is_in_turn) {
+      tests.resize(1);
+      tried_alone_.push_back(tests.front());
+    } else {
+      ++rounds_;
+    }
+    has_tried = true;
+    const std::uint64_t before = trials_.progress().runs;
+    const bool has_failed = try_out(std::move(tests));
+    PassProgress& counts = trials_.progress().passes[std::string(pass.name)];
+    counts.tests += trials_.progress().runs - before;
+    if (has_failed) ++counts.successes;
+    if (pass.propose == &HuntShrinker::cut_off) is_cut_off_ = has_failed;
+    if (pass.mode == Mode::once || pass.mode == Mode::once_per_sweep) break;
+    if (pass.mode == Mode::once_in_turn && has_failed) break;
+  }
+  return has_tried;
 }
 
 std::size_t HuntShrinker::round_size() const {
@@ -105,23 +138,52 @@ std::size_t HuntShrinker::round_size() const {
   return is_repeatable ? repeatable_tests_per_round : trials_.jobs().width(best_.time);
 }
 
-// The operations that the verdict names are the best guess, so they get a round of their own.
-std::vector<HuntCase> HuntShrinker::candidates(std::uint32_t round) {
-  std::vector<HuntCase> tests = std::exchange(guesses_, {});
-  std::erase(tests, best_);
-  std::vector<HuntCase> others = first_shorter_cases(best_, is_cut_off_ ? round + 1 : round);
-  const bool has_named_guesses = round == 0 && tests.size() > 1;
-  if (others.empty() && !has_named_guesses) others = queue_.take(round_size());
-  tests.insert(tests.begin(), others.begin(), others.end());
+// One run makes every later candidate cheaper.
+HuntShrinker::Tests HuntShrinker::cut_off() {
+  if (!found_.outcome.failed_at || !found_.outcome.is_repeatable) return {};
+  std::optional<HuntCase> cut = cut_off_after(best_, *found_.outcome.failed_at);
+  return cut ? Tests{*std::move(cut)} : Tests();
+}
+
+HuntShrinker::Tests HuntShrinker::earlier_crash() {
+  return with_earlier_crash(best_, found_.outcome.syncs);
+}
+
+HuntShrinker::Tests HuntShrinker::milder_faults() { return with_milder_faults(best_); }
+
+HuntShrinker::Tests HuntShrinker::plainer_disk_faults() {
+  return with_plainer_disk_faults(best_, failed_.back().outcome.damaged_files);
+}
+
+// The operations that the verdict names are the best guess.
+HuntShrinker::Tests HuntShrinker::named_operations() {
+  const TestOutcome& outcome = found_.outcome;
+  Tests tests = near_named_operations(best_, outcome.named_operations, outcome.named_end);
+  tests.push_back(around_faults(best_));
+  return tests;
+}
+
+HuntShrinker::Tests HuntShrinker::beginnings() {
+  return is_cut_off_ ? Tests() : beginnings_of(best_);
+}
+HuntShrinker::Tests HuntShrinker::endings() { return endings_of(best_); }
+HuntShrinker::Tests HuntShrinker::single_keys() { return with_one_key(best_); }
+
+HuntShrinker::Tests HuntShrinker::smaller_tests() {
+  Tests tests = queue_.take(round_size());
+  for (HuntCase& guess : std::exchange(guesses_, {})) {
+    if (guess != best_) tests.push_back(std::move(guess));
+  }
+  is_exhausted_ = tests.empty();
   return tests;
 }
 
 // For a test that stays large: it may be one that seldom fails.
-std::vector<HuntCase> HuntShrinker::other_tests() {
+HuntShrinker::Tests HuntShrinker::other_tests() {
   HuntPlan plan = plan_;
   plan.virtual_time = best_.time == HuntTime::virtual_time;
-  std::vector<HuntCase> tests;
-  while (tests.size() < round_size()) {
+  Tests tests;
+  while (size_of(best_).operations > few_operations && tests.size() < round_size()) {
     HuntCase& test = tests.emplace_back(draw_case(plan, next_drawn_++));
     test.time = best_.time;
     test.recovery = best_.recovery < quiet_period ? best_.recovery : full_recovery(test);
@@ -129,7 +191,7 @@ std::vector<HuntCase> HuntShrinker::other_tests() {
   return tests;
 }
 
-void HuntShrinker::try_out(std::vector<HuntCase> tests) {
+bool HuntShrinker::try_out(Tests tests) {
   const std::uint32_t tries = found_.outcome.is_repeatable ? 1 : trials_.limits().tries;
   std::erase_if(tests, [](const HuntCase& test) { return !is_fair(test); });
   std::ranges::for_each(tests, drop_unfair_expectations);
@@ -148,12 +210,14 @@ void HuntShrinker::try_out(std::vector<HuntCase> tests) {
     if (failures < enough) continue;
     failed_.push_back({std::move(tests[i]), *std::move(outcome), found_.found_after});
   }
-  if (failed_.size() == before) return;
+  if (failed_.size() == before) return false;
   const HuntCase from = std::exchange(best_, failed_.back().listed());  // the smallest of them
   trials_.progress().smallest = size_of(best_);
-  if (best_.is_of_application()) return;
+  if (!best_.scenario.operations) return true;
   queue_.restart_from(best_);
+  is_exhausted_ = false;
   guesses_ = {without_each(best_, from, promising)};
+  return true;
 }
 
 }  // namespace bruit::workbench

@@ -1,8 +1,10 @@
-// HuntShrinker: from a test that failed to smaller ones that fail in the same way.
+// HuntShrinker: from a test that failed to smaller ones that fail in the same way. It runs a table
+// of passes until none of them has a candidate left.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "bruit/workbench/hunt/hunt_plan.h"
@@ -24,14 +26,28 @@ class HuntShrinker {
   std::vector<FailedTest> run();
 
  private:
-  void cut_off();
-  bool take_first_failure(std::vector<HuntCase> tests);
-  void simplify_disk_faults();
+  using Tests = std::vector<HuntCase>;
+  struct Pass;
+  static std::span<const Pass> passes();
+
+  // Each of these proposes the candidates of one pass.
+  Tests cut_off();
+  Tests earlier_crash();
+  Tests milder_faults();
+  Tests plainer_disk_faults();
+  Tests named_operations();
+  Tests beginnings();
+  Tests endings();
+  Tests single_keys();
+  Tests smaller_tests();
+  Tests other_tests();
+
+  // Returns whether the pass had a candidate.
+  bool run_pass(const Pass& pass);
   bool is_over() const;
   std::size_t round_size() const;
-  std::vector<HuntCase> candidates(std::uint32_t round);
-  std::vector<HuntCase> other_tests();
-  void try_out(std::vector<HuntCase> tests);
+  // Returns whether one of them has failed.
+  bool try_out(Tests tests);
 
   const HuntPlan& plan_;
   std::uint64_t next_drawn_;
@@ -42,9 +58,11 @@ class HuntShrinker {
   std::uint64_t runs_before_;
   std::vector<FailedTest> failed_;  // in the order in which they were found
   HuntCase best_;
-  bool is_cut_off_ = false;            // `best_` has ended shortly after its failure from the start
-  std::vector<HuntCase> guesses_;      // They are tried beside what the queue has.
-  std::vector<HuntCase> tried_alone_;  // by take_first_failure()
+  std::uint32_t rounds_ = 0;  // in which several candidates ran together
+  bool is_cut_off_ = false;   // `best_` has ended shortly after its failure from the start
+  bool is_exhausted_ = true;  // The queue has no test that is smaller than `best_`.
+  Tests guesses_;             // They are tried beside what the queue has.
+  Tests tried_alone_;
   ShrinkQueue queue_;
 };
 

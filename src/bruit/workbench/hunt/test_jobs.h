@@ -83,7 +83,8 @@ struct TestOutcome {
   bool was_merely_stopped = false;
   std::string trace_hash{};  // of a run in virtual time, as its results have it
   bool has_synced = false;   // A program has synced a file.
-  std::vector<SyncRecord> syncs{};  // of a pilot, and of a test that aimed at one and failed
+  std::vector<SyncRecord> syncs{};           // of a pilot, and of a test that strikes one
+  std::vector<ChangeRecord> changes{};       // of a pilot
   std::vector<DamagedFile> damaged_files{};  // by node and path
   bool has_idle_disk_faults = false;         // They struck only disks without a file.
 

@@ -1,51 +1,69 @@
-// TestSequence: the tests of a search, in their order. Random tests fill the places that aimed
-// tests leave. The order depends only on the plan and on the outcomes of earlier tests, and not on
-// how many tests run at once.
+// TestSequence: the tests of a search, in their order. It runs the table of stages.h round after
+// round. The order depends only on the plan and on the outcomes of earlier tests, and not on how
+// many tests run at once.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
+#include <string>
 
-#include "bruit/workbench/hunt/hunt_plan.h"
-#include "bruit/workbench/hunt/sync_cases.h"
-#include "bruit/workbench/hunt/test_jobs.h"
+#include "bruit/workbench/hunt/hunt.h"
+#include "bruit/workbench/hunt/stages.h"
 
 namespace bruit::workbench {
 
 class TestSequence {
  public:
   // `plan` outlives the object, and may change between calls.
-  explicit TestSequence(const HuntPlan& plan) : plan_(plan) {}
+  explicit TestSequence(const HuntPlan& plan);
 
-  // Returns nothing while the next test depends on the outcome of a pilot.
+  // Returns nothing while the next test depends on an outcome that is missing.
   std::optional<HuntCase> next();
-  // Call this with the outcomes of the tests in their order, except for those with real threads.
-  void note_outcome(const HuntCase& test, const TestOutcome& outcome);
+  // Call this with the outcomes of the tests in their order, or in any order once the search is
+  // over. Those with real threads may come at any time. It calls drop_usual_storms().
+  void note_outcome(const HuntCase& test, TestOutcome& outcome, HuntProgress& progress);
   // The tests without an outcome were cancelled, so they come next again. The random tests continue
   // with number `drawn_min` or later.
   void rewind(std::uint64_t drawn_min = 0);
 
   // How many random tests next() has returned.
-  std::uint64_t drawn() const { return next_.drawn; }
+  std::uint64_t drawn() const { return drawn_; }
+  // Whether this outcome ends the search: a test that has never passed without faults says nothing
+  // about faults.
+  bool is_fragile(const HuntCase& test, const TestOutcome& outcome) const;
+  // At most so many tests finish the first round. Nothing until its pilot has ended.
+  std::optional<std::uint64_t> first_round_size() const { return first_round_size_; }
 
  private:
-  struct Position {
-    std::uint64_t place = 0;
-    std::uint64_t drawn = 0;
+  struct Slot {
+    const StageRow* row = nullptr;  // null for a random test that precedes one of another stage
+    PlannedTest make;
+    bool is_awaited = true;   // It is false for a test that was left out or has real threads.
+    std::uint64_t drawn = 0;  // after next() has returned it
   };
 
-  bool awaits_pilot() const;
-  std::optional<HuntCase> aimed_test() const;
-  void note_pilot(const HuntCase& pilot, const TestOutcome& outcome);
+  bool awaits_outcome(const StageRow& row) const;
+  // Plans the rows of the current round, as far as the outcomes allow that.
+  void plan_round();
+  void plan_row(const StageRow& row);
+  void note_pilot(const HuntCase& pilot, const TestOutcome& outcome, RoundProgress& progress);
+  void note_plans(HuntProgress& progress);
 
-  const HuntPlan& plan_;
-  Position next_;
-  Position noted_;                // after the last test with an outcome
-  std::deque<Position> pending_;  // after each test without one
-  SyncGroups groups_;
-  std::map<std::uint64_t, HuntCase> aimed_;  // by place, in the cycle of the last young pilot
+  SearchState state_;
+  std::size_t next_row_ = 0;     // of the current round
+  std::size_t interleaved_ = 0;  // random tests of the current round that precede others
+  std::deque<Slot> slots_;       // from the first test without an outcome on
+  std::size_t next_ = 0;         // in `slots_`
+  std::uint64_t drawn_ = 0;
+  std::uint64_t noted_drawn_ = 0;  // `drawn_` after the last test with an outcome
+  std::array<std::uint64_t, search_stage_count> first_planned_{};  // as StageProgress::planned
+  std::optional<std::uint64_t> first_round_size_;
+  bool has_passed_pilot_;
+  std::map<std::string, double> pilot_rates_;  // of the latest
 };
 
 }  // namespace bruit::workbench

@@ -68,7 +68,7 @@ HuntCase TimeScaleProbe::blank_probe(std::uint32_t nodes) const {
   HuntCase test = blank_case(plan_, nodes);
   test.recovery = {};
   test.seed = plan_.seed;
-  test.is_probe = true;
+  test.stage = SearchStage::probe;
   return test;
 }
 

@@ -24,7 +24,7 @@ void Trials::note_files(TestOutcome& outcome) {
   }
   outcome.files = {.project = std::move(outcome.files.project)};
   shared_files_.insert(shared.begin(), shared.end());
-  progress_.application.leaked_state = leaked_state_.describe();
+  progress_.rounds.leaked_state = leaked_state_.describe();
 }
 
 std::optional<Trial> Trials::take_ready() {

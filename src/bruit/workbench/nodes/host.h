@@ -74,6 +74,10 @@ class HostContext {
   // The node or its server has exited after an error of its disk. The host does not run the node
   // until the engine has killed and restarted it.
   virtual void on_exit_after_disk_error(std::uint32_t /*node*/, Time /*now*/) {}
+  // The same for a node that has come to the call of Host::halt_before_change().
+  virtual void on_halt(std::uint32_t /*node*/, Time /*now*/) {}
+  // The node has ended after Host::terminate(), and Host::defers_restart() was true for it.
+  virtual void restart_stopped(std::uint32_t /*node*/, Time /*now*/) {}
   // When the first fault of the test strikes, since the start of the load.
   virtual std::optional<Duration> first_fault() const { return std::nullopt; }
   virtual bool has_active_fault() const { return false; }
@@ -102,8 +106,12 @@ class Host {
   // std::logic_error.
   // `unsynced_kept`: so many entries that its journal was writing are on the disk all the same.
   virtual void kill(std::uint32_t node, std::uint32_t unsynced_kept, Time now);
-  // As Kill::is_stop, which only the hosts of an application get.
+  // As Kill::is_stop and Kill::before_change, which only programs in virtual time get.
   virtual void terminate(std::uint32_t node, Time now) { kill(node, 0, now); }
+  virtual void halt_before_change(std::uint32_t /*node*/, std::uint32_t /*change*/) {}
+  // Precedes restart(). Returns true if the node is still shutting down, and
+  // HostContext::restart_stopped() then follows.
+  virtual bool defers_restart(std::uint32_t /*node*/) { return false; }
   // Follows the kill() of a power cut.
   virtual void cut_power(std::uint32_t /*node*/, const PowerLoss&, Time /*now*/) {}
   // The limit of some links may have been lifted. It concerns hosts that carry packets themselves.

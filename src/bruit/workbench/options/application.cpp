@@ -21,9 +21,11 @@ std::vector<std::string> Application::host_names() const {
   return names;
 }
 
-// `true` is the check of an application that states all its conditions as assertions.
+bool Application::has_empty_check() const { return trim(check.text) == "true"; }
+
 bool Application::needs_test_without_services() const {
-  return rules.blind_check != ApplicationRules::BlindCheck::accept && trim(check.text) != "true";
+  return rules.blind_check != ApplicationRules::BlindCheck::accept && !has_empty_check() &&
+         !is_command();
 }
 
 std::vector<ServiceHost> service_hosts_of(const TestOptions& options) {

@@ -85,6 +85,10 @@ struct Application {
 
   const Command& command_of(Step step) const;
   std::vector<std::string> host_names() const;
+  // Without services, the load is the subject of the test, and the faults strike `step_host`.
+  bool is_command() const { return hosts.size() == 1; }
+  // `true` is the check of an application that states all its conditions as assertions.
+  bool has_empty_check() const;
   // Whether a search must show that the check fails while all services are down.
   bool needs_test_without_services() const;
 };

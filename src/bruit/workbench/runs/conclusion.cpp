@@ -14,6 +14,7 @@
 #include "bruit/workbench/engine/judge.h"
 #include "bruit/workbench/engine/results.h"
 #include "bruit/workbench/report/report.h"
+#include "bruit/workbench/runs/disk_events.h"
 #include "bruit/workbench/runs/jepsen_log.h"
 #include "bruit/workbench/runs/server_verdict.h"
 
@@ -79,7 +80,8 @@ class Conclusion {
     }
     run.verdict = judge(evidence, policy_of(options));
     if (virtual_time && run.verdict.validity() == Validity::invalid) {
-      add_disk_events(virtual_time->disk_events, run.verdict);
+      // A correct program loses unsynced writes too, so these are shown only beside a violation.
+      add_disk_events(virtual_time->disk_events, engine_.options().nodes, run.verdict);
     }
     run.words = checked.workload.paragraphs.text();
     run.headline = headline_of(checked, run.verdict.validity());
@@ -123,26 +125,6 @@ class Conclusion {
     for (std::string& note : virtual_time->notes()) {
       observations_.push_back(
           {.kind = std::string(finding_kinds::virtual_time), .text = {std::move(note)}});
-    }
-  }
-
-  // A correct program loses unsynced writes too, so these are shown only beside a violation. Of
-  // many, the last ones are most likely its cause.
-  void add_disk_events(std::span<const DiskEvent> events, Verdict& verdict) const {
-    constexpr std::size_t shown_max = 12;
-    const std::string kind(finding_kinds::disk_event);
-    if (events.size() > shown_max) {
-      const std::string count = count_of(events.size() - shown_max, "earlier event");
-      verdict.findings.push_back(
-          {.kind = kind, .text = {"The logs of the nodes have " + count + " of their disks."}});
-      events = events.last(shown_max);
-    }
-    for (const auto& [node, at, text] : events) {
-      const std::string& name = engine_.options().nodes[node];
-      verdict.findings.push_back({.kind = kind,
-                                  .text = {fmt::format("On {} {}, {}.", name, at_time(at), text)},
-                                  .node = name,
-                                  .time = at});
     }
   }
 

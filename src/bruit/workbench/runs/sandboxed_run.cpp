@@ -53,7 +53,7 @@ class SandboxedRun {
     if (timing_.first_operation) timing_.last_operation = std::chrono::system_clock::now();
     timing_.virtual_time = report();
     if (const SocketHosts* sockets = host_.sockets()) sockets->traffic().save(engine_.started_at());
-    host_.disk_log().save_syncs(folder_, engine_.started_at());
+    host_.disk_log().save(folder_, engine_.started_at());
     if (const auto& application = timing_.virtual_time->application) {
       save_packets(folder_, *application, engine_.started_at());
       save_file_uses(folder_, host_.outside_files(), *engine_.options().application,

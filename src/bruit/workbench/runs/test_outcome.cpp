@@ -16,7 +16,7 @@
 #include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/history/cluster.h"
 #include "bruit/workbench/history/history_io.h"
-#include "bruit/workbench/hunt/sync_cases.h"
+#include "bruit/workbench/hunt/aims/pilot.h"
 #include "bruit/workbench/nodes/applications/packet_survey.h"
 #include "bruit/workbench/nodes/processes/disk_log.h"
 #include "bruit/workbench/runs/file_uses.h"
@@ -256,11 +256,10 @@ void describe_application(const Verdict& verdict, const fs::path& run, const Hun
         return kind == finding_kinds::load_failed || kind == finding_kinds::check_failed ||
                (outcome.never_began && kind != finding_kinds::assertion);
       });
-  if (verdict.validity() != Validity::valid && test.aim == HuntCase::Aim::pilot) {
+  if (verdict.validity() != Validity::valid && is_pilot(test.stage)) {
     outcome.folder = run;
   }
   outcome.packets = read_packets(run);
-  outcome.syncs = read_syncs(run);
 }
 
 }  // namespace
@@ -272,17 +271,19 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   TestOutcome outcome = describe_run(*stored);
   const Verdict& verdict = stored->verdict;
   outcome.remarks = remarks_of(verdict, test);
+  const bool is_probe = test.stage == SearchStage::probe;
+  if (is_pilot(test.stage) || !test.aims.empty()) outcome.syncs = read_syncs(run);
+  if (is_pilot(test.stage)) outcome.changes = read_changes(run);
   if (test.is_of_application()) {
     describe_application(verdict, run, test, outcome);
     // --ignore must not make a test that fails without faults the pilot of others.
     if (test.scenario.faults.empty() && outcome.has_only_failed_steps) ignored = {};
-  } else if (test.is_probe || test.aim == HuntCase::Aim::pilot) {
+  } else if (is_probe || is_pilot(test.stage)) {
     const History history = history_in(run);
     outcome.successes = successes_in(history, test);
-    outcome.syncs = read_syncs(run);
-    if (test.is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
+    if (is_probe) outcome.reading_nodes = reading_nodes_in(history, test);
   }
-  if (test.is_probe) {
+  if (is_probe) {
     describe_stop(verdict, outcome);
     if (outcome.is_runaway) outcome.folder = run;
     return outcome;
@@ -312,7 +313,6 @@ TestOutcome outcome_in(const fs::path& run, const HuntCase& test,
   for (const Verdict::Finding& finding : verdict.findings) {
     if (finding.kind == finding_kinds::disk_event) outcome.why += "\n" + finding.text.front();
   }
-  if (test.aim == HuntCase::Aim::sync) outcome.syncs = read_syncs(run);
   if (!test.scenario.operations && !test.is_of_application())
     outcome.load = load_of(history, options_of(test));
   return outcome;

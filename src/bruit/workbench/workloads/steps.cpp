@@ -61,6 +61,8 @@ Duration rest_before_check(const TestOptions& options) {
 // doubling times, so that a test which recovers early does not wait for all of it.
 std::vector<Duration> times_of_checks(const TestOptions& options) {
   const std::optional<Duration> timeout = options.application->recovery_timeout;
+  if (!timeout && options.application->is_command())
+    return {{}};  // Nothing runs that could recover.
   if (!timeout) {
     const Duration longest = longest_fault_of(options, [](const Fault&) { return true; });
     return {{},

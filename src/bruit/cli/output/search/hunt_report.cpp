@@ -18,7 +18,7 @@
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/hunt/conditions.h"
 #include "bruit/workbench/hunt/coverage.h"
-#include "bruit/workbench/hunt/sync_cases.h"
+#include "bruit/workbench/hunt/draw_faults.h"
 
 namespace bruit::cli {
 namespace {
@@ -84,7 +84,7 @@ std::string enumerate_all(const std::vector<std::string>& items, std::string_vie
 // The kinds of the plan that took effect in no test.
 std::vector<FaultKind> untried_kinds(const HuntProgress& progress,
                                      const workbench::HuntPlan& plan) {
-  std::vector<FaultKind> kinds = workbench::hunted_kinds(plan.application != nullptr);
+  std::vector<FaultKind> kinds = workbench::hunted_kinds();
   std::erase_if(kinds, [&](FaultKind kind) {
     return !plan.allows(kind) || progress.with_fault[static_cast<std::size_t>(kind)] > 0;
   });
@@ -93,7 +93,7 @@ std::vector<FaultKind> untried_kinds(const HuntProgress& progress,
 
 std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
-  for (const FaultKind fault : workbench::hunted_kinds(plan.application != nullptr)) {
+  for (const FaultKind fault : workbench::hunted_kinds()) {
     const std::uint64_t tests = progress.with_fault[static_cast<std::size_t>(fault)];
     if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(fault));
   }
@@ -122,7 +122,7 @@ std::string describe_aims(const HuntProgress& progress) {
   for (const auto& [count, what] :
        {std::pair(progress.checked_recovery, "checked that the cluster recovers from its faults"),
         std::pair(progress.aimed_crashes, "had a crash just after a reply"),
-        std::pair(progress.aimed_at_syncs, "had a fault aimed at a sync"),
+        std::pair(progress.aimed_at_syncs, "had a fault aimed at a sync or a write"),
         std::pair(progress.aged_pilots, "had a crash after hundreds or thousands of changes"),
         std::pair(progress.crossing_tests, "had rounds of crossing transactions")}) {
     if (count > 0) text += fmt::format("{} {}.\n", workbench::count_of(count, "test"), what);
@@ -151,7 +151,7 @@ std::string describe_intolerance(const workbench::TimeScale& scale) {
 }
 
 std::string describe_missing_kills(const workbench::HuntPlan& plan, const HuntFlagsGiven& given) {
-  if (plan.challenge || plan.sockets || !workbench::sync_kinds_of(plan).empty()) {
+  if (plan.challenge || plan.sockets || std::ranges::any_of(plan.faults, workbench::strikes_disk)) {
     return {};
   }
   return fmt::format(
@@ -309,7 +309,7 @@ std::string what_was_tried(const workbench::HuntResult& result, const workbench:
                             (progress.long_tests == 1 ? " was" : " were"));
     text += describe_intolerance(*progress.time_scale);
   }
-  if (plan.application) text += describe_rounds(progress, plan);
+  text += plan.application ? describe_rounds(progress, plan) : describe_opening(progress);
   text += describe_aims(progress) + what_faults_met(progress, plan);
   if (progress.undecided > 0) {
     text += fmt::format("Inconclusive: {}{}{}\n", workbench::count_of(progress.undecided, "run"),
@@ -348,7 +348,7 @@ std::string describe_doubt(const workbench::HuntResult& result) {
         "the search was interrupted after " + workbench::count_of(progress.runs, "run");
     return progress.stopped ? text + "\n" + progress.stopped->outcome.why : text;
   }
-  if (progress.application.is_fragile) return progress.why_unchecked;
+  if (progress.rounds.is_fragile) return progress.why_unchecked;
   if (progress.runs == 0) return "no test finished";
   if (progress.runs == progress.undecided) return "every run was inconclusive";
   if (!progress.why_unchecked.empty()) return progress.why_unchecked;
@@ -361,7 +361,7 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
   const HuntProgress& progress = result.progress;
   boost::json::object faults;
   boost::json::object idle_faults;
-  for (const FaultKind fault : workbench::hunted_kinds(plan.application != nullptr)) {
+  for (const FaultKind fault : workbench::hunted_kinds()) {
     const std::string_view key = row_of(fault).hunted.key;
     faults[key] = progress.with_fault[static_cast<std::size_t>(fault)];
     idle_faults[key] = progress.with_idle_fault[static_cast<std::size_t>(fault)];
@@ -411,7 +411,8 @@ boost::json::object hunt_json(const workbench::HuntResult& result,
     untried.emplace_back(hunted_name(kind));
   whole["untried"] = std::move(untried);
   add_remarks(progress.remarks, whole);
-  if (plan.application) whole["application"] = rounds_json(progress.application, progress.remarks);
+  if (plan.application) whole["application"] = rounds_json(progress);
+  add_stages_and_passes(progress, whole);
   if (result.find) add(*result.find, progress, whole);
   return whole;
 }

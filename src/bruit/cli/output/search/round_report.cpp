@@ -3,34 +3,47 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/array.hpp>
 #include <chrono>
 #include <cmath>
 #include <numeric>
+#include <span>
 #include <utility>
 #include <vector>
 
+#include "bruit/cli/application/application_flags.h"
 #include "bruit/cli/output/search/remarks_report.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/engine/verdict.h"
+#include "bruit/workbench/hunt/aims/aimed_tests.h"
 
 namespace bruit::cli {
 
-using workbench::ApplicationProgress;
 using workbench::count_of;
+using workbench::HuntProgress;
+using workbench::RoundProgress;
 using workbench::SearchStage;
 
 namespace {
 
-std::string describe_stages(const ApplicationProgress& progress) {
+constexpr std::array struck_stages{SearchStage::opening, SearchStage::aimed, SearchStage::setup,
+                                   SearchStage::again};
+
+// How many tests the stage has in its first round, and how many of them have ended.
+std::pair<std::uint64_t, std::uint64_t> course_of(SearchStage stage, const HuntProgress& progress) {
+  const workbench::StageProgress& counts = progress.stages.at(static_cast<std::size_t>(stage));
+  return {counts.planned, std::min(counts.planned, counts.tests)};
+}
+
+std::string describe_stages(const HuntProgress& progress, std::span<const SearchStage> stages) {
   std::vector<std::string> finished;
   std::vector<std::string> open;
   std::string empty;
-  for (std::size_t i = 0; i < progress.stages.size(); ++i) {
-    const auto [planned, ended] = progress.stages.at(i);
-    const std::string_view name = names_of(static_cast<SearchStage>(i)).text;
+  for (const SearchStage stage : stages) {
+    const auto [planned, ended] = course_of(stage, progress);
+    const std::string_view name = names_of(stage).text;
     if (planned == 0) {
       empty += fmt::format("No test was planned for {}.\n", name);
     } else if (ended >= planned) {
@@ -39,28 +52,56 @@ std::string describe_stages(const ApplicationProgress& progress) {
       open.push_back(fmt::format("{} ({} of {})", name, ended, planned));
     }
   }
-  const auto line = [](std::string_view heading, const std::vector<std::string>& stages) {
-    if (stages.empty()) return std::string();
-    return fmt::format("{}: {}.\n", heading, workbench::enumerate(stages, stages.size()));
+  const auto line = [](std::string_view heading, const std::vector<std::string>& names) {
+    if (names.empty()) return std::string();
+    return fmt::format("{}: {}.\n", heading, workbench::enumerate(names, names.size()));
   };
   return line("Finished", finished) + line("Not finished", open) + empty;
 }
 
 std::string describe_unselected_kinds(const workbench::HuntPlan& plan) {
   std::vector<std::string> names;
-  for (const workbench::FaultKind kind : workbench::hunted_kinds(/*in_application=*/true)) {
-    if (!plan.allows(kind)) names.push_back(hunted_name(kind));
+  for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
+    const bool is_possible = !plan.application->is_command() || can_strike_command(kind);
+    if (is_possible && !plan.allows(kind)) names.push_back(hunted_name(kind));
   }
   if (names.empty()) return {};
   return fmt::format("Not selected by --kinds: {}.\n", workbench::enumerate(names, names.size()));
 }
 
+std::string describe_load_of_command(const RoundProgress& rounds, bool is_finished) {
+  const std::string text = fmt::format(
+      "Without faults, the load has {} a file in $BRUIT_DIR. ",
+      count_of(rounds.disk_calls, "call that changes or syncs", "calls that change or sync"));
+  if (!is_finished) return text;
+  return text + (rounds.disk_calls > workbench::single_calls_max
+                     ? fmt::format("The search aimed each fault at about {} of them.\n",
+                                   workbench::single_calls_max)
+                     : "The search aimed its faults at each.\n");
+}
+
+std::string describe_load_of_services(const RoundProgress& rounds, bool is_finished) {
+  const std::string text = fmt::format(
+      "Without faults, the load takes {} and has {} of packet. ",
+      core::format_duration(std::chrono::ceil<std::chrono::milliseconds>(rounds.load_length)),
+      count_of(rounds.packet_groups, "kind"));
+  if (!is_finished) return text;
+  return text + fmt::format("The search finished {} that aimed every fault at each.\n",
+                            count_of(std::max<std::uint64_t>(1, rounds.finished), "round"));
+}
+
 }  // namespace
+
+std::string describe_opening(const HuntProgress& progress) {
+  const std::array stage{SearchStage::opening};
+  if (course_of(stage.front(), progress).second > 0) return describe_stages(progress, stage);
+  return {};
+}
 
 std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool ends_after_round,
                                    double elapsed_seconds) {
   constexpr double minutes_of_long_round = 30;
-  const std::uint64_t size = progress.application.round_size;
+  const std::uint64_t size = progress.rounds.size;
   if (size == 0 || progress.phase != workbench::HuntProgress::Phase::search) return {};
   if (!ends_after_round) return fmt::format(" (a round has {})", size);
   if (progress.runs == 0 || progress.runs >= size) return fmt::format(" of {}", size);
@@ -72,35 +113,34 @@ std::string describe_pace_of_round(const workbench::HuntProgress& progress, bool
 }
 
 std::string describe_doubts_of_round(const workbench::HuntProgress& progress) {
-  if (!progress.application.blind_check.empty()) return "; the check passes without services";
-  return progress.application.leaked_state.empty() ? "" : "; the tests share files";
+  if (!progress.rounds.blind_check.empty()) return "; the check passes without services";
+  return progress.rounds.leaked_state.empty() ? "" : "; the tests share files";
 }
 
 std::string describe_rounds(const workbench::HuntProgress& progress,
                             const workbench::HuntPlan& plan) {
-  const ApplicationProgress& rounds = progress.application;
-  if (rounds.round_size == 0) return {};
-  std::string text = fmt::format(
-      "Without faults, the load takes {} and has {} of packet. ",
-      core::format_duration(std::chrono::ceil<std::chrono::milliseconds>(rounds.load_length)),
-      count_of(rounds.packet_groups, "kind"));
-  if (progress.runs < rounds.round_size) {
+  const RoundProgress& rounds = progress.rounds;
+  if (rounds.size == 0) return {};
+  const bool is_command = plan.application->is_command();
+  const bool is_finished = progress.runs >= rounds.size;
+  std::string text = is_command ? describe_load_of_command(rounds, is_finished)
+                                : describe_load_of_services(rounds, is_finished);
+  if (!is_finished) {
     text += fmt::format("The search ended within its first round, which has up to {}.\n",
-                        count_of(rounds.round_size, "test"));
-  } else {
-    text += fmt::format("The search finished {} that aimed every fault at each.\n",
-                        count_of(std::max<std::uint64_t>(1, rounds.finished_rounds), "round"));
+                        count_of(rounds.size, "test"));
   }
-  if (!plan.faults.empty()) text += describe_stages(rounds) + describe_unselected_kinds(plan);
+  if (!plan.faults.empty()) {
+    if (!is_command) text += describe_stages(progress, struck_stages);
+    text += describe_unselected_kinds(plan);
+  }
   const std::uint64_t idle = std::accumulate(progress.with_idle_fault.begin(),
                                              progress.with_idle_fault.end(), std::uint64_t{0});
   if (idle > 0)
     text += fmt::format("In {} the fault met no packet or no file.\n", count_of(idle, "test"));
-  if (rounds.packet_groups == 0) {
+  if (rounds.packet_groups == 0 && !is_command) {
     text += "No packet went between hosts during the load. Check that it uses the services.\n";
   }
-  if (workbench::trim(plan.application->check.text) == "true" &&
-      progress.remarks.never_held.empty()) {
+  if (plan.application->has_empty_check() && progress.remarks.never_held.empty()) {
     text +=
         "The check is `true`, and no test has reported an assertion. So the search has looked only "
         "for crashes, exits and storms, and not for wrong data.\n";
@@ -112,23 +152,38 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
   return text;
 }
 
-boost::json::object rounds_json(const ApplicationProgress& progress,
-                                const workbench::Remarks& remarks) {
+boost::json::object rounds_json(const HuntProgress& progress) {
+  const workbench::Remarks& remarks = progress.remarks;
   const std::vector<std::string> never = never_held_in(remarks);
   const auto loads = remarks.notes.find(std::string(workbench::finding_kinds::load_failed));
   boost::json::object stages;
-  for (std::size_t i = 0; i < progress.stages.size(); ++i) {
-    const auto [planned, ended] = progress.stages.at(i);
-    stages[names_of(static_cast<SearchStage>(i)).key] =
-        boost::json::object{{"planned", planned}, {"tests", ended}};
+  for (const SearchStage stage : struck_stages) {
+    const auto [planned, ended] = course_of(stage, progress);
+    stages[names_of(stage).key] = boost::json::object{{"planned", planned}, {"tests", ended}};
   }
-  return {{"round_size", progress.round_size},
+  return {{"round_size", progress.rounds.size},
           {"stages", std::move(stages)},
-          {"finished_rounds", progress.finished_rounds},
-          {"packet_groups", progress.packet_groups},
+          {"finished_rounds", progress.rounds.finished},
+          {"packet_groups", progress.rounds.packet_groups},
           {"failed_loads", loads == remarks.notes.end() ? 0 : loads->second.runs},
           {"never_held", boost::json::array(never.begin(), never.end())},
-          {"fails_without_faults", progress.is_fragile}};
+          {"fails_without_faults", progress.rounds.is_fragile}};
+}
+
+void add_stages_and_passes(const HuntProgress& progress, boost::json::object& whole) {
+  boost::json::object stages;
+  for (std::size_t i = 0; i < progress.stages.size(); ++i) {
+    const workbench::StageProgress& counts = progress.stages.at(i);
+    if (counts.tests == 0) continue;
+    stages[names_of(static_cast<SearchStage>(i)).key] =
+        boost::json::object{{"tests", counts.tests}, {"failures", counts.failures}};
+  }
+  whole["stages"] = std::move(stages);
+  boost::json::object passes;
+  for (const auto& [name, counts] : progress.passes) {
+    passes[name] = boost::json::object{{"tests", counts.tests}, {"successes", counts.successes}};
+  }
+  whole["passes"] = std::move(passes);
 }
 
 }  // namespace bruit::cli

@@ -16,7 +16,10 @@ std::string describe_doubts_of_round(const workbench::HuntProgress& progress);
 // Whole lines.
 std::string describe_rounds(const workbench::HuntProgress& progress,
                             const workbench::HuntPlan& plan);
-boost::json::object rounds_json(const workbench::ApplicationProgress& progress,
-                                const workbench::Remarks& remarks);
+boost::json::object rounds_json(const workbench::HuntProgress& progress);
+
+// The next two also apply to nodes and servers. The first is empty until the opening has begun.
+std::string describe_opening(const workbench::HuntProgress& progress);
+void add_stages_and_passes(const workbench::HuntProgress& progress, boost::json::object& whole);
 
 }  // namespace bruit::cli

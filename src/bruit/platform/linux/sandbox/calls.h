@@ -53,6 +53,7 @@ std::vector<HostRule> append_rules();
 std::vector<HostRule> disk_rules();
 std::vector<HostRule> name_rules();
 std::vector<HostRule> sync_rules();
+std::vector<HostRule> asynchronous_rules();
 
 // The size that statfs() shows on a host. Servers size their stores by the free space, so every
 // file system has the same.
@@ -61,7 +62,7 @@ inline constexpr Word file_system_blocks = 1 << 24;
 // The only requests for which the rules of socket_ioctl_rules() need to see a call.
 std::vector<std::uint32_t> socket_ioctl_requests();
 
-// Without a network, a host has only the last four groups.
+// Without a network, a host has only the last five groups.
 std::span<const HostRule> host_rules(bool has_network);
 
 // Handles the call at which the filter has stopped the thread.

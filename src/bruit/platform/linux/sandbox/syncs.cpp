@@ -48,8 +48,8 @@ void report_sync(const Machine& machine, const Thread& thread) {
                   .path = sync.path,
                   .age = machine.now - sync.called_at,
                   .follows_deletion = machine.disk().has_unsynced_deletion()};
-  for (const ino_t inode : sync.inodes) {
-    const DiskFile* const file = machine.disk().changed_file(inode);
+  for (const SyncedFile& synced : sync.files) {
+    const DiskFile* const file = machine.disk().changed_file(synced.inode);
     if (file == nullptr) continue;
     report.has_writes = report.has_writes || file->written_at();
     if (file->grown_at()) report.growth_age = machine.now - *file->grown_at();
@@ -66,21 +66,18 @@ bool apply_sync(Machine& machine, const Thread& thread) {
     return true;
   }
   bool has_failed = false;
-  for (const ino_t inode : sync.inodes) {
-    DiskFile* const file = disk.changed_file(inode);
+  for (const SyncedFile& synced : sync.files) {
+    DiskFile* const file = disk.changed_file(synced.inode);
     const bool is_failing = sync.is_failing.value_or(disk.condition.is_failing);
-    if (file == nullptr || !is_failing || !file->fail_sync()) continue;
-    spread_sync_error(machine, thread, inode);
+    if (file == nullptr || !is_failing || !file->fail_sync(synced.range)) continue;
+    spread_sync_error(machine, thread, synced.inode);
     has_failed = true;
   }
   if (has_failed) return false;
-  disk.commit_journal();
-  for (const ino_t inode : sync.inodes) {
-    if (DiskFile* const file = disk.changed_file(inode)) file->sync(machine.now);
-  }
+  for (const SyncedFile& synced : sync.files) disk.sync(synced, sync.is_data_only);
   // A write has decided its result at its beginning.
-  return sync.is_failing || sync.inodes.empty() ||
-         !take_sync_error(*thread.process, sync.descriptor, sync.inodes.front());
+  return sync.is_failing || sync.files.empty() ||
+         !take_sync_error(*thread.process, sync.descriptor, sync.files.front().inode);
 }
 
 }  // namespace

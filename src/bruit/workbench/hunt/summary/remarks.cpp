@@ -1,6 +1,6 @@
 #include "bruit/workbench/hunt/summary/remarks.h"
 
-#include "bruit/workbench/hunt/sync_cases.h"
+#include "bruit/workbench/hunt/aims/pilot.h"
 
 namespace bruit::workbench {
 namespace {

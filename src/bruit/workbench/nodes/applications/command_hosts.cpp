@@ -126,7 +126,20 @@ std::optional<std::string> CommandHosts::start_command(std::uint32_t host, Time 
   return command;
 }
 
+// A crash of the host of the steps ends the load, which no restart begins again.
 void CommandHosts::on_kill(std::uint32_t host, Time now) {
+  clear_action(host, now);
+  if (host != step_host || step_ != Step::load || load_) return;
+  const HostState& state = hosts_[host];
+  on_step_end({.began = state.began,
+               .ended = now,
+               .was_crashed = true,
+               .ending = "was ended by the crash",
+               .quote = state.output.quote()},
+              now);
+}
+
+void CommandHosts::clear_action(std::uint32_t host, Time now) {
   assertions_.end_line(host, now);
   hosts_[host].due = Time::max();
   hosts_[host].stop = Stop::none;
@@ -139,6 +152,7 @@ void CommandHosts::on_stop(std::uint32_t host, Time now) {
 
 void CommandHosts::on_restart(std::uint32_t host, Time now) {
   for (HostState& each : hosts_) each.exits_since_fault = 0;
+  if (host == step_host) return;
   if (hosts_[host].stop == Stop::none) {
     hosts_[host].due = now;
   } else {
@@ -150,7 +164,7 @@ void CommandHosts::on_restart(std::uint32_t host, Time now) {
 void CommandHosts::on_end(std::uint32_t host, const CommandEnd& end, Time now) {
   HostState& state = hosts_[host];
   const Stop stop = state.stop;
-  on_kill(host, now);
+  clear_action(host, now);
   const CommandRun run{.began = state.began,
                        .ended = now,
                        .has_passed = end.wait_status == 0,
@@ -282,7 +296,7 @@ ApplicationRecord CommandHosts::record() const {
                            .setup_packets = packets_.setup_packets(),
                            .rates = rates_.rates(),
                            .outage_ended = outage_ended_,
-                           .interrupted_syncs = interrupted_syncs_,
+                           .interrupted_calls = interrupted_calls_,
                            .connection_hints = packets_.hints()};
   for (const HostState& host : hosts_) {
     if (host.exits.count > 0) record.exits.push_back(host.exits);

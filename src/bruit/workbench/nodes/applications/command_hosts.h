@@ -43,7 +43,7 @@ class CommandHosts {
   // Call these once all processes of the host are gone. The first may end the test.
   void on_end(std::uint32_t host, const CommandEnd& end, Time now);
   void on_kill(std::uint32_t host, Time now);
-  void on_interrupted_sync(InterruptedSync sync) { interrupted_syncs_.push_back(std::move(sync)); }
+  void on_interrupted_call(InterruptedCall call) { interrupted_calls_.push_back(std::move(call)); }
   // The service has got SIGTERM. Its next action is the kill, unless it ends before.
   void on_stop(std::uint32_t host, Time now);
   void on_restart(std::uint32_t host, Time now);
@@ -54,6 +54,7 @@ class CommandHosts {
   // Of the steps; the first is `setup`.
   Step current_step() const { return step_; }
   AssertionLog& assertions() { return assertions_; }
+  bool has_load_passed() const { return load_ && load_->has_passed; }
   // Whether all attempts of the check that decide the verdict have failed.
   bool has_check_failed() const;
   ApplicationRecord record() const;
@@ -74,6 +75,7 @@ class CommandHosts {
     std::int64_t id = 0;
   };
 
+  void clear_action(std::uint32_t host, Time now);
   void on_step_end(const CommandRun& run, Time now);
   void on_setup_failure(const CommandRun& run, Time now);
   void on_service_exit(std::uint32_t host, const CommandRun& run, Time now);
@@ -98,7 +100,7 @@ class CommandHosts {
   std::uint64_t setup_attempts_ = 0;
   // The last attempt of `setup` that ended by itself. The deadline may cut a later one short.
   std::optional<CommandRun> failed_setup_;
-  std::vector<InterruptedSync> interrupted_syncs_;
+  std::vector<InterruptedCall> interrupted_calls_;
   std::optional<CommandRun> load_;
   std::vector<CommandRun> checks_;
   std::vector<CommandRun> late_checks_;

@@ -14,8 +14,10 @@ namespace bruit::workbench {
 namespace {
 
 constexpr std::string_view syncs_file_name = "syncs.tsv";
+constexpr std::string_view changes_file_name = "changes.tsv";
 // These bound the memory of a long test. The longest pilot of a search has far fewer syncs.
 constexpr std::size_t recorded_syncs_max = 200'000;
+constexpr std::size_t recorded_changes_max = 200'000;
 constexpr std::size_t disk_events_max = 100'000;
 
 }  // namespace
@@ -33,13 +35,23 @@ void DiskLog::on_sync(std::uint32_t node, const platform::DiskSync& sync, core::
                     .follows_deletion = sync.follows_deletion});
 }
 
-std::string DiskLog::add(std::uint32_t node, std::string_view text, core::Time now) {
+void DiskLog::on_change(std::uint32_t node, const platform::DiskChange& change, core::Time now) {
+  if (changes_.size() == recorded_changes_max) return;
+  changes_.push_back(
+      {node, now.time_since_epoch(), change.new_blocks, change.call, excerpt(change.path)});
+}
+
+std::string DiskLog::add(std::uint32_t node, std::string_view text, core::Time now,
+                         std::string_view file) {
   std::string shown = excerpt(text);
-  if (events_.size() < disk_events_max) events_.push_back({node, now.time_since_epoch(), shown});
+  if (events_.size() < disk_events_max) {
+    events_.push_back({node, now.time_since_epoch(), shown, excerpt(file)});
+  }
   return shown;
 }
 
 std::string DiskLog::on_loss(std::uint32_t node, const platform::DiskLoss& loss, core::Time now) {
+  if (loss.is_kept_deletion) return add(node, loss.what, now);
   // The results can hold only a name that is valid text.
   if (!loss.file.empty() && excerpt(loss.file) == loss.file) {
     damaged_files_.insert({node, loss.file});
@@ -48,7 +60,7 @@ std::string DiskLog::on_loss(std::uint32_t node, const platform::DiskLoss& loss,
       loss.age < std::chrono::seconds(1)
           ? core::Duration(std::chrono::round<std::chrono::microseconds>(loss.age))
           : std::chrono::round<std::chrono::milliseconds>(loss.age));
-  return add(node, fmt::format("{} (unsynced for {})", loss.what, age), now);
+  return add(node, fmt::format("{} (unsynced for {})", loss.what, age), now, loss.file);
 }
 
 std::string DiskLog::on_error(std::uint32_t node, std::string_view what, core::Time now) {
@@ -72,11 +84,18 @@ std::vector<DiskEvent> DiskLog::events(core::Time load_began) const {
   return events;
 }
 
-void DiskLog::save_syncs(const std::filesystem::path& folder, core::Time load_began) const {
-  if (syncs_.empty()) return;
+void DiskLog::save(const std::filesystem::path& folder, core::Time load_began) const {
   const auto shown = [&](core::Duration time) {
     return (time - load_began.time_since_epoch()).count();
   };
+  if (!changes_.empty()) {
+    std::ofstream file(folder / changes_file_name);
+    file << "node\tat_ns\tnew_blocks\tcall\tpath\n";
+    for (const auto& [node, at, new_blocks, call, path] : changes_) {
+      file << fmt::format("{}\t{}\t{}\t{}\t{}\n", node, shown(at), new_blocks, call, path);
+    }
+  }
+  if (syncs_.empty()) return;
   std::ofstream file(folder / syncs_file_name);
   file << "node\tbegan_ns\ttook_effect_ns\thas_writes\thas_grown\tgrew_ns\tcall\tpath\t"
           "follows_deletion\n";
@@ -108,6 +127,20 @@ std::vector<SyncRecord> read_syncs(const std::filesystem::path& folder) {
     syncs.push_back(sync);
   }
   return syncs;
+}
+
+std::vector<ChangeRecord> read_changes(const std::filesystem::path& folder) {
+  std::vector<ChangeRecord> changes;
+  std::ifstream file(folder / changes_file_name);
+  file.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+  ChangeRecord change;
+  core::Duration::rep at = 0;
+  while (file >> change.node >> at >> change.new_blocks >> change.call &&
+         std::getline(file.ignore(), change.path)) {
+    change.at = core::Duration(at);
+    changes.push_back(change);
+  }
+  return changes;
 }
 
 }  // namespace bruit::workbench

@@ -1,4 +1,5 @@
-// DiskLog: the syncs of a test's programs, and what the faults of their disks did to them.
+// DiskLog: the syncs and changes of a test's programs, and what the faults of their disks did to
+// them.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@ namespace bruit::workbench {
 class DiskLog {
  public:
   void on_sync(std::uint32_t node, const platform::DiskSync& sync, core::Time now);
+  void on_change(std::uint32_t node, const platform::DiskChange& change, core::Time now);
   // These three return the text for the node's log. That of an error is empty if the node has had
   // the same one since its disk last changed, because a program may repeat a call without end.
   std::string on_loss(std::uint32_t node, const platform::DiskLoss& loss, core::Time now);
@@ -30,22 +32,25 @@ class DiskLog {
   const std::set<DamagedFile>& damaged_files() const { return damaged_files_; }
   // Whether a fault has struck a disk that had a file.
   bool has_met_file() const { return has_met_file_; }
-  // Writes syncs.tsv into the folder of a run that had a sync. Errors are ignored, because only a
-  // search reads that file, and it can do without.
-  void save_syncs(const std::filesystem::path& folder, core::Time load_began) const;
+  // Writes syncs.tsv and changes.tsv into the folder of a run, unless they would be empty. Errors
+  // are ignored, because only a search reads these files, and it can do without.
+  void save(const std::filesystem::path& folder, core::Time load_began) const;
 
  private:
-  std::string add(std::uint32_t node, std::string_view text, core::Time now);
+  std::string add(std::uint32_t node, std::string_view text, core::Time now,
+                  std::string_view file = {});
 
-  // The times of these two count from the start of the run.
+  // The times of these three count from the start of the run.
   std::vector<SyncRecord> syncs_;
+  std::vector<ChangeRecord> changes_;
   std::vector<DiskEvent> events_;
   std::set<DamagedFile> damaged_files_;
   bool has_met_file_ = false;
   std::set<std::pair<std::uint32_t, std::string>> recent_errors_;  // with their nodes
 };
 
-// What DiskLog::save_syncs() has written, in the order in which the syncs took effect.
+// What DiskLog::save() has written, in the order in which the calls took effect.
 std::vector<SyncRecord> read_syncs(const std::filesystem::path& folder);
+std::vector<ChangeRecord> read_changes(const std::filesystem::path& folder);
 
 }  // namespace bruit::workbench

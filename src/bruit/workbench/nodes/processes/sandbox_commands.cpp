@@ -14,7 +14,8 @@ namespace bruit::workbench {
 // A paused host restarts nothing.
 Time SandboxHost::next_supervision(std::uint32_t index) const {
   const Node& node = nodes_[index];
-  if (!commands_ || node.is_paused || node.has_exited) return Time::max();
+  if (!commands_) return node.grace_ends;
+  if (node.is_paused || node.has_exited) return Time::max();
   return std::max(now_, commands_->next_action(index));
 }
 
@@ -24,19 +25,6 @@ void SandboxHost::request_command(std::uint32_t index, const Packet& request) {
   if (options_.application->flags.checks_without_services && previous == Step::load) {
     for (std::uint32_t host = step_host + 1; host < nodes_.size(); ++host) kill(host, 0, now_);
   }
-  schedule(index);
-}
-
-// Like a supervisor, it also lets a paused service continue, which could not handle the signal.
-void SandboxHost::terminate(std::uint32_t index, Time now) {
-  Node& node = nodes_[index];
-  if (!node.command || node.has_exited) return kill(index, 0, now);
-  now_ = now;
-  node.server_log->note("the service got SIGTERM");
-  node.command->terminate();
-  node.is_paused = false;
-  node.has_input = true;
-  commands_->on_stop(index, now);
   schedule(index);
 }
 
@@ -69,6 +57,10 @@ void SandboxHost::launch_command(std::uint32_t index, const std::string& command
   sandbox.environment.push_back("ANTITHESIS_OUTPUT_DIR=" + assertions);
   sandbox.environment.push_back(
       fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}/{}", assertions, AssertionLog::file_name));
+  if (index == step_host && commands_->current_step() == Step::check) {
+    sandbox.environment.push_back(
+        fmt::format("BRUIT_LOAD={}", commands_->has_load_passed() ? "passed" : "failed"));
+  }
   sandbox.command = shell_words(command);
   if (index == step_host && options_.application->rules.stops_at_errors) {
     sandbox.command.insert(sandbox.command.begin() + 1, "-e");
@@ -93,7 +85,7 @@ void SandboxHost::run_command(std::uint32_t index) {
   advance_network();
   collect_incidents(index);
   commands_->assertions().drain(index, now_);
-  if (note_exit_after_disk_error(index)) return;
+  if (note_halt(index) || note_exit_after_disk_error(index)) return;
   if (const std::optional<int> status = node.command->status()) return end_command(index, status);
   if (obstacle.empty()) return;
   const std::string cause = fmt::format("{} {}", options_.nodes[index], obstacle);
@@ -125,9 +117,12 @@ void SandboxHost::end_command(std::uint32_t index, std::optional<int> wait_statu
 // container does that too.
 void SandboxHost::crash_command(std::uint32_t index) {
   Node& node = nodes_[index];
-  if (const std::string sync = node.command->sync_in_progress(); !sync.empty()) {
-    commands_->on_interrupted_sync({.at = now_, .host = index, .what = excerpt(sync)});
+  if (!node.halted_at.empty()) {
+    commands_->on_interrupted_call({now_, index, "just before " + node.halted_at});
+  } else if (const std::string sync = node.command->sync_in_progress(); !sync.empty()) {
+    commands_->on_interrupted_call({now_, index, "during " + excerpt(sync)});
   }
+  node.server_log->end_line();
   tracer_.discard_sent_bytes(index);
   check_assertion_buffers(index);
   node.command.reset();

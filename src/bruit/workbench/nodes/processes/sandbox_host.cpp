@@ -121,6 +121,9 @@ void SandboxHost::complete(std::uint32_t index, platform::Sandbox::Options& sand
     sandbox.host->on_sync = [this, index](const platform::DiskSync& sync) {
       disk_log_.on_sync(index, sync, now_);
     };
+    sandbox.host->on_change = [this, index](const platform::DiskChange& change) {
+      return on_change(index, change);
+    };
     sandbox.host->on_disk_error = [this, index](const std::string& what) {
       note_in_log(index, disk_log_.on_error(index, what, now_));
     };
@@ -191,13 +194,15 @@ void SandboxHost::tick(std::uint32_t index, Time now) {
   Node& node = nodes_[index];
   if (node.requested_tick > now) return;  // an earlier tick has replaced this one
   node.requested_tick = Time::max();
-  if (next_supervision(index) <= now) supervise(index);
+  if (next_supervision(index) <= now) commands_ ? supervise(index) : end_stop(index);
   if (next_run(node) <= now) commands_ ? run_command(index) : run(index);
   schedule(index);
 }
 
 Time SandboxHost::next_run(const Node& node) const {
-  if (node.sandbox() == nullptr || node.is_paused || node.has_exited) return Time::max();
+  if (node.sandbox() == nullptr || node.is_paused || node.has_exited || !node.halted_at.empty()) {
+    return Time::max();
+  }
   if (node.has_input) return std::max(now_, node.busy_until);
   const auto timer = node.sandbox()->next_timer();
   const Time due = timer ? node.clock.when_shown(Time(*timer)) : Time::max();
@@ -238,6 +243,11 @@ void SandboxHost::run(std::uint32_t index) {
   }
   advance_network();
   collect_incidents(index);
+  if (note_halt(index)) return;
+  if (node.grace_ends != Time::max() && obstacle.empty() && failure_.empty()) {
+    if (process.sandbox().status()) end_stop(index);
+    return;
+  }
   if (note_exit_after_disk_error(index)) return;
   node.unread_since =
       process.unread_bytes() > 0 ? std::optional(node.unread_since.value_or(now_)) : std::nullopt;
@@ -279,6 +289,7 @@ bool SandboxHost::note_exit_after_disk_error(std::uint32_t index) {
   Node& node = nodes_[index];
   const platform::Sandbox& sandbox = *node.sandbox();
   if (!sandbox.has_had_disk_error() || !failure_.empty()) return false;
+  if (commands_ && index == step_host) return false;  // A step is meant to end.
   std::string how;
   if (const auto of_server = sandbox.server_status()) {
     how = "the server " + describe_end(*of_server);
@@ -337,10 +348,17 @@ void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
   node.process.reset();
   if (node.command) crash_command(index);
   node.unread_since.reset();
-  if (commands_) commands_->on_kill(index, now);
-  if (node.server_log && !node.has_exited) {
-    node.server_log->note(commands_ ? "the service was killed" : "the server was killed");
+  const bool was_stopping = std::exchange(node.grace_ends, Time::max()) != Time::max();
+  node.restarts_after_stop = false;
+  node.changes_until_halt = 0;
+  if (const std::string call = std::exchange(node.halted_at, {}); !call.empty()) {
+    note_in_log(index, "the crash came just before " + call);
   }
+  if (node.server_log && !node.has_exited && !was_stopping) {
+    const char* const what = !commands_ ? "server" : index == step_host ? "host" : "service";
+    node.server_log->note(fmt::format("the {} was killed", what));
+  }
+  if (commands_) commands_->on_kill(index, now);
   advance_network();
 }
 
@@ -350,14 +368,17 @@ void SandboxHost::note_files_on_disk(std::uint32_t index) {
 
 void SandboxHost::cut_power(std::uint32_t index, const PowerLoss& loss, Time now) {
   now_ = now;
-  if (nodes_[index].command) kill(index, 0, now);  // It was still shutting down after a stop.
+  if (nodes_[index].sandbox() != nullptr)
+    kill(index, 0, now);  // It was still shutting down after a stop.
   advance_network();
   note_files_on_disk(index);
   const std::vector<platform::DiskLoss> losses =
       tracer_.cut_power(index, {.undo = loss.undo, .tear = loss.tear, .spared = loss.spared},
                         nodes_[index].clock.shown(now_).time_since_epoch());
   if (sockets_) sockets_->traffic().on_power_cut(index, now_);
-  note_in_log(index, "a power cut has undone " + count_of(losses.size(), "change"));
+  const auto undone = std::ranges::count(losses, false, &platform::DiskLoss::is_kept_deletion);
+  note_in_log(index,
+              "a power cut has undone " + count_of(static_cast<std::size_t>(undone), "change"));
   for (const platform::DiskLoss& each : losses) {
     note_in_log(index, disk_log_.on_loss(index, each, now_));
   }
@@ -366,8 +387,10 @@ void SandboxHost::cut_power(std::uint32_t index, const PowerLoss& loss, Time now
 void SandboxHost::set_disk(std::uint32_t index, DiskState state, Time now) {
   now_ = now;
   note_files_on_disk(index);
-  tracer_.set_disk(
-      index, {.is_full = state.full, .is_failing = state.failing, .sync_delay = state.slower_by});
+  tracer_.set_disk(index, {.is_full = state.full,
+                           .is_failing = state.failing,
+                           .sync_delay = state.slower_by,
+                           .free_blocks = state.free_blocks});
   disk_log_.on_disk_change(index);
   if (auto* const sandbox = nodes_[index].sandbox()) sandbox->note_disk_change();
   schedule(index);

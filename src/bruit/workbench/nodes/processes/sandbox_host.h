@@ -66,6 +66,8 @@ class SandboxHost final : public Host {
   void end_faults_of_programs(Time now) override;
   void restart(std::uint32_t node, Time now) override;
   void terminate(std::uint32_t index, Time now) override;
+  void halt_before_change(std::uint32_t index, std::uint32_t change) override;
+  bool defers_restart(std::uint32_t index) override;
   void pause(std::uint32_t node, Time now) override;
   void resume(std::uint32_t node, Time now) override;
   void set_clock_rate(std::uint32_t node, std::int64_t parts_per_million, Time now) override;
@@ -116,8 +118,13 @@ class SandboxHost final : public Host {
     // It replaces `process` in an application, and is null between two commands too.
     std::unique_ptr<platform::Sandbox> command{};
     bool is_paused = false;
-    bool has_exited = false;  // after an error of its disk, and is about to be killed
-    bool has_input = false;   // since it last ran
+    bool has_exited = false;               // after an error of its disk, and is about to be killed
+    std::uint32_t changes_until_halt = 0;  // including the call at which it halts; 0 if none does
+    std::string halted_at{};               // "write() of log"; it is about to be killed
+    // `process` has got SIGTERM, and is killed at this time. CommandHosts has this for `command`.
+    Time grace_ends = Time::max();
+    bool restarts_after_stop = false;
+    bool has_input = false;  // since it last ran
     Time busy_until{};
     std::optional<Time> unread_since{};       // while it runs and leaves input on its stdin
     Time requested_tick = Time::max();        // the earliest one that is still to come
@@ -146,6 +153,11 @@ class SandboxHost final : public Host {
   // Returns the time that the node's clock shows.
   Duration begin_run(Node& node) const;
   void run(std::uint32_t index);
+  // Returns whether the call may run.
+  bool on_change(std::uint32_t index, const platform::DiskChange& change);
+  // Returns whether the node has halted in its last run, and tells the engine.
+  bool note_halt(std::uint32_t index);
+  void end_stop(std::uint32_t index);
   // Returns whether the node or its server has ended in a way that an error of its disk excuses.
   bool note_exit_after_disk_error(std::uint32_t index);
   // Call this when a fault of the disk begins or ends.

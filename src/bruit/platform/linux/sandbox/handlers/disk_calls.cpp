@@ -1,6 +1,7 @@
 // System calls that change the contents of a host's files (host/disk.h), or need space on its disk.
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 
@@ -9,6 +10,7 @@
 #include <climits>
 
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/disk_changes.h"
 #include "bruit/platform/linux/sandbox/handlers/disk_paths.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
@@ -57,10 +59,45 @@ std::string path_of_write(const Machine& machine, const Thread& thread, const Di
   return disk_path_of(machine, thread.tracee, write.descriptor).value_or(".");
 }
 
-// How many of the bytes fit. The last block of a file may have room on a full disk too.
-off_t room_for(const Machine& machine, const DiskWrite& write) {
-  if (!machine.disk().condition.is_full) return write.size;
-  return std::clamp<off_t>(write.file->allocated() - write.offset, 0, write.size);
+// A write beyond the end of the file needs no blocks for the hole before it.
+off_t first_new_byte(const DiskWrite& write) {
+  return std::max(write.file->allocated(), write.offset - write.offset % DiskFile::page_size);
+}
+
+off_t new_blocks_of(const DiskWrite& write, off_t size) {
+  const off_t bytes = std::max<off_t>(0, write.offset + size - first_new_byte(write));
+  return (bytes + DiskFile::page_size - 1) / DiskFile::page_size;
+}
+
+// Returns how many of the bytes fit, and uses up the free blocks for them. The last block of a file
+// may have room on a full disk too.
+off_t take_room(const Machine& machine, const DiskWrite& write) {
+  DiskCondition& condition = machine.disk().condition;
+  if (!condition.is_full) return write.size;
+  const off_t blocks =
+      std::min(new_blocks_of(write, write.size), static_cast<off_t>(condition.free_blocks));
+  condition.free_blocks -= static_cast<std::uint64_t>(blocks);
+  const off_t end = first_new_byte(write) + blocks * DiskFile::page_size;
+  return std::clamp<off_t>(end - write.offset, 0, write.size);
+}
+
+bool halts_before(Machine& machine, Thread& thread, const DiskWrite& write) {
+  return halts_before_change(machine, thread, path_of_write(machine, thread, write),
+                             static_cast<std::uint64_t>(new_blocks_of(write, write.size)));
+}
+
+// Programs ask these calls for far more bytes than their source has.
+off_t size_of_copy(const Tracee& tracee, int source, Word offset_address, Word size) {
+  const auto wanted = static_cast<off_t>(std::min<Word>(size, INT_MAX));
+  struct stat status {};
+  if (::stat(link_of_descriptor(tracee, source).c_str(), &status) != 0 ||
+      !S_ISREG(status.st_mode) || status.st_size == 0) {
+    return wanted;
+  }
+  const Word offset = offset_address != 0
+                          ? tracee.get<Word>(offset_address)
+                          : tracee.proc_number("fdinfo/" + std::to_string(source), "pos:", 10);
+  return std::clamp<off_t>(status.st_size - as_file_length(offset), 0, wanted);
 }
 
 Next refuse_space(Machine& machine, Thread& thread, const DiskWrite& write) {
@@ -83,7 +120,8 @@ Next run_disk_write(Machine& machine, Thread& thread, const DiskWrite& write, co
   machine.neighbourhood.has_synced = true;
   sync.scope = PendingSync::Scope::files;
   sync.descriptor = write.descriptor;
-  sync.inodes = {write.inode};
+  sync.files = {{sync.path, write.inode, {write.offset, write.offset + result}}};
+  sync.is_data_only = (write.flags & O_SYNC) != O_SYNC;
   if (sync.result == 0) sync.result = result;
   return begin_sync(machine, thread, std::move(sync));
 }
@@ -122,7 +160,7 @@ Word flags_of_write(const Tracee& tracee, Word of_file) {
   const Word own = tracee.number() == SYS_pwritev2 ? tracee.arg(5) : 0;
   if ((own & no_append) != 0) of_file &= ~Word{O_APPEND};
   return of_file | ((own & RWF_APPEND) != 0 ? O_APPEND : 0) |
-         ((own & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
+         ((own & RWF_DSYNC) != 0 ? O_DSYNC : 0) | ((own & RWF_SYNC) != 0 ? O_SYNC : 0);
 }
 
 std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
@@ -142,7 +180,8 @@ std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
     write->size += static_cast<off_t>(std::min<Word>(buffer.size, INT_MAX));
   }
   if (write->size == 0) return Next::run;
-  const off_t room = room_for(machine, *write);
+  if (halts_before(machine, thread, *write)) return Next::wait;
+  const off_t room = take_room(machine, *write);
   if (room == 0) return refuse_space(machine, thread, *write);
   write->file->before_write(write->offset, write->offset + room, machine.now);
   if (room == write->size && !write->syncs()) return Next::run;
@@ -157,8 +196,9 @@ std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
 }
 
 // For the calls in which the kernel moves the bytes. The parameters are the arguments with the
-// descriptor, the address of the offset or else 0, and the size.
-template <int Target, int Offset, int Size>
+// descriptor, the address of the offset or else 0, the size, and the descriptor of the source. The
+// address of the source's offset follows that one.
+template <int Target, int Offset, int Size, int Source>
 std::optional<Next> on_file_copy(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   std::optional<DiskWrite> write = disk_write_to(machine, thread, tracee.int_arg(Target));
@@ -167,8 +207,11 @@ std::optional<Next> on_file_copy(Machine& machine, Thread& thread) {
   write->offset = offset_of_write(
       tracee, *write,
       has_offset ? std::optional(tracee.get<Word>(tracee.arg(Offset))) : std::nullopt);
-  write->size = static_cast<off_t>(std::min<Word>(tracee.arg(Size), INT_MAX));
-  const off_t room = room_for(machine, *write);
+  write->size =
+      size_of_copy(tracee, tracee.int_arg(Source), tracee.arg(Source + 1), tracee.arg(Size));
+  if (write->size == 0) return std::nullopt;
+  if (halts_before(machine, thread, *write)) return Next::wait;
+  const off_t room = take_room(machine, *write);
   // A splice may wait for its pipe, so it cannot run as a substitute. Callers fall back to write()
   // if a file does not support splicing.
   const bool is_splice = tracee.number() == SYS_splice;
@@ -187,8 +230,10 @@ std::optional<Next> on_allocation(Machine& machine, Thread& thread) {
   write->offset = as_file_length(tracee.arg(2));
   write->size = as_file_length(tracee.arg(3));
   const off_t end = write->offset + write->size;
+  if (halts_before(machine, thread, *write)) return Next::wait;
+  if (mode != 0) write->file->note_sparse();
   if (mode == 0 || mode == FALLOC_FL_ZERO_RANGE) {
-    if (room_for(machine, *write) < write->size) return refuse_space(machine, thread, *write);
+    if (take_room(machine, *write) < write->size) return refuse_space(machine, thread, *write);
     write->file->before_allocation(end, machine.now);
   }
   if (mode != 0) {
@@ -225,9 +270,10 @@ std::optional<Next> on_free_space(Machine& machine, Thread& thread) {
   if (result == 0) {
     auto system = tracee.get<struct statfs>(tracee.arg(1));
     system.f_blocks = system.f_files = system.f_ffree = file_system_blocks;
-    system.f_bfree = system.f_bavail = 0;
+    system.f_bfree = system.f_bavail = machine.disk().condition.free_blocks;
     tracee.put(tracee.arg(1), system);
-    note_disk_error(machine, thread, *path, "showed no free space");
+    note_disk_error(machine, thread, *path,
+                    system.f_bfree == 0 ? "showed no free space" : "showed little free space");
   }
   return finish(thread, result);
 }
@@ -235,12 +281,18 @@ std::optional<Next> on_free_space(Machine& machine, Thread& thread) {
 }  // namespace
 
 std::vector<HostRule> disk_rules() {
-  return {{SYS_write, on_file_write},          {SYS_writev, on_file_write},
-          {SYS_pwrite64, on_file_write},       {SYS_pwritev, on_file_write},
-          {SYS_pwritev2, on_file_write},       {SYS_sendfile, on_file_copy<0, 0, 3>},
-          {SYS_splice, on_file_copy<2, 3, 4>}, {SYS_copy_file_range, on_file_copy<2, 3, 4>},
-          {SYS_fallocate, on_allocation},      {SYS_mmap, on_shared_mapping},
-          {SYS_statfs, on_free_space},         {SYS_fstatfs, on_free_space}};
+  return {{SYS_write, on_file_write},
+          {SYS_writev, on_file_write},
+          {SYS_pwrite64, on_file_write},
+          {SYS_pwritev, on_file_write},
+          {SYS_pwritev2, on_file_write},
+          {SYS_sendfile, on_file_copy<0, 0, 3, 1>},
+          {SYS_splice, on_file_copy<2, 3, 4, 0>},
+          {SYS_copy_file_range, on_file_copy<2, 3, 4, 0>},
+          {SYS_fallocate, on_allocation},
+          {SYS_mmap, on_shared_mapping},
+          {SYS_statfs, on_free_space},
+          {SYS_fstatfs, on_free_space}};
 }
 
 }  // namespace bruit::platform::sandbox

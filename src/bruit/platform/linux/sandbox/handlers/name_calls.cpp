@@ -7,20 +7,33 @@
 
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/handlers/disk_changes.h"
 #include "bruit/platform/linux/sandbox/handlers/disk_paths.h"
+#include "bruit/platform/linux/sandbox/syncs.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
+enum class NameEffect : std::uint8_t { creates, renames, deletes };
+
 // The paths are the arguments `Indices`. If `At` is set, a directory precedes each.
-template <bool At, int... Indices>
+template <NameEffect Effect, bool At, int... Indices>
 std::optional<Next> on_names(Machine& machine, Thread& thread) {
   std::vector<std::string> paths;
   for (const int index : {Indices...}) {
     auto path = disk_path_of(machine, thread.tracee, {.index = index, .has_directory = At});
     if (path) paths.push_back(*std::move(path));
   }
-  if (!paths.empty()) machine.disk().before_change(paths);
+  if (paths.empty()) return std::nullopt;
+  const std::optional<off_t> length = machine.disk().length_at(paths.front());
+  const bool can_succeed = length.has_value() != (Effect == NameEffect::creates);
+  if (can_succeed && halts_before_change(machine, thread, paths.front())) return Next::wait;
+  // A program that has overlooked the error may be deleting the only whole copy of its data.
+  if (Effect == NameEffect::deletes && length > 0 && machine.has_had_disk_error &&
+      machine.disk().condition.is_full) {
+    note_disk_error(machine, thread, paths.front(), "then deleted that file");
+  }
+  machine.disk().before_change(paths);
   return std::nullopt;
 }
 
@@ -38,6 +51,9 @@ std::optional<Next> on_creating_open(Machine& machine, Thread& thread) {
   const auto path = disk_path_of(
       machine, tracee, {.index = Index, .has_directory = Index == 1, .follows_link = true});
   if (!path) return std::nullopt;
+  const std::optional<off_t> length = machine.disk().length_at(*path);
+  const bool changes = length ? *length > 0 && (flags & O_TRUNC) != 0 : (flags & O_CREAT) != 0;
+  if (changes && halts_before_change(machine, thread, *path)) return Next::wait;
   (flags & O_TRUNC) != 0 ? machine.disk().before_resize(*path, 0)
                          : machine.disk().before_change({*path});
   return std::nullopt;
@@ -49,23 +65,36 @@ std::optional<Next> on_truncation(Machine& machine, Thread& thread) {
                         ? disk_path_of(machine, tracee, {.index = 0, .follows_link = true})
                         : disk_path_of(machine, tracee, tracee.int_arg(0));
   const auto length = static_cast<off_t>(tracee.arg(1));
-  if (path && length >= 0) machine.disk().before_resize(*path, length);
+  if (!path || length < 0) return std::nullopt;
+  if (halts_before_change(machine, thread, *path)) return Next::wait;
+  machine.disk().before_resize(*path, length);
   return std::nullopt;
 }
 
 }  // namespace
 
 std::vector<HostRule> name_rules() {
-  return {{SYS_open, on_creating_open<0>},       {SYS_creat, on_creating_open<0>},
-          {SYS_openat, on_creating_open<1>},     {openat2_number, on_creating_open<1>},
-          {SYS_truncate, on_truncation},         {SYS_ftruncate, on_truncation},
-          {SYS_rename, on_names<false, 0, 1>},   {SYS_renameat, on_names<true, 1, 3>},
-          {SYS_renameat2, on_names<true, 1, 3>}, {SYS_link, on_names<false, 1>},
-          {SYS_linkat, on_names<true, 3>},       {SYS_symlink, on_names<false, 1>},
-          {SYS_symlinkat, on_names<true, 2>},    {SYS_unlink, on_names<false, 0>},
-          {SYS_unlinkat, on_names<true, 1>},     {SYS_mkdir, on_names<false, 0>},
-          {SYS_mkdirat, on_names<true, 1>},      {SYS_mknod, on_names<false, 0>},
-          {SYS_mknodat, on_names<true, 1>},      {SYS_rmdir, on_names<false, 0>}};
+  using enum NameEffect;
+  return {{SYS_open, on_creating_open<0>},
+          {SYS_creat, on_creating_open<0>},
+          {SYS_openat, on_creating_open<1>},
+          {openat2_number, on_creating_open<1>},
+          {SYS_truncate, on_truncation},
+          {SYS_ftruncate, on_truncation},
+          {SYS_rename, on_names<renames, false, 0, 1>},
+          {SYS_renameat, on_names<renames, true, 1, 3>},
+          {SYS_renameat2, on_names<renames, true, 1, 3>},
+          {SYS_link, on_names<creates, false, 1>},
+          {SYS_linkat, on_names<creates, true, 3>},
+          {SYS_symlink, on_names<creates, false, 1>},
+          {SYS_symlinkat, on_names<creates, true, 2>},
+          {SYS_unlink, on_names<deletes, false, 0>},
+          {SYS_unlinkat, on_names<deletes, true, 1>},
+          {SYS_mkdir, on_names<creates, false, 0>},
+          {SYS_mkdirat, on_names<creates, true, 1>},
+          {SYS_mknod, on_names<creates, false, 0>},
+          {SYS_mknodat, on_names<creates, true, 1>},
+          {SYS_rmdir, on_names<deletes, false, 0>}};
 }
 
 }  // namespace bruit::platform::sandbox

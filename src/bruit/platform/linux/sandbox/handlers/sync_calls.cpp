@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 
@@ -23,12 +24,13 @@ std::optional<Next> on_file_sync(Machine& machine, Thread& thread) {
   // The kernel reports the error for anything but a file or a directory.
   if (!file.can_sync) return Next::run;
   machine.neighbourhood.has_synced = true;
-  PendingSync sync{.descriptor = descriptor};
+  PendingSync sync{.descriptor = descriptor,
+                   .is_data_only = thread.tracee.number() == SYS_fdatasync};
   if (auto path = disk_path_of(machine, thread.tracee, descriptor)) {
     sync.scope = SyncScope::files;
     sync.path = *std::move(path);
+    sync.files = {{sync.path, file.disk_inode}};
   }
-  if (file.disk_inode != 0) sync.inodes = {file.disk_inode};
   return begin_sync(machine, thread, std::move(sync));
 }
 
@@ -47,10 +49,11 @@ void add_mapped_file(const Machine& machine, const Tracee& tracee, const std::st
   fields >> std::hex >> from >> dash >> to;
   if (to <= tracee.arg(0) || from >= tracee.arg(0) + tracee.arg(1)) return;
   std::string access;
-  std::string unused;
+  off_t offset = 0;
+  std::string device;
   std::string path;
   struct stat status {};
-  fields >> access >> unused >> unused >> std::dec >> status.st_ino >> std::ws;
+  fields >> access >> offset >> device >> std::dec >> status.st_ino >> std::ws;
   std::getline(fields, path);
   const auto relative = relative_to_disk(machine, path);
   if (!relative || !access.ends_with('s')) return;
@@ -58,7 +61,12 @@ void add_mapped_file(const Machine& machine, const Tracee& tracee, const std::st
   ::stat((machine.host->directory + "/" + *relative).c_str(), &status);
   sync.scope = SyncScope::files;
   sync.path = *relative;
-  sync.inodes.push_back(status.st_ino);
+  const auto offset_of = [&](Word address) {
+    return offset + static_cast<off_t>(std::clamp(address, from, to) - from);
+  };
+  sync.files.push_back({*relative,
+                        status.st_ino,
+                        {offset_of(tracee.arg(0)), offset_of(tracee.arg(0) + tracee.arg(1))}});
 }
 
 std::optional<Next> on_mapping_sync(Machine& machine, Thread& thread) {
@@ -67,7 +75,7 @@ std::optional<Next> on_mapping_sync(Machine& machine, Thread& thread) {
   const bool is_aligned = tracee.arg(0) % static_cast<Word>(::getpagesize()) == 0;
   if ((tracee.arg(2) & MS_SYNC) == 0 || !is_aligned) return Next::run;
   machine.neighbourhood.has_synced = true;
-  PendingSync sync;
+  PendingSync sync{.is_data_only = true};
   std::ifstream maps(tracee.proc_path("maps"));
   for (std::string line; std::getline(maps, line);) add_mapped_file(machine, tracee, line, sync);
   return begin_sync(machine, thread, std::move(sync));

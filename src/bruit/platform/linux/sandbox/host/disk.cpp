@@ -14,6 +14,12 @@ namespace {
 // A full journal commits its older half, as a real one does. Each change holds its files open, so a
 // program that never syncs would otherwise use up the descriptors, and the space of the real disk.
 constexpr std::size_t journal_changes_max = 1024;
+constexpr std::size_t remembered_deletions_max = 64;
+
+std::string directory_of(const std::string& path) {
+  const std::size_t slash = path.rfind('/');
+  return slash == std::string::npos ? "." : path.substr(0, slash);
+}
 
 // Lets the owner change the entries next to `path` while it exists. Modes are durable at once, so a
 // directory may be read-only by the time at which a change in it is undone.
@@ -52,7 +58,10 @@ Disk::FileRef Disk::track(const std::string& path, bool is_own_path) {
   const std::pair<bool, ino_t> key(S_ISREG(status.st_mode), status.st_ino);
   const auto found = files_.find(key);
   if (found == files_.end()) {
-    return files_.emplace(key, std::make_shared<DiskFile>(std::move(handle))).first->second;
+    const FileRef& file = files_[key] = std::make_shared<DiskFile>(std::move(handle));
+    // A new file is empty, and may have the inode of a deleted one.
+    if (key.first && sparse_files_.erase(key.second) > 0 && status.st_size > 0) file->note_sparse();
+    return file;
   }
   if (is_own_path) found->second->use_own_mount(handle);
   return found->second;
@@ -96,6 +105,7 @@ void Disk::settle() {
     if (!file || !file->is_regular() || file->length() == change.length_before) return;
     change.length = file->length();
     file->note_new_length();
+    if (*change.length > change.length_before) file->note_sparse();
   }
   const Entry& first = change.entries.front();
   if (first.before && !first.after && first.before == change.entries.back().after) {
@@ -105,15 +115,73 @@ void Disk::settle() {
   if (journal_.size() > journal_changes_max) commit(journal_changes_max / 2);
 }
 
+bool Disk::Change::concerns(const DiskFile* file) const {
+  return file != nullptr && std::ranges::any_of(entries, [file](const Entry& entry) {
+           return entry.before.get() == file || entry.after.get() == file;
+         });
+}
+
+void Disk::make_durable(const Change& change) {
+  const Entry& first = change.entries.front();
+  if (change.length) return first.after->commit_length(*change.length);
+  if (logged_paths_.contains(first.path)) logged_paths_.insert(change.entries.back().path);
+  if (change.entries.size() > 1 || first.after || !first.before->is_regular()) return;
+  logged_paths_.erase(first.path);
+  if (change.length_before == 0 || first.before->status().st_nlink > 0) return;
+  deletions_.emplace_back(first.path, change.at);
+  if (deletions_.size() > remembered_deletions_max) deletions_.pop_front();
+}
+
 void Disk::commit(std::size_t count) {
   if (count == 0) return;
-  for (; count > 0; --count, journal_.pop_front()) {
-    const Change& change = journal_.front();
-    if (change.length) change.entries.front().after->commit_length(*change.length);
+  for (; count > 0; --count, journal_.pop_front()) make_durable(journal_.front());
+  drop_settled_files();
+}
+
+// ext4 and XFS commit the whole journal. btrfs writes only its log, with the directories that lead
+// to each file in it. For a rename or a deletion it logs so much more that the model commits all.
+void Disk::commit_logged_changes(const DiskFile* file) {
+  std::set<std::string> needed;  // the paths of the committed changes, with their directories
+  const auto is_logged = [&](const Entry& entry) {
+    return needed.contains(entry.path) || logged_paths_.contains(entry.path) ||
+           logged_paths_.contains(directory_of(entry.path));
+  };
+  std::vector<bool> is_committed(journal_.size());
+  for (std::size_t i = journal_.size(); i-- > 0;) {
+    const Change& change = journal_[i];
+    is_committed[i] = change.concerns(file) || std::ranges::any_of(change.entries, is_logged);
+    if (!is_committed[i]) continue;
+    if (change.removes_name()) return commit(journal_.size());
+    for (std::string path = change.entries.front().path; path != "."; path = directory_of(path)) {
+      needed.insert(path);
+    }
   }
-  std::erase_if(files_, [](const auto& entry) {
-    return entry.second.use_count() == 1 && entry.second->is_settled();
+  std::deque<Change> rest;
+  for (std::size_t i = 0; i < journal_.size(); ++i) {
+    is_committed[i] ? make_durable(journal_[i]) : rest.push_back(std::move(journal_[i]));
+  }
+  journal_ = std::move(rest);
+}
+
+void Disk::remember_sparseness(const DiskFile& file) {
+  if (!file.is_regular()) return;
+  const struct stat status = file.status();
+  sparse_files_.erase(status.st_ino);
+  if (file.is_sparse() && status.st_nlink > 0) sparse_files_.insert(status.st_ino);
+}
+
+void Disk::drop_settled_files() {
+  std::erase_if(files_, [this](const auto& entry) {
+    if (entry.second.use_count() > 1 || !entry.second->is_settled()) return false;
+    remember_sparseness(*entry.second);
+    return true;
   });
+}
+
+std::optional<off_t> Disk::length_at(const std::string& path) const {
+  struct stat status {};
+  if (::lstat((root_ + "/" + path).c_str(), &status) != 0) return std::nullopt;
+  return S_ISREG(status.st_mode) ? status.st_size : 0;
 }
 
 bool Disk::has_unsynced_deletion() {
@@ -123,23 +191,47 @@ bool Disk::has_unsynced_deletion() {
   });
 }
 
-void Disk::commit_journal() {
-  settle();
-  commit(journal_.size());
+// A sync that has no metadata of its own to write commits nothing of the journal. To fdatasync(), a
+// rename is no such metadata on ext4.
+void Disk::sync(const SyncedFile& synced, bool is_data_only) {
+  DiskFile* const file = changed_file(synced.inode);
+  const auto is_own = [&](const Change& change) {
+    if (synced.inode != 0) return change.concerns(file) && !(is_data_only && change.removes_name());
+    return std::ranges::any_of(change.entries, [&](const Entry& entry) {
+      return entry.path == synced.path || directory_of(entry.path) == synced.path;
+    });
+  };
+  logged_paths_.insert(synced.path);
+  const bool commits =
+      !journal_.empty() &&
+      (std::ranges::any_of(journal_, is_own) ||
+       (file != nullptr && file->has_unsynced_metadata(synced.range, is_data_only)));
+  if (commits) commit_logged_changes(file);
+  for (Change& change : journal_) change.precedes_sync = true;
+  // The commit has dropped the file if that had nothing left to sync.
+  if (DiskFile* const left = changed_file(synced.inode))
+    left->sync(synced.range, is_data_only, now_);
+  if (commits) drop_settled_files();
 }
 
 void Disk::sync_all() {
-  commit_journal();
+  settle();
+  commit(journal_.size());
   for (const auto& [key, file] : files_) {
-    if (file->is_regular()) file->sync(now_);
+    if (file->is_regular()) file->sync({}, /*is_data_only=*/false, now_);
   }
-  std::erase_if(files_, [](const auto& entry) { return entry.second->is_settled(); });
+  drop_settled_files();
+  logged_paths_.clear();
+  deletions_.clear();
 }
 
 void Disk::forget() {
+  for (const auto& [key, file] : files_) remember_sparseness(*file);
   running_.reset();
   journal_.clear();
   files_.clear();
+  logged_paths_.clear();
+  deletions_.clear();
 }
 
 std::string Disk::describe(const Change& change) {
@@ -203,19 +295,36 @@ void Disk::restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) 
   }
 }
 
+// A file that was deleted while contents were unsynced may have been their only durable copy.
+void Disk::add_kept_deletions(std::vector<DiskLoss>& losses) const {
+  std::optional<Time> unsynced_for;
+  for (const DiskLoss& loss : losses) {
+    if (!loss.file.empty()) unsynced_for = std::max(unsynced_for, std::optional(loss.age));
+  }
+  for (const auto& [path, at] : deletions_) {
+    if (!unsynced_for || now_ - at > *unsynced_for || length_at(path)) continue;
+    losses.push_back({.what = path + " had been deleted, and stays so",
+                      .age = now_ - at,
+                      .is_kept_deletion = true});
+  }
+}
+
 std::vector<DiskLoss> Disk::cut_power(const PowerCut& cut, FileTimes& times) {
   settle();
   commit(journal_.size() - std::min(cut.undo, journal_.size()));
   std::vector<DiskLoss> losses;
   losses.reserve(journal_.size());
   for (const Change& change : journal_) {
-    losses.push_back({.what = describe(change) + " was lost, because no sync followed it",
-                      .age = now_ - change.at});
+    const char* const why =
+        change.precedes_sync ? "the syncs after it did not cover it" : "no sync followed it";
+    losses.push_back(
+        {.what = describe(change) + " was lost, because " + why, .age = now_ - change.at});
   }
   for (auto change = journal_.rbegin(); change != journal_.rend(); ++change) {
     change->length ? change->entries.front().after->lose_length() : undo(*change, times);
   }
   restore_contents(cut, losses);
+  add_kept_deletions(losses);
   forget();
   return losses;
 }

@@ -2,7 +2,8 @@
 //
 // It produces only states that ext4, XFS or btrfs can leave. docs/workbench/virtual-time-model.md
 // states the rules. Each file has a durable image (disk_file.h). Changes of names, and explicit
-// changes of lengths, form one journal. Any sync commits all of it, and a power cut keeps a prefix.
+// changes of lengths, form one journal. A sync takes out of it what all three file systems commit,
+// and a power cut keeps a prefix of the rest.
 #pragma once
 
 #include <sys/types.h>
@@ -12,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +23,13 @@
 #include "bruit/platform/virtual_disk.h"
 
 namespace bruit::platform::sandbox {
+
+// A file or a directory that a sync names.
+struct SyncedFile {
+  std::string path;
+  ino_t inode = 0;  // zero for a directory
+  DiskFile::Range range{};
+};
 
 // Functions throw std::runtime_error if the real directory cannot be read or written.
 class Disk {
@@ -46,8 +55,11 @@ class Disk {
   // The same for one that may also set the length of the file.
   void before_resize(const std::string& path, off_t length);
 
+  // The length of what has this name; nothing if the name is free, and zero unless it is a file.
+  std::optional<off_t> length_at(const std::string& path) const;
   bool has_unsynced_deletion();
-  void commit_journal();
+  // `is_data_only` is set for fdatasync(), msync() and O_DSYNC.
+  void sync(const SyncedFile& synced, bool is_data_only);
   void sync_all();
   // Changes the real directory, and returns the losses: those of the journal in its order, and then
   // those of contents by path. A file that is restored by a copy keeps its entry in `times`.
@@ -63,14 +75,23 @@ class Disk {
   };
   struct Change {
     Time at{};
+    bool precedes_sync = false;     // which has not committed it
     std::vector<Entry> entries{};   // two for a rename, and otherwise one
     off_t length_before = 0;        // of the first entry, if that is a regular file
     std::optional<off_t> length{};  // set if the change is one of that length, and of no name
+
+    bool concerns(const DiskFile* file) const;
+    bool removes_name() const { return !length && entries.front().before; }
   };
 
   FileRef track(const std::string& path, bool is_own_path);
   void settle();
   void commit(std::size_t count);
+  void commit_logged_changes(const DiskFile* file);
+  void make_durable(const Change& change);
+  void drop_settled_files();
+  void remember_sparseness(const DiskFile& file);
+  void add_kept_deletions(std::vector<DiskLoss>& losses) const;
   void undo(const Change& change, FileTimes& times) const;
   void restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) const;
   static std::string describe(const Change& change);
@@ -81,6 +102,11 @@ class Disk {
   // inodes.
   std::map<std::pair<bool, ino_t>, FileRef> files_;
   std::deque<Change> journal_;
+  // The files and directories that were synced since the whole disk was. btrfs keeps these in a
+  // log, which each of its later syncs writes.
+  std::set<std::string> logged_paths_;
+  std::set<ino_t> sparse_files_;                        // of those that are not in `files_`
+  std::deque<std::pair<std::string, Time>> deletions_;  // the latest durable ones of contents
   std::optional<Change> running_;  // Its result is looked up before the disk's next event.
 };
 

@@ -55,9 +55,10 @@ void set_file_length(const Descriptor& file, off_t length) {
 
 // Holes are skipped, because servers preallocate large files.
 template <typename Visit>
-void for_data_pages(const Descriptor& file, off_t from, Visit visit) {
-  for (off_t at = from; (at = ::lseek(file.get(), at, SEEK_DATA)) >= 0;) {
-    const off_t end = std::max(at + 1, ::lseek(file.get(), at, SEEK_HOLE));
+void for_data_pages(const Descriptor& file, off_t from, Visit visit,
+                    off_t to = DiskFile::length_max) {
+  for (off_t at = from; (at = ::lseek(file.get(), at, SEEK_DATA)) >= 0 && at < to;) {
+    const off_t end = std::clamp(::lseek(file.get(), at, SEEK_HOLE), at + 1, to);
     for (at = page_start(at); at < end; at += DiskFile::page_size) visit(at);
   }
 }
@@ -222,6 +223,8 @@ void DiskFile::before_write(off_t from, off_t to, Time now) {
   const off_t known = earlier_lengths_.empty() ? durable_length_ : earlier_lengths_.back();
   if (current > known) earlier_lengths_.push_back(current);
   if (!written_at_) written_at_ = now;
+  has_unsynced_times_ = true;
+  if (from > current) is_sparse_ = true;
   if (!grown_at_ && to > current && to > allocated()) grown_at_ = now;
   save(from, to);
 }
@@ -238,6 +241,7 @@ void DiskFile::before_allocation(off_t end, Time now) {
 
 void DiskFile::before_mapping(Time now) {
   if (!written_at_) written_at_ = now;
+  has_unsynced_times_ = true;
   if (is_mapped_) return;
   for (auto& [offset, page] : saved_) page.is_dropped = false;
   for_data_pages(descriptor_, 0, [&](off_t at) { save(at, at + 1); });
@@ -253,9 +257,46 @@ void DiskFile::note_rename(const std::string& path) {
   if (written_at_ && !is_mapped_ && written_as_.empty()) written_as_ = path;
 }
 
-void DiskFile::sync(Time now) {
-  written_as_.clear();
+// The model does not know where the holes are, so any page of zeros in a sparse file counts as one.
+bool DiskFile::has_unsynced_metadata(Range range, bool is_data_only) const {
+  if (has_unsynced_times_ && !is_data_only) return true;
+  if (std::min(range.to, length()) > durable_length_) return true;
+  return is_sparse_ && std::ranges::any_of(suspect_pages(range), [&](off_t offset) {
+           const std::string durable = durable_page(offset);
+           return durable.find_first_not_of('\0') == std::string::npos &&
+                  durable != read_file_page(descriptor_, offset);
+         });
+}
+
+// The image grows up to `to`. The pages that this exposes outside the range keep their zeros.
+void DiskFile::sync_pages(off_t from, off_t to) {
+  if (to > zeros_from_) {
+    for (const off_t offset : suspect_pages({zeros_from_, to})) {
+      std::string durable = durable_page(offset);
+      saved_[offset].bytes = std::move(durable);
+    }
+    zeros_from_ = to;
+    durable_length_ = std::max(durable_length_, to);
+  }
+  for (const off_t offset : suspect_pages({from, to})) {
+    if (is_mapped_) {
+      saved_[offset].bytes = read_file_page(descriptor_, offset);
+    } else if (!is_dropped(offset)) {
+      saved_.erase(offset);
+    }
+  }
+}
+
+void DiskFile::sync(Range range, bool is_data_only, Time now) {
   const off_t current = length();
+  const off_t from = page_start(range.from);
+  const off_t to = std::min(page_start(range.to + page_size - 1), current);
+  if (!is_data_only && !is_mapped_) has_unsynced_times_ = false;
+  if (from > 0 || to < current) {
+    if (from < to) sync_pages(from, to);
+    if (is_mapped_ || !saved_.empty() || zeros_from_ < current) return;
+  }
+  written_as_.clear();
   durable_length_ = zeros_from_ = current;
   earlier_lengths_.clear();
   grown_at_.reset();
@@ -307,23 +348,27 @@ bool DiskFile::is_dropped(off_t offset) const {
   return page != saved_.end() && page->second.is_dropped;
 }
 
-std::vector<off_t> DiskFile::suspect_pages() const {
+std::vector<off_t> DiskFile::suspect_pages(Range range) const {
+  const off_t from = page_start(range.from);
   std::vector<off_t> pages;
-  pages.reserve(saved_.size());
-  for (const auto& [offset, page] : saved_) pages.push_back(offset);
-  for_data_pages(descriptor_, is_mapped_ ? 0 : zeros_from_, [&](off_t offset) {
+  for (auto page = saved_.lower_bound(from); page != saved_.end() && page->first < range.to;
+       ++page) {
+    pages.push_back(page->first);
+  }
+  const auto add = [&](off_t offset) {
     if (!saved_.contains(offset)) pages.push_back(offset);
-  });
+  };
+  for_data_pages(descriptor_, is_mapped_ ? from : std::max(from, zeros_from_), add, range.to);
   std::ranges::sort(pages);
   return pages;
 }
 
 // The pages of a mapped file are not dropped. A store to the mapping is not seen, so it could not
 // make them unsynced again, and a program that repeats its stores would be accused of a loss.
-bool DiskFile::fail_sync() {
+bool DiskFile::fail_sync(Range range) {
   const off_t current = length();
   bool has_failed = false;
-  for (const off_t offset : suspect_pages()) {
+  for (const off_t offset : suspect_pages(range)) {
     if (offset >= current || is_dropped(offset)) continue;
     std::string durable = durable_page(offset);
     if (durable == read_file_page(descriptor_, offset)) continue;
@@ -338,8 +383,9 @@ bool DiskFile::fail_sync() {
 bool DiskFile::is_settled() const {
   if (!is_regular_) return true;
   const struct stat now = status();
-  return now.st_nlink == 0 || (!is_mapped_ && saved_.empty() && now.st_size == zeros_from_ &&
-                               now.st_size == durable_length_ && reserved_ <= now.st_size);
+  return now.st_nlink == 0 ||
+         (!is_mapped_ && !has_unsynced_times_ && saved_.empty() && now.st_size == zeros_from_ &&
+          now.st_size == durable_length_ && reserved_ <= now.st_size);
 }
 
 void DiskFile::restore_page(off_t offset, const Tear& tear, const Descriptor& output,
@@ -368,7 +414,7 @@ std::optional<DiskLoss> DiskFile::cut_power(const std::string& path, const Power
   const Tear tear(has_lost_length_ ? std::nullopt : cut.tear, path);
   Damage damage{.length_before = length()};
   damage.length = tear.length(durable_length_, earlier_lengths_, damage.length_before);
-  const std::vector<off_t> pages = suspect_pages();
+  const std::vector<off_t> pages = suspect_pages({});
   if (pages.empty() && damage.length == damage.length_before) return std::nullopt;
   const Descriptor output = reopen_file(descriptor_, O_WRONLY);
   if (damage.length != damage.length_before) set_file_length(output, damage.length);

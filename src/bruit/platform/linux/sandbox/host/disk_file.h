@@ -27,6 +27,12 @@ class DiskFile {
   static constexpr off_t sector_size = 512;
   static constexpr off_t length_max = off_t{1} << 61;  // The sum of two lengths cannot overflow.
 
+  // The bytes that a sync covers. It extends them to whole pages.
+  struct Range {
+    off_t from = 0;
+    off_t to = length_max;
+  };
+
   // `handle` was opened with O_PATH. What the file contains now counts as durable. A file that is
   // not regular has no contents, and only the next three functions apply to it.
   explicit DiskFile(Descriptor handle);
@@ -59,10 +65,16 @@ class DiskFile {
   // The program has renamed the file from `path`, under which it may have left writes unsynced.
   void note_rename(const std::string& path);
 
-  void sync(Time now);
-  // Returns false if no page is unsynced. Otherwise those pages stay readable, as on Linux, but no
-  // later sync writes them unless the program has written them again.
-  bool fail_sync();
+  // It may have holes, or preallocated blocks that were never written.
+  bool is_sparse() const { return is_sparse_; }
+  void note_sparse() { is_sparse_ = true; }
+  // Whether such a sync has a new length, new blocks or, unless `is_data_only`, new times to store.
+  bool has_unsynced_metadata(Range range, bool is_data_only) const;
+
+  void sync(Range range, bool is_data_only, Time now);
+  // Returns false if no page of the range is unsynced. Otherwise those pages stay readable, as on
+  // Linux, but no later sync writes them unless the program has written them again.
+  bool fail_sync(Range range);
 
   // When it was first written since its last sync, and when such a write first needed a new block.
   std::optional<Time> written_at() const { return written_at_; }
@@ -86,11 +98,12 @@ class DiskFile {
   struct Damage;
 
   void save(off_t from, off_t to);
+  void sync_pages(off_t from, off_t to);
   void copy_mapped_pages(off_t length);
   std::string durable_page(off_t offset) const;
   bool is_dropped(off_t offset) const;
-  // In ascending order, the pages that may differ from the image.
-  std::vector<off_t> suspect_pages() const;
+  // In ascending order, the pages of the range that may differ from the image.
+  std::vector<off_t> suspect_pages(Range range) const;
   void restore_page(off_t offset, const Tear& tear, const Descriptor& output, Damage& damage) const;
 
   // It also keeps the inode from being reused. It is read-only, because exec() refuses a file that
@@ -106,6 +119,8 @@ class DiskFile {
   bool is_mapped_ = false;              // Then every page of the image is saved, or all zeros.
   std::unique_ptr<const char, Unmap> view_{nullptr, {0}};  // of a mapped file, for comparisons
   bool has_lost_length_ = false;
+  bool is_sparse_ = false;
+  bool has_unsynced_times_ = false;  // fdatasync() leaves this set.
   std::string written_as_;  // the name that it had before a rename that no sync of it has preceded
   std::optional<Time> written_at_, grown_at_;
   std::optional<Time> dropped_write_at_;  // of the oldest write that a failed sync has dropped

@@ -1,0 +1,26 @@
+#!/usr/bin/env -S python3 -B
+"""duckdb_set.py DIRECTORY: a set in DuckDB, for the workload g-set. It needs conda-forge's python-duckdb."""
+import sys
+from collections.abc import Iterable
+
+import duckdb
+import store_node
+
+# With a small threshold, a checkpoint begins after a few dozen values.
+SETTINGS = {"threads": 1, "checkpoint_threshold": "32KB", "autoinstall_known_extensions": False,
+            "autoload_known_extensions": False}
+
+
+class DuckDbSet:
+    def __init__(self, directory: str) -> None:
+        self.database = duckdb.connect(f"{directory}/db", config=SETTINGS)
+        self.database.execute("CREATE TABLE IF NOT EXISTS elements (key INTEGER PRIMARY KEY, value BLOB)")
+
+    def put(self, key: int, value: bytes) -> None:
+        self.database.execute("INSERT INTO elements VALUES (?, ?)", (key, value))
+
+    def items(self) -> Iterable[tuple[int, bytes]]:
+        return self.database.execute("SELECT key, value FROM elements").fetchall()
+
+
+store_node.run(DuckDbSet(sys.argv[1]), duckdb.Error)

@@ -1,0 +1,61 @@
+// Aim: where a test strikes, in terms that mean the same in every run. A finding stores it
+// (findings/aim_words.h), so that a replay can strike there again after the program has changed.
+#pragma once
+
+#include <chrono>
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/faults/scenario.h"
+
+namespace bruit::workbench {
+
+// A fault comes this long before or after the event at which it aims.
+inline constexpr Duration strike_margin = std::chrono::microseconds(2);
+// The timeouts of a program are unknown, and waiting costs little.
+inline constexpr Duration long_outage = std::chrono::seconds(30);
+
+// strike.cpp has a row for each.
+enum class StrikePlace : std::uint8_t {
+  reply,        // just after a node has acknowledged a change to a client
+  packet,       // just before a packet arrives
+  send,         // while a host sends a packet, which a crash then loses
+  gap,          // between two packets
+  sync,         // just before it takes effect
+  killed_sync,  // A kill strikes there, and the power is cut only after the recovery.
+  change,       // just before a call that changes a file
+  end,          // of the load
+  whole,        // from the start of the load
+  // The next six strike in the middle of the load (opening.h).
+  middle,
+  split,
+  isolate,
+  replicas,
+  all,
+  twice,
+  setup,
+  again,  // in a run that has already had a fault (second_faults.h)
+};
+
+// The service of a site that concerns all services, or the whole network.
+inline constexpr std::string_view all_services = "-";
+
+// Moments of a run that are alike.
+struct Site {
+  StrikePlace place{};
+  std::string service{};  // of the host that a fault strikes
+  std::string group{};    // of packets or calls, in ASCII; that of packets begins with "from>to"
+  friend auto operator<=>(const Site&, const Site&) = default;
+};
+
+struct Aim {
+  FaultKind kind{};
+  Site site{};
+  std::uint32_t changes = 0;  // that the pilot sends; zero if the search does not list its load
+  Duration delay{};           // of a second fault after the first
+  friend bool operator==(const Aim&, const Aim&) = default;
+};
+
+}  // namespace bruit::workbench

@@ -1,0 +1,252 @@
+#include "bruit/workbench/hunt/aims/aimed_tests.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+#include "bruit/workbench/hunt/aims/strike.h"
+#include "bruit/workbench/hunt/draw_faults.h"
+
+namespace bruit::workbench {
+namespace {
+
+constexpr std::size_t samples_per_site = 16;
+constexpr std::size_t sites_per_kind_max = 2000;
+// A test of an aged pilot costs as much as one young test more for so many changes.
+constexpr std::uint32_t changes_per_cost = 300;
+// A replay has about so many tests for each pilot.
+constexpr std::size_t like_tests = 10;
+
+using SiteMoments = std::pair<const Site, std::vector<StrikeMoment>>;
+
+std::vector<StrikeMoment> moments_for(const HuntPlan& plan, const Pilot& pilot, FaultKind kind,
+                                      const SiteMoments& site) {
+  std::vector<StrikeMoment> moments = site.second;
+  std::erase_if(moments, [&](const StrikeMoment& moment) {
+    return !can_strike(plan, pilot, kind, site.first.place, moment);
+  });
+  return moments;
+}
+
+Duration draw_between(Duration from, Duration to, Random& random) {
+  return to - std::chrono::floor<std::chrono::microseconds>((to - from) * random.unit());
+}
+
+// A crash needs earlier requests, whose data it can destroy. A delay needs later ones, which can
+// overtake the delayed request, so it prefers the earlier moments.
+const StrikeMoment& draw_moment(FaultKind kind, const std::vector<StrikeMoment>& moments,
+                                Random& random) {
+  const bool delays = shape_of(kind) == FaultShape::link || shape_of(kind) == FaultShape::pause;
+  const std::uint64_t position = random.below(moments.size());
+  return moments[delays ? std::min(position, random.below(moments.size())) : position];
+}
+
+void add_variants(const SearchSubject& subject, const Pilot& pilot, const Aim& aim,
+                  StrikeMoment moment, Random& random, std::vector<HuntCase>& tests) {
+  tests.push_back(strike(subject, pilot, aim, moment, random));
+  moment.is_variant = true;
+  if (has_variant(aim.kind, moment)) tests.push_back(strike(subject, pilot, aim, moment, random));
+}
+
+// A kill loses no write, so one sync of each site suffices for it.
+bool is_struck_singly(const Pilot& pilot, FaultKind kind, StrikePlace place) {
+  if (pilot.is_command || place == StrikePlace::end || place == StrikePlace::setup) return true;
+  return place == StrikePlace::sync && shape_of(kind) == FaultShape::crash &&
+         kind != FaultKind::kill;
+}
+
+bool is_at_packet(StrikePlace place) {
+  return place == StrikePlace::packet || place == StrikePlace::send || place == StrikePlace::gap;
+}
+
+// The first word is a link, a service or a phase of the pilot.
+bool are_neighbours(const Site& site, const Site& other) {
+  const auto words_of = [](const Site& each) {
+    const std::string word = each.group.substr(0, each.group.find(' '));
+    const std::size_t arrow = std::min(word.find('>'), word.size());
+    const std::string from = word.substr(0, arrow);
+    const std::string to = word.substr(std::min(arrow + 1, word.size()));
+    return std::pair(std::min(from, to), std::max(from, to));
+  };
+  const StrikePlace place = site.place == StrikePlace::gap ? StrikePlace::packet : site.place;
+  return other.place == place && other.service == site.service && !site.group.empty() &&
+         other.group != site.group && words_of(other) == words_of(site);
+}
+
+// Findings of release 0.7 have no separate groups for the syncs of nodes after a deletion.
+const std::vector<StrikeMoment>* find_moments(const Pilot& pilot, const Site& site) {
+  std::vector<Site> sites{site,
+                          {site.place, site.service, site.group + std::string(after_deletion)}};
+  for (const StrikePlace place : {StrikePlace::packet, StrikePlace::send}) {
+    if (is_at_packet(site.place)) sites.push_back({place, site.service, site.group});
+  }
+  for (const Site& each : sites) {
+    if (const auto found = pilot.moments.find(each); found != pilot.moments.end()) {
+      return &found->second;
+    }
+  }
+  return nullptr;
+}
+
+void add_like(const SearchSubject& subject, const Pilot& pilot, const Aim& aim, std::size_t count,
+              Random& random, std::vector<HuntCase>& tests) {
+  const std::vector<StrikeMoment>* const found = find_moments(pilot, aim.site);
+  if (found == nullptr) return;
+  std::vector<StrikeMoment> moments = *found;
+  random.shuffle(std::span(moments));
+  const StrikePlace place = aim.site.place;
+  for (std::size_t i = 0; i < count; ++i) {
+    StrikeMoment moment = moments[i % moments.size()];
+    if (shape_of(aim.kind) == FaultShape::link && moment.peers.empty()) return;
+    moment.is_variant = i % 2 == 1;
+    if (place == StrikePlace::gap) moment.at = draw_between(moment.since, moment.at, random);
+    if (place == StrikePlace::gap) moment.is_acknowledgement = false;
+    if (place >= StrikePlace::middle && place <= StrikePlace::twice && i > 0) {
+      moment.at = draw_between({}, pilot.load_length, random);
+    }
+    HuntCase test = strike(subject, pilot, aim, moment, random);
+    if (std::ranges::count(tests, test) == 0) tests.push_back(std::move(test));
+  }
+}
+
+}  // namespace
+
+std::vector<HuntCase> aim_at_each_site(const SearchSubject& subject, const Pilot& pilot,
+                                       SiteFilter filter, Random& random) {
+  std::vector<HuntCase> tests;
+  std::vector<HuntCase> singles;
+  for (const FaultKind kind : subject.plan().faults) {
+    std::vector<std::pair<const Site*, StrikeMoment>> others;
+    for (const SiteMoments& site : pilot.moments) {
+      if (!filter(site.first.place, site.second.front())) continue;
+      const std::vector<StrikeMoment> moments = moments_for(subject.plan(), pilot, kind, site);
+      if (moments.empty()) continue;
+      const StrikeMoment& chosen = draw_moment(kind, moments, random);
+      add_variants(subject, pilot, {kind, site.first, pilot.changes}, chosen, random, tests);
+      if (!is_struck_singly(pilot, kind, site.first.place)) continue;
+      for (const StrikeMoment& moment : moments) {
+        if (&moment != &chosen) others.emplace_back(&site.first, moment);
+      }
+    }
+    random.shuffle(std::span(others));
+    others.resize(std::min(others.size(), pilot.is_command ? single_calls_max : single_syncs_max));
+    for (const auto& [site, moment] : others) {
+      add_variants(subject, pilot, {kind, *site, pilot.changes}, moment, random, singles);
+    }
+  }
+  random.shuffle(std::span(tests));
+  random.shuffle(std::span(singles));
+  std::ranges::move(singles, std::back_inserter(tests));
+  return tests;
+}
+
+// The aim is the gap in which the moment falls, so that a replay can strike there again.
+std::optional<HuntCase> aim_uniformly(const SearchSubject& subject, const Pilot& pilot,
+                                      FaultKind kind, Random& random) {
+  const bool is_whole = shape_of(kind) == FaultShape::whole;
+  const bool is_of_link = shape_of(kind) == FaultShape::link;
+  const StrikePlace place = is_whole     ? StrikePlace::whole
+                            : is_of_link ? StrikePlace::packet
+                                         : StrikePlace::middle;
+  std::vector<const SiteMoments*> sites;
+  for (const SiteMoments& site : pilot.moments) {
+    if (site.first.place == place &&
+        can_strike(subject.plan(), pilot, kind, place, site.second.front())) {
+      sites.push_back(&site);
+    }
+  }
+  if (sites.empty()) return std::nullopt;
+  const auto& [site, moments] = *pick_from(random, sites);
+  StrikeMoment moment = pick_from(random, moments);
+  moment.is_variant = random.chance(0.5);
+  if (is_whole) return strike(subject, pilot, {kind, site}, moment, random);
+  moment.at = draw_between({}, pilot.load_length, random);
+  moment.is_acknowledgement = false;
+  if (!is_of_link) moment.hosts = {pick_from(random, pilot.hosts_of(site.service))};
+  Aim aim{kind, {StrikePlace::end, site.service}};
+  Duration next = Duration::max();
+  for (const auto& [other, packets] : pilot.moments) {
+    for (const StrikeMoment& packet : packets) {
+      if (is_at_packet(other.place) && packet.at >= moment.at && packet.at < next &&
+          packet.hosts == moment.hosts && (!is_of_link || packet.peers == moment.peers)) {
+        next = packet.at;
+        aim.site = {StrikePlace::gap, site.service, other.group};
+      }
+    }
+  }
+  return strike(subject, pilot, aim, moment, random);
+}
+
+// A second fault keeps its delay after the first.
+std::vector<HuntCase> aim_like(const SearchSubject& subject, const Pilot& pilot,
+                               std::span<const Aim> aims, Random& random) {
+  std::vector<HuntCase> tests;
+  Aim aim = aims.front();
+  add_like(subject, pilot, aim, like_tests, random, tests);
+  std::vector<Site> neighbours;
+  for (const auto& [site, moments] : pilot.moments) {
+    if (are_neighbours(aim.site, site)) neighbours.push_back(site);
+  }
+  random.shuffle(std::span(neighbours));
+  for (const Site& site : neighbours) {
+    aim.site.group = site.group;
+    if (tests.size() < like_tests) add_like(subject, pilot, aim, 1, random, tests);
+  }
+  if (aims.size() == 1) return tests;
+  const std::vector<std::uint32_t> hosts = pilot.hosts_of(aims.back().site.service);
+  std::erase_if(tests,
+                [&](const auto& test) { return hosts.empty() || test.scenario.faults.empty(); });
+  for (HuntCase& test : tests) {
+    const StrikeMoment moment{test.scenario.faults.front().at + aims.back().delay,
+                              {pick_from(random, hosts)}};
+    test = strike(subject, pilot.repeated_by(test), aims.back(), moment, random);
+  }
+  return tests;
+}
+
+void Corpus::add(const HuntPlan& plan, const Pilot& pilot, Random& random) {
+  const auto shared = std::make_shared<const Pilot>(pilot.repeated_by(pilot.test));
+  for (const FaultKind kind : plan.faults) {
+    std::map<Site, Entry>& entries = entries_[kind];
+    for (const SiteMoments& site : pilot.moments) {
+      // The load of a pilot that starts anew is no part of its start.
+      if (shape_of(kind) == FaultShape::disk && site.first.group.starts_with("start ")) continue;
+      std::vector<StrikeMoment> samples = moments_for(plan, pilot, kind, site);
+      if (samples.empty()) continue;
+      if (entries.size() >= sites_per_kind_max && !entries.contains(site.first)) continue;
+      Entry& entry = entries[site.first];
+      if (entry.pilot && entry.pilot->changes < pilot.changes) continue;
+      random.shuffle(std::span(samples));
+      entry.pilot = shared;
+      entry.samples.assign(samples.begin(),
+                           samples.begin() + static_cast<std::ptrdiff_t>(
+                                                 std::min(samples.size(), samples_per_site)));
+    }
+  }
+}
+
+// Few programs have the bug that needs a kill before the power cut, so those sites count double.
+std::optional<HuntCase> Corpus::aim_next(const SearchSubject& subject, SiteFilter filter,
+                                         Random& random) {
+  const std::vector<FaultKind>& kinds = subject.plan().faults;
+  for (std::size_t tried = 0; tried < kinds.size(); ++tried) {
+    const FaultKind kind = kinds[turns_[filter]++ % kinds.size()];
+    std::vector<std::pair<const Site, Entry>*> least;
+    for (auto& each : entries_[kind]) {
+      if (!filter(each.first.place, each.second.samples.front())) continue;
+      if (!least.empty() && each.second.spent < least.front()->second.spent) least.clear();
+      if (least.empty() || each.second.spent == least.front()->second.spent) least.push_back(&each);
+    }
+    if (least.empty()) continue;
+    auto& [site, entry] = *pick_from(random, least);
+    const Pilot& pilot = *entry.pilot;
+    entry.spent +=
+        (site.place == StrikePlace::killed_sync ? 2 : 1) + pilot.changes / changes_per_cost;
+    StrikeMoment moment = entry.samples[entry.strikes++ % entry.samples.size()];
+    moment.is_variant = random.chance(0.5);
+    return strike(subject, pilot, {kind, site, pilot.changes}, moment, random);
+  }
+  return std::nullopt;
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,20 @@
+// The opening: blunt faults, whose number grows only with the number of services. They find most
+// bugs of reconnection and failover within a few tests.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "bruit/workbench/hunt/subjects/subject.h"
+
+namespace bruit::workbench {
+
+// Adds the sites in the middle of the load, and those of the whole load. The packets of the pilot's
+// run decide which replica each of them strikes.
+void add_opening_moments(Pilot& pilot, std::span<const PacketRecord> packets);
+
+// In their order, which begins with one for each kind of fault.
+std::vector<HuntCase> opening_tests(const SearchSubject& subject, const Pilot& pilot,
+                                    Random& random);
+
+}  // namespace bruit::workbench

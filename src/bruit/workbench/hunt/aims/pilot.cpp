@@ -1,0 +1,219 @@
+#include "bruit/workbench/hunt/aims/pilot.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bit>
+#include <cctype>
+#include <set>
+#include <utility>
+
+#include "bruit/workbench/basics/sort_by.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Names that differ in each request, such as those of users, would give groups without end.
+constexpr std::size_t groups_per_link_max = 16;
+constexpr std::size_t group_path_size_max = 60;
+
+bool is_struck(const Pilot& pilot, std::uint32_t host) {
+  return host < pilot.services.size() && !pilot.services[host].empty();
+}
+
+// Names the groups of one kind of call, in the order of the calls.
+class CallGroups {
+ public:
+  explicit CallGroups(std::size_t groups_max) : groups_max_(groups_max) {}
+
+  std::string next(const std::string& phase, std::uint32_t host, const std::string& call,
+                   const std::string& file) {
+    const std::string path = without_numbers(file);
+    const std::string name =
+        call + " " + path.substr(path.size() - std::min(path.size(), group_path_size_max));
+    const std::string before = std::exchange(previous_[{phase, host}], name);
+    const std::string group = before.empty() ? name : name + " after " + before;
+    std::set<std::string>& known = groups_[phase];
+    if (known.size() < groups_max_) known.insert(group);
+    return phase + " " + (known.contains(group) ? group : "others");
+  }
+
+ private:
+  std::size_t groups_max_;
+  std::map<std::pair<std::string, std::uint32_t>, std::string> previous_;
+  std::map<std::string, std::set<std::string>> groups_;  // by phase
+};
+
+// Between two syncs, unsynced changes only accumulate. So a power cut just before the second takes
+// effect can leave nearly every state of that interval.
+void add_sync_moments(Pilot& pilot, const std::vector<SyncRecord>& syncs,
+                      const PhaseOfCall& phase_of, CallGroups groups) {
+  for (const SyncRecord& sync : syncs) {
+    if (!is_struck(pilot, sync.node) || sync.took_effect <= strike_margin) continue;
+    const std::optional<std::string> phase = phase_of(sync.took_effect - strike_margin, sync.node);
+    if (!phase) continue;
+    std::string group = groups.next(*phase, sync.node, sync.call, sync.path);
+    if (sync.follows_deletion) group += after_deletion;
+    const auto just_before = [](Duration at) { return std::max(Duration(), at - strike_margin); };
+    const StrikeMoment moment{.at = just_before(sync.took_effect),
+                              .hosts = {sync.node},
+                              .since = just_before(sync.began),
+                              .has_writes = sync.has_writes,
+                              .grows = just_before(sync.grew.value_or(sync.began))};
+    for (const StrikePlace place : {StrikePlace::sync, StrikePlace::killed_sync}) {
+      pilot.moments[{place, pilot.services[sync.node], group}].push_back(moment);
+    }
+  }
+}
+
+void add_change_moments(Pilot& pilot, const std::vector<ChangeRecord>& changes,
+                        const PhaseOfCall& phase_of, CallGroups groups) {
+  std::map<std::uint32_t, StrikeMoment> latest;  // by host
+  for (const ChangeRecord& change : changes) {
+    if (!is_struck(pilot, change.node) || change.at < strike_margin) continue;
+    const Duration at = change.at - strike_margin;
+    StrikeMoment& moment = latest[change.node];
+    if (moment.at != at || moment.hosts.empty()) moment = {.at = at, .hosts = {change.node}};
+    ++moment.change;
+    moment.earlier_blocks += std::exchange(moment.blocks, change.new_blocks);
+    moment.grows = moment.blocks > 0 ? std::optional(at) : std::nullopt;
+    if (const std::optional<std::string> phase = phase_of(at, change.node)) {
+      const std::string group = groups.next(*phase, change.node, change.call, change.path);
+      pilot.moments[{StrikePlace::change, pilot.services[change.node], group}].push_back(moment);
+    }
+  }
+}
+
+// The coarser the level, the fewer groups. Encrypted packets differ only in their sizes, of which
+// each doubling has two classes.
+std::string shape_of_packet(const PacketRecord& packet, int coarseness) {
+  if (coarseness == 0 && !packet.words.empty()) return packet.words;
+  if (coarseness == 1 && !packet.words.empty()) {
+    return packet.words.substr(0, packet.words.find(' '));
+  }
+  const int dropped_bits = std::max(0, static_cast<int>(std::bit_width(packet.size)) - 2);
+  return fmt::format("{} bytes", coarseness < 3 ? packet.size >> dropped_bits << dropped_bits
+                                                : std::bit_floor(packet.size));
+}
+
+// By position in `packets`. It is empty for a packet outside the load.
+std::vector<std::string> group_packets(const std::vector<PacketRecord>& packets,
+                                       const std::vector<std::string>& names,
+                                       Duration load_length) {
+  constexpr int coarseness_max = 3;
+  std::map<std::string, std::vector<std::size_t>> by_link;
+  for (std::size_t i = 0; i < packets.size(); ++i) {
+    const PacketRecord& packet = packets[i];
+    const Duration at = packet.at.time_since_epoch();
+    if (at < strike_margin || at > load_length) continue;
+    if (std::max(packet.from, packet.to) >= names.size()) continue;
+    // No fault can fall between two packets that arrive together.
+    const PacketRecord& before = packets[i == 0 ? 0 : i - 1];
+    if (i > 0 && before.from == packet.from && before.to == packet.to && before.at == packet.at) {
+      continue;
+    }
+    by_link[names[packet.from] + ">" + names[packet.to]].push_back(i);
+  }
+  std::vector<std::string> groups(packets.size());
+  for (const auto& [link, positions] : by_link) {
+    for (int coarseness = 0; coarseness <= coarseness_max; ++coarseness) {
+      std::set<std::string> shapes;
+      for (const std::size_t i : positions) {
+        groups[i] = link + " " + shape_of_packet(packets[i], coarseness);
+        shapes.insert(groups[i]);
+      }
+      if (shapes.size() <= groups_per_link_max) break;
+    }
+  }
+  return groups;
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> Pilot::hosts_of(std::string_view service) const {
+  std::vector<std::uint32_t> hosts;
+  for (std::uint32_t host = 0; host < services.size(); ++host) {
+    const bool is_meant = service == all_services || services[host] == service;
+    if (is_meant && is_struck(*this, host)) hosts.push_back(host);
+  }
+  return hosts;
+}
+
+std::string without_numbers(std::string_view text) {
+  const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
+  const auto is_hexadecimal = [](unsigned char letter) { return std::isxdigit(letter) != 0; };
+  const auto is_of_word = [](unsigned char letter) { return std::isalnum(letter) != 0; };
+  std::string name;
+  while (!text.empty()) {
+    const auto size = std::ranges::find_if_not(text, is_of_word) - text.begin();
+    const std::string_view word = text.substr(0, std::max<std::size_t>(size, 1));
+    const bool is_number =
+        std::ranges::all_of(word, is_hexadecimal) && std::ranges::any_of(word, is_digit);
+    for (const char letter : word) {
+      if (!is_number && !is_digit(letter)) {
+        name += letter > ' ' && letter <= '~' ? letter : '?';
+      } else if (!name.ends_with('#')) {
+        name += '#';
+      }
+    }
+    text.remove_prefix(word.size());
+  }
+  return name;
+}
+
+void add_disk_moments(Pilot& pilot, const TestOutcome& outcome, const PhaseOfCall& phase_of,
+                      std::size_t groups_max) {
+  add_sync_moments(pilot, outcome.syncs, phase_of, CallGroups(groups_max));
+  add_change_moments(pilot, outcome.changes, phase_of, CallGroups(2 * groups_max));
+}
+
+// A fault of a host strikes the receiver of a packet. If that is spared, the sender takes its
+// place.
+void add_packet_moments(Pilot& pilot, const TestOutcome& outcome,
+                        const std::vector<std::string>& names) {
+  const std::vector<std::string> groups = group_packets(outcome.packets, names, pilot.load_length);
+  std::vector<Duration> previous(names.size());  // by host
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (groups[i].empty()) continue;
+    const PacketRecord& packet = outcome.packets[i];
+    const Duration at = packet.at.time_since_epoch() - strike_margin;
+    const auto add = [&](StrikePlace place, std::uint32_t host, std::uint32_t peer) {
+      if (!is_struck(pilot, host)) return;
+      pilot.moments[{place, names[host], groups[i]}].push_back(
+          {.at = at,
+           .hosts = {host},
+           .peers = {peer},
+           .since = std::min(previous[host], at),
+           .is_reply = packet.is_reply,
+           .is_acknowledgement = place == StrikePlace::packet && host == packet.from});
+    };
+    is_struck(pilot, packet.to) ? add(StrikePlace::packet, packet.to, packet.from)
+                                : add(StrikePlace::packet, packet.from, packet.to);
+    add(StrikePlace::send, packet.from, packet.to);
+    previous[packet.from] = previous[packet.to] = at + strike_margin;
+  }
+}
+
+std::vector<HostEvent> host_events_of(const Pilot& pilot, const TestOutcome& outcome) {
+  const std::vector<std::string>& services = pilot.services;
+  std::vector<HostEvent> events;
+  for (const PacketRecord& packet : outcome.packets) {
+    if (std::max(packet.from, packet.to) >= services.size()) continue;
+    const std::string name = fmt::format("{}>{} {}", services[packet.from], services[packet.to],
+                                         packet.words.substr(0, packet.words.find(' ')));
+    for (const std::uint32_t host : {packet.from, packet.to}) {
+      if (is_struck(pilot, host))
+        events.push_back({packet.at.time_since_epoch(), host, false, name});
+    }
+  }
+  for (const SyncRecord& sync : outcome.syncs) {
+    if (!is_struck(pilot, sync.node)) continue;
+    events.push_back(
+        {sync.took_effect, sync.node, true,
+         fmt::format("{} {} {}", services[sync.node], sync.call, without_numbers(sync.path))});
+  }
+  sort_by(events, &HostEvent::at);
+  return events;
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,294 @@
+#include "bruit/workbench/hunt/aims/strike.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
+#include "bruit/workbench/hunt/draw_faults.h"
+
+namespace bruit::workbench {
+namespace {
+
+enum class CrashLength : std::uint8_t { brief, drawn, lasting, blackout };
+// A recovery can leave damage behind that only the next one trips over, such as half a record at
+// the end of a log. But further changes can also make peers repair a loss.
+enum class SecondCrash : std::uint8_t { never, unless_peers_repair, always };
+
+struct PlaceRow {
+  std::string_view name;
+  CrashLength outage = CrashLength::brief;  // of a crash
+  SecondCrash second_crash = SecondCrash::never;
+  bool may_strike_replicas = false;  // Half of its crashes do, so that no copy in memory survives.
+};
+
+// In the order of StrikePlace.
+constexpr auto place_rows = std::to_array<PlaceRow>({
+    {.name = "reply", .may_strike_replicas = true},
+    {.name = "packet", .outage = CrashLength::drawn},
+    {.name = "send", .outage = CrashLength::drawn},
+    {.name = "gap", .outage = CrashLength::drawn},
+    {.name = "sync", .second_crash = SecondCrash::unless_peers_repair, .may_strike_replicas = true},
+    {.name = "killed-sync", .second_crash = SecondCrash::always},
+    {.name = "change", .second_crash = SecondCrash::unless_peers_repair},
+    {.name = "end", .outage = CrashLength::lasting},
+    {.name = "whole"},
+    {.name = "middle", .outage = CrashLength::lasting},
+    {.name = "split"},
+    {.name = "isolate"},
+    {.name = "replicas", .outage = CrashLength::lasting},
+    {.name = "all", .outage = CrashLength::blackout},
+    {.name = "twice", .second_crash = SecondCrash::always},
+    {.name = "setup"},
+    {.name = "again"},
+});
+static_assert(place_rows.size() == static_cast<std::size_t>(StrikePlace::again) + 1);
+
+const PlaceRow& row_of_place(StrikePlace place) {
+  return place_rows.at(static_cast<std::size_t>(place));
+}
+
+// The check follows the last line of the schedule, so each fault with a moment has its own end. The
+// others last until the load has ended.
+class Striker {
+ public:
+  Striker(const SearchSubject& subject, const Pilot& pilot, const Aim& aim,
+          const StrikeMoment& moment, Random& random)
+      : plan_(subject.plan()),
+        pilot_(pilot),
+        aim_(aim),
+        row_(row_of_place(aim.site.place)),
+        moment_(moment),
+        random_(random),
+        test_(pilot.test),
+        recovery_(subject.recovery(pilot, test_, moment.hosts.front(), random)) {}
+
+  HuntCase run() && {
+    test_.aims.push_back(aim_);
+    const bool keeps_writes = aim_.kind == FaultKind::kill || aim_.kind == FaultKind::stop;
+    test_.syncs_first = test_.syncs_first || (plan_.syncs_first && !keeps_writes);
+    drop_later_faults();
+    add_faults();
+    sort_by(test_.scenario.faults, &TimedFault::at);
+    recovery_->check(end_);
+    return std::move(test_);
+  }
+
+ private:
+  std::uint32_t host() const { return moment_.hosts.front(); }
+
+  // The ends of the earlier faults stay.
+  void drop_later_faults() {
+    std::vector<TimedFault> kept;
+    std::vector<Fault> open;
+    for (TimedFault& timed : test_.scenario.faults) {
+      const auto is_ended = [&](const Fault& begin) { return ends(timed.fault, begin); };
+      if (std::erase_if(open, is_ended) == 0) {
+        if (timed.at > moment_.at) continue;
+        open.push_back(timed.fault);
+      }
+      end_ = std::max(end_, timed.at);
+      kept.push_back(std::move(timed));
+    }
+    test_.scenario.faults = std::move(kept);
+  }
+
+  void add_faults() {
+    switch (shape_of(aim_.kind)) {
+      case FaultShape::crash:
+        return crash();
+      case FaultShape::stop:
+        return take_down({.is_stop = true}, moment_.hosts, moment_.at, time_unit(plan_));
+      case FaultShape::disk:
+        return break_disk();
+      case FaultShape::pause:
+        return add(Pause{host()}, Resume{host()}, moment_.at, moment_.at + long_outage);
+      case FaultShape::link:
+        return break_links();
+      case FaultShape::clock_step:
+        return step_clock(std::max(moment_.at, strike_margin), moment_.at);
+      case FaultShape::whole:
+        return disturb_whole_load();
+    }
+  }
+
+  void add(Fault start, Fault end, Duration from, Duration to) {
+    test_.scenario.faults.push_back({from, std::move(start)});
+    test_.scenario.faults.push_back({to, std::move(end)});
+    end_ = std::max(end_, to);
+  }
+
+  void take_down(Kill kill, const std::vector<std::uint32_t>& hosts, Duration at, Duration length) {
+    for (const std::uint32_t each : hosts) {
+      kill.node = each;
+      add(kill, Restart{each}, at, at + length);
+    }
+  }
+
+  std::vector<std::uint32_t> draw_crashing_hosts() {
+    const bool are_all = row_.may_strike_replicas && random_.chance(0.5);
+    return are_all ? pilot_.hosts_of(pilot_.services[host()]) : moment_.hosts;
+  }
+
+  Duration draw_outage() {
+    if (row_.outage == CrashLength::brief) return time_unit(plan_);
+    if (row_.outage == CrashLength::blackout) return std::chrono::seconds(1);
+    if (row_.outage == CrashLength::lasting) return long_outage;
+    return pick_from(random_, {short_outages.front(), short_outages.back(), long_outage});
+  }
+
+  bool draw_second_crash() {
+    if (row_.second_crash == SecondCrash::never || pilot_.is_command) return false;
+    return row_.second_crash == SecondCrash::always ||
+           pilot_.hosts_of(pilot_.services[host()]).size() == 1 || random_.chance(0.5);
+  }
+
+  // The request that causes a change arrives after the moment, and must still be sent.
+  void crash() {
+    const Duration at = moment_.at + (moment_.is_acknowledgement ? 2 * strike_margin : Duration());
+    const Duration load_end = at + (moment_.change > 0 ? 2 * strike_margin : Duration());
+    recovery_->load_during(load_end, load_end);
+    Kill first = draw_crash(plan_, aim_.kind, random_);
+    Kill second{.cuts_power = first.cuts_power};
+    if (aim_.site.place == StrikePlace::killed_sync) second = std::exchange(first, {});
+    first.before_change = moment_.change;
+    const std::vector<std::uint32_t> hosts = draw_crashing_hosts();
+    take_down(first, hosts, at, draw_outage());
+    if (!draw_second_crash()) return;
+    take_down(second, hosts, recovery_->load_after_crash(end_), time_unit(plan_));
+  }
+
+  // The shortest fault meets only the calls of one instant, after which the program goes on as if
+  // nothing had happened.
+  Duration draw_end_of_disk_fault(Duration begin, const DiskState& state) {
+    using std::chrono::milliseconds;
+    if (!moment_.grows) return begin + short_outages.back();
+    if (aim_.kind == FaultKind::disk_slow) return begin + 3 * state.slower_by;
+    const Duration shortest = (state.full ? begin : moment_.at) + 2 * strike_margin;
+    return shortest + pick_from<Duration>(random_, {{}, milliseconds(20), milliseconds(300)});
+  }
+
+  // A program may refuse to work after a disk error until it is restarted. The power cut shows what
+  // the fault has destroyed. A slow disk may get it while its syncs are still in progress. A
+  // command is not restarted, so only the pages that a failed sync has dropped need the cut.
+  void break_disk() {
+    DrawnFault drawn = row_of(aim_.kind).draw({random_, test_.nodes, [&] { return host(); }});
+    DiskState& state = std::get<SetDisk>(drawn.start).state;
+    Duration begin = moment_.at;
+    if (moment_.grows) begin = state.full ? *moment_.grows : moment_.since;
+    if (state.full && moment_.blocks > 0) {
+      const bool is_cut_short = moment_.is_variant && moment_.blocks > 1;
+      state.free_blocks = static_cast<std::uint32_t>(
+          moment_.earlier_blocks + (is_cut_short ? 1 + random_.below(moment_.blocks - 1) : 0));
+    }
+    const Duration end = draw_end_of_disk_fault(begin, state);
+    recovery_->load_during(begin, end);
+    add(drawn.start, drawn.end.value(), begin, end);
+    if (pilot_.is_command && !state.failing) return;
+    const bool goes_on = drawn.needs_power_cut || random_.chance(0.5);
+    const Duration cut = goes_on ? recovery_->load_after_disk_fault(end) : end - strike_margin;
+    take_down({.cuts_power = true}, draw_crashing_hosts(), cut, time_unit(plan_));
+  }
+
+  void break_links() {
+    const auto [first, second] = std::minmax(moment_.hosts, moment_.peers);
+    const Links links{first, second, /*both_ways=*/true};
+    const Duration end = moment_.at + long_outage;
+    if (aim_.kind != FaultKind::hold)
+      return add(CutLinks{links}, MendLinks{links}, moment_.at, end);
+    test_.scenario.faults.push_back({moment_.at, StallLinks{links, long_outage}});
+    end_ = std::max(end_, end);
+  }
+
+  int direction() const { return moment_.is_variant ? 1 : -1; }
+
+  // A larger step back would precede a certificate that was made just now.
+  void step_clock(Duration at, Duration needed_until) {
+    using std::chrono::hours, std::chrono::minutes, std::chrono::seconds;
+    const Duration by =
+        direction() * pick_from<Duration>(random_, {seconds(5), minutes(10), hours(1)});
+    add(StepClock{host(), by}, StepClock{host(), -by}, at, needed_until + long_outage);
+  }
+
+  // Such a fault changes the whole run, so it need not repeat that of the pilot.
+  void disturb_whole_load() {
+    test_.seed = random_.below(aimed_seeds);
+    if (aim_.kind == FaultKind::clock_offset) return step_clock({}, pilot_.load_length);
+    if (aim_.kind == FaultKind::drift) {
+      const auto rate = pick_from<std::int64_t>(random_, {100'000, 400'000});
+      return test_.scenario.faults.push_back({{}, SetClockRate{host(), direction() * rate}});
+    }
+    FaultGenerator(plan_, test_, random_, /*allows_long_outage=*/false).add(aim_.kind);
+    for (TimedFault& timed : test_.scenario.faults) timed.at = {};
+  }
+
+  const HuntPlan& plan_;
+  const Pilot& pilot_;
+  const Aim& aim_;
+  const PlaceRow& row_;
+  const StrikeMoment& moment_;
+  Random& random_;
+  HuntCase test_;
+  std::unique_ptr<Recovery> recovery_;
+  Duration end_{};  // of the last fault so far
+};
+
+}  // namespace
+
+std::string_view name_of(StrikePlace place) { return row_of_place(place).name; }
+
+std::optional<StrikePlace> find_place(std::string_view name) {
+  const auto* const row = std::ranges::find(place_rows, name, &PlaceRow::name);
+  if (row == place_rows.end()) return std::nullopt;
+  return static_cast<StrikePlace>(row - place_rows.begin());
+}
+
+bool can_strike(const HuntPlan& plan, const Pilot& pilot, FaultKind kind, StrikePlace place,
+                const StrikeMoment& moment) {
+  const FaultShape shape = shape_of(kind);
+  const bool is_crash = shape == FaultShape::crash;
+  // A broken disk needs the load that follows, which a pilot has only before its own crash.
+  const bool is_in_load = moment.at < pilot.load_length;
+  switch (place) {
+    case StrikePlace::packet:
+      return shape != FaultShape::whole && shape != FaultShape::disk;
+    case StrikePlace::gap:
+      return shape != FaultShape::whole;
+    case StrikePlace::sync:
+      return is_crash || (is_in_load && (kind == FaultKind::disk_slow ||
+                                         (kind == FaultKind::disk_error && moment.has_writes)));
+    case StrikePlace::killed_sync:  // What the next process reads is then not durable.
+      return !pilot.is_command && (kind == FaultKind::lost_name ||
+                                   (kind == FaultKind::power_cut && plan.allows(FaultKind::kill)));
+    case StrikePlace::change:  // The power cuts at the next sync leave the same states, if there is
+                               // one.
+      return kind == FaultKind::kill || (is_crash && pilot.is_command) ||
+             (kind == FaultKind::disk_full && moment.blocks > 0 && is_in_load);
+    case StrikePlace::end:
+      return is_crash || shape == FaultShape::stop;
+    case StrikePlace::whole:
+      return shape == FaultShape::whole && is_clock_fault(kind) != moment.is_of_network;
+    case StrikePlace::middle:
+      return shape != FaultShape::whole && shape != FaultShape::link;
+    case StrikePlace::split:
+    case StrikePlace::isolate:
+      return shape == FaultShape::link;
+    case StrikePlace::setup:  // A power cut would undo the first start, which few services sync.
+      return is_crash && (kind == FaultKind::kill || !plan.syncs_first);
+    default:
+      return is_crash;
+  }
+}
+
+bool has_variant(FaultKind kind, const StrikeMoment& moment) {
+  return is_clock_fault(kind) || (kind == FaultKind::disk_full && moment.blocks > 1);
+}
+
+HuntCase strike(const SearchSubject& subject, const Pilot& pilot, const Aim& aim,
+                const StrikeMoment& moment, Random& random) {
+  return Striker(subject, pilot, aim, moment, random).run();
+}
+
+}  // namespace bruit::workbench

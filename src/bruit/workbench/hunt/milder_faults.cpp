@@ -1,0 +1,83 @@
+#include "bruit/workbench/hunt/milder_faults.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/faults/disk_faults.h"
+#include "bruit/workbench/hunt/aims/strike.h"
+
+namespace bruit::workbench {
+namespace {
+
+// Positions in a schedule.
+struct FaultWithEnd {
+  std::size_t start = 0;
+  std::optional<std::size_t> end{};
+};
+
+std::vector<FaultWithEnd> pair_faults(const std::vector<TimedFault>& faults) {
+  std::vector<FaultWithEnd> pairs;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const auto open = std::ranges::find_if(pairs, [&](const FaultWithEnd& pair) {
+      const Fault& start = faults[pair.start].fault;
+      return !pair.end && (ends(faults[i].fault, start) || undoes_step(faults[i].fault, start));
+    });
+    if (open == pairs.end()) {
+      pairs.push_back({i});
+    } else {
+      open->end = i;
+    }
+  }
+  return pairs;
+}
+
+HuntCase without_fault(HuntCase test, const FaultWithEnd& pair) {
+  std::vector<TimedFault>& faults = test.scenario.faults;
+  if (pair.end) faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(*pair.end));
+  faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(pair.start));
+  return test;
+}
+
+// Faults that begin together are shortened together.
+HuntCase with_length(HuntCase test, const std::vector<FaultWithEnd>& pairs, Duration begin,
+                     Duration length) {
+  std::vector<TimedFault>& faults = test.scenario.faults;
+  for (const auto& [start, end] : pairs) {
+    if (faults[start].at != begin) continue;
+    if (end) faults[*end].at = std::min(faults[*end].at, begin + length);
+    if (auto* const stall = std::get_if<StallLinks>(&faults[start].fault)) {
+      stall->duration = std::min(stall->duration, length);
+    }
+  }
+  sort_by(faults, &TimedFault::at);
+  return test;
+}
+
+}  // namespace
+
+// A correct program may refuse to work after a disk error, so that error keeps its power cut.
+std::vector<HuntCase> with_milder_faults(const HuntCase& test) {
+  const std::vector<FaultWithEnd> pairs = pair_faults(test.scenario.faults);
+  std::vector<HuntCase> cases;
+  const auto add = [&](HuntCase milder) {
+    const bool is_new = milder != test && std::ranges::count(cases, milder) == 0;
+    const bool is_fair =
+        are_disk_errors_cleared(milder.scenario) || !are_disk_errors_cleared(test.scenario);
+    if (is_new && !milder.scenario.faults.empty() && is_fair) {
+      cases.push_back(std::move(milder));
+    }
+  };
+  for (auto pair = pairs.rbegin(); pair != pairs.rend(); ++pair) add(without_fault(test, *pair));
+  for (const Duration length : short_outages) {
+    for (const FaultWithEnd& pair : pairs) {
+      add(with_length(test, pairs, test.scenario.faults[pair.start].at, length));
+    }
+  }
+  return cases;
+}
+
+}  // namespace bruit::workbench

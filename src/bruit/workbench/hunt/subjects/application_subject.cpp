@@ -1,0 +1,177 @@
+#include "bruit/workbench/hunt/subjects/application_subject.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <vector>
+
+#include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/hunt/aims/opening.h"
+#include "bruit/workbench/hunt/other_seeds.h"
+
+namespace bruit::workbench {
+namespace {
+
+// A later crash waits for so long beyond the load's usual length, so that the load can go on.
+constexpr Duration load_after_fault = std::chrono::seconds(5);
+constexpr std::size_t sync_groups_per_service_max = 8;
+constexpr std::size_t setup_moments_per_service_max = 8;
+
+// The load is a command, which no test can change. The check follows the last fault by itself.
+class ApplicationRecovery final : public Recovery {
+ public:
+  explicit ApplicationRecovery(Duration load_length) : load_length_(load_length) {}
+
+  void load_during(Duration /*from*/, Duration /*to*/) override {}
+  Duration load_after_crash(Duration restarted) override {
+    return restarted + load_length_ + load_after_fault;
+  }
+  Duration load_after_disk_fault(Duration end) override { return load_after_crash(end); }
+  void check(Duration /*end*/) override {}
+
+ private:
+  Duration load_length_;
+};
+
+// They lie just before the first event of each name, and in the middle of `setup`.
+void add_setup_moments(Pilot& pilot, const TestOutcome& outcome) {
+  const Duration middle = std::chrono::floor<std::chrono::microseconds>(outcome.setup_length / 2);
+  std::map<std::string, std::vector<StrikeMoment>> by_service;
+  for (const std::uint32_t host : pilot.hosts_of(all_services)) {
+    by_service.try_emplace(pilot.services[host], 1, StrikeMoment{setup_origin + middle, {host}});
+  }
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const HostEvent& event : host_events_of(pilot, outcome)) {
+    if (event.at >= Duration::zero()) break;
+    const std::string& service = pilot.services[event.host];
+    const Duration at = outcome.setup_length + event.at - strike_margin;
+    if (at > Duration::zero() && seen.emplace(service, event.name).second) {
+      by_service[service].push_back({setup_origin + at, {event.host}});
+    }
+  }
+  for (auto& [service, all] : by_service) {
+    sort_by(all, &StrikeMoment::at);
+    const std::size_t count = std::min(all.size(), setup_moments_per_service_max);
+    for (std::size_t i = 0; i < count; ++i) {
+      pilot.moments[{StrikePlace::setup, service}].push_back(all[i * all.size() / count]);
+    }
+  }
+}
+
+class ApplicationSubject final : public SearchSubject {
+ public:
+  using SearchSubject::SearchSubject;
+
+  bool has_pilots() const override { return true; }
+
+  HuntCase draw_pilot(std::uint64_t number) const override {
+    return {.workload = Workload::application,
+            .nodes = static_cast<std::uint32_t>(application().hosts.size()),
+            .seed = Random(plan().seed, first_aimed_stream + number).below(aimed_seeds),
+            .time = HuntTime::virtual_time,
+            .has_sockets = true,
+            .stage = SearchStage::pilot,
+            .hosts = application().host_names()};
+  }
+
+  // The search of a replay begins with the pilot of number 0.
+  HuntCase draw_pilot_for(const Aim& /*aim*/, std::uint64_t number) const override {
+    return draw_pilot(number + 1);
+  }
+
+  // A step fails without any fault, or the run had no verdict. A violated assertion or a crash is a
+  // finding all the same.
+  bool is_fragile(const TestOutcome& pilot) const override {
+    if (pilot.has_violation()) return pilot.has_only_failed_steps;
+    return pilot.kind == TestOutcome::Kind::undecided && !pilot.was_merely_stopped;
+  }
+
+  Pilot survey(const HuntCase& test, const TestOutcome& outcome) const override {
+    std::vector<std::string> names;
+    for (const ServiceHost& host : application().hosts) names.push_back(host.service);
+    Pilot pilot{.test = test,
+                .services = names,
+                .load_length = outcome.load_length,
+                .is_command = application().is_command()};
+    if (!pilot.is_command) pilot.services[step_host].clear();
+    // One test cannot tell a storm from a link that is that busy in the pilot too.
+    pilot.test.application.ends_outages_early =
+        !pilot.is_command && std::ranges::none_of(outcome.rates, [](const auto& link) {
+          return link.second >= storm_rate_min;
+        });
+    const auto phase_of = [&](Duration at, std::uint32_t host) {
+      return at < outcome.load_length ? std::optional(names[host]) : std::nullopt;
+    };
+    add_disk_moments(pilot, outcome, phase_of, sync_groups_per_service_max);
+    for (const std::uint32_t host : pilot.hosts_of(all_services)) {
+      pilot.moments[{StrikePlace::end, names[host]}].push_back(
+          {outcome.load_length + strike_margin, {host}, {step_host}});
+    }
+    if (pilot.is_command) return pilot;
+    add_packet_moments(pilot, outcome, names);
+    add_opening_moments(pilot, outcome.packets);
+    if (application().has_setup_faults) add_setup_moments(pilot, outcome);
+    return pilot;
+  }
+
+  std::optional<Pilot> pilot_of_opening(const Pilot* latest,
+                                        std::uint64_t /*round*/) const override {
+    return latest != nullptr ? std::optional(*latest) : std::nullopt;
+  }
+
+  std::unique_ptr<Recovery> recovery(const Pilot& pilot, HuntCase& /*test*/, std::uint32_t /*host*/,
+                                     Random& /*random*/) const override {
+    return std::make_unique<ApplicationRecovery>(pilot.load_length);
+  }
+
+  std::optional<HuntCase> blind_test(const HuntCase& pilot) const override {
+    if (!application().needs_test_without_services()) return std::nullopt;
+    HuntCase test = pilot;
+    test.stage = SearchStage::blind;
+    test.application = {.checks_without_services = true};
+    return test;
+  }
+
+ private:
+  const Application& application() const { return *plan().application; }
+};
+
+}  // namespace
+
+std::unique_ptr<SearchSubject> make_application_subject(const HuntPlan& plan) {
+  return std::make_unique<ApplicationSubject>(plan);
+}
+
+void drop_usual_storms(TestOutcome& outcome, const std::map<std::string, double>& pilot_rates) {
+  for (const auto& [link, rate] : outcome.rates) {
+    const auto usual = pilot_rates.find(link);
+    if (usual == pilot_rates.end() || rate >= storm_factor * usual->second) continue;
+    std::erase_if(outcome.remarks,
+                  [&](const Remark& remark) { return remark.message == usual->first; });
+    if (outcome.mistakes.erase("storm: " + without_numbers(link)) > 0 && outcome.mistakes.empty()) {
+      outcome.kind = TestOutcome::Kind::passed;
+    }
+  }
+}
+
+std::string describe_fragile(const TestOutcome& pilot) {
+  return (pilot.has_violation() ? "The test must pass without faults, but it fails.\n"
+                                : "The test has no verdict even without faults.\n") +
+         pilot.why;
+}
+
+std::string wait_for_check(Trials& trials, const HuntCase& test, const TestOutcome& outcome) {
+  const auto is_of_check = [](const std::string& each) { return each.starts_with("check-failed"); };
+  std::string text;
+  // Without services, nothing runs that could recover later.
+  if (std::ranges::none_of(outcome.mistakes, is_of_check) || test.nodes == 1) return text;
+  HuntCase patient = test;
+  patient.application.waits_for_check = true;
+  run_in_order(trials, {&patient, 1}, [&](const Trial& trial) {
+    text = trial.outcome.late_check;
+    return true;
+  });
+  return text;
+}
+
+}  // namespace bruit::workbench
