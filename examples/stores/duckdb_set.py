@@ -1,5 +1,6 @@
 #!/usr/bin/env -S python3 -B
 """duckdb_set.py DIRECTORY: a set in DuckDB, for the workload g-set. It needs conda-forge's python-duckdb."""
+import os
 import sys
 from collections.abc import Iterable
 
@@ -13,7 +14,14 @@ SETTINGS = {"threads": 1, "checkpoint_threshold": "32KB", "autoinstall_known_ext
 
 class DuckDbSet:
     def __init__(self, directory: str) -> None:
-        self.database = duckdb.connect(f"{directory}/db", config=SETTINGS)
+        try:
+            self.database = duckdb.connect(f"{directory}/db", config=SETTINGS)
+        except duckdb.IOException as error:
+            # DuckDB refuses a log whose last entry is torn. An operator can delete that log, and loses its commits.
+            if "Corrupt WAL file" not in str(error):
+                raise
+            os.remove(f"{directory}/db.wal")
+            self.database = duckdb.connect(f"{directory}/db", config=SETTINGS)
         self.database.execute("CREATE TABLE IF NOT EXISTS elements (key INTEGER PRIMARY KEY, value BLOB)")
 
     def put(self, key: int, value: bytes) -> None:

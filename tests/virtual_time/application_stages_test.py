@@ -40,7 +40,7 @@ class Opening(StageCase):
         self.write_replicas(copies=2)
         results = self.find("--kinds", "cut", aim="partition split db")
         self.assertEqual(results["found_after"], 2)
-        self.assertIn("between db0 and db2 and db1 was cut", results["why"])
+        self.assertIn("from db0 and db2 to db1, and back, was cut", results["why"])
 
     def test_all_replicas_lose_their_power_together(self):
         self.write_replicas(copies=1)

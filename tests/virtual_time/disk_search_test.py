@@ -1,5 +1,6 @@
 """`hunt` finds the bug of each design of nodes/durable_set.cpp, names the loss, and passes the correct variants."""
 import os
+import re
 from pathlib import Path
 
 from harness import Case, printed_command
@@ -70,6 +71,38 @@ class Kinds(DiskSearch):
     def test_all_has_none_of_them(self):
         run = self.hunt("replaced", "wrong", "all", tests=24, status=2)
         self.assertEqual(run.results["with_fault"]["lost-name"], 0)
+
+
+class Calls(DiskSearch):
+    def test_a_write_to_a_new_file_is_cut_short(self):
+        run = self.check("cut-copy", "disk-full", r"write\(\) on set.new wrote only \d+ of", tests=40, shrinks=8)
+        self.assertRegex(run.schedule, r"(?s)\nscenario 7\n.* disk n0 full after \d blocks?\n")
+
+    def test_a_sync_of_data_keeps_no_name(self):
+        self.check("recycles", "lost-name", r"the rename of spare to \d+ was lost, because the syncs after it did not",
+                   tests=40, shrinks=0)
+
+    def test_a_sync_of_a_range_keeps_no_other_page(self):
+        self.check("ranged", "power-cut", "slots was not synced", tests=24, shrinks=0)
+
+    def test_a_sync_through_io_submit_counts(self):
+        self.check("submits", "power-cut", "log was not synced", tests=16, shrinks=0)
+
+    def test_a_kill_strikes_between_two_calls_and_a_replay_aims_there_again(self):
+        run = self.check("in-place", "kill", "(was|were) lost", tests=40, shrinks=20)
+        self.assertRegex(run.schedule, r" kill n0 before change \d+\n")
+        finding = Path(run.results["finding"])
+        finding.write_text(re.sub(r"(?m)^(\S+ +kill n0) before change \d+", r"\1", finding.read_text()))
+        replay = self.bruit("replay", finding, "--bin", NODE, "--", "in-place", "wrong", "{node}", status=1)
+        self.assertEqual(replay.results["findings"][0]["step"], "aim")
+
+    def test_a_power_cut_follows_a_kill(self):
+        run = self.check("trusting", "disk", "(was|were) lost", tests=80, shrinks=0)
+        self.assertRegex(run.schedule, r"(?s) kill n0\n.* power-cut n0")
+
+    def test_a_node_gets_its_time_for_an_orderly_stop(self):
+        run = self.check("buffered", "stop", "(was|were) lost", tests=24, shrinks=10)
+        self.assertIn(" stop n0\n", run.schedule)
 
 
 class Aims(DiskSearch):

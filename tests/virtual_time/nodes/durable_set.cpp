@@ -16,13 +16,25 @@
 //     very-aged   It does the same at every 2000th value.                right
 //     identity    It creates its identity in place, and refuses an       right
 //                 empty one.
+//     cut-copy    It renames a copy whose write was cut short.           right
+//     recycles    Only fdatasync() of an overwrite follows its rename.   right
+//     ranged      It syncs only the first page of its mapping.           right
+//     submits     It does not sync what it writes with io_submit().      right
+//     in-place    It truncates its file, and writes it again.            right
+//     trusting    It does not sync the old logs that it has read.        right
+//     buffered    It writes nothing before it gets SIGTERM, and then     right
+//                 forgets its newest value.
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <poll.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <csignal>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -96,6 +108,7 @@ class Store {
   // Returns whether the word may be acknowledged.
   virtual bool put(int word) = 0;
   virtual void when_idle() {}
+  virtual void shut_down() {}
 
   std::set<int> words;
 
@@ -274,6 +287,165 @@ class Compacting final : public Store {
   bool has_changed_ = false;
 };
 
+// The words end the file, so that a short write loses them.
+class CutCopy final : public Store {
+ public:
+  CutCopy() { load("set"); }
+  bool put(int word) override {
+    std::vector<int> all = all_words_and(word);
+    all.insert(all.begin(), padding, 0);
+    const auto size = static_cast<ssize_t>(all.size() * sizeof(int));
+    const int file = open_file("set.new", O_TRUNC);
+    const ssize_t written = ::write(file, all.data(), all.size() * sizeof(int));
+    must(is_wrong() ? written >= 0 : written == size, "cannot write");
+    sync_file(file);
+    ::close(file);
+    must(std::rename("set.new", "set") == 0, "cannot rename");
+    sync_directory();
+    return true;
+  }
+
+ private:
+  static constexpr std::size_t padding = 4000;
+};
+
+// Each word gets a file that was filled with zeros under another name.
+class Recycling final : public Store {
+ public:
+  Recycling() {
+    for (; ::access(std::to_string(files_).c_str(), F_OK) == 0; ++files_) {
+      load(std::to_string(files_));
+    }
+    sync_directory();
+  }
+  bool put(int word) override {
+    write_file("spare", std::array{0});
+    const std::string name = std::to_string(files_++);
+    must(std::rename("spare", name.c_str()) == 0, "cannot rename");
+    if (!is_wrong()) sync_directory();
+    const int file = open_file(name);
+    write_all(file, std::array{word});
+    must(::fdatasync(file) == 0, "cannot sync");
+    ::close(file);
+    return true;
+  }
+
+ private:
+  int files_ = 0;
+};
+
+// Each word has a page of its own.
+class Ranged final : public Store {
+ public:
+  Ranged() {
+    const int file = open_file("slots");
+    must(::ftruncate(file, size) == 0, "cannot extend the file");
+    pages_ = static_cast<int*>(::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
+    load("slots");
+  }
+  bool put(int word) override {
+    int* const own = pages_ + words.size() % (size / page) * (page / sizeof(int));
+    own[words.size() / (size / page)] = word;
+    return ::msync(is_wrong() ? pages_ : own, page, MS_SYNC) == 0;
+  }
+
+ private:
+  static constexpr std::size_t page = 4096;
+  static constexpr std::size_t size = 16 * page;
+  int* pages_;
+};
+
+class Submitting final : public Store {
+ public:
+  Submitting() {
+    must(::syscall(SYS_io_setup, 1, &context_) == 0, "cannot use asynchronous I/O");
+    load("log");
+  }
+  bool put(int word) override {
+    submit(IOCB_CMD_PWRITE, &word, sizeof word);
+    if (!is_wrong()) submit(IOCB_CMD_FDSYNC, nullptr, 0);
+    return true;
+  }
+
+ private:
+  void submit(std::uint16_t command, const void* bytes, std::size_t size) const {
+    iocb request{};
+    request.aio_fildes = static_cast<std::uint32_t>(log_);
+    request.aio_lio_opcode = command;
+    request.aio_buf = reinterpret_cast<std::uintptr_t>(bytes);
+    request.aio_nbytes = size;
+    iocb* requests = &request;
+    io_event event{};
+    must(::syscall(SYS_io_submit, context_, 1, &requests) == 1, "cannot submit");
+    must(::syscall(SYS_io_getevents, context_, 1, 1, &event, nullptr) == 1, "cannot wait");
+    must(event.res == static_cast<std::int64_t>(size), "a request has failed");
+  }
+
+  aio_context_t context_ = 0;
+  int log_ = open_file("log", O_APPEND);
+};
+
+// It is meant to survive a kill, but no power cut.
+class InPlace final : public Store {
+ public:
+  InPlace() { load("set"); }
+  bool put(int word) override {
+    (is_wrong() ? write_file : replace_file)("set", all_words_and(word), /*syncs=*/false);
+    return true;
+  }
+};
+
+// Each start begins a new log. A record is its position and its word, and a gap ends the set.
+class Trusting final : public Store {
+ public:
+  Trusting() {
+    int logs = 0;
+    for (; ::access(std::to_string(logs).c_str(), F_OK) == 0; ++logs) {
+      const std::vector<int> all = read_words(std::to_string(logs));
+      for (std::size_t at = 0; at + 1 < all.size() && all[at + 1] != 0 && all[at] <= next_;
+           at += 2) {
+        words.insert(all[at + 1]);
+        next_ = all[at] + 1;
+      }
+      if (!is_wrong()) sync_file(open_file(std::to_string(logs)));
+    }
+    log_ = open_file(std::to_string(logs), O_APPEND);
+    sync_directory();
+  }
+  bool put(int word) override {
+    write_all(log_, std::array{next_++, word});
+    sync_file(log_);
+    return true;
+  }
+
+ private:
+  int log_ = -1;
+  int next_ = 0;
+};
+
+volatile std::sig_atomic_t is_stopping = 0;
+
+// It is meant to survive only an orderly stop, for which it takes some seconds.
+class Buffered final : public Store {
+ public:
+  Buffered() {
+    std::signal(SIGTERM, [](int) { is_stopping = 1; });
+    load("set");
+  }
+  bool put(int word) override {
+    newest_ = word;
+    return true;
+  }
+  void shut_down() override {
+    ::sleep(3);
+    if (is_wrong()) words.erase(newest_);
+    replace_file("set", all_words_and(0));
+  }
+
+ private:
+  int newest_ = 0;
+};
+
 void create_identity() {
   if (::access("identity", F_OK) != 0) {
     is_wrong() ? write_file("identity", std::array{1}) : replace_file("identity", std::array{1});
@@ -290,6 +462,13 @@ std::unique_ptr<Store> open_store(std::string_view design) {
   if (design == "replaced") return std::make_unique<Replaced>();
   if (design == "short-write") return std::make_unique<ShortWrite>();
   if (design == "sync-again") return std::make_unique<SyncAgain>();
+  if (design == "cut-copy") return std::make_unique<CutCopy>();
+  if (design == "recycles") return std::make_unique<Recycling>();
+  if (design == "ranged") return std::make_unique<Ranged>();
+  if (design == "submits") return std::make_unique<Submitting>();
+  if (design == "in-place") return std::make_unique<InPlace>();
+  if (design == "trusting") return std::make_unique<Trusting>();
+  if (design == "buffered") return std::make_unique<Buffered>();
   if (design == "compacts") return std::make_unique<Compacting>(counted, empties_log_first, 20);
   if (design == "idle") return std::make_unique<Compacting>(idle, empties_log_first);
   if (design == "recovers") return std::make_unique<Compacting>(at_start, empties_log_first);
@@ -347,7 +526,12 @@ int main(int count, char** arguments) {
       input.erase(0, end + 1);
     }
     pollfd waiting{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
-    if (::poll(&waiting, 1, idle_milliseconds) == 0) {
+    const int ready = is_stopping != 0 ? -1 : ::poll(&waiting, 1, idle_milliseconds);
+    if (is_stopping != 0) {
+      store->shut_down();
+      return 0;
+    }
+    if (ready == 0) {
       store->when_idle();
       continue;
     }

@@ -10,8 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/workbench/hunt/aimed_cases.h"
+#include "bruit/workbench/hunt/aims/strike.h"
 #include "bruit/workbench/hunt/other_seeds.h"
+#include "bruit/workbench/hunt/subjects/cluster_subject.h"
 
 namespace bruit::workbench::replay_test {
 namespace {
@@ -115,9 +116,12 @@ TEST(Replay, NeedsALongSearchUnlessTheOriginalCouldHaveFailed) {
 
 SavedFinding aimed_finding() {
   SavedFinding finding = finding_with(0);
-  const HuntCase pilot = draw_pilot(Machine::plan(), 1);
-  const Success reply{.completed = std::chrono::milliseconds(1)};
-  finding.original = aim_crashes(Machine::plan(), pilot, {&reply, 1}).front();
+  const HuntPlan plan = Machine::plan();
+  const auto subject = make_subject(plan);
+  Random random(1, 1);
+  const Aim aim{FaultKind::power_cut, {StrikePlace::reply, "n"}, young_changes};
+  finding.original = strike(*subject, subject->survey(subject->draw_pilot(1), {}), aim,
+                            {std::chrono::milliseconds(1), {0}}, random);
   return finding;
 }
 
@@ -127,7 +131,7 @@ TEST(Replay, StrikesTheTargetOfAnAimedFindingAfterNewPilots) {
   const ReplayedTests tests = machine.replay(finding);
   EXPECT_EQ(tests.pilots.runs, 3U);
   EXPECT_EQ(tests.other_seeds.runs, 0U);
-  EXPECT_EQ(std::ranges::count(machine.started, finding.original.target, &HuntCase::target), 20);
+  EXPECT_EQ(std::ranges::count(machine.started, finding.original.aims, &HuntCase::aims), 20);
   for (const HuntCase& test : std::span(machine.started).subspan(1)) {
     EXPECT_EQ(test.nodes, finding.original.nodes);
     EXPECT_EQ(has_power_cut(test.scenario), has_power_cut(finding.original.scenario));

@@ -10,8 +10,8 @@
 
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/findings/case_flags.h"
-#include "bruit/workbench/hunt/aimed_cases.h"
 #include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/subjects/cluster_subject.h"
 
 namespace bruit::workbench::saved_finding_test {
 namespace {
@@ -66,7 +66,9 @@ TEST(SavedFinding, ReadsFormat1AndWritesItAgain) {
   EXPECT_EQ(finding.test.time_scale, std::chrono::milliseconds(3169));
   EXPECT_EQ(finding.test.scenario.faults.size(), 1U);
   EXPECT_EQ(finding.original.scenario.faults.size(), 2U);
-  EXPECT_EQ(finding.original.target, "reply");
+  ASSERT_EQ(finding.original.aims.size(), 1U);
+  EXPECT_EQ(finding.original.aims.front().site.place, StrikePlace::reply);
+  EXPECT_EQ(finding.original.aims.front().kind, FaultKind::power_cut);
   EXPECT_EQ(finding.original_fails, 7U);
   EXPECT_EQ(finding.search_line, 9U);
   EXPECT_EQ(to_text(finding), format_1);
@@ -91,7 +93,8 @@ TEST(SavedFinding, KeepsTheCommandAndTheScheduleOfEveryTestThatASearchDraws) {
     for (std::uint64_t number = 0; number < 60; ++number) {
       SavedFinding finding = parse_finding(format_1);
       finding.test = draw_case(plan, number);
-      finding.original = has_aimed_crashes(plan) ? draw_pilot(plan, number) : finding.test;
+      finding.original =
+          make_subject(plan)->has_pilots() ? draw_cluster_pilot(plan, number) : finding.test;
       const SavedFinding read = parse_finding(to_text(finding));
       ASSERT_EQ(flags_of(read.test), flags_of(finding.test));
       ASSERT_EQ(read.test.time, finding.test.time);

@@ -8,9 +8,11 @@
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/findings/aim_words.h"
+#include "bruit/workbench/hunt/aims/aimed_tests.h"
 #include "bruit/workbench/hunt/draw_case.h"
 #include "bruit/workbench/hunt/plainer_disk_cases.h"
-#include "bruit/workbench/hunt/sync_cases.h"
+#include "bruit/workbench/hunt/subjects/cluster_subject.h"
 
 namespace bruit::workbench::disk_cases_test {
 namespace {
@@ -38,6 +40,23 @@ SyncRecord sync_of(const std::string& path, int millisecond) {
   return {0, began, began + microseconds(300), true, began, "fsync()", path};
 }
 
+// The tests that a search aims at these calls of its pilot, one after the other.
+std::vector<HuntCase> aimed_at(const HuntPlan& plan, const HuntCase& pilot,
+                               std::vector<SyncRecord> syncs, std::vector<ChangeRecord> changes,
+                               int count) {
+  TestOutcome outcome;
+  outcome.syncs = std::move(syncs);
+  outcome.changes = std::move(changes);
+  const auto subject = make_subject(plan);
+  Random random(1, 1);
+  Corpus corpus;
+  corpus.add(plan, subject->survey(pilot, outcome), random);
+  std::vector<HuntCase> tests;
+  const SiteFilter any = [](StrikePlace, const StrikeMoment&) { return true; };
+  for (; count > 0; --count) tests.push_back(corpus.aim_next(*subject, any, random).value());
+  return tests;
+}
+
 bool mixes_kill_with_disk_error(const Scenario& scenario) {
   Scenario replaced = scenario;
   replace_kills_beside_disk_errors(replaced);
@@ -58,6 +77,26 @@ TEST(DiskCases, TheirLinesSurviveBeingWrittenAndNeedVersion6) {
   }
   for (const std::string words : {"undo", "undo 0", "undo 1 undo 2", "tear x", "keep a%2", "x 1"}) {
     EXPECT_THROW(read_back("scenario 6\n0s power-cut n0 " + words, test), ScenarioError) << words;
+  }
+}
+
+TEST(DiskCases, LinesThatCountCallsSurviveBeingWrittenAndNeedVersion7) {
+  const HuntCase test;
+  for (const Fault& fault :
+       std::vector<Fault>{Kill{.before_change = 3},
+                          Kill{.cuts_power = true, .loss = {.undo = 2}, .before_change = 1},
+                          SetDisk{0, {.full = true, .free_blocks = 1}},
+                          SetDisk{0, {.full = true, .free_blocks = 20}}}) {
+    const Scenario scenario{.faults = {{{}, fault}}, .operations = {}};
+    const std::string text = to_text(scenario, numbered_nodes(1));
+    EXPECT_THAT(text, testing::StartsWith("scenario 7\n"));
+    EXPECT_EQ(read_back(text, test), scenario) << text;
+    EXPECT_TRUE(needs_sandbox(scenario));
+  }
+  for (const std::string line :
+       {"kill n0 before change 0", "kill n0 before change", "power-cut n0 before change x",
+        "power-cut n0 before change 1 before change 2", "disk n0 full after -1 blocks"}) {
+    EXPECT_THROW(read_back("scenario 7\n0s " + line, test), ScenarioError) << line;
   }
 }
 
@@ -85,15 +124,11 @@ TEST(DiskCases, ARareSyncGetsAsManyTestsAsAFrequentOne) {
   for (int at = 1; at < 500; ++at) {
     syncs.push_back(sync_of(at == 250 ? "snapshot-7.tmp" : "wal/0a" + std::to_string(at), at));
   }
-  Random random(1, 1);
-  SyncGroups groups;
-  groups.add(plan, draw_pilot(plan, 0), syncs, random);
   std::set<std::string> targets;
-  for (int turn = 0; turn < 4; ++turn) {
-    const HuntCase test = groups.aim_next(plan, random).value();
-    targets.insert(test.target);
-    if (parse_sync_target(test.target)->group.starts_with("load fsync() snapshot")) {
-      EXPECT_EQ(test.scenario.faults.front().at, microseconds(250'299));
+  for (const HuntCase& test : aimed_at(plan, draw_cluster_pilot(plan, 0), syncs, {}, 4)) {
+    targets.insert(to_text(test.aims));
+    if (test.aims.front().site.group.starts_with("load fsync() snapshot")) {
+      EXPECT_EQ(test.scenario.faults.front().at, microseconds(250'300) - strike_margin);
     }
   }
   EXPECT_THAT(targets, testing::UnorderedElementsAre(
@@ -101,27 +136,27 @@ TEST(DiskCases, ARareSyncGetsAsManyTestsAsAFrequentOne) {
                            "power-cut 32 load fsync() wal/# after fsync() wal/#",
                            "power-cut 32 load fsync() snapshot-#.tmp after fsync() wal/#",
                            "power-cut 32 load fsync() wal/# after fsync() snapshot-#.tmp"));
-  EXPECT_FALSE(parse_sync_target("reply"));
-  EXPECT_FALSE(parse_sync_target("power-cut 4000000000 load fsync() log"));
+  EXPECT_THAT(parse_aims("power-cut 4000000000 load fsync() log", {}), testing::IsEmpty());
 }
 
-TEST(DiskCases, EveryAimedTestHasAValidSchedule) {
-  const HuntPlan plan = plan_with({disk_kinds.begin(), disk_kinds.end()});
+TEST(DiskCases, EveryAimedTestHasAValidScheduleAndAnAimThatAFindingKeeps) {
+  HuntPlan plan = plan_with({disk_kinds.begin(), disk_kinds.end()});
+  plan.faults.push_back(FaultKind::kill);
   for (const PilotShape shape : {PilotShape{}, {.changes = 300}, {.starts_anew = true}}) {
-    const HuntCase pilot = draw_pilot(plan, 0, shape);
-    EXPECT_EQ(shape_of(pilot).changes, shape.changes);
+    const HuntCase pilot = draw_cluster_pilot(plan, 0, shape);
     std::vector<SyncRecord> syncs;
+    std::vector<ChangeRecord> changes;
     for (int at = 0; milliseconds(at) < pilot.time_limit; at += 250) {
       syncs.push_back(sync_of("log", at));
+      changes.insert(changes.end(), 2, {0, milliseconds(at), 3, "write()", "log"});
     }
-    Random random(1, 1);
-    SyncGroups groups;
-    groups.add(plan, pilot, syncs, random);
-    for (int turn = 0; turn < 100; ++turn) {
-      HuntCase test = groups.aim_next(plan, random).value();
+    for (HuntCase& test : aimed_at(plan, pilot, syncs, changes, 120)) {
       test.syncs_first = false;
       EXPECT_EQ(read_back(schedule_of(test), test), test.scenario);
       EXPECT_TRUE(are_disk_errors_cleared(test.scenario) && is_fair(test)) << schedule_of(test);
+      EXPECT_FALSE(mixes_kill_with_disk_error(test.scenario));
+      EXPECT_EQ(test.aims.front().changes, shape.changes);
+      EXPECT_TRUE(parse_aims(to_text(test.aims), test.scenario) == test.aims) << to_text(test.aims);
     }
   }
 }

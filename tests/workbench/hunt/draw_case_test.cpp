@@ -1,4 +1,5 @@
 #include "bruit/workbench/hunt/draw_case.h"
+#include "bruit/workbench/hunt/crossing_cases.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,9 +9,10 @@
 
 #include "bruit/workbench/faults/has_fault.h"
 #include "bruit/workbench/faults/scenario_text.h"
-#include "bruit/workbench/hunt/aimed_cases.h"
+#include "bruit/workbench/hunt/aims/aimed_tests.h"
 #include "bruit/workbench/hunt/coverage.h"
 #include "bruit/workbench/hunt/smaller_cases.h"
+#include "bruit/workbench/hunt/subjects/cluster_subject.h"
 
 namespace bruit::workbench::draw_case_test {
 namespace {
@@ -130,24 +132,31 @@ TEST(SearchCoverage, DoesNotCountThePauseOfACrashedNode) {
 TEST(DrawCase, ASyncPrecedesEveryPowerCutHoweverTheTestIsShrunk) {
   HuntPlan plan = slow_cluster(Workload::lin_kv);
   plan.faults = {FaultKind::power_cut};
-  std::vector<HuntCase> tests = smaller_cases(draw_pilot(plan, 0));
+  std::vector<HuntCase> tests = smaller_cases(draw_cluster_pilot(plan, 0));
   for (std::uint64_t number = 0; number < 20; ++number) tests.push_back(draw_case(plan, number));
   for (const HuntCase& test : tests) {
     EXPECT_EQ(schedule_of(test).starts_with("scenario 5\n0s              sync\n"),
               has_power_cut(test.scenario));
   }
   plan.syncs_first = false;
-  EXPECT_THAT(schedule_of(draw_pilot(plan, 0)), testing::StartsWith("scenario 4"));
+  EXPECT_THAT(schedule_of(draw_cluster_pilot(plan, 0)), testing::StartsWith("scenario 4"));
 }
 
-TEST(AimedCases, RepeatThePilotUpToAMicrosecondAfterAReply) {
+TEST(AimedCases, RepeatThePilotUpToJustAfterAReply) {
   using std::chrono::microseconds;
   const HuntPlan plan = slow_cluster(Workload::g_set);
-  const HuntCase pilot = draw_pilot(plan, 0);
-  const std::vector<Success> replies{{0, microseconds(2000)}, {0, microseconds(2000)}};
-  const std::vector<HuntCase> tests = aim_crashes(plan, pilot, replies);
+  const HuntCase pilot = draw_cluster_pilot(plan, 0);
+  TestOutcome outcome;
+  outcome.successes = {{0, microseconds(2000)}, {0, microseconds(2000)}};
+  HuntPlan kills = plan;
+  kills.faults = {FaultKind::kill};
+  const auto subject = make_subject(kills);
+  Random random(1, 1);
+  const std::vector<HuntCase> tests = aim_at_each_site(
+      *subject, subject->survey(pilot, outcome),
+      [](StrikePlace, const StrikeMoment&) { return true; }, random);
   ASSERT_EQ(tests.size(), 1U);
-  EXPECT_EQ(tests[0].scenario.faults[0].at, microseconds(2001));
+  EXPECT_EQ(tests[0].scenario.faults[0].at, microseconds(2000) + strike_margin);
   EXPECT_EQ(tests[0].seed, pilot.seed);
   std::vector<TimedOperation> earlier = *pilot.scenario.operations;
   std::erase_if(earlier, [](const TimedOperation& each) { return each.at > microseconds(2000); });

@@ -106,6 +106,8 @@ HuntLimits until(const InstantJobs& jobs, std::uint64_t runs) {
   return {.search_is_over = [&jobs, runs] { return jobs.started >= runs; }, .stop = {}};
 }
 
+bool is_probe(const HuntCase& test) { return test.stage == SearchStage::probe; }
+
 template <typename Struct>
 bool has(const HuntCase& test) {
   const auto& faults = test.scenario.faults;
@@ -121,7 +123,7 @@ TEST(Hunt, MeasuresTheLongerOfStartAndFailoverAndDiscountsEarlierTests) {
   });
   jobs.amend = [](const HuntCase& test, TestOutcome& outcome) {
     const seconds needed(has<CutLinks>(test) ? 5 : 2);
-    if (test.is_probe && test.time_limit > needed) outcome.successes = {{0, needed}};
+    if (is_probe(test) && test.time_limit > needed) outcome.successes = {{0, needed}};
   };
   const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
   ASSERT_TRUE(progress.time_scale);
@@ -488,6 +490,62 @@ TEST(Hunt, TakesTheSameCourseInWhateverOrderItsTestsEnd) {
   EXPECT_EQ(find_with(1, false), find_with(4, true));
 }
 
+// Each run has a sync of its own, so that every stage of a search with pilots has tests.
+TEST(Hunt, RunsEveryStageInTheSameOrderHoweverManyTestsRunAtOnce) {
+  const auto course_with = [](std::size_t places, bool ends_last_first) {
+    std::vector<HuntCase> tests;
+    InstantJobs jobs([&](const HuntCase& test) {
+      tests.push_back(test);
+      return Kind::passed;
+    });
+    jobs.amend = [](const HuntCase& test, TestOutcome& outcome) {
+      outcome.successes = {{0, std::chrono::milliseconds(1)}};
+      const bool is_struck = !test.aims.empty() && !test.scenario.faults.empty();
+      const Duration at = is_struck ? test.scenario.faults.back().at : Duration();
+      const std::string path(1 + test.seed % 50, is_struck ? 'x' : 'y');
+      outcome.syncs = {{0, at, at + std::chrono::milliseconds(2), true, {}, "fsync()", path}};
+    };
+    jobs.places = places;
+    jobs.ends_last_first = ends_last_first;
+    HuntPlan stores = virtual_plan();
+    stores.workload = Workload::txn_list_append;
+    stores.has_real_threads = false;
+    stores.has_directories = true;
+    const HuntProgress progress = hunt(stores, counted(200), jobs).progress;
+    using enum SearchStage;
+    for (const SearchStage stage : {random, crossing, pilot, aged_pilot, opening, aimed, again}) {
+      EXPECT_GT(progress.stages.at(static_cast<std::size_t>(stage)).tests, 0U)
+          << names_of(stage).key;
+    }
+    return tests;
+  };
+  EXPECT_TRUE(course_with(1, false) == course_with(7, false));
+  EXPECT_TRUE(course_with(1, false) == course_with(4, true));
+}
+
+TEST(Hunt, TheOpeningOfNodesHasEveryKindAndAnOutageThatOutlastsRetries) {
+  std::set<FaultKind> kinds;
+  InstantJobs jobs([&](const HuntCase& test) {
+    if (test.stage == SearchStage::opening) kinds.insert(test.aims.front().kind);
+    return Kind::passed;
+  });
+  hunt(virtual_plan(), counted(100), jobs);
+  EXPECT_THAT(kinds, testing::ElementsAreArray(hunted_kinds()));
+
+  InstantJobs impatient([](const HuntCase& test) {
+    const auto& faults = test.scenario.faults;
+    const bool is_long = faults.size() == 2 && faults[1].at - faults[0].at >= long_outage;
+    return is_long && has<Kill>(test) ? Kind::failed : Kind::passed;
+  });
+  HuntPlan kills = virtual_plan();
+  kills.faults = {FaultKind::kill};
+  const HuntResult result = hunt(kills, counted(24), impatient);
+  ASSERT_TRUE(result.find);
+  EXPECT_EQ(result.progress.stages.at(static_cast<std::size_t>(SearchStage::opening)).failures, 1U);
+  EXPECT_GT(result.progress.passes.at("milder_faults").tests, 0U);
+  EXPECT_EQ(result.progress.passes.at("milder_faults").successes, 0U);
+}
+
 TEST(Hunt, ExtendsItsTimeUntilEnoughTestsHaveEnded) {
   using std::chrono::seconds;
   EXPECT_FALSE(has_run_out(seconds(59), seconds(60), 1000, 40));
@@ -530,7 +588,7 @@ TEST(Hunt, CountsAFaultOfLinksOnlyIfItMetAMessage) {
 TEST(Hunt, MeasuresTheTimeScaleOfServersFirstAndDiscardsNoTest) {
   std::vector<bool> are_probes;
   InstantJobs jobs([&](const HuntCase& test) {
-    are_probes.push_back(test.is_probe);
+    are_probes.push_back(is_probe(test));
     return Kind::passed;
   });
   jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
@@ -552,7 +610,7 @@ TEST(Hunt, NamesTheNodesWithoutWhichTheOthersAcceptNoChange) {
   const auto indispensable = [](bool ends_early) {
     InstantJobs jobs([](const HuntCase&) { return Kind::passed; });
     jobs.amend = [&](const HuntCase& test, TestOutcome& outcome) {
-      const bool lacks_n1 = test.is_probe && has<CutLinks>(test) &&
+      const bool lacks_n1 = is_probe(test) && has<CutLinks>(test) &&
                             std::get<CutLinks>(test.scenario.faults[0].fault).links.sources[0] == 1;
       if (!lacks_n1) outcome.successes = {{0, std::chrono::milliseconds(1)}};
       outcome.has_ended_early = lacks_n1 && ends_early;
@@ -611,7 +669,7 @@ TEST(Hunt, IsInconclusiveIfItIsInterruptedAndKeepsAProbeThatRanAway) {
   servers.has_servers = true;
   const HuntResult result = hunt(servers, limits, jobs);
   ASSERT_TRUE(result.has_stopped_test());
-  EXPECT_TRUE(result.progress.stopped->test.is_probe);
+  EXPECT_TRUE(is_probe(result.progress.stopped->test));
 }
 
 TEST(Hunt, OneRunawayAmongManyTestsMakesItInconclusive) {

@@ -186,9 +186,11 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
   const auto is_tried = [&](FaultKind kind) {
     return with_fault_[static_cast<std::size_t>(kind)] >= tests_min;
   };
+  const bool has_met_file = std::ranges::any_of(
+      disk_kinds, [&](FaultKind kind) { return with_fault_[static_cast<std::size_t>(kind)] > 0; });
   if (!plan.are_faults_requested) {
     const auto disk_kind = std::ranges::find_if(plan.faults, is_disk_kind);
-    if (disk_kind != plan.faults.end() && std::ranges::none_of(disk_kinds, is_tried)) {
+    if (disk_kind != plan.faults.end() && !has_met_file) {
       return gaps.push_back(describe_gap(*disk_kind, plan, progress));
     }
     if (plan.faults.empty() || with_any_fault_ >= tests_min) return;
@@ -200,7 +202,7 @@ void SearchCoverage::add_fault_gaps(const HuntPlan& plan, const HuntProgress& pr
     // A command that never syncs, for example, offers no moment to a disk that fails its syncs.
     const bool has_no_moment = has_finished_round(plan, progress) && is_disk_kind(kind) &&
                                progress.with_fault[static_cast<std::size_t>(kind)] == 0 &&
-                               std::ranges::any_of(disk_kinds, is_tried) &&
+                               has_met_file &&
                                progress.with_idle_fault[static_cast<std::size_t>(kind)] == 0;
     if (plan.allows(kind) && !is_tried(kind) && !has_no_moment) {
       gaps.push_back(describe_gap(kind, plan, progress));

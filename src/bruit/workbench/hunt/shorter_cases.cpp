@@ -148,9 +148,10 @@ std::vector<HuntCase> beginnings_of(const HuntCase& from) {
 }
 
 std::vector<HuntCase> endings_of(const HuntCase& from) {
-  static constexpr std::uint64_t seeds = 6;
-  return lighter_cases(from,
-                       [](const auto& test, auto& cases) { add_endings(test, seeds, cases); });
+  return lighter_cases(from, [](const HuntCase& test, std::vector<HuntCase>& cases) {
+    constexpr std::uint64_t seeds = 6;
+    add_endings(test, seeds, cases);
+  });
 }
 
 std::vector<HuntCase> with_one_key(const HuntCase& from) {

@@ -179,20 +179,27 @@ PlannedTests plan_packets(SearchState& state) {
   });
 }
 
+bool is_at_call(StrikePlace place, const StrikeMoment& /*moment*/) {
+  return place == StrikePlace::sync || place == StrikePlace::change;
+}
+
+bool is_at_call_or_killed_sync(StrikePlace place, const StrikeMoment& moment) {
+  return is_at_call(place, moment) || place == StrikePlace::killed_sync;
+}
+
 // Random tests hardly ever meet a sync, so a search of nothing else leaves them little. Plain
 // crashes spend the first round on replies. Both aims find an early acknowledgement, and a crash
-// just after the reply shrinks better.
+// just after the reply shrinks better. A finding that needs both a kill and a power cut is harder
+// to read, so the single faults get two rounds first.
 PlannedTests plan_disk_calls(SearchState& state) {
+  constexpr std::uint64_t first_round_with_kills = 2;
   constexpr std::size_t share_alone = 8;
   const HuntPlan& plan = state.plan;
   std::size_t share = strikes_only_disks(plan) ? share_alone : usual_share;
   if (crash_kinds_of(plan).empty()) share += usual_share;
   if (state.round == 0 && std::ranges::none_of(plan.faults, is_disk_kind)) share = 0;
-  const auto is_call = [](StrikePlace place, const StrikeMoment&) {
-    return place == StrikePlace::sync || place == StrikePlace::killed_sync ||
-           place == StrikePlace::change;
-  };
-  return aim_at(state, is_call, share);
+  const bool has_killed_syncs = !has_random_tests(state) || state.round >= first_round_with_kills;
+  return aim_at(state, has_killed_syncs ? is_at_call_or_killed_sync : is_at_call, share);
 }
 
 PlannedTests plan_uniform(SearchState& state) {

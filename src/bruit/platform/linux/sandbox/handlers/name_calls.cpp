@@ -29,8 +29,7 @@ std::optional<Next> on_names(Machine& machine, Thread& thread) {
   const bool can_succeed = length.has_value() != (Effect == NameEffect::creates);
   if (can_succeed && halts_before_change(machine, thread, paths.front())) return Next::wait;
   // A program that has overlooked the error may be deleting the only whole copy of its data.
-  if (Effect == NameEffect::deletes && length > 0 && machine.has_had_disk_error &&
-      machine.disk().condition.is_full) {
+  if (Effect == NameEffect::deletes && length > 0 && machine.has_had_disk_error) {
     note_disk_error(machine, thread, paths.front(), "then deleted that file");
   }
   machine.disk().before_change(paths);
