@@ -67,4 +67,4 @@ class DisksRaiseNoFalseAlarm(DiskCase):
         self.run_example("hunt", POSTGRESQL, "--kinds", "disk", "--exact-node-count", 1, "--tests", 100)
 
     def test_etcd(self):
-        self.run_example("hunt", ETCD, "--kinds", "disk", "--tests", 50)
+        self.run_example("hunt", ETCD, "--kinds", "disk", "--tests", 100)

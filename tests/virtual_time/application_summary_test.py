@@ -162,7 +162,7 @@ class Files(SummaryCase):
     def test_a_file_that_a_power_cut_should_have_reached(self):
         command = "if mkdir $BRUIT_DIR/started; then echo a > data/notes; sync; else cat data/notes; fi"
         self.assertRegex(self.search(command, "--kinds", "power-cut", "--tests", 5, status=2),
-                         "After a power cut, a service read .*data/notes again")
+                         "After a power cut, a program read .*data/notes again")
 
     def test_a_disk_fault_counts_only_if_it_met_a_file(self):
         self.write()

@@ -43,9 +43,24 @@ class Searches(CommandCase):
         self.write_command("true", check="test -d $BRUIT_DIR", setup="true")
         self.assertIn("It strikes only the files in $BRUIT_DIR", self.hunt(status=2).said)
 
+    def test_a_load_that_changes_no_file_is_inconclusive(self):
+        self.write_command("sort -r list > /dev/null")
+        self.assertIn("The load changed no file in $BRUIT_DIR", self.hunt(status=2).said)
+
+    def test_a_fault_without_a_moment_asks_for_no_further_tests(self):
+        self.write_command("echo more > other")
+        self.assertIn("disk-error. The load has no moment for it", self.hunt("--kinds", "disk-error", status=2).said)
+
+    def test_keep_going_counts_the_failures(self):
+        self.write_command("sort -r list > new; cp new list")
+        self.assertRegex(self.hunt("--keep-going", "--kinds", "kill", status=1).said,
+                         r"The search had \d+ runs, of which [1-9]\d* failed")
+
     def test_other_kinds_are_refused(self):
         self.write_command("true")
-        self.assertIn("only kill, power-cut and disk", self.hunt("--kinds", "cut", status=254).said)
+        for kinds in "cut", "kill,pause":
+            self.assertIn("only kill, power-cut and disk", self.hunt("--kinds", kinds, status=254).said)
+        self.assertIn("always synced", self.hunt("--no-initial-sync", status=254).said)
         for line, reason in ("0s pause test", "only crashes and disk faults"), ("setup 0s kill test", "once `setup`"):
             self.assertIn(reason, self.run_application(*self.faults(line), status=254).said)
 
@@ -54,10 +69,16 @@ class Tests(CommandCase):
     def test_the_check_knows_whether_the_load_has_passed(self):
         self.write_command("echo a > one; echo b > two", check="cd $BRUIT_DIR; echo $BRUIT_LOAD: $(ls) $(cat one)")
         for change, text in (1, "failed: list"), (2, "failed: list one"), (4, "failed: list one two a"):
-            self.run_application(*self.faults(f"0s kill test before change {change}", "1s restart test"))
+            run = self.run_application(*self.faults(f"0s kill test before change {change}", "1s restart test"))
+            self.assertNotIn("interrupted no call", run.said)
             self.assertIn(text, self.output())
-        self.run_application(*self.faults("0s kill test before change 9", "1s restart test"))
+        run = self.run_application(*self.faults("0s kill test before change 9", "1s restart test"))
+        self.assertIn("interrupted no call", run.said)
         self.assertRegex("\n".join(self.output()), r"(?s)the host was killed.*passed: list one two a\n")
+
+    def test_a_power_cut_spares_what_setup_has_written(self):
+        self.write_command("sort -r list > new; sync new; mv new list")
+        self.run_application(*self.faults("0s power-cut test before change 1", "1s restart test"))
 
     def test_the_losses_that_matter_come_first(self):
         self.write_command("for name in $(seq 20); do echo a > early$name; done; cp list copy; rm list; "

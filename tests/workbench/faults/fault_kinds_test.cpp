@@ -45,7 +45,9 @@ TEST(FaultKinds, EachSelectedKindGivesFaultsThatAScheduleCanHold) {
     const Scenario scenario = generate_faults(options);
     EXPECT_FALSE(scenario.faults.empty()) << row.name;
     const std::string text = to_text(scenario, options.nodes);
-    EXPECT_THAT(text, testing::StartsWith(scenario_header_of(row.schedule_version))) << row.name;
+    // Free blocks on a full disk are newer than that kind.
+    const int version = row.kind == FaultKind::disk_full ? 7 : row.schedule_version;
+    EXPECT_THAT(text, testing::StartsWith(scenario_header_of(version))) << row.name;
     EXPECT_EQ(parse_scenario(text, {.nodes = options.nodes, .time_limit = options.time_limit}),
               scenario)
         << row.name;

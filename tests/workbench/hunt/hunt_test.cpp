@@ -116,6 +116,11 @@ bool has(const HuntCase& test) {
   });
 }
 
+// The tests of the opening are not drawn, so the shares of the drawn tests do not apply to them.
+std::uint64_t runs_beside_opening(const HuntProgress& progress) {
+  return progress.runs - progress.stages.at(static_cast<std::size_t>(SearchStage::opening)).tests;
+}
+
 TEST(Hunt, MeasuresTheLongerOfStartAndFailoverAndDiscountsEarlierTests) {
   using std::chrono::seconds;
   InstantJobs jobs([](const HuntCase& test) {
@@ -143,7 +148,7 @@ TEST(Hunt, GivesAWarmUpToAClusterThatStartsQuicklyButLeftATestInconclusive) {
   };
   const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
   EXPECT_EQ(progress.undecided, 0U);
-  EXPECT_GT(2 * progress.long_tests, progress.runs);
+  EXPECT_GT(2 * progress.long_tests, runs_beside_opening(progress));
 }
 
 TEST(Hunt, EndsAtItsDeadlineAlthoughNoRerunEnds) {
@@ -202,7 +207,8 @@ TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
   EXPECT_FALSE(result.find);
   EXPECT_FALSE(result.is_mostly_undecided());
   EXPECT_GE(result.progress.runs, 280U);
-  EXPECT_EQ(result.progress.with_real_threads, result.progress.runs / real_threads_every);
+  EXPECT_EQ(result.progress.with_real_threads,
+            runs_beside_opening(result.progress) / real_threads_every);
   EXPECT_EQ(result.progress.in_virtual_time + result.progress.with_real_threads,
             result.progress.runs);
   EXPECT_GT(result.progress.without_faults, 0U);
@@ -448,7 +454,7 @@ TEST(Hunt, KeepsARareFailureThatWasWaitingWhenTheProbeBegan) {
   InstantJobs jobs([&](const HuntCase&) {
     ++tests;
     if (tests == 1) return Kind::undecided;
-    return tests == 4 ? Kind::failed : Kind::passed;
+    return tests == 2 ? Kind::failed : Kind::passed;
   });
   jobs.amend = [](const HuntCase&, TestOutcome& outcome) { outcome.rules_out_slowness = true; };
   jobs.ends_last_first = true;

@@ -387,15 +387,21 @@ std::uint64_t HuntSetup::chosen_seed() const {
 workbench::HuntPlan HuntSetup::plan_of_application() const {
   sockets_.expect_room_for(application_->hosts.size());
   std::vector kinds{FaultKind::kill, FaultKind::stop, FaultKind::pause, FaultKind::partition};
-  if (application_->is_command()) {
-    kinds = workbench::hunted_kinds();
-    std::erase_if(kinds, std::not_fn(can_strike_command));
-  }
+  if (application_->is_command()) kinds = workbench::hunted_kinds();
   if (!kinds_.empty()) kinds = parse_hunted_faults(kinds_, /*has_virtual_time=*/true);
-  if (application_->is_command() && std::erase_if(kinds, std::not_fn(can_strike_command)) > 0 &&
-      kinds.empty()) {
-    throw CLI::ValidationError(
-        "--kinds", "an application without services can have only kill, power-cut and disk");
+  if (application_->is_command()) {
+    // A group such as `all` stands for those of its kinds that apply.
+    for (const std::string& word : kinds_) {
+      const std::vector named = parse_hunted_faults({&word, 1}, /*has_virtual_time=*/true);
+      if (named.empty() || std::ranges::any_of(named, can_strike_command)) continue;
+      throw CLI::ValidationError(
+          "--kinds", "an application without services can have only kill, power-cut and disk");
+    }
+    std::erase_if(kinds, std::not_fn(can_strike_command));
+    if (skips_initial_sync_) {
+      throw CLI::ValidationError("--no-initial-sync",
+                                 "in an application without services, `setup` is always synced");
+    }
   }
   return {.workload = workbench::Workload::application,
           .faults = std::move(kinds),

@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 
 #include "bruit/cli/hunt/kept_run.h"
+#include "bruit/cli/output/search/round_report.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/history/store.h"
 
@@ -14,9 +15,16 @@ OtherFindings save_other_findings(const HuntSetup& setup, const workbench::HuntP
                                   const workbench::HuntResult& result,
                                   const std::filesystem::path& folder) {
   OtherFindings saved;
+  if (result.find && setup.keeps_going()) {
+    saved.text = fmt::format(
+        "\nThe search had {}, of which {} failed. Failures with the same kinds and messages count "
+        "as one.\n{}",
+        workbench::count_of(result.progress.runs, "run"), result.progress.failed,
+        plan.application ? describe_rounds(result.progress, plan) : std::string());
+  }
   if (result.other_finds.empty()) return saved;
-  saved.text = fmt::format("\nThe search also found {}, without shrinking:\n",
-                           workbench::count_of(result.other_finds.size(), "other failure"));
+  saved.text += fmt::format("\nThe search also found {}, without shrinking:\n",
+                            workbench::count_of(result.other_finds.size(), "other failure"));
   for (const workbench::HuntFind& find : result.other_finds) {
     const workbench::SavedFinding finding = setup.finding_of(find, plan, result.progress);
     const std::filesystem::path file =

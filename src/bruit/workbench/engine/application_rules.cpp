@@ -11,6 +11,7 @@
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/speakers.h"
 #include "bruit/workbench/options/application.h"
 
@@ -73,6 +74,7 @@ class ApplicationJudge {
     // A wait for a late pass can end early, when the usual attempts have already failed.
     if (!early_end || record_.checks.size() == application_.check_attempts) judge_check();
     judge_storms();
+    note_missed_changes();
     if (early_end) add_early_end(*std::move(early_end));
     add_context();
     note_restarts();
@@ -220,6 +222,19 @@ class ApplicationJudge {
         {fmt::format("The fault was ended early, {}, because it had caused a storm or a loop of "
                      "crashes.",
                      at_time(*record_.outage_ended - evidence_.load_began))});
+  }
+
+  void note_missed_changes() {
+    const Scenario* const scenario = evidence_.options.scenario.get();
+    if (scenario == nullptr) return;
+    const auto planned = std::ranges::count_if(scenario->faults, [](const TimedFault& timed) {
+      const auto* const kill = std::get_if<Kill>(&timed.fault);
+      return kill != nullptr && kill->before_change > 0;
+    });
+    if (planned <= std::ssize(record_.interrupted_calls)) return;
+    add("missed-change", Severity::note,
+        {"A crash with `before change` interrupted no call, because its host made fewer changes "
+         "from then on."});
   }
 
   void judge_load() {

@@ -8,6 +8,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/faults/has_fault.h"
+#include "bruit/workbench/options/application.h"
 #include "bruit/workbench/workloads/workloads.h"
 
 namespace bruit::workbench {
@@ -246,6 +247,8 @@ void Engine::enter(Phase phase, Time now) {
       network_.begin_load(now);
       queue_.push(now + options_.time_limit, EventKind::phase, 0,
                   static_cast<std::uint64_t>(Phase::load));
+      // The files of `setup` are the input of a command, and not its work.
+      if (options_.application && options_.application->is_command()) carry_out(SyncDisks{}, now);
       nemesis_.start(now);
       clients_.start(now);
       break;

@@ -161,6 +161,10 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
                                               const HuntProgress& progress) const {
   std::vector<std::string> gaps{progress.rounds.blind_check, progress.rounds.leaked_state};
   std::erase(gaps, std::string());
+  const bool is_command = plan.application && plan.application->is_command();
+  if (is_command && progress.rounds.size > 0 && progress.rounds.disk_calls == 0) {
+    gaps.emplace_back("The load changed no file in $BRUIT_DIR, and faults strike only those.");
+  }
   if (progress.runaways > 0) {
     gaps.push_back(fmt::format("{} ran away.", count_of(progress.runaways, "test")));
   }
@@ -224,6 +228,7 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
                        count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);
   }
   if (progress.with_idle_fault[index] == 0 || !acts_on_messages(kind)) {
+    if (count == 0 && has_finished_round(plan, progress)) remedy = "The load has no moment for it";
     if (plan.needs_peers(kind) && !had_links_) remedy = "It needs at least two nodes";
     return fmt::format("{} with a verdict had the fault {}. {}.",
                        count == 0 ? "No test" : "Only " + count_of(count, "test"),

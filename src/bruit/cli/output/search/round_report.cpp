@@ -49,7 +49,9 @@ std::string describe_stages(const HuntProgress& progress, std::span<const Search
     } else if (ended >= planned) {
       finished.push_back(fmt::format("{} ({})", name, count_of(ended, "test")));
     } else {
-      open.push_back(fmt::format("{} ({} of {})", name, ended, planned));
+      const bool is_bound = stage == SearchStage::again && ended == 0;
+      open.push_back(
+          fmt::format("{} ({} of {}{})", name, ended, is_bound ? "up to " : "", planned));
     }
   }
   const auto line = [](std::string_view heading, const std::vector<std::string>& names) {
@@ -86,7 +88,7 @@ std::string describe_load_of_services(const RoundProgress& rounds, bool is_finis
       core::format_duration(std::chrono::ceil<std::chrono::milliseconds>(rounds.load_length)),
       count_of(rounds.packet_groups, "kind"));
   if (!is_finished) return text;
-  return text + fmt::format("The search finished {} that aimed every fault at each.\n",
+  return text + fmt::format("The search finished {}, with faults at each kind of packet.\n",
                             count_of(std::max<std::uint64_t>(1, rounds.finished), "round"));
 }
 

@@ -38,7 +38,7 @@ std::string LeakedState::describe() const {
                        list_of_paths(inherited_));
   }
   if (!spared_.empty()) {
-    text += fmt::format("After a power cut, a service read {} again, which no power cut reaches. ",
+    text += fmt::format("After a power cut, a program read {} again, which no power cut reaches. ",
                         list_of_paths(spared_));
   }
   if (text.empty()) return text;
