@@ -156,9 +156,9 @@ class Stops(ApplicationCase):
         for lines, error in ((["1s kill idle", "setup 2s kill idle"], "line 3: .*with `setup` first"),
                              (["setup 1s"], "line 2: expected `setup TIME FAULT`")):
             self.assertRegex(self.run_application(*self.faults(*lines), status=254).said, error)
-        for line in "1s stop n1", "setup 1s kill n1":
-            self.assertIn("applies only to an application", self.bruit("test", *self.faults(line), status=254).said)
-        self.assertIn("needs an application", self.hunt("--strategy", "tree", "--kinds", "stop", status=254).said)
+        for line, reason in ("1s stop n1", "in virtual time"), ("setup 1s kill n1", "applies only to an application"):
+            self.assertIn(reason, self.bruit("test", *self.faults(line), status=254).said)
+        self.assertIn("in virtual time", self.hunt("--strategy", "tree", "--kinds", "stop", status=254).said)
 
 
 class Times(ApplicationCase):

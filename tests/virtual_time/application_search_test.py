@@ -83,7 +83,10 @@ class Kinds(ApplicationCase):
 
     def test_every_kind_strikes_and_none_accuses_a_correct_store(self):
         self.write_store("synced")
-        counts = self.hunt("--kinds", "all,disk").results["with_fault"]
+        results = self.hunt("--kinds", "all,disk").results
+        counts = results["with_fault"]
+        self.assertEqual(results["untried"], [])
+        counts["loss"] += results["with_idle_fault"]["loss"]  # Chance decides whether it meets one of so few packets.
         self.assertEqual([kind for kind, count in counts.items() if count < 3], [])
 
     def test_shrinking_keeps_the_message(self):

@@ -92,7 +92,8 @@ class Syncs(StageCase):
             results = self.hunt("--kinds", "power-cut", "--tests", 1, status=2).results
             return results["application"]["stages"]["aimed"]["planned"]
 
-        self.assertAlmostEqual(planned(50) - planned(20), 30, delta=2)
+        # One test at a uniform moment joins every four aimed ones.
+        self.assertAlmostEqual(planned(50) - planned(20), 30 * 5 / 4, delta=2)
         self.assertAlmostEqual(planned(200), planned(100), delta=2)
 
     def test_a_second_crash_shows_what_a_recovery_has_left_behind(self):
@@ -117,7 +118,7 @@ class Summary(StageCase):
         self.write_store("synced")
         self.assertRegex(self.hunt("--tests", 10).said,
                          r"\nFinished: the opening \(\d tests\)\.\nNot finished: the aimed faults \(\d of \d+\), "
-                         r".*second faults \(0 of \d+\)\.\nNot selected by --kinds: loss, .*power-cut")
+                         r".*second faults \(0 of up to \d+\)\.\nNot selected by --kinds: loss, .*power-cut")
         hunt = self.hunt()
         stages = hunt.results["application"]["stages"].values()
         self.assertEqual([each["tests"] for each in stages], [each["planned"] for each in stages])

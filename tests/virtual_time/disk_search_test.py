@@ -134,6 +134,6 @@ class Aims(DiskSearch):
         self.check("aged", None, "snapshot, which was renamed from .*, was not synced: it has 0 of its", shrinks=0)
 
     def test_a_crash_follows_thousands_of_changes_unless_the_limit_of_events_forbids_it(self):
-        self.check("very-aged", "power-cut", "snapshot.* was not synced", tests=49, shrinks=0)
-        run = self.hunt("very-aged", "wrong", "power-cut", "--event-limit", 20000, tests=49)
+        self.check("very-aged", "power-cut", "snapshot.* was not synced", tests=53, shrinks=0)
+        run = self.hunt("very-aged", "wrong", "power-cut", "--event-limit", 20000, tests=53)
         self.assertEqual(run.results["aged_pilots"], 1)

@@ -70,8 +70,10 @@ class PowerCuts(DiskCase):
         self.assertRegex(self.log()[1],
                          r"the rename of a to b was lost, because no sync followed it \(unsynced for 499\.\d+ms\)")
 
-    def test_any_sync_commits_the_names_but_only_its_own_contents(self):
+    def test_a_sync_commits_the_names_of_synced_files_but_only_its_own_contents(self):
         step = "create('a', b'1'); os.rename('a', 'b'); os.fsync(create('c', b'2'))"
+        self.assertEqual(self.after_cut(step, "undo all"), {"c": b"2"})
+        step = "a = create('a', b''); os.fsync(a); os.write(a, b'1'); os.rename('a', 'b'); os.fsync(create('c', b'2'))"
         self.assertEqual(self.after_cut(step, "undo all"), {"b": b"", "c": b"2"})
         self.assertIn("[bruit: b, which was renamed from a, was not synced: it has 0 of its 1 bytes "
                       "(unsynced for 500ms)]", self.log())

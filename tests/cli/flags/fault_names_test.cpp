@@ -64,7 +64,8 @@ TEST(FaultNames, ASearchInjectsTheNearestKindThatItHas) {
 }
 
 TEST(FaultNames, ASetOmitsWhatNeedsVirtualTimeFromASearchWithoutIt) {
-  EXPECT_EQ(parse_hunted_faults(Words{"all", "disk"}, true), workbench::hunted_kinds());
+  EXPECT_THAT(parse_hunted_faults(Words{"all", "disk"}, true),
+              testing::UnorderedElementsAreArray(workbench::hunted_kinds()));
   EXPECT_THAT(parse_hunted_faults(Words{"all"}, true),
               testing::Not(testing::Contains(FaultKind::torn_write)));
   EXPECT_THAT(parse_hunted_faults(Words{"chaos"}, false),

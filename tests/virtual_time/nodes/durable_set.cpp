@@ -177,6 +177,7 @@ class Records final : public Store {
 class Replaced final : public Store {
  public:
   Replaced() {
+    if (variant == "file-each") ::sync();  // A killed process may have left a file unsynced.
     load("set");
     for (; !read_words(std::to_string(files_)).empty(); ++files_) load(std::to_string(files_));
   }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bruit/cli/application/application_file.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/workloads/steps.h"
@@ -55,12 +56,6 @@ std::string_view why_steps_are_spared(const workbench::Application& application,
 }
 
 }  // namespace
-
-bool can_strike_command(workbench::FaultKind kind) {
-  using workbench::FaultShape;
-  return kind == workbench::FaultKind::disk || shape_of(kind) == FaultShape::crash ||
-         shape_of(kind) == FaultShape::disk;
-}
 
 CLI::Option* add_application_option(CLI::App& command, std::string& file,
                                     std::string_view more_help) {

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/faults/fault_kinds.h"
 #include "bruit/workbench/options/application.h"
 
 namespace bruit::cli {
@@ -34,8 +33,5 @@ void apply_application(std::shared_ptr<const workbench::Application> application
                        const CLI::App& command, workbench::TestOptions& test);
 // Call this once the faults are read.
 void finish_application_test(workbench::TestOptions& test);
-
-// Whether an application without services can have this kind of fault.
-bool can_strike_command(workbench::FaultKind kind);
 
 }  // namespace bruit::cli

@@ -216,6 +216,12 @@ std::vector<FaultKind> parse_hunted_faults(std::span<const std::string> words,
   return kinds;
 }
 
+bool can_strike_command(workbench::FaultKind kind) {
+  using workbench::FaultShape;
+  return kind == workbench::FaultKind::disk || shape_of(kind) == FaultShape::crash ||
+         shape_of(kind) == FaultShape::disk;
+}
+
 std::vector<FaultKind> default_hunted_faults(bool has_server) {
   std::vector<FaultKind> kinds = workbench::hunted_kinds();
   std::erase_if(kinds, [has_server](FaultKind kind) {

@@ -45,4 +45,7 @@ std::string faults_help();
 std::string nemesis_choices();
 std::string hunted_faults_help();
 
+// Whether an application without services can have this kind of fault.
+bool can_strike_command(workbench::FaultKind kind);
+
 }  // namespace bruit::cli

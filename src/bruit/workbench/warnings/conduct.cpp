@@ -208,7 +208,7 @@ constexpr std::array<Wording, 37> wordings{{
     {"shared-state", "returned data that no message could have brought in", "sampled read(s)"},
     {"late-answer", "sent", "response(s) after the client had timed out"},
     {"no-answer", "left", "request(s) without a reply"},
-    {"no-answer-while-down", "had been killed, stopped or paused by an injected fault while",
+    {"no-answer-while-down", "had been stopped, killed or paused by an injected fault while",
      "request(s) waited", Example::is_whole},
     {"message-storm", "sent", "message(s) to other nodes", Example::is_whole},
     {"error-answer", "replied to", "request(s) with an error"},

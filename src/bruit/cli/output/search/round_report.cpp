@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "bruit/cli/application/application_flags.h"
+#include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/output/search/remarks_report.h"
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/phrases.h"

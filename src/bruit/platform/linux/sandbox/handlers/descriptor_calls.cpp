@@ -11,7 +11,7 @@
 
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
-#include "bruit/platform/linux/sandbox/handlers/option_names.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/option_names.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
 #include "bruit/platform/linux/sandbox/processor/instructions.h"
 

@@ -8,7 +8,7 @@
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/calls.h"
 #include "bruit/platform/linux/sandbox/futexes.h"
-#include "bruit/platform/linux/sandbox/handlers/socket_polls.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_polls.h"
 #include "bruit/platform/linux/sandbox/signals.h"
 
 namespace bruit::platform::sandbox {

@@ -7,8 +7,8 @@
 #include <array>
 #include <climits>
 
-#include "bruit/platform/linux/sandbox/handlers/option_names.h"
-#include "bruit/platform/linux/sandbox/handlers/socket_call.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/option_names.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/network/interfaces.h"
 #include "bruit/platform/linux/sandbox/network/socket_table.h"

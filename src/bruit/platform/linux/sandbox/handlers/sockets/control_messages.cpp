@@ -1,10 +1,10 @@
-#include "bruit/platform/linux/sandbox/handlers/control_messages.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/control_messages.h"
 
 #include <netinet/in.h>
 
 #include <algorithm>
 
-#include "bruit/platform/linux/sandbox/handlers/option_names.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/option_names.h"
 #include "bruit/platform/linux/sandbox/network/interfaces.h"
 
 namespace bruit::platform::sandbox {

@@ -1,4 +1,4 @@
-#include "bruit/platform/linux/sandbox/handlers/option_names.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/option_names.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>

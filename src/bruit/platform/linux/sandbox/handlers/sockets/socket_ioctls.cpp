@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-#include "bruit/platform/linux/sandbox/handlers/socket_call.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_call.h"
 #include "bruit/platform/linux/sandbox/network/interfaces.h"
 
 namespace bruit::platform::sandbox {

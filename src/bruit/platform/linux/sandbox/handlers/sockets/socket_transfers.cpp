@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "bruit/platform/linux/sandbox/handlers/control_messages.h"
-#include "bruit/platform/linux/sandbox/handlers/socket_call.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/control_messages.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/network/netlink.h"
 

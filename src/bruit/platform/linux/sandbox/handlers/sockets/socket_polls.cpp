@@ -1,4 +1,4 @@
-#include "bruit/platform/linux/sandbox/handlers/socket_polls.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_polls.h"
 
 #include <poll.h>
 #include <sys/epoll.h>

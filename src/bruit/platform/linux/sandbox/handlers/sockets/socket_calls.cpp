@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "bruit/platform/linux/sandbox/handlers/socket_call.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/network/netlink.h"
 

@@ -1,7 +1,7 @@
 // The control messages of datagrams, which cmsg(3) and ip(7) describe.
 #pragma once
 
-#include "bruit/platform/linux/sandbox/handlers/socket_call.h"
+#include "bruit/platform/linux/sandbox/handlers/sockets/socket_call.h"
 #include "bruit/platform/linux/sandbox/handlers/transfer.h"
 
 namespace bruit::platform::sandbox {
