@@ -48,7 +48,8 @@ class Searches(Case):
                 self.assertRegex(results["why"], symptom)
 
     def test_each_recipe_has_a_test(self):
-        self.assertEqual(sorted(re.findall(r'self\.assert_finds\("(\S+)"', Path(__file__).read_text())), sorted(RECIPES))
+        tested = re.findall(r'self\.assert_finds\("(\S+)"', Path(__file__).read_text())
+        self.assertEqual(sorted(tested), sorted(RECIPES))
 
     def test_xapian(self):
         self.assert_finds("xapian", r"(?s)Database(Corrupt|Modified)?Error.*the rename of db/v.tmp to db/iamglass")

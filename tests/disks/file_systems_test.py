@@ -46,7 +46,8 @@ class FileSystems(LoopDeviceCase):
             return ended.returncode == 0
 
     def test_each_row_of_the_table(self):
-        table = dict(re.findall(r"(?m)^\| (A .*?) \| (.*?) \|$", PAGE.read_text().replace("`", "")))
+        section = PAGE.read_text().partition("\n### Syncs\n")[2].partition("\n#")[0]
+        table = dict(re.findall(r"(?m)^\| (A .*?) \| (.*?) \|$", section.replace("`", "")))
         self.assertEqual(sorted(table), sorted(name.replace("a", "A", 1) for name in SCENARIOS))
         for name in SCENARIOS:
             with self.subTest(name):

@@ -158,7 +158,7 @@ class Stops(ApplicationCase):
             self.assertRegex(self.run_application(*self.faults(*lines), status=254).said, error)
         for line, reason in ("1s stop n1", "in virtual time"), ("setup 1s kill n1", "applies only to an application"):
             self.assertIn(reason, self.bruit("test", *self.faults(line), status=254).said)
-        self.assertIn("in virtual time", self.hunt("--strategy", "tree", "--kinds", "stop", status=254).said)
+        self.assertIn("in virtual time", self.bruit("hunt", "--strategy", "tree", "--kinds", "stop", status=254).said)
 
 
 class Times(ApplicationCase):

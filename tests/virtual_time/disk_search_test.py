@@ -78,6 +78,9 @@ class Calls(DiskSearch):
         run = self.check("cut-copy", "disk-full", r"write\(\) on set.new wrote only \d+ of", tests=40, shrinks=8)
         self.assertRegex(run.schedule, r"(?s)\nscenario 7\n.* disk n0 full after \d blocks?\n")
 
+    def test_it_is_cut_short_even_if_only_an_aged_store_has_long_writes(self):
+        self.check("cut-later", "disk-full", r"write\(\) on set.new wrote only", correct=(), tests=100, shrinks=0)
+
     def test_a_sync_of_data_keeps_no_name(self):
         self.check("recycles", "lost-name", r"the rename of spare to \d+ was lost, because the syncs after it did not",
                    tests=40, shrinks=0)

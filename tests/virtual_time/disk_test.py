@@ -75,8 +75,8 @@ class PowerCuts(DiskCase):
         self.assertEqual(self.after_cut(step, "undo all"), {"c": b"2"})
         step = "a = create('a', b''); os.fsync(a); os.write(a, b'1'); os.rename('a', 'b'); os.fsync(create('c', b'2'))"
         self.assertEqual(self.after_cut(step, "undo all"), {"b": b"", "c": b"2"})
-        self.assertIn("[bruit: b, which was renamed from a, was not synced: it has 0 of its 1 bytes "
-                      "(unsynced for 500ms)]", self.log())
+        self.assertRegex(self.log()[1], r"b, which was renamed from a, was not synced: it has 0 of its 1 bytes "
+                                        r"\(unsynced for 499\.\d+ms\)")
 
     def test_a_lost_truncation_takes_the_later_writes_with_it(self):
         step = "f = create('a', b'old'); os.fsync(f); os.ftruncate(f, 0); os.pwrite(f, b'newer', 0)"

@@ -17,6 +17,7 @@
 //     identity    It creates its identity in place, and refuses an       right
 //                 empty one.
 //     cut-copy    It renames a copy whose write was cut short.           right
+//     cut-later   The same, but a copy is long only from 100 values on.  right
 //     recycles    Only fdatasync() of an overwrite follows its rename.   right
 //     ranged      It syncs only the first page of its mapping.           right
 //     submits     It does not sync what it writes with io_submit().      right
@@ -291,10 +292,10 @@ class Compacting final : public Store {
 // The words end the file, so that a short write loses them.
 class CutCopy final : public Store {
  public:
-  CutCopy() { load("set"); }
+  explicit CutCopy(std::size_t long_from) : long_from_(long_from) { load("set"); }
   bool put(int word) override {
     std::vector<int> all = all_words_and(word);
-    all.insert(all.begin(), padding, 0);
+    if (all.size() >= long_from_) all.insert(all.begin(), padding, 0);
     const auto size = static_cast<ssize_t>(all.size() * sizeof(int));
     const int file = open_file("set.new", O_TRUNC);
     const ssize_t written = ::write(file, all.data(), all.size() * sizeof(int));
@@ -308,6 +309,7 @@ class CutCopy final : public Store {
 
  private:
   static constexpr std::size_t padding = 4000;
+  std::size_t long_from_;  // values
 };
 
 // Each word gets a file that was filled with zeros under another name.
@@ -463,7 +465,8 @@ std::unique_ptr<Store> open_store(std::string_view design) {
   if (design == "replaced") return std::make_unique<Replaced>();
   if (design == "short-write") return std::make_unique<ShortWrite>();
   if (design == "sync-again") return std::make_unique<SyncAgain>();
-  if (design == "cut-copy") return std::make_unique<CutCopy>();
+  if (design == "cut-copy") return std::make_unique<CutCopy>(0);
+  if (design == "cut-later") return std::make_unique<CutCopy>(100);
   if (design == "recycles") return std::make_unique<Recycling>();
   if (design == "ranged") return std::make_unique<Ranged>();
   if (design == "submits") return std::make_unique<Submitting>();

@@ -72,7 +72,7 @@ std::string describe_unselected_kinds(const workbench::HuntPlan& plan) {
 }
 
 std::string describe_load_of_command(const RoundProgress& rounds, bool is_finished) {
-  const std::string text = fmt::format(
+  std::string text = fmt::format(
       "Without faults, the load has {} a file in $BRUIT_DIR. ",
       count_of(rounds.disk_calls, "call that changes or syncs", "calls that change or sync"));
   if (!is_finished) return text;
@@ -83,7 +83,7 @@ std::string describe_load_of_command(const RoundProgress& rounds, bool is_finish
 }
 
 std::string describe_load_of_services(const RoundProgress& rounds, bool is_finished) {
-  const std::string text = fmt::format(
+  std::string text = fmt::format(
       "Without faults, the load takes {} and has {} of packet. ",
       core::format_duration(std::chrono::ceil<std::chrono::milliseconds>(rounds.load_length)),
       count_of(rounds.packet_groups, "kind"));

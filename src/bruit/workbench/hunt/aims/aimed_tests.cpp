@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <string>
 
 #include "bruit/workbench/hunt/aims/strike.h"
@@ -25,6 +26,11 @@ std::vector<StrikeMoment> moments_for(const HuntPlan& plan, const Pilot& pilot, 
   std::erase_if(moments, [&](const StrikeMoment& moment) {
     return !can_strike(plan, pilot, kind, site.first.place, moment);
   });
+  // A full disk can refuse any write, but can cut only a long one short.
+  const auto offers_variant = [&](const StrikeMoment& moment) { return has_variant(kind, moment); };
+  if (!pilot.is_command && std::ranges::any_of(moments, offers_variant)) {
+    std::erase_if(moments, std::not_fn(offers_variant));
+  }
   return moments;
 }
 
@@ -215,7 +221,13 @@ void Corpus::add(const HuntPlan& plan, const Pilot& pilot, Random& random) {
       if (samples.empty()) continue;
       if (entries.size() >= sites_per_kind_max && !entries.contains(site.first)) continue;
       Entry& entry = entries[site.first];
-      if (entry.pilot && entry.pilot->changes < pilot.changes) continue;
+      // The younger pilot is cheaper, but only the older one may have long writes.
+      const auto rank = [kind](const Pilot& source, const StrikeMoment& moment) {
+        return std::pair(!has_variant(kind, moment), source.changes);
+      };
+      if (entry.pilot && rank(*entry.pilot, entry.samples.front()) < rank(pilot, samples.front())) {
+        continue;
+      }
       random.shuffle(std::span(samples));
       entry.pilot = shared;
       entry.samples.assign(samples.begin(),

@@ -44,6 +44,12 @@ Duration stepped(Duration wall_offset, Duration by) {
   return std::clamp(wall_offset + by, Duration::zero(), wall_offset_max);
 }
 
+std::string_view remedy_of_obstacle(bool is_spin, bool has_real_time) {
+  if (!is_spin) return has_real_time ? ". Test it in real time" : "";
+  return has_real_time ? ". Check for an infinite loop, or test in real time"
+                       : ". Check for an infinite loop";
+}
+
 }  // namespace
 
 SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
@@ -235,20 +241,17 @@ void SandboxHost::run(std::uint32_t index) {
     process.run(begin_run(node));
   } catch (const platform::Spinning& error) {
     obstacle = error.what();
-    remedy = sockets_ ? ". Check for an infinite loop"
-                      : ". Check for an infinite loop, or test in real time";
+    remedy = remedy_of_obstacle(/*is_spin=*/true, /*has_real_time=*/!sockets_);
   } catch (const std::runtime_error& error) {
     obstacle = error.what();
-    remedy = sockets_ ? "" : ". Test it in real time";
+    remedy = remedy_of_obstacle(/*is_spin=*/false, /*has_real_time=*/!sockets_);
   }
   advance_network();
   collect_incidents(index);
   if (note_halt(index)) return;
-  if (node.grace_ends != Time::max() && obstacle.empty() && failure_.empty()) {
-    if (process.sandbox().status()) end_stop(index);
-    return;
-  }
-  if (note_exit_after_disk_error(index)) return;
+  const bool is_stopping = node.grace_ends != Time::max() && obstacle.empty() && failure_.empty();
+  if (is_stopping && process.sandbox().status()) end_stop(index);
+  if (is_stopping || note_exit_after_disk_error(index)) return;
   node.unread_since =
       process.unread_bytes() > 0 ? std::optional(node.unread_since.value_or(now_)) : std::nullopt;
   if (const auto status = process.sandbox().status()) {
