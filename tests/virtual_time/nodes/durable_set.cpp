@@ -299,9 +299,9 @@ class CutCopy final : public Store {
     const auto size = static_cast<ssize_t>(all.size() * sizeof(int));
     const int file = open_file("set.new", O_TRUNC);
     const ssize_t written = ::write(file, all.data(), all.size() * sizeof(int));
-    must(is_wrong() ? written >= 0 : written == size, "cannot write");
     sync_file(file);
     ::close(file);
+    if (is_wrong() ? written < 0 : written != size) return false;
     must(std::rename("set.new", "set") == 0, "cannot rename");
     sync_directory();
     return true;

@@ -16,9 +16,10 @@ namespace bruit::workbench {
 namespace {
 
 enum class Suspicion : std::uint8_t {
-  named,  // The violation names the file that has lost its contents.
-  rare,   // an error, a lost name, a deletion, or a file that was renamed before its sync
-  usual   // Nearly every program has unsynced files that do not matter.
+  named,   // The violation names the file that has lost its contents.
+  silent,  // A short write reports no error, and a flood of errors often follows it.
+  rare,    // an error, a lost name, a deletion, or a file that was renamed before its sync
+  usual    // Nearly every program has unsynced files that do not matter.
 };
 
 bool names_file(std::string_view text, std::string_view path) {
@@ -34,6 +35,7 @@ bool names_file(std::string_view text, std::string_view path) {
 }
 
 Suspicion suspicion_of(const DiskEvent& event, std::string_view violations) {
+  if (event.text.find(" wrote only ") != std::string::npos) return Suspicion::silent;
   if (event.file.empty()) return Suspicion::rare;
   if (names_file(violations, event.file)) return Suspicion::named;
   return event.text.starts_with(event.file + " was not synced") ? Suspicion::usual

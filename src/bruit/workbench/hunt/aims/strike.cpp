@@ -178,16 +178,19 @@ class Striker {
     DiskState& state = std::get<SetDisk>(drawn.start).state;
     Duration begin = moment_.at;
     if (moment_.grows) begin = state.full ? *moment_.grows : moment_.since;
+    const bool is_cut_short = state.full && moment_.is_variant && moment_.blocks > 1;
     if (state.full && moment_.blocks > 0) {
-      const bool is_cut_short = moment_.is_variant && moment_.blocks > 1;
       state.free_blocks = static_cast<std::uint32_t>(
           moment_.earlier_blocks + (is_cut_short ? 1 + random_.below(moment_.blocks - 1) : 0));
     }
-    const Duration end = draw_end_of_disk_fault(begin, state);
+    // A program that rewrites its whole file repairs a short write once the disk has room again.
+    const bool stays_full = is_cut_short && !pilot_.is_command && random_.chance(0.5);
+    const Duration end =
+        stays_full ? begin + time_unit(plan_) : draw_end_of_disk_fault(begin, state);
     recovery_->load_during(begin, end);
     add(drawn.start, drawn.end.value(), begin, end);
     if (pilot_.is_command && !state.failing) return;
-    const bool goes_on = drawn.needs_power_cut || random_.chance(0.5);
+    const bool goes_on = !stays_full && (drawn.needs_power_cut || random_.chance(0.5));
     const Duration cut = goes_on ? recovery_->load_after_disk_fault(end) : end - strike_margin;
     take_down({.cuts_power = true}, draw_crashing_hosts(), cut, time_unit(plan_));
   }
