@@ -50,7 +50,7 @@ class RealBugs(Case):
     def test_etcd_3_4_9_acknowledges_a_write_before_its_sync(self):
         self.require_release("etcd-3.4.9")
         results = self.run_recipe("etcd")
-        self.assertIn("missed a write that was acknowledged", results["why"])
+        self.assertRegex(results["why"], r"(?s)not linearizable.*A node had crashed before.*\.wal was not synced")
         self.assertLessEqual(results["operations"], 6)
 
     def test_postgresql_12_3_has_write_skew_at_serializable(self):
