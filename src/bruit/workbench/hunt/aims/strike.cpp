@@ -191,7 +191,8 @@ class Striker {
     add(drawn.start, drawn.end.value(), begin, end);
     if (pilot_.is_command && !state.failing) return;
     const bool goes_on = !stays_full && (drawn.needs_power_cut || random_.chance(0.5));
-    const Duration cut = goes_on ? recovery_->load_after_disk_fault(end) : end - strike_margin;
+    const Duration at_once = stays_full ? end + strike_margin : end - strike_margin;
+    const Duration cut = goes_on ? recovery_->load_after_disk_fault(end) : at_once;
     take_down({.cuts_power = true}, draw_crashing_hosts(), cut, time_unit(plan_));
   }
 
