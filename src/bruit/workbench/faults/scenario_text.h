@@ -50,8 +50,8 @@
 //     29s     stop n2                  # version 7 adds these; until `restart n2`
 //     30s     kill n2 before change 3  # or a power cut; see Kill
 //     31s     disk n2 full after 2 blocks
-//     setup 2s kill db                 # before the load of an application, and above all other
-//     lines 0s      client 3 broadcast       # if there is any operation, there is no random load
+//     setup 2s kill db                 # before the load of an application; such lines come first
+//     0s      client 3 broadcast       # if there is any operation, there is no random load
 //     1.5s    client 0 read            # those of other workloads: invocation.h
 //     2s      client n1 read           # version 4: any client of n1 that is idle
 //     0s      client none              # alone: neither operations nor a random load

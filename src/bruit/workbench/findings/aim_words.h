@@ -1,10 +1,10 @@
 // The aims of a test as the line "aim" of a finding, which is one line of ASCII:
 //
-//     reply                                          a node, just after it has acknowledged a
-//     change torn-write 300 load fsync() log                a sync of a pilot that sends 300
-//     changes kill 32 change load write() log                a change of a file, likewise pause
-//     packet api db>api ok                     an application: the kind, place, service, group kill
-//     again api 2000000 pause packet api ...    a second fault, its delay in ns, and the first
+//     reply                                        a node, just after it has acknowledged a change
+//     torn-write 300 load fsync() log              a sync of a pilot that sends 300 changes
+//     kill 32 change load write() log              a change of a file, likewise
+//     pause packet api db>api ok                   an application: the kind, place, service, group
+//     kill again api 2000000 pause packet api ...  a second fault, its delay in ns, and the first
 #pragma once
 
 #include <span>
