@@ -79,26 +79,31 @@ bool are_neighbours(const Site& site, const Site& other) {
          other.group != site.group && words_of(other) == words_of(site);
 }
 
-// Findings of release 0.7 have no separate groups for the syncs of nodes after a deletion.
-const std::vector<StrikeMoment>* find_moments(const Pilot& pilot, const Site& site) {
-  std::vector<Site> sites{site,
-                          {site.place, site.service, site.group + std::string(after_deletion)}};
-  for (const StrikePlace place : {StrikePlace::packet, StrikePlace::send}) {
-    if (is_at_packet(site.place)) sites.push_back({place, site.service, site.group});
-  }
-  for (const Site& each : sites) {
-    if (const auto found = pilot.moments.find(each); found != pilot.moments.end()) {
-      return &found->second;
+// Findings of release 0.7 have fewer groups. Their names are the beginnings of today's, which add
+// the deletion before a sync or the request of a reply.
+std::vector<StrikeMoment> find_moments(const Pilot& pilot, const Site& site) {
+  std::vector<StrikePlace> places{site.place};
+  if (is_at_packet(site.place))
+    places.insert(places.end(), {StrikePlace::packet, StrikePlace::send});
+  std::vector<StrikeMoment> found;
+  for (const StrikePlace place : places) {
+    const auto exact = pilot.moments.find({place, site.service, site.group});
+    if (exact != pilot.moments.end()) return exact->second;
+    for (const auto& [other, moments] : pilot.moments) {
+      if (other.place == place && other.service == site.service &&
+          other.group.starts_with(site.group + " ")) {
+        found.insert(found.end(), moments.begin(), moments.end());
+      }
     }
+    if (!found.empty()) break;
   }
-  return nullptr;
+  return found;
 }
 
 void add_like(const SearchSubject& subject, const Pilot& pilot, const Aim& aim, std::size_t count,
               Random& random, std::vector<HuntCase>& tests) {
-  const std::vector<StrikeMoment>* const found = find_moments(pilot, aim.site);
-  if (found == nullptr) return;
-  std::vector<StrikeMoment> moments = *found;
+  std::vector<StrikeMoment> moments = find_moments(pilot, aim.site);
+  if (moments.empty()) return;
   random.shuffle(std::span(moments));
   const StrikePlace place = aim.site.place;
   for (std::size_t i = 0; i < count; ++i) {

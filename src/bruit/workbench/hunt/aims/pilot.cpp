@@ -84,23 +84,43 @@ void add_change_moments(Pilot& pilot, const std::vector<ChangeRecord>& changes,
   }
 }
 
-// The coarser the level, the fewer groups. Encrypted packets differ only in their sizes, of which
+std::string first_word_of(const PacketRecord& packet) {
+  return packet.words.substr(0, packet.words.find(' '));
+}
+
+// The later the level, the fewer groups. Encrypted packets differ only in their sizes, of which
 // each doubling has two classes.
-std::string shape_of_packet(const PacketRecord& packet, int coarseness) {
-  if (coarseness == 0 && !packet.words.empty()) return packet.words;
-  if (coarseness == 1 && !packet.words.empty()) {
-    return packet.words.substr(0, packet.words.find(' '));
+enum class Detail : std::uint8_t { request, two_words, one_word, size, rough_size };
+
+// A reply such as "OK" or a number says little by itself. What its receiver does next depends on
+// the request: after a read it may write, and after a write it may be done.
+std::string shape_of_packet(const PacketRecord& packet, const std::string& request, Detail detail) {
+  if (detail == Detail::request && !request.empty()) {
+    return shape_of_packet(packet, {}, detail) + " to " + request;
   }
+  if (detail <= Detail::two_words && !packet.words.empty()) return packet.words;
+  if (detail == Detail::one_word && !packet.words.empty()) return first_word_of(packet);
   const int dropped_bits = std::max(0, static_cast<int>(std::bit_width(packet.size)) - 2);
-  return fmt::format("{} bytes", coarseness < 3 ? packet.size >> dropped_bits << dropped_bits
-                                                : std::bit_floor(packet.size));
+  return fmt::format("{} bytes", detail == Detail::rough_size
+                                     ? std::bit_floor(packet.size)
+                                     : packet.size >> dropped_bits << dropped_bits);
+}
+
+// By position in `packets`: for a reply, the first word of the latest request between its hosts.
+std::vector<std::string> requests_of(const std::vector<PacketRecord>& packets) {
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::string> latest;
+  std::vector<std::string> requests;
+  for (const PacketRecord& packet : packets) {
+    if (!packet.is_reply) latest[{packet.from, packet.to}] = first_word_of(packet);
+    requests.push_back(packet.is_reply ? latest[{packet.to, packet.from}] : std::string());
+  }
+  return requests;
 }
 
 // By position in `packets`. It is empty for a packet outside the load.
 std::vector<std::string> group_packets(const std::vector<PacketRecord>& packets,
                                        const std::vector<std::string>& names,
                                        Duration load_length) {
-  constexpr int coarseness_max = 3;
   std::map<std::string, std::vector<std::size_t>> by_link;
   for (std::size_t i = 0; i < packets.size(); ++i) {
     const PacketRecord& packet = packets[i];
@@ -114,12 +134,14 @@ std::vector<std::string> group_packets(const std::vector<PacketRecord>& packets,
     }
     by_link[names[packet.from] + ">" + names[packet.to]].push_back(i);
   }
+  const std::vector<std::string> requests = requests_of(packets);
   std::vector<std::string> groups(packets.size());
   for (const auto& [link, positions] : by_link) {
-    for (int coarseness = 0; coarseness <= coarseness_max; ++coarseness) {
+    for (const Detail detail :
+         {Detail::request, Detail::two_words, Detail::one_word, Detail::size, Detail::rough_size}) {
       std::set<std::string> shapes;
       for (const std::size_t i : positions) {
-        groups[i] = link + " " + shape_of_packet(packets[i], coarseness);
+        groups[i] = link + " " + shape_of_packet(packets[i], requests[i], detail);
         shapes.insert(groups[i]);
       }
       if (shapes.size() <= groups_per_link_max) break;
@@ -199,8 +221,8 @@ std::vector<HostEvent> host_events_of(const Pilot& pilot, const TestOutcome& out
   std::vector<HostEvent> events;
   for (const PacketRecord& packet : outcome.packets) {
     if (std::max(packet.from, packet.to) >= services.size()) continue;
-    const std::string name = fmt::format("{}>{} {}", services[packet.from], services[packet.to],
-                                         packet.words.substr(0, packet.words.find(' ')));
+    const std::string name =
+        fmt::format("{}>{} {}", services[packet.from], services[packet.to], first_word_of(packet));
     for (const std::uint32_t host : {packet.from, packet.to}) {
       if (is_struck(pilot, host))
         events.push_back({packet.at.time_since_epoch(), host, false, name});
