@@ -209,5 +209,39 @@ TEST_F(MemberReadiness, TheLastHolderOfKeysTriesItsSeedsBeforeItLeaves) {
   EXPECT_TRUE(has("new", "k"));
 }
 
+// The peer was ready when the member got its keys, and a revert then takes it back to its start.
+class RevertedPeer : public MemberReadiness {
+ protected:
+  RevertedPeer() { cluster.start("a", {}); }
+
+  static rounds::Exchange reply(Time sent_at, Time reply_to) {
+    return {.header = {.hub = peer, .sent_at = sent_at},
+            .body = {.reply_to = reply_to, .versions = Shared(anti_entropy::Versions())}};
+  }
+
+  static constexpr NodeId peer{99};
+  const Time now = cluster.now;
+};
+
+TEST_F(RevertedPeer, ItsReplyCountsAsThatOfAMemberThatIsNotReadyOnceItHasSaidSo) {
+  LogTargets targets(cluster.member("a").node());
+  targets.on_covered(peer, /*is_ready=*/true, now);
+  targets.on_covered(peer, /*is_ready=*/false, now);
+  EXPECT_TRUE(targets.on_exchange(peer, reply(Time(1s), now), now));
+  EXPECT_THAT(targets.take_reached(),
+              ElementsAre(testing::Field(&LogTargets::Reached::was_ready, false)));
+}
+
+TEST_F(RevertedPeer, AReplyFromAnEarlierTimeOfItsClockFixesNoTarget) {
+  LogTargets targets(cluster.member("a").node());
+  targets.on_exchange(peer, reply(Time(9s), now - 1s), now);
+  targets.on_covered(peer, /*is_ready=*/true, now);
+  EXPECT_FALSE(targets.on_exchange(peer, reply(Time(7s), now), now));
+  EXPECT_THAT(targets.take_reached(), testing::IsEmpty());
+  targets.on_covered(peer, /*is_ready=*/true, now);
+  EXPECT_TRUE(targets.on_exchange(peer, reply(Time(8s), now), now));
+  EXPECT_THAT(targets.take_reached(), testing::SizeIs(1));
+}
+
 }  // namespace
 }  // namespace bruit::core::member_readiness_test

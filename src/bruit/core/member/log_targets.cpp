@@ -19,22 +19,34 @@ bool describes_all_origins(const anti_entropy::Exchange& exchange) {
 
 }  // namespace
 
+// A reverted machine keeps its run and its connections, so a peer can stop being ready without any
+// other sign. Its reply would then fix a target that lacks values, and count as a ready member's.
 void LogTargets::on_covered(NodeId peer, bool is_ready, Time now) {
-  if (!is_ready && caught_up_.contains(peer)) return;
   const auto known = targets_.find(peer);
-  if (known != targets_.end() && (known->second.was_ready || !is_ready)) return;
-  targets_[peer] = {.was_ready = is_ready, .since = now, .ask_at = now};
+  if (known != targets_.end() && known->second.was_ready == is_ready) return;
+  targets_.erase(peer);
+  if (!is_ready && caught_up_.contains(peer)) return;
+  const Time peer_clock = peer_clocks_.try_emplace(peer, Time::min()).first->second;
+  targets_[peer] = {.was_ready = is_ready, .since = now, .peer_clock = peer_clock, .ask_at = now};
 }
 
 // A peer with many origins lists only the recent ones. Its reply fixes the target once the digests
 // of the others are equal.
-bool LogTargets::on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now) {
+bool LogTargets::on_exchange(NodeId peer, const rounds::Exchange& message, Time now) {
+  const anti_entropy::Exchange& exchange = message.body;
+  Time& peer_clock = peer_clocks_.try_emplace(peer, Time::min()).first->second;
+  peer_clock = std::max(peer_clock, message.header.sent_at);
   const auto found = targets_.find(peer);
   if (found == targets_.end() || !exchange.reply_to) return true;
   Target& target = found->second;
   target.unanswered_since.reset();
   if (!describes_all_origins(exchange)) return true;
   if (*exchange.reply_to < target.since || *exchange.reply_to > now) return true;
+  if (message.header.sent_at < target.peer_clock) {
+    peer_clock = message.header.sent_at;
+    targets_.erase(found);
+    return false;
+  }
   anti_entropy::Lack lack = anti_entropy::find_lack(log(), exchange);
   if (!lack.ranges.empty()) return true;
   // A reply need not list the origins that it has served in full. The member may not have accepted
@@ -61,6 +73,7 @@ bool LogTargets::on_exchange(NodeId peer, const anti_entropy::Exchange& exchange
 }
 
 void LogTargets::on_reconnected(NodeId peer) {
+  peer_clocks_.erase(peer);
   const auto found = targets_.find(peer);
   if (found != targets_.end() && !found->second.values) targets_.erase(found);
 }

@@ -13,6 +13,7 @@
 
 #include "bruit/core/member/position.h"
 #include "bruit/core/roster/node.h"
+#include "bruit/core/strategies/rounds/messages.h"
 
 namespace bruit::core {
 
@@ -28,14 +29,15 @@ class LogTargets {
 
   // This member has all keys that the peer had when it was ready, or was not.
   void on_covered(NodeId peer, bool is_ready, Time now);
-  // Follows the merging of the message. Returns false if the peer has lost a part of the target, in
-  // which case the member must cover it again.
-  bool on_exchange(NodeId peer, const anti_entropy::Exchange& exchange, Time now);
+  // Follows the merging of the message. Returns false if the peer has lost a part of the target or
+  // was reverted, in which case the member must cover it again.
+  bool on_exchange(NodeId peer, const rounds::Exchange& message, Time now);
   // The peer may have restarted, so its next reply need not come from the process that was ready.
   void on_reconnected(NodeId peer);
   void clear() {
     targets_.clear();
     caught_up_.clear();
+    peer_clocks_.clear();
   }
 
   std::vector<Reached> take_reached();
@@ -50,6 +52,9 @@ class LogTargets {
   struct Target {
     bool was_ready = false;
     Time since{};  // Only the reply to a request from this time on counts.
+    // The peer has reached this time on its own clock before `since`, so no reply that counts is
+    // older unless the peer has lost its state.
+    Time peer_clock = Time::min();
     Time ask_at{};
     bool is_asked = false;
     std::optional<Time> unanswered_since{};
@@ -61,7 +66,8 @@ class LogTargets {
 
   const roster::Node& node_;
   std::map<NodeId, Target> targets_;
-  std::set<NodeId> caught_up_;  // with peers that were not ready
+  std::set<NodeId> caught_up_;          // with peers that were not ready
+  std::map<NodeId, Time> peer_clocks_;  // the latest `sent_at` of each peer's exchanges
   NodeId chosen_{};
 };
 

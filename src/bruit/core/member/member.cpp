@@ -224,7 +224,7 @@ void Member::receive(NodeId from, const Message& message, Time now, Output& outp
   absorb(now, output);
   const auto* exchange = std::get_if<rounds::Exchange>(&message);
   if (exchange != nullptr && !validate(*exchange, from, Members::open(self()))) {
-    observe_exchange(from, exchange->body, now);
+    observe_exchange(from, *exchange, now);
   }
 }
 

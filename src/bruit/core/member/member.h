@@ -270,7 +270,7 @@ class Member {
   std::optional<Completion::Outcome> admit_at_once(std::span<const Value> values, Time now);
   bool receive_keys(NodeId from, const Message& message, Time now);
   void settle_keys(Time now, Output& output);
-  void observe_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now);
+  void observe_exchange(NodeId from, const rounds::Exchange& message, Time now);
   void settle_log_targets(Time now, Output& output);
   void describe_cluster_to_keys(Time now);
   void describe_keys_to_node(Time now, Output& output);

@@ -74,14 +74,15 @@ bool Member::receive_keys(NodeId from, const Message& message, Time now) {
   return true;
 }
 
-void Member::observe_exchange(NodeId from, const anti_entropy::Exchange& exchange, Time now) {
+void Member::observe_exchange(NodeId from, const rounds::Exchange& message, Time now) {
+  const anti_entropy::Exchange& exchange = message.body;
   // The member does not ask the peers of its targets while it fetches values from any peer, so they
   // are not silent meanwhile.
   const bool has_brought_values = !exchange.entries.empty() || !exchange.skips.empty();
   for (const NodeId peer : log_targets_.peers()) {
     if (peer == from || has_brought_values) keys_.receiving(peer, running_clock(now));
   }
-  const bool has_lost_values = !log_targets_.on_exchange(from, exchange, now);
+  const bool has_lost_values = !log_targets_.on_exchange(from, message, now);
   // A member whose link to the hub is broken chooses another hub only when it has something to
   // send. An indirect probe (P6) brings it values, and must bring it keys too, or those would wait
   // for the sweep.
