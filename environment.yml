@@ -16,6 +16,7 @@ dependencies:
   - openssl>=3
   - tomlplusplus
   - xxhash>=0.8
+  - yaml-cpp>=0.7
   - zlib
   - nodejs
   # To test

@@ -8,8 +8,8 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: OWNER/bruit
-      # Without this option, the container enforces address randomisation, and runs may not repeat.
-      options: --security-opt seccomp=unconfined
+      # Without these options, runs may not repeat, and services have no private files.
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     steps:
       - uses: actions/checkout@v4
       - if: hashFiles('findings/*.txt') != ''
@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: OWNER/bruit
-      options: --security-opt seccomp=unconfined
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     strategy:
       fail-fast: false  # A finding of one shard must not cancel the others.
       matrix:

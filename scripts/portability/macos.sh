@@ -25,7 +25,7 @@ END
 }
 
 mkdir -p "$prefix"/{bin,include,lib}
-ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,sqlite3.h,xxhash.h,zlib.h,zconf.h} "$prefix/include"
+ln -sf "$libraries"/include/{boost,fmt,CLI,openssl,toml++,yaml-cpp,sqlite3.h,xxhash.h,zlib.h,zconf.h} "$prefix/include"
 write_stub z /usr/lib/libz.1.dylib
 write_stub sqlite3 /usr/lib/libsqlite3.dylib
 write_stub ssl @rpath/libssl.3.dylib
@@ -40,6 +40,25 @@ if [[ ! -e $prefix/lib/libboost_json.a ]]; then
   "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
     -c "$work/boost_json.cpp" -o "$work/boost_json.o"
   "$prefix/bin/ar" rcs "$prefix/lib/libboost_json.a" "$work/boost_json.o"
+fi
+
+# The symbols of a C++ library depend on the standard library, so a stand-in defines those that bruit uses.
+if [[ ! -e $prefix/lib/libyaml-cpp.a ]]; then
+  cat > "$work/yaml.cpp" << 'END'
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/parser.h>
+namespace YAML {
+class Scanner {};
+struct Directives {};
+Exception::~Exception() noexcept = default;
+Parser::Parser(std::istream&) {}
+Parser::~Parser() = default;
+bool Parser::HandleNextDocument(EventHandler&) { return false; }
+}
+END
+  "$prefix/bin/c++" -std=c++20 -O0 -g0 -fno-sanitize=undefined -isystem "$prefix/include" \
+    -c "$work/yaml.cpp" -o "$work/yaml.o"
+  "$prefix/bin/ar" rcs "$prefix/lib/libyaml-cpp.a" "$work/yaml.o"
 fi
 
 cmake -S "$source" -B "$work/build" -G Ninja --toolchain "$here/macos.cmake" \

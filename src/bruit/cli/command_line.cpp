@@ -177,6 +177,7 @@ int parse_and_run(int argc, char** argv) {
   app.set_help_flag("-h,--help", "Print the common flags (-h) or all flags (--help)");
 
   int exit_code = exit_valid;
+  add_init_command(app, exit_code);
   add_hunt_command(app, exit_code, words.size() < 2 || words[0] != "hunt" || words[1] == "merge");
   add_test_command(app, exit_code);
   std::vector<std::string> parsed_words = words;

@@ -96,6 +96,7 @@ struct TestCommand {
     workbench::TestOptions test = flags.options();
     auto application = std::make_shared<workbench::Application>(read_application(application_file));
     application->flags = application_flags;
+    application->keeps_files_if_passed = recording.report;
     apply_application(std::move(application), *app, test);
     sockets.apply_to(test);
     faults.apply_to(test, FaultFlags::Nodes::programs);
@@ -278,7 +279,8 @@ void add_test_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "--bin", state->program,
           "Test this program, which speaks Maelstrom's protocol. Nodes run in /tmp, so pass them "
-          "absolute paths. Without this flag, a built-in strategy is tested in virtual time")
+          "absolute paths. Without this flag, the application in a bruit.toml that names its "
+          "version is tested, or else a built-in strategy")
       ->type_name("PROGRAM");
   add_application_option(*command, state->application_file);
   add_application_test_flags(*command, state->application_flags);
@@ -311,7 +313,15 @@ void add_test_command(CLI::App& app, int& exit_code) {
       "docs/workbench/faults.md for faults.\n"
       "Exit status: 0 valid, 1 invalid, 2 inconclusive or interrupted, 254 invalid arguments, 255 "
       "the test could not be completed.");
-  command->callback([state, &exit_code] { exit_code = state->run(); });
+  command->callback([state, command, &exit_code] {
+    // Before version 2 of that file, this command tested a built-in strategy, and it still does.
+    if (state->tests_strategy() && !state->sockets.has_server() &&
+        command->count("--workload") == 0 && state->strategy_flags->count_all() == 0 &&
+        usual_application_names_version()) {
+      select_usual_application(*command, state->application_file);
+    }
+    exit_code = state->run();
+  });
 }
 
 }  // namespace bruit::cli

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "bruit/platform/outside_files.h"
+#include "bruit/platform/private_files.h"
 #include "bruit/platform/virtual_disk.h"
 #include "bruit/platform/virtual_network.h"
 
@@ -33,7 +34,8 @@ bool can_fix_addresses();
 // False if programs in a sandbox can read the CPU's real counter, as on arm64 before Linux 6.12.
 bool can_hide_counter();
 
-// A host with namespaces sees these directories empty, and its own directory below the next one.
+// A host with namespaces sees no file in these directories, and its own directory below the next
+// one.
 inline constexpr std::array host_private_directories{"/run", "/dev/shm"};
 inline constexpr const char* host_mount_directory = "/run/bruit";
 // A host sees its Host::output_directory here.
@@ -83,6 +85,9 @@ class Tracer {
   // Call the first before any sandbox is created. All of them must then be hosts.
   void watch_outside_files();
   OutsideFiles outside_files() const;
+  // These are empty without private files. The first is sorted by path, and the second by name.
+  std::vector<UnsharedFile> unshared_files() const;
+  std::vector<WrittenFile> written_files(std::uint32_t host) const;
 
   // Gives the later sandboxes, which must be hosts, this network instead of the real one. Times are
   // the caller's own, and begin at zero.
@@ -145,6 +150,8 @@ class Sandbox {
     std::vector<std::string> append_only_files{};
     // With `mount_point`: an existing directory outside the disk, or empty.
     std::string output_directory{};
+    // With both of those: the host has private files. They outlast its sandboxes, as its disk does.
+    std::optional<PrivateFiles> private_files{};
   };
   // A second program in the same sandbox. Its stdin is empty.
   struct Server {

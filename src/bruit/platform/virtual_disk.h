@@ -1,6 +1,7 @@
 // The disk of a host in virtual time (sandbox.h): its faults, and what it reports.
 //
-// Paths are relative to the host's directory. An age is measured on the host's monotonic clock.
+// Paths are relative to the host's directory, or are names of its private files (private_files.h).
+// An age is measured on the host's monotonic clock.
 #pragma once
 
 #include <chrono>

@@ -47,6 +47,13 @@ struct Transit {
   std::chrono::nanoseconds latency{};       // from then to its arrival
 };
 
+// A port on the loopback address of all other hosts that leads to a port of `host`.
+struct PublishedPort {
+  std::uint16_t port = 0;
+  std::uint32_t host = 0;
+  std::uint16_t target = 0;
+};
+
 // The first two functions are asked only about packets between different hosts.
 struct NetworkOptions {
   std::vector<std::string> names;  // of the hosts
@@ -56,6 +63,8 @@ struct NetworkOptions {
   std::function<Passage(std::uint32_t from, std::uint32_t to)> passage;
   // Sees each packet when it arrives or is lost.
   std::function<void(const WirePacket&)> on_packet;
+  std::vector<std::vector<std::string>> aliases{};  // by host; it may be shorter than `names`
+  std::vector<PublishedPort> ports{};               // A host's own socket on the port comes first.
 };
 
 }  // namespace bruit::platform

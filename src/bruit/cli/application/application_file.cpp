@@ -6,21 +6,25 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 
+#include "bruit/cli/application/application_values.h"
 #include "bruit/cli/flags/input_file.h"
 #include "bruit/cli/suggestion.h"
 #include "bruit/core/duration.h"
 #include "bruit/core/text/dotted_keys.h"
+#include "bruit/platform/sandbox.h"
+#include "bruit/platform/subnet.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/basics/utf8.h"
-#include "bruit/workbench/network/packet.h"
 
 #define TOML_ENABLE_FORMATTERS 0
 #include <toml++/toml.h>
@@ -32,23 +36,24 @@ using workbench::Application;
 using workbench::ApplicationRules;
 using workbench::excerpt;
 
-// Linux takes no longer argument or variable than 128 KiB.
-constexpr std::size_t command_bytes_max = std::size_t{64} << 10U;
-constexpr std::size_t host_name_size_max = 60;  // DNS allows 63, and a replica adds its number.
+constexpr int application_version_max = 2;
 
-// A version selects only these defaults. The first row is that of a file without the key.
-constexpr std::array<ApplicationRules, 2> rules_by_version{
-    {{},
-     {.fails_on_exit = true,
-      .blind_check = ApplicationRules::BlindCheck::refuse,
-      .stops_at_errors = true}}};
+// A version selects only these defaults. A file without the key has version 1.
+ApplicationRules rules_of_version(std::int64_t version) {
+  if (version == 1) return {};
+  return {.fails_on_exit = true,
+          .blind_check = ApplicationRules::BlindCheck::refuse,
+          .stops_at_errors = true,
+          .wants_private_files = true,
+          .subnet = "10.77.0.0/24"};
+}
 
 const std::vector<std::string>& keys_of_application() {
   static const std::vector<std::string> keys{
-      "version",     "setup",         "load",         "check",         "services",
-      "environment", "setup-timeout", "load-timeout", "check-timeout", "recovery-timeout",
-      "date",        "service-exit",  "blind-check",  "shell",         "files",
-      "setup-faults"};
+      "version",      "setup",         "load",         "check",         "services",
+      "environment",  "setup-timeout", "load-timeout", "check-timeout", "recovery-timeout",
+      "date",         "service-exit",  "blind-check",  "shell",         "files",
+      "setup-faults", "shared",        "subnet"};
   return keys;
 }
 
@@ -72,8 +77,9 @@ const ChoiceKey* find_choice_key(std::string_view name) {
        {"shell",
         {"sh", "sh -e"},
         [](Application& file, std::size_t word) { file.rules.stops_at_errors = word == 1; }},
-       {"files", {"shared"}, [](Application& file, std::size_t) {
-          file.accepts_shared_files = true;
+       {"files", {"shared", "private"}, [](Application& file, std::size_t word) {
+          file.accepts_shared_files = word == 0;
+          file.rules.wants_private_files = word == 1;
         }}}};
   const auto* const key = std::ranges::find(keys, name, &ChoiceKey::name);
   return key == keys.end() ? nullptr : key;
@@ -94,15 +100,27 @@ constexpr std::array<Lookalike, 9> lookalikes{{{"\u00a0", "a no-break space"},
                                                {"\u2013", "a typographic dash"},
                                                {"\u2014", "a typographic dash"}}};
 
-bool is_plain_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-bool is_plain_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_of_variable(char c) { return is_plain_letter(c) || is_plain_digit(c) || c == '_'; }
-
-// Schedules and traces use the names of clients and of Maelstrom's services.
-bool is_reserved_host(const std::string& name) {
-  const bool is_client =
-      name.size() > 1 && name.front() == 'c' && std::ranges::all_of(name.substr(1), is_plain_digit);
-  return is_client || workbench::parse_service(name) || name == "localhost";
+// Its missing end need not exist yet.
+std::string resolve_shared_directory(const std::string& given,
+                                     const std::filesystem::path& project) {
+  const char* const home = std::getenv("HOME");
+  const bool is_at_home = (given == "~" || given.starts_with("~/")) && home != nullptr;
+  std::error_code ignored;
+  std::string path = std::filesystem::weakly_canonical(
+      project / (is_at_home ? home + given.substr(1) : given), ignored);
+  while (path.ends_with('/')) path.pop_back();
+  const auto refuse = [&](std::string_view why) {
+    throw std::invalid_argument(fmt::format("`shared` has \"{}\", which {}", excerpt(given), why));
+  };
+  if (path.empty()) refuse("is the root. To share all files, write files = \"shared\" instead");
+  for (const std::string_view hidden : platform::host_private_directories) {
+    if (!(path + "/").starts_with(fmt::format("{}/", hidden))) continue;
+    refuse(fmt::format("lies in {}. Each host has its own, so choose another directory", hidden));
+  }
+  if (std::filesystem::exists(path, ignored) && !std::filesystem::is_directory(path, ignored)) {
+    refuse("is not a directory. Name the directory that contains it");
+  }
+  return path;
 }
 
 class ApplicationParser {
@@ -119,6 +137,10 @@ class ApplicationParser {
       read_version(entry->first, entry->second);
     }
     for (const auto& [key, node] : file) read_entry(key, node);
+    check_aliases();
+    if (const auto entry = file.find("subnet"); entry != file.end()) {
+      read_subnet(entry->first, entry->second);
+    }
     if (application_.check.text.empty()) {
       throw std::invalid_argument(
           "the file has no `check`. Add the command that tests your application, as in "
@@ -136,6 +158,12 @@ class ApplicationParser {
   }
 
  private:
+  struct Alias {
+    std::string name;  // in lower case
+    std::string service;
+    std::size_t line = 0;
+  };
+
   [[noreturn]] static void fail(std::size_t line, std::string_view what) {
     throw std::invalid_argument(workbench::fit_to_show(fmt::format("line {}: {}", line, what)));
   }
@@ -145,18 +173,18 @@ class ApplicationParser {
 
   void read_version(const toml::key& key, const toml::node& node) {
     const std::int64_t version = node.is_integer() ? node.value_or<std::int64_t>(0) : 0;
-    if (version > std::ssize(rules_by_version)) {
+    if (version > application_version_max) {
       fail(key, fmt::format("is {0}, but this bruit reads only up to version {1}. Use a newer "
                             "release, or write version = {1}",
-                            version, rules_by_version.size()));
+                            version, application_version_max));
     }
     if (version < 1) {
       fail(key, fmt::format("must be the version of the file's format, as a whole number without "
                             "quotes. Write version = {}",
-                            rules_by_version.size()));
+                            application_version_max));
     }
     application_.version = static_cast<int>(version);
-    application_.rules = rules_by_version.at(static_cast<std::size_t>(version) - 1);
+    application_.rules = rules_of_version(version);
   }
 
   // A limit that the file sets always holds. A step without one takes that of the other step.
@@ -219,7 +247,18 @@ class ApplicationParser {
     if (key == "services") {
       for (const auto& [name, service] : table_of(key, node)) read_service(name, service);
     } else if (key == "environment") {
-      for (const auto& [name, value] : table_of(key, node)) read_variable(name, value);
+      for (const auto& [name, value] : table_of(key, node)) {
+        if (!is_free_name(name) || application_.version > 1) refuse_misplaced(name, "environment");
+        application_.environment.push_back(variable_of(name, value));
+      }
+    } else if (key == "shared") {
+      for (const std::string& path : list_of(key, node, "[\"out\"]")) {
+        if (path.find_first_of("$*") < path.size()) {
+          fail(key,
+               "has a variable or a pattern, which is not expanded. Write the path of a directory");
+        }
+        application_.shared_directories.push_back(path);
+      }
     } else if (key == "date") {
       application_.date = date_of(key, node);
     } else if (key == "setup-faults") {
@@ -229,7 +268,8 @@ class ApplicationParser {
       application_.recovery_timeout = timeout_of(key, node);
     } else if (const ChoiceKey* const choice = find_choice_key(key.str())) {
       read_choice(*choice, key, node);
-    } else if (key != "version" && !read_step("setup", application_.setup, key, node) &&
+    } else if (key != "version" && key != "subnet" &&
+               !read_step("setup", application_.setup, key, node) &&
                !read_step("load", application_.load, key, node) &&
                !read_step("check", application_.check, key, node)) {
       refuse_key(key, keys_of_application(), "the file");
@@ -239,7 +279,7 @@ class ApplicationParser {
   [[noreturn]] static void refuse_key(const toml::key& key, const std::vector<std::string>& known,
                                       std::string_view whose) {
     std::string meant = nearest_name(workbench::ascii_lower(key.str()), known);
-    if (key == "env" && whose == "the file") meant = "environment";
+    if (key == "env") meant = "environment";
     fail(key, meant.empty() ? fmt::format("is not a key of {}. Remove it; the keys are {}", whose,
                                           fmt::join(known, ", "))
                             : fmt::format("is not a key of {}. Did you mean `{}`?", whose, meant));
@@ -345,7 +385,13 @@ class ApplicationParser {
 
   // Files of release 0.7 may have a service or a variable with one of these names.
   static bool is_free_name(const toml::key& key) {
-    return key == "version" || key == "shell" || key == "files";
+    return key == "version" || key == "shell" || key == "files" || key == "shared" ||
+           key == "subnet";
+  }
+
+  static bool is_like_subnet(const toml::node& node) {
+    return node.value_or(std::string_view()).find_first_not_of("0123456789./") ==
+           std::string_view::npos;
   }
 
   // In TOML, every line below [table] belongs to that table.
@@ -357,17 +403,49 @@ class ApplicationParser {
                      table));
   }
 
-  void read_variable(const toml::key& key, const toml::node& node) {
-    if (!is_free_name(key) || application_.version > 1) refuse_misplaced(key, "environment");
+  // Call this when the hosts are known.
+  void read_subnet(const toml::key& key, const toml::node& node) {
+    const std::string text(workbench::trim(node.value_or(std::string_view())));
+    std::uint32_t room = 0;
+    try {
+      room = platform::Subnet(text).host_count_max();
+    } catch (const std::invalid_argument& error) {
+      fail(key, error.what());
+    }
+    if (room < application_.hosts.size()) {
+      fail(key, fmt::format("has only {} addresses, for {} hosts. Use a shorter prefix", room,
+                            application_.hosts.size()));
+    }
+    application_.rules.subnet = text;
+  }
+
+  // A single text or number stands for a list of one.
+  std::vector<std::string> list_of(const toml::key& key, const toml::node& node,
+                                   std::string_view example) const {
+    std::vector<std::string> items;
+    const auto add = [&](const toml::node& item) {
+      const std::string text = item.is_integer() ? std::to_string(item.value_or<std::int64_t>(0))
+                                                 : item.value_or(std::string());
+      if (workbench::trim(text).empty()) {
+        fail(key, fmt::format("must be a list without empty entries, as in {} = {}", key.str(),
+                              example));
+      }
+      items.push_back(text_of(key, std::string(workbench::trim(text))));
+    };
+    const toml::array* const list = node.as_array();
+    if (list == nullptr) add(node);
+    if (list == nullptr) return items;
+    if (list->size() > application_list_size_max) {
+      fail(key,
+           fmt::format("exceeds the limit of {} entries. Remove some", application_list_size_max));
+    }
+    for (const toml::node& item : *list) add(item);
+    return items;
+  }
+
+  std::string variable_of(const toml::key& key, const toml::node& node) const {
     const std::string name(key.str());
-    if (name.empty() || is_plain_digit(name.front()) ||
-        !std::ranges::all_of(name, is_of_variable)) {
-      fail(key, "is not a valid name of a variable. Use letters, digits and _");
-    }
-    if (name.starts_with("BRUIT_") || name == "TMPDIR" || name == "ANTITHESIS_OUTPUT_DIR" ||
-        name == "ANTITHESIS_SDK_LOCAL_OUTPUT") {
-      fail(key, "is a variable that bruit sets itself. Remove it");
-    }
+    if (const auto why = why_variable_is_refused(name, {})) fail(key, *why);
     std::string value;
     if (const auto* const text = node.as_string()) {
       value = text_of(key, text->get());
@@ -378,20 +456,14 @@ class ApplicationParser {
     } else {
       fail(key, "must be a text or a whole number. Put its value in quotes");
     }
-    for (const std::string& used :
-         {name, std::string("BRUIT_"), std::string("PWD"), std::string("HOME")}) {
-      if (value.find("$" + used) > value.size() && value.find("${" + used) > value.size()) continue;
-      fail(key, fmt::format("refers to a variable, but values are not expanded here. Set it in the "
-                            "command instead, as in \"{}={} program\"",
-                            name, excerpt(value)));
-    }
-    application_.environment.push_back(name + "=" + value);
+    if (const auto why = why_variable_is_refused(name, value)) fail(key, *why);
+    return name + "=" + value;
   }
 
   void read_service(const toml::key& key, const toml::node& node) {
     const ChoiceKey* const choice = find_choice_key(key.str());
     const bool is_command =
-        is_free_name(key) && node.is_string() &&
+        is_free_name(key) && node.is_string() && !(key == "subnet" && is_like_subnet(node)) &&
         (choice == nullptr || std::ranges::count(choice->words, node.as_string()->get()) == 0);
     if (!node.is_table() && !is_command) refuse_misplaced(key, "services");
     workbench::ServiceHost host{.name = {}, .service = std::string(key.str()), .restarts = true};
@@ -407,11 +479,12 @@ class ApplicationParser {
     for (std::int64_t replica = 0; replica < replicas.value_or(1); ++replica) {
       host.name = replicas ? host.service + std::to_string(replica) : host.service;
       add_host(key, host);
+      host.ports.clear();
     }
   }
 
   void read_field(const toml::key& key, const toml::node& node, workbench::ServiceHost& host,
-                  std::optional<std::int64_t>& replicas) const {
+                  std::optional<std::int64_t>& replicas) {
     if (key == "command") {
       host.command = command_of(key, node);
     } else if (key == "replicas") {
@@ -423,21 +496,82 @@ class ApplicationParser {
     } else if (key == "restart") {
       if (!node.is_boolean()) fail(key, "must be true or false. Write it without quotes");
       host.restarts = host.may_fail = node.value_or(true);
+    } else if (key == "environment") {
+      if (!node.is_table()) {
+        fail(key, "must be a table. Write it as in environment = { PORT = 8000, MODE = \"test\" }");
+      }
+      for (const auto& [name, value] : *node.as_table()) {
+        if (name == "command" || name == "ports" || name == "aliases" || name == "replicas" ||
+            name == "restart") {
+          fail(name, fmt::format("stands below [services.{}.environment], and so is a variable. "
+                                 "Move the line above that table",
+                                 host.service));
+        }
+        host.environment.push_back(variable_of(name, value));
+      }
+    } else if (key == "ports") {
+      for (const std::string& text : list_of(key, node, "[6379, \"15432:5432\"]"))
+        add_port(key, text, host);
+    } else if (key == "aliases") {
+      for (const std::string& name : list_of(key, node, "[\"db.example.com\"]"))
+        add_alias(key, name, host);
     } else if (key == "image" || key == "build") {
       fail(key,
            "is not a key of a service, because bruit runs the programs of this machine, and no "
            "images. Install the program, and name it in `command`");
     } else {
-      if (key != "environment") refuse_misplaced(key, "services." + host.service);
-      refuse_key(key, {"command", "replicas", "restart"}, "a service");
+      refuse_misplaced(key, "services." + host.service);
+      refuse_key(key, {"command", "replicas", "restart", "environment", "ports", "aliases"},
+                 "a service");
+    }
+  }
+
+  void add_port(const toml::key& key, const std::string& text, workbench::ServiceHost& host) {
+    const std::optional<workbench::PortMapping> port = parse_port_mapping(text);
+    if (!port) {
+      fail(key,
+           fmt::format("has \"{}\", which is not a port from 1 to 65535. Write each as in 6379, "
+                       "or as in \"15432:5432\" if it has another number on localhost",
+                       excerpt(text)));
+    }
+    if (std::ranges::count(host.ports, *port) > 0) return;  // once for TCP, and once for UDP
+    if (const auto [other, is_new] = services_by_port_.emplace(port->published, host.service);
+        !is_new) {
+      fail(key, fmt::format("publishes port {}, which `{}` has published too. Give one of them "
+                            "another number, as in \"15432:5432\"",
+                            port->published, other->second));
+    }
+    host.ports.push_back(*port);
+  }
+
+  // Several services may share an alias, as replicas do.
+  void add_alias(const toml::key& key, const std::string& name, workbench::ServiceHost& host) {
+    if (!is_alias_of_host(name)) {
+      fail(key, fmt::format("has \"{}\", which is not a valid name of a host. Use letters, digits, "
+                            "dots, - and _, and no port",
+                            excerpt(name)));
+    }
+    const std::string lower = workbench::ascii_lower(name);
+    if (lower == "localhost")
+      fail(key, "has localhost. To lead a port of localhost to the service, use `ports`");
+    aliases_.push_back({lower, host.service, key.source().begin.line});
+    host.aliases.push_back(name);
+  }
+
+  // Call this when the hosts are known.
+  void check_aliases() const {
+    for (const auto& [name, service, line] : aliases_) {
+      const auto other = services_by_host_.find(name);
+      if (name == workbench::step_host_name ||
+          (other != services_by_host_.end() && other->second != service)) {
+        fail(line,
+             fmt::format("`aliases` has {}, which is the name of another host. Remove it", name));
+      }
     }
   }
 
   void add_host(const toml::key& key, const workbench::ServiceHost& host) {
-    const auto is_of_name = [](char c) { return is_of_variable(c) || c == '-'; };
-    if (host.service.empty() || !is_plain_letter(host.service.front()) ||
-        !std::ranges::all_of(host.service, is_of_name) ||
-        host.service.size() > host_name_size_max) {
+    if (!is_name_of_service(host.service)) {
       fail(key,
            fmt::format("is not a valid name of a host. Begin with a letter, and use at most {} "
                        "letters, digits, - and _",
@@ -466,11 +600,24 @@ class ApplicationParser {
   std::string_view text_;
   Application application_;
   std::map<std::string, std::string> services_by_host_;  // Names of hosts are in lower case here.
+  std::map<std::uint16_t, std::string> services_by_port_;
+  std::vector<Alias> aliases_;
 };
 
 }  // namespace
 
 Application parse_application(std::string_view text) { return ApplicationParser(text).parse(); }
+
+// An error in the rest of the file must not make it count as one of release 0.7.
+bool usual_application_names_version() {
+  std::ifstream file(usual_application_file);
+  for (std::string line; std::getline(file, line);) {
+    std::erase_if(line, [](char c) { return c <= ' ' || c > '~'; });  // also a byte order mark
+    if (line.starts_with('[')) break;
+    if (line.starts_with("version=")) return true;
+  }
+  return false;
+}
 
 Application read_application(const std::string& path) {
   namespace fs = std::filesystem;
@@ -486,6 +633,9 @@ Application read_application(const std::string& path) {
     Application application = parse_application(text);
     application.file = file.string();
     application.directory = fs::canonical(fs::absolute(file).parent_path()).string();
+    for (std::string& each : application.shared_directories) {
+      each = resolve_shared_directory(each, application.directory);
+    }
     return application;
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(fmt::format("{}: {}", file.string(), error.what()));

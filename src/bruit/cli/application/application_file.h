@@ -10,8 +10,12 @@ namespace bruit::cli {
 
 inline constexpr const char* usual_application_file = "bruit.toml";
 
-// Sets all fields but `file` and `directory`. Throws std::invalid_argument, whose text begins with
-// "line N: " or "the file ", and ends with a remedy.
+// Whether `usual_application_file` exists, and has the key `version`.
+bool usual_application_names_version();
+
+// Sets all fields but `file` and `directory`, and leaves the shared directories as they are
+// written. Throws std::invalid_argument, whose text begins with "line N: " or "the file ", and ends
+// with a remedy.
 workbench::Application parse_application(std::string_view text);
 
 // `path` names the file, or a directory with `usual_application_file`. The text of an error begins

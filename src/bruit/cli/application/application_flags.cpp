@@ -113,6 +113,7 @@ void apply_application(std::shared_ptr<const workbench::Application> application
 }
 
 void finish_application_test(workbench::TestOptions& test) {
+  if (test.subnet.empty()) test.subnet = test.application->rules.subnet;
   const workbench::Scenario none;
   const workbench::Scenario& scenario = test.scenario ? *test.scenario : none;
   if (scenario.operations) {

@@ -18,12 +18,17 @@ struct CommandGuide {
   std::string_view examples;
 };
 
-constexpr std::array<CommandGuide, 18> command_guides{{
+constexpr std::array<CommandGuide, 19> command_guides{{
     {"bruit", "",
      "# Search for a bug in your application\n"
      "bruit hunt --app bruit.toml\n"
      "# Test a node that speaks Maelstrom's protocol\n"
      "bruit test -w broadcast --bin ./node.py\n"},
+    {"bruit init", "",
+     "# Describe the project in the current directory\n"
+     "bruit init\n"
+     "# Read another Compose file\n"
+     "bruit init compose.test.yaml\n"},
     {"bruit test",
      "--workload --bin --server --app --node-count --time-limit --rate --concurrency --latency "
      "--nemesis --seed "

@@ -112,6 +112,13 @@ std::string describe_difference(const ReplayResult& result) {
     const std::vector<std::string> changed = changed_files_of(result);
     return changed.empty() ? "" : why_run_differs(result.finding, result.program, changed) + "\n";
   }
+  if (result.finding.has_private_files != result.tests.are_files_private) {
+    return fmt::format(
+        "The run differs from that of the finding, whose services had {} files. Here they are "
+        "{}.\n",
+        result.finding.has_private_files ? "private" : "shared",
+        result.tests.are_files_private ? "private" : "shared");
+  }
   return fmt::format("The run differs from that of the finding. {}\n",
                      result.has_other_date ? "It starts at another date."
                                            : why_run_differs(result.finding, result.program,

@@ -71,7 +71,8 @@ std::string zsh_argument(const FlagHelp& flag, const std::string& name) {
 }
 
 constexpr std::string_view first_steps =
-    R"(  bruit hunt --app bruit.toml              search for a bug in your application
+    R"(  bruit init                               describe your application in bruit.toml
+  bruit hunt --app bruit.toml              search for a bug in your application
   bruit test -w broadcast --bin ./node.py  test your own node
   bruit explain latest                     explain why the last test failed
   bruit challenge 3d                       run a challenge with 25 nodes

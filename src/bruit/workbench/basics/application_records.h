@@ -81,7 +81,16 @@ struct PacketRecord {
 struct InterruptedCall {
   core::Time at{};
   std::uint32_t host = 0;
-  std::string what{};  // "during fsync() of log", fit to be shown
+  std::string what{};    // "during fsync() of log", fit to be shown
+  bool is_sync = false;  // Otherwise it is the change at which a schedule has aimed.
+};
+
+// What became of the private files of the services. Each text is whole sentences.
+struct PrivateFilesRecord {
+  bool are_private = false;
+  std::string why_shared{};  // set if the file asks for private files, and the machine refuses
+  std::vector<std::string> unshared{};  // on the paths that one host wrote and another used
+  std::string cold_caches{};
 };
 
 struct ApplicationRecord {
@@ -101,6 +110,7 @@ struct ApplicationRecord {
   std::vector<InterruptedCall> interrupted_calls{};
   // Sentences on the names that did not resolve and the connections that were refused.
   std::vector<std::string> connection_hints{};
+  PrivateFilesRecord files{};
 };
 
 }  // namespace bruit::workbench

@@ -79,6 +79,7 @@ class ApplicationJudge {
     add_context();
     note_restarts();
     note_assertions();
+    note_private_files();
     return std::move(findings_);
   }
 
@@ -231,8 +232,9 @@ class ApplicationJudge {
       const auto* const kill = std::get_if<Kill>(&timed.fault);
       return kill != nullptr && kill->before_change > 0;
     });
-    if (planned <= std::ssize(record_.interrupted_calls)) return;
-    add("missed-change", Severity::note,
+    if (planned <= std::ranges::count(record_.interrupted_calls, false, &InterruptedCall::is_sync))
+      return;
+    add(finding_kinds::missed_change, Severity::note,
         {"A crash with `before change` interrupted no call, because its host made fewer changes "
          "from then on."});
   }
@@ -382,6 +384,8 @@ class ApplicationJudge {
     first->text.insert(first->text.begin() + 1, details.begin(), details.end());
     const auto last = std::find_if(findings_.rbegin(), findings_.rend(), is_violation);
     if (!last->ended_test) std::ranges::move(surroundings(), std::back_inserter(last->text));
+    has_named_unshared_files_ = faults_.empty();
+    if (faults_.empty()) std::ranges::copy(record_.files.unshared, std::back_inserter(last->text));
     if (const std::string logs = evidence_.application->story.logs_around_faults(); !logs.empty()) {
       last->text.push_back("The services logged this around the fault:" + logs);
     }
@@ -425,6 +429,15 @@ class ApplicationJudge {
                      service_restart_delay_max.count())});
   }
 
+  // A check may also pass because it cannot see a file, as one that looks for errors in a log does.
+  void note_private_files() {
+    Sentences notes = has_named_unshared_files_ ? Sentences() : record_.files.unshared;
+    notes.insert(notes.end(), {record_.files.why_shared, record_.files.cold_caches});
+    for (std::string& text : notes) {
+      if (!text.empty()) add(finding_kinds::private_files, Severity::note, {std::move(text)});
+    }
+  }
+
   void note_assertions() {
     std::vector<std::string> names;
     for (const AssertionRecord& assertion : record_.assertions) {
@@ -464,6 +477,7 @@ class ApplicationJudge {
   std::vector<FaultStory::Entry> faults_;
   std::vector<Verdict::Finding> findings_;
   bool has_quoted_load_ = false;
+  bool has_named_unshared_files_ = false;
 };
 
 Edn edn_of_command_run(const CommandRun& run) {
@@ -512,7 +526,7 @@ Edn to_edn(const ApplicationRecord& record, const TestOptions& options) {
     rates.entries.push_back({name_of_rate(rate, options.nodes), rate.highest});
   }
   section.set("rates", std::move(rates));
-  section.set("accepts-shared-files?", options.application->accepts_shared_files);
+  section.set("private-files?", record.files.are_private);
   return section;
 }
 

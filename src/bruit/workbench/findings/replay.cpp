@@ -95,6 +95,7 @@ class Replay {
   // Returns whether the replay can go on after this test without faults.
   bool note_pilot() {
     if (result_.files.empty()) result_.files = last_.files.project;
+    result_.are_files_private = result_.are_files_private || last_.files.are_private;
     if (!result_.has_passed_pilot && subject_->is_fragile(last_)) result_.fragile = last_;
     pilot_rates_ = last_.rates;
     result_.has_passed_pilot = !result_.fragile;

@@ -50,7 +50,8 @@ struct ReplayedTests {
   Remarks remarks;
   // These concern an application.
   bool has_passed_pilot = false;
-  FileHashes files;  // as its first test without faults has read them
+  FileHashes files;                // as its first test without faults has read them
+  bool are_files_private = false;  // in its tests
 
   std::uint64_t runs() const {
     return own_test.runs + other_seeds.runs + original.runs + pilots.runs;

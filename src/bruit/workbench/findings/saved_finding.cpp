@@ -28,10 +28,10 @@ namespace {
 
 constexpr std::array<std::string_view, 4> subject_names{"program", "server", "strategy",
                                                         "application"};
-constexpr std::array<std::string_view, 16> finding_keys{
+constexpr std::array<std::string_view, 17> finding_keys{
     "finding",  "bruit",          "violation", "verdict",   "subject",     "program",
     "test",     "trace",          "hunt",      "hunt-seed", "found-after", "time-scale",
-    "original", "original-fails", "aim",       "hosts"};
+    "original", "original-fails", "aim",       "hosts",     "files"};
 constexpr std::uint64_t first_finding_format = 1;
 constexpr std::string_view original_prefix = "#>";
 // A file that was cut short would otherwise be a valid finding with a milder test.
@@ -88,6 +88,7 @@ class FindingParser {
     read_origin(finding);
     finding.files = std::move(files_);
     if (finding.subject == SavedFinding::Subject::application) hosts_ = read("hosts", parse_hosts);
+    if (fields_.contains("files")) finding.has_private_files = read("files", parse_files);
     read_search(finding);
     finding.test = read_test("test", text_, finding.time_scale);
     finding.trace = read("trace", [](const std::string& value) {
@@ -175,9 +176,9 @@ class FindingParser {
     if (has_original_ && !has_end_) fail(number, wrapped_original);
     if (colon == std::string_view::npos) return;
     const std::string_view value = trim(comment.substr(colon + 1));
-    // In version 1, a note of the user's could begin with this word.
+    // In version 1, a note of the user's could begin with `file` or `files`.
     if (key == "file" && format_ > 1) return read_file(value, number);
-    if (std::ranges::count(finding_keys, key) == 0) return;
+    if (std::ranges::count(finding_keys, key) == 0 || (key == "files" && format_ < 2)) return;
     if (value.empty() && key != "hunt" && key != "verdict") {
       fail(number, key + " has no value. If the line was wrapped, join it again");
     }
@@ -272,6 +273,12 @@ class FindingParser {
     return names;
   }
 
+  static bool parse_files(const std::string& value) {
+    const std::string word = ascii_lower(value);
+    if (word == "private" || word == "shared") return word == "private";
+    throw std::invalid_argument("expected private or shared");
+  }
+
   void read_origin(SavedFinding& finding) const {
     read("finding", check_format);
     finding.version = read("bruit", printable);
@@ -349,6 +356,7 @@ std::set<std::string> violations_of(const TestOutcome& outcome) {
 
 void SavedFinding::set_failure(const HuntCase& failed, const TestOutcome& outcome) {
   test = failed;
+  has_private_files = outcome.files.are_private;
   violations = violations_of(outcome);
   verdict = first_sentence_without_paths(outcome.why);
   trace = outcome.is_repeatable ? outcome.trace_hash : std::string();
@@ -377,6 +385,7 @@ std::string to_text(const SavedFinding& finding) {
   add("program", finding.program);
   if (finding.test.is_of_application()) {
     add("hosts", fmt::to_string(fmt::join(finding.test.hosts, " ")));
+    add("files", finding.has_private_files ? "private" : "shared");
   }
   add("test", fmt::to_string(fmt::join(recorded_flags_of(finding.test), " ")));
   add("trace", finding.trace.empty() ? no_trace : std::string_view(finding.trace));

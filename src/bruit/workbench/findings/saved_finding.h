@@ -26,8 +26,9 @@ struct SavedFinding {
   std::set<std::string> violations{};  // as violations_of() names them; at least one
   std::string verdict{};               // its first sentence
   Subject subject = Subject::program;
-  std::string program{};  // its hash
-  FileHashes files{};     // that the pilot of an application has read; none in version 1
+  std::string program{};           // its hash
+  FileHashes files{};              // that the pilot of an application has read; none in version 1
+  bool has_private_files = false;  // Its services had them; never in version 1.
 
   HuntCase test{};      // the shrunk one
   std::string trace{};  // the hash of its run; empty if that was not repeatable

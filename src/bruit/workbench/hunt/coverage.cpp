@@ -221,8 +221,9 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
   std::string_view remedy = progress.how_to_search_longer();
   if (progress.with_idle_fault[index] > 0 && is_disk_kind(kind)) {
     if (count == 0) {
-      remedy = plan.application ? "It strikes only the files in $BRUIT_DIR"
-                                : "It strikes only the files in a node's own directory";
+      remedy = plan.application
+                   ? "It strikes only the files in $BRUIT_DIR, and the private files of a service"
+                   : "It strikes only the files in a node's own directory";
     }
     return fmt::format("The fault {} met a file in {} with a verdict. {}.", hunted_name(kind),
                        count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);

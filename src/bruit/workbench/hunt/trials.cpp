@@ -22,7 +22,8 @@ void Trials::note_files(TestOutcome& outcome) {
   for (std::string& path : leaked_state_.add(outcome.files)) {
     if (std::ranges::count(shared, path) == 0) shared.push_back(std::move(path));
   }
-  outcome.files = {.project = std::move(outcome.files.project)};
+  outcome.files = {.project = std::move(outcome.files.project),
+                   .are_private = outcome.files.are_private};
   shared_files_.insert(shared.begin(), shared.end());
   progress_.rounds.leaked_state = leaked_state_.describe();
 }

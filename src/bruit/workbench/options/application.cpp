@@ -1,5 +1,7 @@
 #include "bruit/workbench/options/application.h"
 
+#include <algorithm>
+
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::workbench {
@@ -19,6 +21,23 @@ std::vector<std::string> Application::host_names() const {
   names.reserve(hosts.size());
   for (const ServiceHost& host : hosts) names.push_back(host.name);
   return names;
+}
+
+std::vector<std::string> Application::environment_of(std::uint32_t host) const {
+  const auto name_of = [](std::string_view each) { return each.substr(0, each.find('=')); };
+  const std::vector<std::string>& own = hosts[host].environment;
+  std::vector<std::string> variables = environment;
+  std::erase_if(variables, [&](const std::string& each) {
+    return std::ranges::count(own, name_of(each), name_of) > 0;
+  });
+  variables.insert(variables.end(), own.begin(), own.end());
+  return variables;
+}
+
+bool Application::accepts_sharing_of(std::string_view path) const {
+  return accepts_shared_files || std::ranges::any_of(shared_directories, [&](const auto& each) {
+           return path.starts_with(each + "/");
+         });
 }
 
 bool Application::has_empty_check() const { return trim(check.text) == "true"; }

@@ -15,6 +15,14 @@
 
 namespace bruit::workbench {
 
+// A port on the `localhost` of the other hosts, which leads to a port of a service.
+struct PortMapping {
+  std::uint16_t published = 0;
+  std::uint16_t target = 0;
+
+  friend bool operator==(const PortMapping&, const PortMapping&) = default;
+};
+
 // A host of the virtual network, and the shell command that keeps running on it.
 struct ServiceHost {
   std::string name;
@@ -22,6 +30,9 @@ struct ServiceHost {
   std::string command{};  // empty for the host of the steps
   bool restarts = false;  // Otherwise an exit of the command ends the test.
   bool may_fail = false;  // The file says `restart = true`, so no exit is unexpected.
+  std::vector<std::string> environment{};  // NAME=value; it overrides that of the application
+  std::vector<std::string> aliases{};      // further names, which replicas share
+  std::vector<PortMapping> ports{};        // Only the first replica has them.
 };
 
 // The host on which the steps run. It comes first, because the only client talks to node 0.
@@ -43,7 +54,9 @@ struct ApplicationRules {
 
   bool fails_on_exit = false;  // An unexpected exit is a violation instead of a warning.
   BlindCheck blind_check = BlindCheck::warn;
-  bool stops_at_errors = false;  // The steps run with `sh -e`.
+  bool stops_at_errors = false;      // The steps run with `sh -e`.
+  bool wants_private_files = false;  // The services get them if the machine allows that.
+  std::string subnet{};              // empty for the default of platform::Subnet
 };
 
 // How one test of an application departs from its file and its schedule. Each field is a flag.
@@ -72,19 +85,26 @@ struct Application {
   Command check{.timeout = std::chrono::seconds(60), .timeout_key = Step::check};
   // The sum of the waits between the attempts of the check, if the file sets it.
   std::optional<Duration> recovery_timeout{};
-  bool has_setup_faults = true;            // A search may crash a service during `setup`.
-  bool accepts_shared_files = false;       // The file says `files = "shared"`.
+  bool has_setup_faults = true;       // A search may crash a service during `setup`.
+  bool accepts_shared_files = false;  // The file says `files = "shared"`.
+  // The real directories that services with private files see too, by their absolute paths.
+  std::vector<std::string> shared_directories{};
   std::vector<ServiceHost> hosts{};        // `step_host`, and then those of the services
   std::vector<std::string> environment{};  // NAME=value
   std::optional<Date> date{};
 
-  // The next three belong to one test, and settle_application_test() sets the last two.
+  // The next four belong to one test, and settle_application_test() sets the last two.
   ApplicationFlags flags{};
+  bool keeps_files_if_passed = true;    // Otherwise only a test that may fail keeps private files.
   std::vector<Duration> check_waits{};  // before each attempt
   std::size_t check_attempts = 0;       // So many of them decide the verdict.
 
   const Command& command_of(Step step) const;
   std::vector<std::string> host_names() const;
+  // The variables that the file sets for a host, as NAME=value.
+  std::vector<std::string> environment_of(std::uint32_t host) const;
+  // Whether the file accepts that tests share this absolute path.
+  bool accepts_sharing_of(std::string_view path) const;
   // Without services, the load is the subject of the test, and the faults strike `step_host`.
   bool is_command() const { return hosts.size() == 1; }
   // `true` is the check of an application that states all its conditions as assertions.

@@ -18,16 +18,20 @@ constexpr std::string_view file_uses_name = "files.tsv";
 }  // namespace
 
 void save_file_uses(const std::filesystem::path& folder, const platform::OutsideFiles& files,
-                    const Application& application, bool hashes_inputs) {
+                    const Application& application, bool are_files_private, bool hashes_inputs) {
   std::string text = "use\tpath\n";
   const auto add = [&](std::string_view use, std::string_view path) {
     text += fmt::format("{}\t{}\n", use, schedule_word_of_path(path));
   };
-  if (!application.accepts_shared_files) {
-    for (const std::string& path : files.observed) add("observed", path);
-    for (const std::string& path : files.left) add("left", path);
-    for (const std::string& path : files.spared) add("spared", path);
-  }
+  const auto add_unaccepted = [&](std::string_view use, const std::vector<std::string>& paths) {
+    for (const std::string& path : paths) {
+      if (!application.accepts_sharing_of(path)) add(use, path);
+    }
+  };
+  if (are_files_private) add("private", "/");
+  add_unaccepted("observed", files.observed);
+  add_unaccepted("left", files.left);
+  add_unaccepted("spared", files.spared);
   const std::string project = std::filesystem::path(application.directory) / "";
   for (const std::string& path : files.inputs) {
     if (!hashes_inputs || !path.starts_with(project)) continue;
@@ -46,7 +50,9 @@ FileUses read_file_uses(const std::filesystem::path& folder) {
   FileUses uses;
   while (file >> use >> word) {
     std::string path = path_of_schedule_word(word);
-    if (use == "observed") {
+    if (use == "private") {
+      uses.are_private = true;
+    } else if (use == "observed") {
       uses.observed.push_back(std::move(path));
     } else if (use == "left") {
       uses.left.push_back(std::move(path));

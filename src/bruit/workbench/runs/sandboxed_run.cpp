@@ -19,6 +19,13 @@
 namespace bruit::workbench {
 namespace {
 
+// The verdict comes only when the hosts and their files are gone.
+bool may_have_failed(const ApplicationRecord& record) {
+  const auto is_violated = [](const AssertionRecord& each) { return each.violation.has_value(); };
+  return record.checks.empty() || !record.checks.front().has_passed || !record.exits.empty() ||
+         std::ranges::any_of(record.assertions, is_violated);
+}
+
 class SandboxedRun {
  public:
   SandboxedRun(Engine& engine, const Program& program, const std::filesystem::path& log_folder,
@@ -56,8 +63,10 @@ class SandboxedRun {
     host_.disk_log().save(folder_, engine_.started_at());
     if (const auto& application = timing_.virtual_time->application) {
       save_packets(folder_, *application, engine_.started_at());
-      save_file_uses(folder_, host_.outside_files(), *engine_.options().application,
+      const Application& file = *engine_.options().application;
+      save_file_uses(folder_, host_.outside_files(), file, application->files.are_private,
                      /*hashes_inputs=*/scenario.faults.empty());
+      if (file.keeps_files_if_passed || may_have_failed(*application)) host_.keep_private_files();
     }
     return timing_;
   }
@@ -154,6 +163,12 @@ class SandboxedRun {
                              .disk_events = host_.disk_log().events(engine_.started_at()),
                              .damaged_files = host_.disk_log().damaged_files(),
                              .application = host_.application_record()};
+    for (const std::string& path : result.shared_files) {
+      const auto& application = engine_.options().application;
+      const std::string plain = std::filesystem::path(path).lexically_normal();
+      if (application && !application->accepts_sharing_of(plain))
+        result.unaccepted_files.push_back(path);
+    }
     for (const SystemObstacle& each : system_obstacles()) result.obstacles.emplace_back(each.cause);
     if (const SocketHosts* const sockets = host_.sockets()) {
       result.traffic = sockets->traffic().totals();

@@ -70,7 +70,7 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
   }
   std::optional<Verdict> verdict = stored_verdict(results);
   if (!verdict) return std::nullopt;
-  const bool accepts_shared_files = edn_is_true(results.at("application", "accepts-shared-files?"));
+  const Edn* const unaccepted = results.at("unaccepted-shared-files");
   using Seconds = std::chrono::duration<double>;
   return StoredTest{
       .verdict = *std::move(verdict),
@@ -81,7 +81,7 @@ std::optional<StoredTest> read_stored_test(const std::filesystem::path& folder) 
       .waited_for_outside = Seconds(edn_real(results.at("waited-in-real-time"))),
       .is_repeatable = edn_is_true(results.at("repeatable?")),
       .obstacles = edn_texts(results.at("not-repeatable-because")),
-      .shared_files = edn_texts(accepts_shared_files ? nullptr : results.at("shared-files")),
+      .shared_files = edn_texts(unaccepted != nullptr ? unaccepted : results.at("shared-files")),
       .why_real_time = edn_text(results.at("needs-real-time-because")),
       .trace_hash = edn_text(results.at("trace-hash")),
       .has_synced = edn_is_true(results.at("disks", "synced?")),

@@ -96,6 +96,10 @@ void VirtualTimeReport::add_to(EdnMap& results) const {
   results.set("environment-hash", fmt::format("{:016x}", environment_hash));
   results.set("waited-in-real-time", seconds_of(waited));
   results.set("shared-files", EdnVector{{shared_files.begin(), shared_files.end()}});
+  if (application) {
+    results.set("unaccepted-shared-files",
+                EdnVector{{unaccepted_files.begin(), unaccepted_files.end()}});
+  }
   if (has_synced || !damaged_files.empty()) {
     EdnVector files;
     for (const auto& [node, path] : damaged_files) {

@@ -41,13 +41,18 @@ int reap_thread(pid_t tid) {
   }
 }
 
-std::optional<Namespaces> namespaces_for(const std::optional<Sandbox::Host>& host) {
-  if (!host || host->mount_point.empty()) return std::nullopt;
-  return Namespaces(host->directory, host->mount_point, host->output_directory);
+const View* view_for(Neighbourhood& shared, const std::optional<Sandbox::Host>& host) {
+  if (!host || !host->private_files) return nullptr;
+  return &shared.views.try_emplace(host->index, *host).first->second;
 }
 
-bool is_below(const std::string& path, const std::string& directory) {
-  return !directory.empty() && (path + "/").starts_with(directory + "/");
+std::optional<Namespaces> namespaces_for(const std::optional<Sandbox::Host>& host,
+                                         const View* view) {
+  if (!host || host->mount_point.empty()) return std::nullopt;
+  if (view == nullptr)
+    return Namespaces(host->directory, host->mount_point, host->output_directory);
+  return Namespaces(host->mount_point, host->mount_point, host_output_directory,
+                    view->namespaces());
 }
 
 // The mode does not depend on the umask, because a server may run as another user.
@@ -73,14 +78,15 @@ Machine::Machine(Neighbourhood& shared, Sandbox::Options options)
     : neighbourhood(shared),
       host(std::move(options.host)),
       own_directory(host ? host->directory : options.own_directory),
-      namespaces(namespaces_for(host)),
+      view(view_for(shared, host)),
+      namespaces(namespaces_for(host, view)),
       random(options.seed),
       ids(random()),
       now(options.now) {
   clock.data().monotonic = options.now;
   clock.data().wall_offset = options.wall_offset;
   if (host) {
-    disk().set_root(host->directory);
+    disk().set_root(host->directory, view);
     for (const std::string& path : host->append_only_files) {
       const struct stat file = create_append_only_file(path);
       const bool is_new = neighbourhood.append_only_files.insert(id_of(file)).second;
@@ -146,12 +152,13 @@ Machine::~Machine() {
 }
 
 bool Machine::is_on_disk(const std::string& path) const {
-  return host && is_below(path, namespaces ? host->mount_point : host->directory);
+  if (view != nullptr && view->is_on_disk(path)) return true;
+  return host && lies_in(path, namespaces ? host->mount_point : host->directory);
 }
 
 bool Machine::is_private(const std::string& path) const {
-  const auto contains_path = [&](const char* directory) { return is_below(path, directory); };
-  return is_on_disk(path) || is_below(path, own_directory) ||
+  const auto contains_path = [&](const char* directory) { return lies_in(path, directory); };
+  return is_in_view(path) || lies_in(path, own_directory) ||
          (namespaces && std::ranges::any_of(host_private_directories, contains_path));
 }
 

@@ -45,7 +45,7 @@ void add_host_properties(const Machine& machine, const Tracee& tracee, const std
   std::error_code ignored;
   if (S_ISREG(status.st_mode) && machine.is_on_disk(std::filesystem::read_symlink(
                                      tracee.proc_path("fd/" + number), ignored))) {
-    file.disk_inode = status.st_ino;
+    file.disk_file = id_of(status);
     file.flags = tracee.proc_number("fdinfo/" + number, "flags:", 8);
   }
 }
@@ -72,7 +72,7 @@ OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
 
 Word flags_of_file(Thread& thread, int descriptor) {
   OpenFile& file = thread.process->files[descriptor];
-  if (file.disk_inode != 0) return file.flags;
+  if (file.disk_file) return file.flags;
   if (!file.status_flags) {
     file.status_flags =
         thread.tracee.proc_number("fdinfo/" + std::to_string(descriptor), "flags:", 8);

@@ -24,7 +24,7 @@ Deadline next_step_of(const PendingSync& sync) {
 }
 
 // Linux reports a failed write-back once to each descriptor that was open at the time.
-void spread_sync_error(Machine& machine, const Thread& thread, ino_t inode) {
+void spread_sync_error(Machine& machine, const Thread& thread, FileId file) {
   for (const Thread& other : machine.threads) {
     const auto is_of_process = [&](const Thread& each) {
       return each.process == other.process && !each.has_ended;
@@ -34,8 +34,8 @@ void spread_sync_error(Machine& machine, const Thread& thread, ino_t inode) {
     }
     for (const std::filesystem::path& link : entries_of(other.tracee.proc_path("fd"))) {
       struct stat status {};
-      if (::stat(link.c_str(), &status) != 0 || status.st_ino != inode) continue;
-      other.process->sync_errors[std::stoi(link.filename())] = inode;
+      if (::stat(link.c_str(), &status) != 0 || id_of(status) != file) continue;
+      other.process->sync_errors[std::stoi(link.filename())] = file;
     }
   }
   thread.process->sync_errors.erase(thread.sync->descriptor);
@@ -49,7 +49,7 @@ void report_sync(const Machine& machine, const Thread& thread) {
                   .age = machine.now - sync.called_at,
                   .follows_deletion = machine.disk().has_unsynced_deletion()};
   for (const SyncedFile& synced : sync.files) {
-    const DiskFile* const file = machine.disk().changed_file(synced.inode);
+    const DiskFile* const file = machine.disk().changed_file(synced.id);
     if (file == nullptr) continue;
     report.has_writes = report.has_writes || file->written_at();
     if (file->grown_at()) report.growth_age = machine.now - *file->grown_at();
@@ -67,17 +67,17 @@ bool apply_sync(Machine& machine, const Thread& thread) {
   }
   bool has_failed = false;
   for (const SyncedFile& synced : sync.files) {
-    DiskFile* const file = disk.changed_file(synced.inode);
+    DiskFile* const file = disk.changed_file(synced.id);
     const bool is_failing = sync.is_failing.value_or(disk.condition.is_failing);
     if (file == nullptr || !is_failing || !file->fail_sync(synced.range)) continue;
-    spread_sync_error(machine, thread, synced.inode);
+    spread_sync_error(machine, thread, *synced.id);
     has_failed = true;
   }
   if (has_failed) return false;
   for (const SyncedFile& synced : sync.files) disk.sync(synced, sync.is_data_only);
   // A write has decided its result at its beginning.
   return sync.is_failing || sync.files.empty() ||
-         !take_sync_error(*thread.process, sync.descriptor, sync.files.front().inode);
+         !take_sync_error(*thread.process, sync.descriptor, sync.files.front().id);
 }
 
 }  // namespace
@@ -122,9 +122,9 @@ std::string sync_in_progress(const Machine& machine) {
   return {};
 }
 
-bool take_sync_error(Process& process, int descriptor, ino_t inode) {
+bool take_sync_error(Process& process, int descriptor, std::optional<FileId> file) {
   const auto error = process.sync_errors.extract(descriptor);
-  return !error.empty() && error.mapped() == inode;
+  return !error.empty() && error.mapped() == file;
 }
 
 void note_disk_error(Machine& machine, const Thread& thread, const std::string& path,

@@ -18,7 +18,7 @@ void hasten_syncs(Machine& machine);
 std::string sync_in_progress(const Machine& machine);
 
 // Whether the descriptor has yet to report a failed sync of another one. It does that once.
-bool take_sync_error(Process& process, int descriptor, ino_t inode);
+bool take_sync_error(Process& process, int descriptor, std::optional<FileId> file);
 
 // Reports that the thread's call has met a fault of the disk. `what` follows "write() on PATH ".
 void note_disk_error(Machine& machine, const Thread& thread, const std::string& path,

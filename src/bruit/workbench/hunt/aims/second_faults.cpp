@@ -7,6 +7,7 @@
 #include <map>
 
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/hunt/aims/strike.h"
 #include "bruit/workbench/hunt/draw_faults.h"
@@ -71,7 +72,7 @@ std::vector<HostEvent> SecondFaults::take_new_events(const Pilot& pilot, const T
 void SecondFaults::observe(const Pilot& parent, const TestOutcome& outcome) {
   const HuntCase& test = parent.test;
   if (outcome.kind != TestOutcome::Kind::passed || !has_one_strike(test) || parent.is_command ||
-      std::ranges::count(outcome.remarks, "outage-ended", &Remark::kind) > 0) {
+      std::ranges::count(outcome.remarks, finding_kinds::outage_ended, &Remark::kind) > 0) {
     return;
   }
   const std::vector<TimedFault>& faults = test.scenario.faults;

@@ -17,6 +17,7 @@ namespace bruit::workbench {
 namespace {
 
 constexpr std::string_view assertion_key = "antithesis_assert";
+constexpr std::string_view setup_key = "antithesis_setup";
 
 std::string_view text_field(const boost::json::object& fields, std::string_view key) {
   const boost::json::value* const value = fields.if_contains(key);
@@ -129,14 +130,20 @@ void AssertionLog::end_line(std::uint32_t host, core::Time now) {
 }
 
 bool AssertionLog::take_line(std::uint32_t host, std::string_view line, core::Time now) {
-  if (line.find(assertion_key) == std::string_view::npos) return true;
-  if (line.size() > line_bytes_max) return false;
+  const bool is_assertion = line.find(assertion_key) != std::string_view::npos;
+  if (!is_assertion && line.find(setup_key) == std::string_view::npos) return true;
+  if (line.size() > line_bytes_max) return !is_assertion;
   const auto parsed =
       maelstrom::read_json(with_finite_numbers(line), maelstrom::InexactNumbers::kept_as_written);
   const auto* const value = std::get_if<boost::json::value>(&parsed);
-  if (value == nullptr) return false;
-  const boost::json::value* const fields =
-      value->is_object() ? value->get_object().if_contains(assertion_key) : nullptr;
+  if (value == nullptr) return !is_assertion;
+  if (!value->is_object()) return true;
+  const boost::json::value* const setup = value->get_object().if_contains(setup_key);
+  if (setup != nullptr && setup->is_object() &&
+      text_field(setup->get_object(), "status") == "complete") {
+    files_[host].has_reported_setup = true;
+  }
+  const boost::json::value* const fields = value->get_object().if_contains(assertion_key);
   if (fields == nullptr) return true;
   return fields->is_object() && take_assertion(host, fields->get_object(), now);
 }

@@ -4,7 +4,10 @@
 //     {"antithesis_assert": {"assert_type": "always", "message": "..", "condition": false,
 //                            "hit": true, "must_hit": true, "location": {..}, "details": {..}}}
 //
-// Other lines are ignored. A line whose `hit` is false only declares an assertion.
+// A line whose `hit` is false only declares an assertion. Their setup_complete() writes the
+// following line, and all others are ignored:
+//
+//     {"antithesis_setup": {"status": "complete", "details": ..}}
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -41,6 +44,8 @@ class AssertionLog {
   void end_line(std::uint32_t host, core::Time now);
   // A process of the host is killed with the file open, and has written nothing to it.
   void note_unused_writer(std::uint32_t host) { files_[host].may_be_buffered = true; }
+  bool has_reported_setup(std::uint32_t host) const { return files_[host].has_reported_setup; }
+  void forget_setup(std::uint32_t host) { files_[host].has_reported_setup = false; }
 
   // Sets the fields that concern assertions.
   void add_to(ApplicationRecord& record) const;
@@ -51,6 +56,7 @@ class AssertionLog {
     platform::Descriptor descriptor;
     std::string begun_line{};
     bool may_be_buffered = false;  // A kill may have lost lines that were not written yet.
+    bool has_reported_setup = false;
   };
 
   void take_bytes(std::uint32_t host, std::string_view bytes, core::Time now);

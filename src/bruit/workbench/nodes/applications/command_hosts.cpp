@@ -122,6 +122,7 @@ std::optional<std::string> CommandHosts::start_command(std::uint32_t host, Time 
     reply(host, request_, {{"type", "init_ok"}}, now);
     return std::nullopt;
   }
+  assertions_.forget_setup(host);
   state.due = step_deadline_;
   return command;
 }

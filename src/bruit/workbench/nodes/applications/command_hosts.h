@@ -54,6 +54,10 @@ class CommandHosts {
   // Of the steps; the first is `setup`.
   Step current_step() const { return step_; }
   AssertionLog& assertions() { return assertions_; }
+  // Whether the running attempt of `setup` has reported that it is complete, and so may be ended.
+  bool has_setup_completed() const {
+    return step_ == Step::setup && assertions_.has_reported_setup(step_host);
+  }
   bool has_load_passed() const { return load_ && load_->has_passed; }
   // Whether all attempts of the check that decide the verdict have failed.
   bool has_check_failed() const;

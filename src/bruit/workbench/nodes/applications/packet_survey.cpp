@@ -72,10 +72,13 @@ std::string first_words_of(std::string_view bytes) {
 void PacketSurvey::on_packet(const platform::WirePacket& packet, core::Time now) {
   using Kind = platform::WirePacket::Kind;
   constexpr std::uint16_t dns_port = 53;
+  constexpr std::uint32_t loopback_block = 127;
   const Route backwards(packet.to, packet.from, packet.source.port);
   if (packet.kind == Kind::accept) accepted_.insert(backwards);
   if (packet.kind == Kind::connect && !packet.is_lost) {
     refused_.emplace(packet.from, packet.to, packet.destination.port);  // unless it is accepted
+    if (packet.from != packet.to)
+      has_loopback_addresses_ = packet.destination.ip >> 24U == loopback_block;
   }
   if (packet.from == packet.to) {
     if (packet.kind == Kind::datagram && packet.destination.port == dns_port) {
@@ -124,13 +127,16 @@ std::string PacketSurvey::describe_refusal(const Route& route) const {
   if (from == to) {
     return fmt::format(
         "{} could not connect to port {} of its own host. Each service has a host of its own, so "
-        "connect to its name instead of localhost.",
-        hosts_[from], port);
+        "connect to its name instead of localhost, or give that service ports = [{}].",
+        hosts_[from], port, port);
   }
   return fmt::format(
       "{} could not connect to port {} of {}. Check the port, and that the service listens on "
-      "0.0.0.0 instead of localhost.",
-      hosts_[from], port, hosts_[to]);
+      "0.0.0.0 instead of localhost.{}",
+      hosts_[from], port, hosts_[to],
+      has_loopback_addresses_ ? " If it refuses an address that begins with 127, add subnet = "
+                                "\"10.77.0.0/24\" to the file."
+                              : "");
 }
 
 std::vector<std::string> PacketSurvey::hints() const {
@@ -144,7 +150,7 @@ std::vector<std::string> PacketSurvey::hints() const {
   const std::vector names(unknown_names_.begin(), unknown_names_.end());
   hints.insert(hints.begin(),
                fmt::format("The {} {} did not resolve. Only the hosts of the application have "
-                           "names, and they are {}.",
+                           "names, and they are {}. `aliases` gives a service further ones.",
                            names.size() == 1 ? "name" : "names", enumerate(names),
                            enumerate(hosts_, hosts_.size())));
   return hints;

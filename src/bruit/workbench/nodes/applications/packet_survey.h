@@ -49,6 +49,7 @@ class PacketSurvey {
   std::set<Route> accepted_;
   std::set<Route> refused_;
   std::set<std::string> unknown_names_;
+  bool has_loopback_addresses_ = false;  // Those of the hosts begin with 127.
 };
 
 // As PacketRecord::words.

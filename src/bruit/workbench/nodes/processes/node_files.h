@@ -29,6 +29,7 @@ class NodeFiles {
   // Creates the node's directory unless it exists, and returns its canonical path.
   std::string make_folder(std::uint32_t node) const;
   const Program& program() const { return program_; }
+  const std::filesystem::path& node_folders() const { return node_folders_; }
   // Also reports the line to the context, and prints it if the options ask for that.
   void log(std::uint32_t node, std::string_view line, Time now);
   void flush_log(std::uint32_t node) { logs_.at(node).flush(); }

@@ -52,8 +52,10 @@ void SandboxHost::launch_command(std::uint32_t index, const std::string& command
   sandbox.host->append_only_files = {fmt::format("{}/{}", assertions, AssertionLog::file_name)};
   if (!sandbox.host->mount_point.empty()) {
     sandbox.host->output_directory = std::exchange(assertions, platform::host_output_directory);
+    sandbox.host->private_files = service_files_->of_host(index);
   }
-  std::ranges::copy(options_.application->environment, std::back_inserter(sandbox.environment));
+  std::ranges::copy(options_.application->environment_of(index),
+                    std::back_inserter(sandbox.environment));
   sandbox.environment.push_back("ANTITHESIS_OUTPUT_DIR=" + assertions);
   sandbox.environment.push_back(
       fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}/{}", assertions, AssertionLog::file_name));
@@ -77,8 +79,14 @@ void SandboxHost::launch_command(std::uint32_t index, const std::string& command
 void SandboxHost::run_command(std::uint32_t index) {
   Node& node = nodes_[index];
   std::string obstacle;
+  std::string_view remedy = "Virtual time cannot run it. Check for an infinite loop";
   try {
     node.command->run(begin_run(node));
+  } catch (const platform::TooManyChanges& error) {
+    obstacle = error.what();
+    remedy =
+        "They are kept in memory, and a change to a file copies all of it. Keep large files in "
+        "$BRUIT_DIR";
   } catch (const std::runtime_error& error) {
     obstacle = error.what();
   }
@@ -87,11 +95,10 @@ void SandboxHost::run_command(std::uint32_t index) {
   commands_->assertions().drain(index, now_);
   if (note_halt(index) || note_exit_after_disk_error(index)) return;
   if (const std::optional<int> status = node.command->status()) return end_command(index, status);
+  if (index == step_host && commands_->has_setup_completed()) return end_command(index, 0);
   if (obstacle.empty()) return;
   const std::string cause = fmt::format("{} {}", options_.nodes[index], obstacle);
-  callbacks_.give_up(index, cause,
-                     fmt::format("{}. Virtual time cannot run it. Check for an infinite loop{}",
-                                 cause, server_words(index)));
+  callbacks_.give_up(index, cause, fmt::format("{}. {}{}", cause, remedy, server_words(index)));
 }
 
 // The other processes of the command end with it, as they do in a container.
@@ -104,9 +111,12 @@ void SandboxHost::end_command(std::uint32_t index, std::optional<int> wait_statu
   const Step step = commands_->current_step();
   const Duration limit =
       index == step_host ? options_.application->command_of(step).timeout : stop_grace_period;
-  const CommandEnd end{wait_status,
-                       wait_status ? describe_end(*wait_status)
-                                   : "was killed at its limit of " + core::format_duration(limit)};
+  CommandEnd end{wait_status, wait_status
+                                  ? describe_end(*wait_status)
+                                  : "was killed at its limit of " + core::format_duration(limit)};
+  if (index == step_host && commands_->has_setup_completed() && wait_status == 0) {
+    end.description = "reported setup_complete";
+  }
   node.server_log->note(
       fmt::format("{} {}", index == step_host ? to_string(step) : "the service", end.description));
   commands_->on_end(index, end, now_);
@@ -120,7 +130,7 @@ void SandboxHost::crash_command(std::uint32_t index) {
   if (!node.halted_at.empty()) {
     commands_->on_interrupted_call({now_, index, "just before " + node.halted_at});
   } else if (const std::string sync = node.command->sync_in_progress(); !sync.empty()) {
-    commands_->on_interrupted_call({now_, index, "during " + excerpt(sync)});
+    commands_->on_interrupted_call({now_, index, "during " + excerpt(sync), /*is_sync=*/true});
   }
   node.server_log->end_line();
   tracer_.discard_sent_bytes(index);
@@ -142,7 +152,10 @@ void SandboxHost::end_assertions() {
 }
 
 std::optional<ApplicationRecord> SandboxHost::application_record() const {
-  return commands_ ? std::optional(commands_->record()) : std::nullopt;
+  if (!commands_) return std::nullopt;
+  ApplicationRecord record = commands_->record();
+  record.files = service_files_->record(tracer_);
+  return record;
 }
 
 }  // namespace bruit::workbench

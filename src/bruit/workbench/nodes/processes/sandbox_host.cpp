@@ -82,6 +82,7 @@ SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
   platform::NetworkOptions network = sockets_->network_options();
   if (options.application) {
     commands_.emplace(*options.application, log_folder.parent_path(), context);
+    service_files_.emplace(*options.application, sockets_->why_paths_vary());
     network.on_packet = [this, log = std::move(network.on_packet)](const auto& packet) {
       log(packet);
       commands_->on_packet(packet, now_);
@@ -366,7 +367,10 @@ void SandboxHost::kill(std::uint32_t index, std::uint32_t, Time now) {
 }
 
 void SandboxHost::note_files_on_disk(std::uint32_t index) {
-  if (files_.has_own_file(index)) disk_log_.on_fault_with_files();
+  if (files_.has_own_file(index) ||
+      !std::ranges::all_of(tracer_.written_files(index), &platform::WrittenFile::is_cache)) {
+    disk_log_.on_fault_with_files();
+  }
 }
 
 void SandboxHost::cut_power(std::uint32_t index, const PowerLoss& loss, Time now) {

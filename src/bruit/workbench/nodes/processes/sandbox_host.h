@@ -17,6 +17,7 @@
 #include "bruit/platform/sandbox.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/nodes/applications/command_hosts.h"
+#include "bruit/workbench/nodes/applications/service_files.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/lines.h"
 #include "bruit/workbench/nodes/node_clock.h"
@@ -103,6 +104,8 @@ class SandboxHost final : public Host {
 
   // At the end of a test: takes the last assertions of the commands that still run.
   void end_assertions();
+  // At the end of a test of an application: copies the private files of its services.
+  void keep_private_files() const { service_files_->keep(tracer_, files_.node_folders()); }
   // At the end of a test: reports the processes that nodes have left running.
   void report_descendants();
   // At the end of a test, as ProcessHost::tell_of_silence().
@@ -181,6 +184,7 @@ class SandboxHost final : public Host {
   AdoptOrphans adopt_orphans_;
   std::vector<ServiceHost> services_;  // by node; empty if the nodes have only programs
   std::optional<CommandHosts> commands_;
+  std::optional<ServiceFiles> service_files_;  // with `commands_`
   std::optional<SocketHosts> sockets_;
   DiskLog disk_log_;
   platform::Tracer tracer_;

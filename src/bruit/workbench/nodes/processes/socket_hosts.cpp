@@ -45,11 +45,18 @@ SocketHosts::SocketHosts(const Program& program, const TestOptions& options,
       why_paths_vary_(obstacle_to_fixed_paths(program, options)) {}
 
 platform::NetworkOptions SocketHosts::network_options() {
-  return {.names = options_.nodes,
-          .subnet = subnet_,
-          .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
-          .passage = [this](auto from, auto to) { return passage(from, to); },
-          .on_packet = [this](const auto& packet) { traffic_.on_packet(packet, now_); }};
+  platform::NetworkOptions network{
+      .names = options_.nodes,
+      .subnet = subnet_,
+      .delay = [this](auto from, auto to, std::size_t size) { return delay(from, to, size); },
+      .passage = [this](auto from, auto to) { return passage(from, to); },
+      .on_packet = [this](const auto& packet) { traffic_.on_packet(packet, now_); }};
+  for (const ServiceHost& host : service_hosts_of(options_)) {
+    const auto index = static_cast<std::uint32_t>(network.aliases.size());
+    network.aliases.push_back(host.aliases);
+    for (const auto& [port, target] : host.ports) network.ports.push_back({port, index, target});
+  }
+  return network;
 }
 
 void SocketHosts::place(std::uint32_t node, const std::string& directory,

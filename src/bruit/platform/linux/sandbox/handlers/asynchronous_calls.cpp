@@ -36,12 +36,12 @@ void note_submission(Machine& machine, const Tracee& tracee, const iocb& request
                      const OpenFile& open, const std::string& path, PendingSync& sync) {
   if (is_submitted_sync(request)) {
     sync.is_data_only = sync.is_data_only && request.aio_lio_opcode == IOCB_CMD_FDSYNC;
-    return sync.files.push_back({path, open.disk_inode});
+    return sync.files.push_back({path, open.disk_file});
   }
   const off_t size = size_of_submitted_write(tracee, request);
-  if (size == 0 || open.disk_inode == 0) return;
+  if (size == 0 || !open.disk_file) return;
   DiskFile* const file = machine.disk().file(
-      open.disk_inode, link_of_descriptor(tracee, static_cast<int>(request.aio_fildes)));
+      *open.disk_file, link_of_descriptor(tracee, static_cast<int>(request.aio_fildes)));
   if (file == nullptr) return;
   const bool appends = (open.flags & O_APPEND) != 0 || (request.aio_rw_flags & RWF_APPEND) != 0;
   const off_t from =
@@ -50,7 +50,7 @@ void note_submission(Machine& machine, const Tracee& tracee, const iocb& request
   if ((open.flags & O_DSYNC) == 0 && (request.aio_rw_flags & (RWF_DSYNC | RWF_SYNC)) == 0) return;
   sync.is_data_only = sync.is_data_only && (open.flags & O_SYNC) != O_SYNC &&
                       (request.aio_rw_flags & RWF_SYNC) == 0;
-  sync.files.push_back({path, open.disk_inode, {from, from + size}});
+  sync.files.push_back({path, open.disk_file, {from, from + size}});
 }
 
 // The call itself lasts as long as its syncs. The kernel gets a write of no bytes in place of each,
@@ -68,8 +68,7 @@ std::optional<Next> on_submission(Machine& machine, Thread& thread) {
     if (!path) continue;
     const OpenFile open = open_file_of(machine, thread, descriptor);
     note_submission(machine, tracee, request, open, *path, sync);
-    if (is_submitted_sync(request) && open.disk_inode != 0 &&
-        (open.flags & O_ACCMODE) != O_RDONLY) {
+    if (is_submitted_sync(request) && open.disk_file && (open.flags & O_ACCMODE) != O_RDONLY) {
       replaced.emplace_back(address, request);
       request.aio_lio_opcode = IOCB_CMD_PWRITE;
       tracee.put(address, request);

@@ -24,7 +24,7 @@ constexpr Nanos refusal_time = std::chrono::microseconds(100);
 
 struct DiskWrite {
   int descriptor = 0;
-  ino_t inode = 0;
+  FileId id{};
   DiskFile* file = nullptr;
   Word flags = 0;  // of the open file, as the call has changed them
   off_t offset = 0;
@@ -40,12 +40,12 @@ off_t as_file_length(Word value) {
 // Nothing unless the descriptor is open for writing to a file of the disk.
 std::optional<DiskWrite> disk_write_to(Machine& machine, Thread& thread, int descriptor) {
   const OpenFile open = open_file_of(machine, thread, descriptor);
-  if (open.disk_inode == 0 || (open.flags & O_ACCMODE) == O_RDONLY) return std::nullopt;
+  if (!open.disk_file || (open.flags & O_ACCMODE) == O_RDONLY) return std::nullopt;
   DiskFile* const file =
-      machine.disk().file(open.disk_inode, link_of_descriptor(thread.tracee, descriptor));
+      machine.disk().file(*open.disk_file, link_of_descriptor(thread.tracee, descriptor));
   if (file == nullptr) return std::nullopt;
   return DiskWrite{
-      .descriptor = descriptor, .inode = open.disk_inode, .file = file, .flags = open.flags};
+      .descriptor = descriptor, .id = *open.disk_file, .file = file, .flags = open.flags};
 }
 
 off_t offset_of_write(const Tracee& tracee, const DiskWrite& write, std::optional<Word> given) {
@@ -120,7 +120,7 @@ Next run_disk_write(Machine& machine, Thread& thread, const DiskWrite& write, co
   machine.neighbourhood.has_synced = true;
   sync.scope = PendingSync::Scope::files;
   sync.descriptor = write.descriptor;
-  sync.files = {{sync.path, write.inode, {write.offset, write.offset + result}}};
+  sync.files = {{sync.path, write.id, {write.offset, write.offset + result}}};
   sync.is_data_only = (write.flags & O_SYNC) != O_SYNC;
   if (sync.result == 0) sync.result = result;
   return begin_sync(machine, thread, std::move(sync));
@@ -188,7 +188,7 @@ std::optional<Next> on_file_write(Machine& machine, Thread& thread) {
   Registers call = room < write->size ? shortened_write(machine, thread, room) : tracee.call();
   PendingSync sync{.is_failing = machine.disk().condition.is_failing};
   if (write->syncs() &&
-      (take_sync_error(*thread.process, descriptor, write->inode) || *sync.is_failing)) {
+      (take_sync_error(*thread.process, descriptor, write->id) || *sync.is_failing)) {
     keep_file_position(call, write->offset);
     sync.result = -EIO;
   }

@@ -1,5 +1,5 @@
 // Which file of a host's disk a system call means. Results are relative to the disk's directory,
-// which is itself ".". There is no result for a file elsewhere.
+// which is itself ".", or are names in its view (view_names.h). A file elsewhere has no result.
 #pragma once
 
 #include <optional>

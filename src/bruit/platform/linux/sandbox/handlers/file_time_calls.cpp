@@ -54,6 +54,10 @@ void note_change(const Machine& machine, const FileStatus& file) {
   if (file) times_of(machine).note_change(*file, machine.wall_time());
 }
 
+dev_t shown_device(const Machine& machine, dev_t device) {
+  return machine.view != nullptr ? machine.view->shown_device(device) : device;
+}
+
 template <int Buffer>
 AfterCall on_status(Machine& machine, Thread& thread) {
   return [&machine, &thread, &tracee = thread.tracee](long) {
@@ -63,6 +67,7 @@ AfterCall on_status(Machine& machine, Thread& thread) {
     file.st_mtim = {times.modification.seconds, times.modification.nanoseconds};
     file.st_ctim = {times.change.seconds, times.change.nanoseconds};
     file.st_mode = shown_mode(machine, thread, id_of(file), file.st_mode);
+    file.st_dev = shown_device(machine, file.st_dev);
     tracee.put(tracee.arg(Buffer), file);
   };
 }
@@ -86,6 +91,8 @@ AfterCall on_extended_status(Machine& machine, Thread& thread) {
     set(shown.change, times.change);
     if ((shown.mask & has_birth) != 0) set(shown.birth, times.birth);
     shown.mode = static_cast<std::uint16_t>(shown_mode(machine, thread, id_of(file), shown.mode));
+    const dev_t device = shown_device(machine, file.st_dev);
+    shown.device = {major(device), minor(device)};
     tracee.put(tracee.arg(4), shown);
   };
 }

@@ -18,6 +18,7 @@ namespace bruit::platform::sandbox {
 namespace {
 
 constexpr int only_path = O_PATH | O_CLOEXEC;
+constexpr int links_max = 40;  // as in Linux
 
 // The kernel's struct open_how.
 struct OpenHow {
@@ -36,11 +37,11 @@ bool is_in_proc(const Descriptor& directory) {
 }
 
 // The kernel follows a link of /proc to the same file for every process, apart from these two.
-Descriptor open_in_proc(const Machine& machine, const Thread& thread, const Descriptor& directory,
+Descriptor open_in_proc(const Machine& machine, const Tracee& tracee, const Descriptor& directory,
                         std::string name) {
-  if (name == "self") return Descriptor(::open(thread.tracee.proc_path("").c_str(), only_path));
+  if (name == "self") return Descriptor(::open(tracee.proc_path("").c_str(), only_path));
   if (name == "thread-self") {
-    return open_entry_of(thread.tracee, "task/" + std::to_string(thread.tracee.tid()));
+    return open_entry_of(tracee, "task/" + std::to_string(tracee.tid()));
   }
   pid_t id = 0;
   if (std::from_chars(name.data(), name.data() + name.size(), id).ptr ==
@@ -52,9 +53,8 @@ Descriptor open_in_proc(const Machine& machine, const Thread& thread, const Desc
 
 // Takes one component at a time. Left to itself, the kernel would resolve a link to an absolute
 // path, such as /var/run or /dev/fd, in the tracer's mounts and to the tracer's descriptors.
-Descriptor walk_path(const Machine& machine, const Thread& thread, Descriptor at, std::string rest,
+Descriptor walk_path(const Machine& machine, const Tracee& tracee, Descriptor at, std::string rest,
                      bool follows_link) {
-  constexpr int links_max = 40;  // as in Linux
   for (int links = 0; at.is_open() && links <= links_max;) {
     rest.erase(0, rest.find_first_not_of('/'));
     if (rest.empty()) return at;
@@ -64,11 +64,11 @@ Descriptor walk_path(const Machine& machine, const Thread& thread, Descriptor at
     if (rest.empty() && !follows_link) {
       at = Descriptor(::openat(at.get(), name.c_str(), only_path | O_NOFOLLOW));
     } else if (is_in_proc(at)) {
-      at = open_in_proc(machine, thread, at, name);
+      at = open_in_proc(machine, tracee, at, name);
     } else if (::readlinkat(at.get(), name.c_str(), target.data(), target.size() - 1) > 0) {
       ++links;
       rest.insert(0, target.data());
-      if (target.front() == '/') at = open_entry_of(thread.tracee, "root");
+      if (target.front() == '/') at = open_entry_of(tracee, "root");
     } else {
       at = Descriptor(::openat(at.get(), name.c_str(), only_path));
     }
@@ -76,11 +76,11 @@ Descriptor walk_path(const Machine& machine, const Thread& thread, Descriptor at
   return {};
 }
 
-Descriptor open_guest_path(const Machine& machine, const Thread& thread, const GuestPath& path) {
+Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const GuestPath& path) {
   constexpr Word without_links = 0x04;  // RESOLVE_NO_SYMLINKS
   std::string start = path.directory == AT_FDCWD ? "cwd" : "fd/" + std::to_string(path.directory);
   if (path.text.starts_with('/')) start = "root";
-  Descriptor at = open_entry_of(thread.tracee, start);
+  Descriptor at = open_entry_of(tracee, start);
   const std::size_t first = path.text.find_first_not_of('/');
   if (first == std::string::npos) return at;
   // Most paths have no link, and take one call.
@@ -89,7 +89,7 @@ Descriptor open_guest_path(const Machine& machine, const Thread& thread, const G
   Descriptor file(static_cast<int>(
       ::syscall(openat2_number, at.get(), path.text.c_str() + first, &how, sizeof how)));
   if (file.is_open() || (errno == ENOENT && !path.text.starts_with("/proc/"))) return file;
-  return walk_path(machine, thread, std::move(at), path.text, path.follows_link);
+  return walk_path(machine, tracee, std::move(at), path.text, path.follows_link);
 }
 
 }  // namespace
@@ -120,8 +120,33 @@ std::optional<struct stat> status_of(const Machine& machine, const Thread& threa
   const int result =
       path.text.empty() && path.directory != AT_FDCWD
           ? ::stat(thread.tracee.proc_path("fd/" + std::to_string(path.directory)).c_str(), &status)
-          : ::fstat(open_guest_path(machine, thread, path).get(), &status);
+          : ::fstat(open_guest_path(machine, thread.tracee, path).get(), &status);
   return result == 0 ? std::optional(status) : std::nullopt;
+}
+
+std::string resolved_path(const Machine& machine, const Tracee& tracee, GuestPath path) {
+  const auto path_of = [](const Descriptor& file) -> std::string {
+    std::error_code ignored;
+    return std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file.get()), ignored);
+  };
+  for (int links = 0; links < links_max; ++links) {
+    while (path.text.size() > 1 && path.text.ends_with('/')) path.text.pop_back();
+    if (path.follows_link) {
+      const Descriptor file = open_guest_path(machine, tracee, path);
+      if (file.is_open()) return path_of(file);
+    }
+    const Descriptor parent = open_guest_path(machine, tracee, path.parent());
+    if (!parent.is_open()) break;
+    const std::string name = path.text.substr(path.text.rfind('/') + 1);
+    // open() creates the target of a link that leads nowhere.
+    std::array<char, PATH_MAX> target{};
+    if (!path.follows_link ||
+        ::readlinkat(parent.get(), name.c_str(), target.data(), target.size() - 1) <= 0) {
+      return std::filesystem::path(path_of(parent)) / name;
+    }
+    path.text = (target.front() == '/' ? "" : path.parent().text) + target.data();
+  }
+  return {};
 }
 
 OpenCall::OpenCall(const Tracee& tracee)

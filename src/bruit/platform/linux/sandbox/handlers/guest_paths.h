@@ -31,6 +31,10 @@ std::string absolute_path(const Tracee& tracee, int directory, const std::string
 std::optional<struct stat> status_of(const Machine& machine, const Thread& thread,
                                      const GuestPath& path);
 
+// The absolute path without links, as the program sees it. The last component need not exist. It is
+// empty if its directory does not.
+std::string resolved_path(const Machine& machine, const Tracee& tracee, GuestPath path);
+
 // What open(), openat(), openat2() and creat() have in common.
 struct OpenCall {
   explicit OpenCall(const Tracee& tracee);

@@ -3,15 +3,12 @@
 #include <sys/mman.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
-#include <sys/un.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 
 #include "bruit/platform/linux/sandbox/calls.h"
-#include "bruit/platform/linux/sandbox/handlers/transfer.h"
 #include "bruit/platform/linux/sandbox/host/system_files.h"
 
 namespace bruit::platform::sandbox {
@@ -54,54 +51,6 @@ std::optional<Next> on_open_system_file(Machine& machine, Thread& thread) {
   return finish(thread, descriptor);
 }
 
-// The path without links, as the program sees it. Its last component need not exist.
-std::string resolve_path(const Tracee& tracee, const std::filesystem::path& path) {
-  constexpr std::string_view own = "/proc/self/";
-  const std::filesystem::path start =
-      path.string().starts_with(own)
-          ? tracee.proc_path(path.string().substr(own.size()))
-          : tracee.proc_path(path.is_absolute() ? "root" : "cwd/") + path.string();
-  const auto resolve = [](const std::filesystem::path& each) {
-    const Descriptor file(::open(each.c_str(), O_PATH | O_CLOEXEC));
-    std::error_code ignored;
-    return std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file.get()), ignored);
-  };
-  const std::filesystem::path whole = resolve(start);
-  if (!whole.empty()) return whole;
-  const std::filesystem::path parent = resolve(start.parent_path());
-  return parent.empty() ? path.lexically_normal() : parent / path.filename();
-}
-
-// Other tests and the real machine share all Unix sockets but those in the host's own directories.
-std::optional<Next> confine_address(Machine& machine, Thread& thread, Buffer name) {
-  sockaddr_un address{};
-  const Word size = std::min<Word>(static_cast<socklen_t>(name.size), sizeof address);
-  if (name.address == 0 || !thread.tracee.read(name.address, &address, size)) return std::nullopt;
-  if (address.sun_family != AF_UNIX) return std::nullopt;
-  const std::string path(address.sun_path, ::strnlen(address.sun_path, sizeof address.sun_path));
-  if (!path.empty() && machine.is_private(resolve_path(thread.tracee, path))) return std::nullopt;
-  // The C library tries a socket of nscd whenever it looks up a name.
-  if (path.ends_with("/nscd/socket")) return finish(thread, -ENOENT);
-  // Clients of systemd's journal bind to an empty name at their start, and do without it.
-  if (size > offsetof(sockaddr_un, sun_path) + 1) {
-    const std::string what = path.empty() ? "an abstract Unix socket" : "the Unix socket " + path;
-    machine.note(Incident::Kind::remark,
-                 "could not use " + what + ", which is outside the node's directories");
-  }
-  return finish(thread, -EACCES);
-}
-
-// The address and its size are the arguments `Index` and `Index + 1`.
-template <int Index>
-std::optional<Next> on_unix_address(Machine& machine, Thread& thread) {
-  return confine_address(machine, thread, {thread.tracee.arg(Index), thread.tracee.arg(Index + 1)});
-}
-
-std::optional<Next> on_unix_message(Machine& machine, Thread& thread) {
-  const auto header = thread.tracee.get<MessageHeader>(thread.tracee.arg(1));
-  return confine_address(machine, thread, {header.name, header.name_size});
-}
-
 std::optional<Next> on_shared_memory(Machine& machine, Thread&) {
   return machine.namespaces ? std::optional(Next::run) : std::nullopt;
 }
@@ -124,11 +73,6 @@ std::vector<HostRule> isolation_rules() {
           {SYS_fstatfs, on_file_system_status},
           {SYS_open, on_open_system_file<0>},
           {SYS_openat, on_open_system_file<1>},
-          {SYS_bind, on_unix_address<1>},
-          {SYS_connect, on_unix_address<1>},
-          {SYS_sendto, on_unix_address<4>},
-          {SYS_sendmsg, on_unix_message},
-          {SYS_sendmmsg, on_unix_message},
           {SYS_keyctl, on_keyring},
           {SYS_add_key, on_keyring},
           {SYS_request_key, on_keyring},

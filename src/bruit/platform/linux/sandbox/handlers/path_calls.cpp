@@ -17,6 +17,7 @@
 #include "bruit/platform/linux/sandbox/host/caches.h"
 #include "bruit/platform/linux/sandbox/network/socket_table.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
+#include "bruit/platform/linux/sandbox/view/view_calls.h"
 
 namespace bruit::platform::sandbox {
 namespace {
@@ -104,7 +105,7 @@ Next on_create(Machine& machine, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const std::string path = absolute_path(tracee, Index == 0 ? AT_FDCWD : tracee.int_arg(0),
                                          tracee.read_path(tracee.arg(Index)));
-  if (without_last_slash(path).parent_path() == tmp_directory) {
+  if (without_last_slash(path).parent_path() == tmp_directory && !machine.is_in_view(path)) {
     machine.neighbourhood.uses_tmp = true;
   }
   return Next::run;
@@ -114,6 +115,7 @@ Next on_create(Machine& machine, Thread& thread) {
 // working directory at its start, so those entries would change its memory, and then its timing.
 // They are hidden unless the test has files there itself.
 Next on_listing(Machine& machine, Thread& thread) {
+  if (const std::optional<Next> next = list_private_tmp(machine, thread)) return *next;
   std::error_code ignored;
   const std::string directory =
       thread.tracee.proc_path("fd/" + std::to_string(thread.tracee.int_arg(0)));
@@ -150,10 +152,13 @@ Next on_open(Machine& machine, Thread& thread) {
   if ((flags & O_ACCMODE) == O_RDONLY && machine.spin_detector.is_suspicious()) {
     machine.spin_detector.note_read(tracee.proc_path("root" + input));
   }
+  // Other hosts and programs can still change the lower layer of a view.
+  const bool reads = (flags & O_ACCMODE) != O_WRONLY && (flags & (O_EXCL | O_DIRECTORY)) == 0;
+  if (reads && machine.is_in_view(input)) machine.neighbourhood.input_files.insert(input);
   if (machine.namespaces && machine.is_private(input)) return Next::run;
   note_directory(machine.neighbourhood, input, flags);
   if ((flags & O_ACCMODE) != O_RDONLY) machine.neighbourhood.output_files.insert(input);
-  if ((flags & O_ACCMODE) == O_WRONLY || (flags & (O_EXCL | O_DIRECTORY)) != 0) return Next::run;
+  if (!reads) return Next::run;
   machine.neighbourhood.input_files.insert(input);
   if (is_named_pipe(input)) {
     machine.neighbourhood.outside = "a named pipe";

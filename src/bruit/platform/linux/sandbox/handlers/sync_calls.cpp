@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
 #include <fstream>
@@ -29,7 +30,7 @@ std::optional<Next> on_file_sync(Machine& machine, Thread& thread) {
   if (auto path = disk_path_of(machine, thread.tracee, descriptor)) {
     sync.scope = SyncScope::files;
     sync.path = *std::move(path);
-    sync.files = {{sync.path, file.disk_inode}};
+    sync.files = {{sync.path, file.disk_file}};
   }
   return begin_sync(machine, thread, std::move(sync));
 }
@@ -50,22 +51,24 @@ void add_mapped_file(const Machine& machine, const Tracee& tracee, const std::st
   if (to <= tracee.arg(0) || from >= tracee.arg(0) + tracee.arg(1)) return;
   std::string access;
   off_t offset = 0;
-  std::string device;
+  unsigned high = 0;
+  unsigned low = 0;
   std::string path;
   struct stat status {};
-  fields >> access >> offset >> device >> std::dec >> status.st_ino >> std::ws;
+  fields >> access >> offset >> high >> dash >> low >> std::dec >> status.st_ino >> std::ws;
+  status.st_dev = makedev(high, low);
   std::getline(fields, path);
   const auto relative = relative_to_disk(machine, path);
   if (!relative || !access.ends_with('s')) return;
   // In an overlay, the line may have the inode of a lower layer. It counts only for a deleted file.
-  ::stat((machine.host->directory + "/" + *relative).c_str(), &status);
+  ::lstat(machine.disk().place_of(*relative).path.c_str(), &status);
   sync.scope = SyncScope::files;
   sync.path = *relative;
   const auto offset_of = [&](Word address) {
     return offset + static_cast<off_t>(std::clamp(address, from, to) - from);
   };
   sync.files.push_back({*relative,
-                        status.st_ino,
+                        id_of(status),
                         {offset_of(tracee.arg(0)), offset_of(tracee.arg(0) + tracee.arg(1))}});
 }
 

@@ -16,11 +16,6 @@ namespace {
 constexpr std::size_t journal_changes_max = 1024;
 constexpr std::size_t remembered_deletions_max = 64;
 
-std::string directory_of(const std::string& path) {
-  const std::size_t slash = path.rfind('/');
-  return slash == std::string::npos ? "." : path.substr(0, slash);
-}
-
 // Lets the owner change the entries next to `path` while it exists. Modes are durable at once, so a
 // directory may be read-only by the time at which a change in it is undone.
 class WritableParent {
@@ -51,11 +46,26 @@ void free_name(const std::string& path) {
 
 }  // namespace
 
-Disk::FileRef Disk::track(const std::string& path, bool is_own_path) {
-  Descriptor handle = open_for_disk(path, O_PATH | (is_own_path ? O_NOFOLLOW : 0));
+DiskPlace Disk::place_of(const std::string& path) const {
+  return is_in_view(path) ? view_->place_of(path) : DiskPlace{root_ + "/" + path};
+}
+
+// A descriptor from before the copy to the upper layer would map the lower file, which never
+// changes. Setting the mode causes that copy, also of a file that cannot be opened for writing.
+Disk::FileRef Disk::track_name(const std::string& path) {
+  const DiskPlace place = place_of(path);
+  struct stat status {};
+  if (is_in_view(path) && ::lstat(place.path.c_str(), &status) == 0 && S_ISREG(status.st_mode) &&
+      !files_.contains({true, id_of(status)})) {
+    ::chmod(place.path.c_str(), status.st_mode);
+  }
+  return track(open_for_disk(place.path, O_PATH | O_NOFOLLOW), /*is_own_path=*/true);
+}
+
+Disk::FileRef Disk::track(Descriptor handle, bool is_own_path) {
   struct stat status {};
   if (!handle.is_open() || ::fstat(handle.get(), &status) != 0) return nullptr;
-  const std::pair<bool, ino_t> key(S_ISREG(status.st_mode), status.st_ino);
+  const std::pair<bool, FileId> key(S_ISREG(status.st_mode), id_of(status));
   const auto found = files_.find(key);
   if (found == files_.end()) {
     const FileRef& file = files_[key] = std::make_shared<DiskFile>(std::move(handle));
@@ -67,22 +77,22 @@ Disk::FileRef Disk::track(const std::string& path, bool is_own_path) {
   return found->second;
 }
 
-DiskFile* Disk::changed_file(ino_t inode) {
+DiskFile* Disk::changed_file(std::optional<FileId> id) {
   settle();
-  const auto found = files_.find({true, inode});
+  const auto found = id ? files_.find({true, *id}) : files_.end();
   return found == files_.end() ? nullptr : found->second.get();
 }
 
-DiskFile* Disk::file(ino_t inode, const std::string& link) {
-  DiskFile* const known = changed_file(inode);
-  return known != nullptr ? known : track(link, /*is_own_path=*/false).get();
+DiskFile* Disk::file(FileId id, const std::string& link) {
+  DiskFile* const known = changed_file(id);
+  return known != nullptr ? known : track(open_for_disk(link, O_PATH), /*is_own_path=*/false).get();
 }
 
 void Disk::before_change(const std::vector<std::string>& paths) {
   settle();
   Change change{.at = now_};
   for (const std::string& path : paths) {
-    change.entries.push_back({.path = path, .before = track(root_ + "/" + path, true)});
+    change.entries.push_back({.path = path, .before = track_name(path)});
   }
   if (const FileRef& first = change.entries.front().before) change.length_before = first->length();
   running_ = std::move(change);
@@ -98,7 +108,7 @@ void Disk::before_resize(const std::string& path, off_t length) {
 void Disk::settle() {
   if (!running_) return;
   Change change = *std::exchange(running_, std::nullopt);
-  for (Entry& entry : change.entries) entry.after = track(root_ + "/" + entry.path, true);
+  for (Entry& entry : change.entries) entry.after = track_name(entry.path);
   const auto is_same = [](const Entry& entry) { return entry.before == entry.after; };
   if (std::ranges::all_of(change.entries, is_same)) {
     const FileRef& file = change.entries.front().after;
@@ -144,7 +154,7 @@ void Disk::commit_logged_changes(const DiskFile* file) {
   std::set<std::string> needed;  // the paths of the committed changes, with their directories
   const auto is_logged = [&](const Entry& entry) {
     return needed.contains(entry.path) || logged_paths_.contains(entry.path) ||
-           logged_paths_.contains(directory_of(entry.path));
+           logged_paths_.contains(directory_of_name(entry.path));
   };
   std::vector<bool> is_committed(journal_.size());
   for (std::size_t i = journal_.size(); i-- > 0;) {
@@ -152,7 +162,8 @@ void Disk::commit_logged_changes(const DiskFile* file) {
     is_committed[i] = change.concerns(file) || std::ranges::any_of(change.entries, is_logged);
     if (!is_committed[i]) continue;
     if (change.removes_name()) return commit(journal_.size());
-    for (std::string path = change.entries.front().path; path != "."; path = directory_of(path)) {
+    for (std::string path = change.entries.front().path; path != ".";
+         path = directory_of_name(path)) {
       needed.insert(path);
     }
   }
@@ -166,8 +177,8 @@ void Disk::commit_logged_changes(const DiskFile* file) {
 void Disk::remember_sparseness(const DiskFile& file) {
   if (!file.is_regular()) return;
   const struct stat status = file.status();
-  sparse_files_.erase(status.st_ino);
-  if (file.is_sparse() && status.st_nlink > 0) sparse_files_.insert(status.st_ino);
+  sparse_files_.erase(id_of(status));
+  if (file.is_sparse() && status.st_nlink > 0) sparse_files_.insert(id_of(status));
 }
 
 void Disk::drop_settled_files() {
@@ -180,7 +191,7 @@ void Disk::drop_settled_files() {
 
 std::optional<off_t> Disk::length_at(const std::string& path) const {
   struct stat status {};
-  if (::lstat((root_ + "/" + path).c_str(), &status) != 0) return std::nullopt;
+  if (::lstat(place_of(path).path.c_str(), &status) != 0) return std::nullopt;
   return S_ISREG(status.st_mode) ? status.st_size : 0;
 }
 
@@ -194,11 +205,11 @@ bool Disk::has_unsynced_deletion() {
 // A sync that has no metadata of its own to write commits nothing of the journal. To fdatasync(), a
 // rename is no such metadata on ext4.
 void Disk::sync(const SyncedFile& synced, bool is_data_only) {
-  DiskFile* const file = changed_file(synced.inode);
+  DiskFile* const file = changed_file(synced.id);
   const auto is_own = [&](const Change& change) {
-    if (synced.inode != 0) return change.concerns(file) && !(is_data_only && change.removes_name());
+    if (synced.id) return change.concerns(file) && !(is_data_only && change.removes_name());
     return std::ranges::any_of(change.entries, [&](const Entry& entry) {
-      return entry.path == synced.path || directory_of(entry.path) == synced.path;
+      return entry.path == synced.path || directory_of_name(entry.path) == synced.path;
     });
   };
   logged_paths_.insert(synced.path);
@@ -209,8 +220,7 @@ void Disk::sync(const SyncedFile& synced, bool is_data_only) {
   if (commits) commit_logged_changes(file);
   for (Change& change : journal_) change.precedes_sync = true;
   // The commit has dropped the file if that had nothing left to sync.
-  if (DiskFile* const left = changed_file(synced.inode))
-    left->sync(synced.range, is_data_only, now_);
+  if (DiskFile* const left = changed_file(synced.id)) left->sync(synced.range, is_data_only, now_);
   if (commits) drop_settled_files();
 }
 
@@ -249,8 +259,10 @@ std::string Disk::describe(const Change& change) {
 void Disk::undo(const Change& change, FileTimes& times) const {
   const Entry& from = change.entries.front();
   const Entry& to = change.entries.back();
-  const std::string source = root_ + "/" + from.path;
-  const std::string target = root_ + "/" + to.path;
+  const DiskPlace source_place = place_of(from.path);
+  const DiskPlace target_place = place_of(to.path);
+  const std::string& source = source_place.path;
+  const std::string& target = target_place.path;
   const WritableParent of_source(source);
   const WritableParent of_target(target);
   if (&from != &to && from.before && from.before == to.after) {
@@ -270,26 +282,37 @@ void Disk::undo(const Change& change, FileTimes& times) const {
   if (::lstat(target.c_str(), &restored) == 0) times.note_copy(original, id_of(restored));
 }
 
-// A file that has no name in the directory any more needs no repair. Of several names, the first
-// counts.
-void Disk::restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) const {
+// Of the view, only the files that the host has changed can have unsynced contents.
+std::map<std::string, FileId> Disk::regular_files() const {
   namespace fs = std::filesystem;
-  std::map<ino_t, DiskFile*> changed;  // A file that was restored by a copy has a new inode.
-  for (const auto& [key, file] : files_) {
-    if (!file->is_settled()) changed.emplace(file->status().st_ino, file.get());
-  }
-  if (changed.empty()) return;
-  std::map<std::string, ino_t> names;
+  std::map<std::string, FileId> files;
+  const auto add = [&](const std::string& path) {
+    struct stat status {};
+    if (::lstat(place_of(path).path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return;
+    files.emplace(path, id_of(status));
+  };
   std::error_code error;
   for (fs::recursive_directory_iterator entry(root_, fs::directory_options::skip_permission_denied,
                                               error);
        !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
-    struct stat status {};
-    if (::lstat(entry->path().c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
-    names.emplace(entry->path().string().substr(root_.size() + 1), status.st_ino);
+    add(entry->path().string().substr(root_.size() + 1));
   }
-  for (const auto& [path, inode] : names) {
-    const auto file = changed.extract(inode);
+  if (view_ == nullptr) return files;
+  for (const WrittenFile& file : view_->written_files()) {
+    if (!file.is_cache) add(file.name);
+  }
+  return files;
+}
+
+// A file that has no name on the disk any more needs no repair. Of several names, the first counts.
+void Disk::restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) const {
+  std::map<FileId, DiskFile*> changed;  // A file that was restored by a copy has a new inode.
+  for (const auto& [key, file] : files_) {
+    if (!file->is_settled()) changed.emplace(id_of(file->status()), file.get());
+  }
+  if (changed.empty()) return;
+  for (const auto& [path, id] : regular_files()) {
+    const auto file = changed.extract(id);
     if (file.empty()) continue;
     if (auto loss = file.mapped()->cut_power(path, cut, now_)) losses.push_back(*std::move(loss));
   }

@@ -1,4 +1,4 @@
-// Disk: what a power cut would leave of the real directory that the programs of a host use.
+// Disk: what a power cut would leave of a host's directory, and of its private files.
 //
 // It produces only states that ext4, XFS or btrfs can leave. docs/workbench/virtual-time-model.md
 // states the rules. Each file has a durable image (disk_file.h). Changes of names, and explicit
@@ -20,6 +20,7 @@
 
 #include "bruit/platform/linux/sandbox/host/disk_file.h"
 #include "bruit/platform/linux/sandbox/host/file_times.h"
+#include "bruit/platform/linux/sandbox/view/view.h"
 #include "bruit/platform/virtual_disk.h"
 
 namespace bruit::platform::sandbox {
@@ -27,7 +28,7 @@ namespace bruit::platform::sandbox {
 // A file or a directory that a sync names.
 struct SyncedFile {
   std::string path;
-  ino_t inode = 0;  // zero for a directory
+  std::optional<FileId> id{};  // of a regular file
   DiskFile::Range range{};
 };
 
@@ -36,18 +37,23 @@ class Disk {
  public:
   using Time = DiskFile::Time;
 
-  // `root` is the path of the directory for the tracer. Other paths are relative to it.
-  void set_root(std::string root) { root_ = std::move(root); }
+  // `root` is the path of the directory for the tracer. Other paths are relative to it, or
+  // are names in `view`, which may be null and outlives the disk.
+  void set_root(std::string root, const View* view) {
+    root_ = std::move(root);
+    view_ = view;
+  }
+  DiskPlace place_of(const std::string& path) const;
   // The host's monotonic clock, which dates the changes.
   void set_time(Time now) { now_ = now; }
 
   DiskCondition condition;
 
-  // The regular file with this inode, which the tracer can open by `link`. Null if it cannot. The
+  // The regular file with this id, which the tracer can open by `link`. Null if it cannot. The
   // pointer is valid until the next call.
-  DiskFile* file(ino_t inode, const std::string& link);
+  DiskFile* file(FileId id, const std::string& link);
   // The same, but null if the file has not changed since it was last synced.
-  DiskFile* changed_file(ino_t inode);
+  DiskFile* changed_file(std::optional<FileId> id);
 
   // Call these before a call that may create, delete or link one name, or rename the first of two
   // names to the second.
@@ -84,7 +90,11 @@ class Disk {
     bool removes_name() const { return !length && entries.front().before; }
   };
 
-  FileRef track(const std::string& path, bool is_own_path);
+  bool is_in_view(const std::string& path) const {
+    return view_ != nullptr && is_name_in_view(path);
+  }
+  FileRef track(Descriptor handle, bool is_own_path);
+  FileRef track_name(const std::string& path);
   void settle();
   void commit(std::size_t count);
   void commit_logged_changes(const DiskFile* file);
@@ -93,19 +103,21 @@ class Disk {
   void remember_sparseness(const DiskFile& file);
   void add_kept_deletions(std::vector<DiskLoss>& losses) const;
   void undo(const Change& change, FileTimes& times) const;
+  std::map<std::string, FileId> regular_files() const;
   void restore_contents(const PowerCut& cut, std::vector<DiskLoss>& losses) const;
   static std::string describe(const Change& change);
 
   std::string root_;
+  const View* view_ = nullptr;
   Time now_{};
-  // By whether the file is regular, and its inode. In an overlay, directories have their own
+  // By whether the file is regular, and its id. In an overlay, directories have their own
   // inodes.
-  std::map<std::pair<bool, ino_t>, FileRef> files_;
+  std::map<std::pair<bool, FileId>, FileRef> files_;
   std::deque<Change> journal_;
   // The files and directories that were synced since the whole disk was. btrfs keeps these in a
   // log, which each of its later syncs writes.
   std::set<std::string> logged_paths_;
-  std::set<ino_t> sparse_files_;                        // of those that are not in `files_`
+  std::set<FileId> sparse_files_;                       // of those that are not in `files_`
   std::deque<std::pair<std::string, Time>> deletions_;  // the latest durable ones of contents
   std::optional<Change> running_;  // Its result is looked up before the disk's next event.
 };

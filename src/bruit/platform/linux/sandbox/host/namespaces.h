@@ -1,13 +1,13 @@
-// Namespaces: a host's own view of the file system, and its own System V objects.
+// Namespaces: the directories and the System V objects that last as long as one sandbox of a host.
 //
-// The directories of host_private_directories are empty, and vanish with the host's last process.
-// The host's directory is mounted below one of them, at a path that is the same in every run.
+// The directories of host_private_directories have no files, and vanish with the host's last
+// process. The host's directory is mounted below one of them, at a path that is the same in every
+// run.
 #pragma once
 
 #include <string>
-#include <vector>
 
-#include "bruit/platform/descriptor.h"
+#include "bruit/platform/linux/sandbox/host/namespace_set.h"
 
 namespace bruit::platform::sandbox {
 
@@ -16,16 +16,17 @@ class Namespaces {
   static constexpr const char* temporary_directory = "/run/tmp";
 
   // `mount_point` is directly below host_mount_directory; if it is empty, nothing is mounted.
-  // `output_directory`, unless it is empty, appears as host_output_directory.
+  // `output_directory`, unless it is empty, appears as host_output_directory. With `outer`, they
+  // nest in those namespaces, and the two directories have their paths there.
   // Throws std::runtime_error if the system refuses.
   Namespaces(const std::string& directory, const std::string& mount_point,
-             const std::string& output_directory = {});
+             const std::string& output_directory = {}, const NamespaceSet& outer = {});
 
   // Moves the calling process into them. Safe between fork() and exec().
-  bool enter() const;
+  bool enter() const { return set_.enter(); }
 
  private:
-  std::vector<Descriptor> namespaces_;  // in the order in which they must be entered
+  NamespaceSet set_;
 };
 
 }  // namespace bruit::platform::sandbox

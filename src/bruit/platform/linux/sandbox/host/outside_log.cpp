@@ -19,7 +19,8 @@
 namespace bruit::platform::sandbox {
 namespace {
 
-// Returns an empty path for a file of the kernel or of the host itself.
+// Returns an empty path for a file of the kernel, or in a directory of the host itself. A view
+// begins with the real files, so its paths count.
 std::string outside_path_of(const Machine& machine, const Thread& thread, const GuestPath& given) {
   if (given.text.empty()) return {};
   std::string path =
@@ -28,7 +29,8 @@ std::string outside_path_of(const Machine& machine, const Thread& thread, const 
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
   const bool is_of_kernel =
       path.starts_with("/proc/") || path.starts_with("/dev/") || path.starts_with("/sys/");
-  return is_of_kernel || machine.is_private(path) ? std::string() : path;
+  const bool is_own = machine.is_private(path) && !machine.is_in_view(path);
+  return is_of_kernel || is_own ? std::string() : path;
 }
 
 // Python only examines a source whose compiled form is current, and reads that form instead.
@@ -91,7 +93,7 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   if (path.empty() || has(O_TMPFILE)) return;
   if (has(O_PATH)) return note(machine, path, Access::examine);
   if (has(O_DIRECTORY)) return note(machine, path, Access::list);
-  const bool is_new = has(O_CREAT) && ::access(path.c_str(), F_OK) != 0;
+  const bool is_new = has(O_CREAT) && !status_of(machine, thread, call.path(thread.tracee));
   // Such a call fails if an earlier test has left the file, as with a stale lock.
   if (has(O_CREAT | O_EXCL) && !is_new) return note(machine, path, Access::examine);
   if (is_new || has(O_TRUNC)) return note(machine, path, Access::replace);
@@ -99,13 +101,32 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   if ((call.flags & O_ACCMODE) != O_RDONLY) note(machine, path, Access::change);
 }
 
+bool OutsideLog::note_user(const Machine& machine, const std::string& path, Access access) {
+  const std::uint32_t host = machine.host->index;
+  const bool is_copy = machine.is_in_view(path);
+  Users& users = users_[path];
+  if (access == Access::examine || access == Access::read) {
+    (access == Access::read ? users.readers : users.examiners).insert(host);
+    if (is_copy) users.copy_users.insert(host);
+    return !users.copy_owners.contains(host);
+  }
+  if (!is_copy) {
+    for (const std::uint32_t user : users.copy_users) users.missed_writes.emplace(host, user);
+    return true;
+  }
+  users.copy_writers.insert(host);
+  if (access == Access::replace) users.copy_owners.insert(host);
+  return false;
+}
+
 void OutsideLog::note(const Machine& machine, const std::string& path, Access access) {
   if (path.empty()) return;
+  const std::uint32_t host = machine.host->index;
   if (access == Access::list) {
-    listed_.insert(path);
+    listed_[path].insert(host);
     return;
   }
-  const std::uint32_t host = machine.host->index;
+  if (!note_user(machine, path, access)) return;
   Use& use = uses_[path];
   if (access == Access::examine) {
     use.was_examined = use.was_examined || !use.is_replaced;
@@ -153,13 +174,52 @@ OutsideFiles OutsideLog::files(std::timespec began) const {
     }
   }
   // Runtimes and test runners list the directories of the sources, where a log may be written too.
-  std::set<std::string> without_inputs = listed_;
+  auto without_inputs = listed_;
   for (const std::string& input : files.inputs) {
     for (std::string path = input; !path.empty(); path.erase(path.rfind('/'))) {
       without_inputs.erase(path);
     }
   }
-  for (const std::string& directory : without_inputs) files.observed.push_back(directory + "/");
+  for (const auto& listed : without_inputs) files.observed.push_back(listed.first + "/");
+  return files;
+}
+
+// A host that has read no file below a directory lists it to find what others have put there.
+bool OutsideLog::is_listed_for_output(const std::string& directory, std::uint32_t host) const {
+  for (auto each = users_.lower_bound(directory + "/");
+       each != users_.end() && lies_in(each->first, directory); ++each) {
+    if (each->second.readers.contains(host) && ::access(each->first.c_str(), F_OK) == 0)
+      return false;
+  }
+  return true;
+}
+
+// Test runners examine every file of a project, so that counts only for a path that is missing.
+std::vector<UnsharedFile> OutsideLog::unshared_files() const {
+  std::error_code ignored;
+  CacheFinder caches(std::filesystem::current_path(ignored));
+  std::vector<UnsharedFile> files;
+  for (const auto& [path, users] : users_) {
+    if ((users.copy_writers.empty() && users.missed_writes.empty()) || caches.contain(path))
+      continue;
+    std::set<std::uint32_t> readers = users.readers;
+    if (::access(path.c_str(), F_OK) != 0) {
+      readers.insert(users.examiners.begin(), users.examiners.end());
+    }
+    if (const auto listed = listed_.find(path.substr(0, path.rfind('/')));
+        listed != listed_.end()) {
+      for (const std::uint32_t host : listed->second) {
+        if (is_listed_for_output(listed->first, host)) readers.insert(host);
+      }
+    }
+    auto pairs = users.missed_writes;
+    for (const std::uint32_t writer : users.copy_writers) {
+      for (const std::uint32_t reader : readers) {
+        if (reader != writer) pairs.emplace(writer, reader);
+      }
+    }
+    for (const auto& [writer, reader] : pairs) files.push_back({path, writer, reader});
+  }
   return files;
 }
 

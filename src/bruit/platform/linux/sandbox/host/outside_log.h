@@ -6,8 +6,10 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "bruit/platform/outside_files.h"
+#include "bruit/platform/private_files.h"
 
 namespace bruit::platform::sandbox {
 
@@ -22,6 +24,7 @@ class OutsideLog {
 
   // `began` is the start of the test, on the clock that dates files.
   OutsideFiles files(std::timespec began) const;
+  std::vector<UnsharedFile> unshared_files() const;
 
  private:
   enum class Access : std::uint8_t {
@@ -40,12 +43,27 @@ class OutsideLog {
     std::set<std::uint32_t> writers;          // hosts, since it was last replaced
     std::set<std::uint32_t> crashed_writers;  // those of them that have lost their power since
   };
+  // The hosts that have used a path, whether they have their own copy of it or not.
+  struct Users {
+    std::set<std::uint32_t> examiners;
+    std::set<std::uint32_t> readers;
+    std::set<std::uint32_t> copy_users;  // They have looked for it among their private files.
+    std::set<std::uint32_t> copy_writers;
+    std::set<std::uint32_t> copy_owners;  // They have replaced their copy.
+    // Each writer of the real file, with a host that had looked for its copy before. An overlay
+    // remembers what it has found, so that host may never see the change.
+    std::set<std::pair<std::uint32_t, std::uint32_t>> missed_writes;
+  };
 
+  // Returns whether the access concerns the real file.
+  bool note_user(const Machine& machine, const std::string& path, Access access);
+  bool is_listed_for_output(const std::string& directory, std::uint32_t host) const;
   void on_open(const Machine& machine, const Thread& thread);
   void note(const Machine& machine, const std::string& path, Access access);
 
   std::map<std::string, Use> uses_;
-  std::set<std::string> listed_;
+  std::map<std::string, Users> users_;
+  std::map<std::string, std::set<std::uint32_t>> listed_;  // with the hosts
 };
 
 }  // namespace bruit::platform::sandbox

@@ -17,7 +17,11 @@ namespace {
 std::string hosts_file(const Network& network) {
   std::string text = "127.0.0.1 localhost\n";
   for (std::uint32_t host = 0; host < network.names().size(); ++host) {
-    text += ip_text(network.subnet().ip_of_host(host)) + " " + network.names()[host] + "\n";
+    text += ip_text(network.subnet().ip_of_host(host)) + " " + network.names()[host];
+    if (host < network.aliases().size()) {
+      for (const std::string& alias : network.aliases()[host]) text += " " + alias;
+    }
+    text += "\n";
   }
   return text;
 }
@@ -106,6 +110,7 @@ std::optional<std::string> system_file(Machine& machine, const Thread& thread,
                                        const std::string& path) {
   const Network& network = *machine.network();
   if (path == "/etc/hosts") return hosts_file(network);
+  if (path == "/etc/host.conf") return "multi on\n";  // An alias may name several hosts.
   if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: files dns\n";
   // The host itself refuses a query at once. Without `dns` above, Go 1.19 would return neither an
   // address nor an error for an unknown name.

@@ -129,14 +129,25 @@ void Network::unbind(const Socket& socket) {
   if (own != last) bound.erase(own);
 }
 
+bool Network::forward(const Socket& socket, SocketAddress& to) {
+  const auto port = std::ranges::find(options_.ports, to.port, &PublishedPort::port);
+  if (port == options_.ports.end() || port->host == socket.host || !is_loopback(to.ip) ||
+      !bound_at(socket.host, socket.protocol, to).empty()) {
+    return false;
+  }
+  to = {subnet().ip_of_host(port->host), port->target};
+  return true;
+}
+
 int Network::prepare_route(Socket& socket, SocketAddress& source, SocketAddress& to) {
   if (to.ip == 0) to.ip = socket.local.ip == 0 ? loopback_ip : socket.local.ip;
+  const bool is_forwarded = forward(socket, to);
   const std::optional<std::uint32_t> host = route(socket.host, to.ip);
   if (!host || route(socket.host, socket.local.ip) != socket.host) return -ENETUNREACH;
-  if (host != socket.host && is_loopback(socket.local.ip)) return -EINVAL;
+  if (host != socket.host && is_loopback(socket.local.ip) && !is_forwarded) return -EINVAL;
   if (socket.local.port == 0 && bind(socket, socket.local) != 0) return -EADDRNOTAVAIL;
   source = socket.local;
-  if (source.ip == 0)
+  if (source.ip == 0 || is_forwarded)
     source.ip = is_loopback(to.ip) ? loopback_ip : subnet().ip_of_host(socket.host);
   return 0;
 }

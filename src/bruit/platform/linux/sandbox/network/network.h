@@ -22,6 +22,7 @@ class Network {
   explicit Network(NetworkOptions options);
 
   const std::vector<std::string>& names() const { return options_.names; }
+  const std::vector<std::vector<std::string>>& aliases() const { return options_.aliases; }
   const Subnet& subnet() const { return options_.subnet; }
   // Of 127.0.0.1. Every address with this prefix leads to the host that uses it.
   int loopback_prefix_length() const { return subnet().is_in_loopback_range() ? 16 : 8; }
@@ -92,6 +93,8 @@ class Network {
 
   // The host that `from` reaches at this address.
   std::optional<std::uint32_t> route(std::uint32_t from, std::uint32_t ip) const;
+  // Changes `to` if it is a published port, and returns whether it is.
+  bool forward(const Socket& socket, SocketAddress& to);
   // Completes the addresses of a socket that sends to `to`, without changing its own ip.
   int prepare_route(Socket& socket, SocketAddress& source, SocketAddress& to);
   std::vector<Socket*> bound_at(std::uint32_t host, Protocol protocol, SocketAddress address);

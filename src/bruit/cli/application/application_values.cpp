@@ -1,0 +1,87 @@
+#include "bruit/cli/application/application_values.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/network/packet.h"
+
+namespace bruit::cli {
+namespace {
+
+bool is_plain_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+bool is_plain_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_of_variable(char c) { return is_plain_letter(c) || is_plain_digit(c) || c == '_'; }
+bool is_of_host_name(char c) { return is_of_variable(c) || c == '-'; }
+
+// Zero if it is not a port.
+std::uint16_t port_number_of(std::string_view text) {
+  text = workbench::trim(text);
+  std::uint16_t port = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
+  return error == std::errc() && end == text.data() + text.size() ? port : 0;
+}
+
+}  // namespace
+
+bool is_name_of_service(std::string_view name) {
+  return !name.empty() && name.size() <= host_name_size_max && is_plain_letter(name.front()) &&
+         std::ranges::all_of(name, is_of_host_name);
+}
+
+bool is_reserved_host(const std::string& name) {
+  const bool is_client =
+      name.size() > 1 && name.front() == 'c' && std::ranges::all_of(name.substr(1), is_plain_digit);
+  return is_client || workbench::parse_service(name) || name == "localhost";
+}
+
+// A resolver takes a name of only digits and dots for an address.
+bool is_alias_of_host(std::string_view name) {
+  constexpr std::size_t size_max = 253;  // as in DNS
+  return name.size() <= size_max && std::ranges::any_of(name, is_plain_letter) &&
+         !name.starts_with('.') && !name.ends_with('.') &&
+         name.find("..") == std::string_view::npos &&
+         std::ranges::all_of(name, [](char c) { return is_of_host_name(c) || c == '.'; });
+}
+
+std::optional<std::string> why_variable_is_refused(const std::string& name,
+                                                   const std::string& value) {
+  if (name.empty() || is_plain_digit(name.front()) || !std::ranges::all_of(name, is_of_variable)) {
+    return "is not a valid name of a variable. Use letters, digits and _";
+  }
+  if (name.starts_with("BRUIT_") || name == "TMPDIR" || name == "ANTITHESIS_OUTPUT_DIR" ||
+      name == "ANTITHESIS_SDK_LOCAL_OUTPUT") {
+    return "is a variable that bruit sets itself. Remove it";
+  }
+  for (const std::string& used :
+       {name, std::string("BRUIT_"), std::string("PWD"), std::string("HOME")}) {
+    if (value.find("$" + used) > value.size() && value.find("${" + used) > value.size()) continue;
+    return fmt::format(
+        "refers to a variable, but values are not expanded here. Set it in the command instead, as "
+        "in \"{}={} program\"",
+        name, workbench::excerpt(value));
+  }
+  return std::nullopt;
+}
+
+std::optional<workbench::PortMapping> parse_port_mapping(std::string_view text) {
+  const std::string lower = workbench::ascii_lower(workbench::trim(text));
+  text = lower;
+  if (text.ends_with("/tcp") || text.ends_with("/udp")) text = text.substr(0, text.rfind('/'));
+  const std::size_t colon = text.rfind(':');
+  const std::uint16_t target = port_number_of(text.substr(colon + 1));
+  text = text.substr(0, colon);
+  const std::size_t address_end = text.rfind(':');
+  const bool has_address = text.find_first_of(".]") < address_end;
+  const std::uint16_t published = port_number_of(text.substr(address_end + 1));
+  if (target == 0 || published == 0 || (address_end != std::string_view::npos && !has_address)) {
+    return std::nullopt;
+  }
+  return workbench::PortMapping{published, target};
+}
+
+}  // namespace bruit::cli

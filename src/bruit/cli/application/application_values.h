@@ -1,0 +1,35 @@
+// The rules for the names, variables and ports of an application, which its file and `bruit init`
+// share.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "bruit/workbench/options/application.h"
+
+namespace bruit::cli {
+
+// Linux takes no longer argument or variable than 128 KiB.
+inline constexpr std::size_t command_bytes_max = std::size_t{64} << 10U;
+inline constexpr std::size_t host_name_size_max =
+    60;  // DNS allows 63, and a replica adds a number.
+// Of one service, and for `shared` of the file.
+inline constexpr std::size_t application_list_size_max = 100;
+
+bool is_name_of_service(std::string_view name);
+// Schedules and traces use the names of clients and of Maelstrom's services. `name` is in lower
+// case.
+bool is_reserved_host(const std::string& name);
+// It may have dots, and begin with a digit.
+bool is_alias_of_host(std::string_view name);
+
+// Returns what follows the variable's name in an error, or nothing if a file may set it.
+std::optional<std::string> why_variable_is_refused(const std::string& name,
+                                                   const std::string& value);
+
+// Takes "5432", "15432:5432", and the same with an address before it or "/tcp" or "/udp" after it.
+std::optional<workbench::PortMapping> parse_port_mapping(std::string_view text);
+
+}  // namespace bruit::cli

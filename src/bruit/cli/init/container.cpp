@@ -1,0 +1,170 @@
+#include "bruit/cli/init/container.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <string_view>
+
+#include "bruit/cli/init/shell_text.h"
+#include "bruit/cli/init/yaml_tree.h"
+#include "bruit/workbench/basics/plain_text.h"
+#include "bruit/workbench/basics/typed_text.h"
+
+namespace bruit::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t sources_max = 200;
+constexpr std::size_t stages_max = 50;
+
+std::string plain_path(const fs::path& path) {
+  std::string text = path.lexically_normal();
+  while (text.size() > 1 && text.ends_with('/')) text.pop_back();
+  return text.empty() ? "." : text;
+}
+
+// A Dockerfile takes anything but a list in JSON for a command of the shell. JSON is also YAML.
+std::vector<std::string> words_of_instruction(const std::string& text) {
+  std::vector<std::string> words;
+  try {
+    if (!text.starts_with('[')) return {"sh", "-c", text};
+    const Yaml::Ref list = parse_yaml(text);
+    for (const Yaml::Ref& item : list->items) words.push_back(item->text);
+  } catch (const std::invalid_argument&) {
+    return {"sh", "-c", text};
+  }
+  return words;
+}
+
+std::string take_instruction(std::string_view& text) {
+  std::string instruction;
+  while (!text.empty()) {
+    const std::string_view line = workbench::trim(workbench::take_line(text));
+    if (line.empty() || line.starts_with('#')) continue;
+    instruction += line;
+    if (!line.ends_with('\\')) break;
+    instruction.back() = ' ';
+  }
+  return instruction;
+}
+
+// A value with a variable, such as an addition to PATH, describes the image and not this machine.
+void read_variables(const std::vector<std::string>& words, Variables& variables) {
+  const bool is_old_form = words.size() == 2 && words.front().find('=') == std::string::npos;
+  for (const std::string& word : is_old_form ? std::vector{words[0] + "=" + words[1]} : words) {
+    const std::size_t sign = word.find('=');
+    if (sign == std::string::npos || word.find('$') < word.size() || word.starts_with("PATH="))
+      continue;
+    variables[word.substr(0, sign)] = word.substr(sign + 1);
+  }
+}
+
+// A source is taken for a file if it has an extension, because the project may not have it yet.
+void read_copy(std::vector<std::string> words, const fs::path& context, Container& container) {
+  if (std::ranges::any_of(words,
+                          [](const std::string& word) { return word.starts_with("--from"); }))
+    return;
+  std::erase_if(words, [](const std::string& word) { return word.starts_with("--"); });
+  if (words.size() != 2 || (words[0] + words[1]).find_first_of("*$[") != std::string::npos) return;
+  fs::path target = fs::path(container.working_directory) / words[1];
+  if (fs::path(words[0]).has_extension() && (words[1].ends_with('/') || words[1].ends_with('.'))) {
+    target /= fs::path(words[0]).filename();
+  }
+  container.add_source(target, context / fs::path(words[0]).relative_path());
+}
+
+}  // namespace
+
+void Container::add_source(const std::string& path, const fs::path& source) {
+  if (sources.size() < sources_max) sources[plain_path(path)] = plain_path(source);
+}
+
+void Container::read_dockerfile(const std::string& text, const fs::path& context,
+                                const std::string& target) {
+  std::map<std::string, Container> stages;
+  std::string stage;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string instruction = take_instruction(rest);
+    const std::size_t blank = std::min(instruction.find_first_of(" \t"), instruction.size());
+    const std::string name = workbench::ascii_lower(instruction.substr(0, blank));
+    const std::string arguments(workbench::trim(std::string_view(instruction).substr(blank)));
+    if (name == "from") {
+      if (!target.empty() && stage == workbench::ascii_lower(target)) break;
+      if (!stage.empty() && stages.size() < stages_max) stages[stage] = *this;
+      std::vector<std::string> words = split_words(workbench::ascii_lower(arguments));
+      std::erase_if(words, [](const std::string& word) { return word.starts_with("--"); });
+      *this =
+          !words.empty() && stages.contains(words.front()) ? stages.at(words.front()) : Container();
+      stage = words.size() == 3 ? words.back() : "";
+    } else if (name == "cmd" || name == "entrypoint") {
+      (name == "cmd" ? command : entrypoint) = words_of_instruction(arguments);
+    } else if (name == "workdir") {
+      working_directory = plain_path(fs::path(working_directory) / arguments);
+    } else if (name == "env") {
+      read_variables(split_words(arguments), environment);
+    } else if (name == "copy" || name == "add") {
+      read_copy(split_words(arguments), context, *this);
+    }
+  }
+  sources.try_emplace(working_directory, plain_path(context));
+}
+
+// The longest path that contains the working directory comes last.
+fs::path Container::local_directory() const {
+  fs::path directory = ".";
+  for (const auto& [path, source] : sources) {
+    const fs::path rest = fs::path(working_directory).lexically_relative(path);
+    if (!rest.empty() && *rest.begin() != "..") directory = source / rest;
+  }
+  return plain_path(directory);
+}
+
+// The text may be a script of the shell, in which only a path without special characters is safe.
+std::string Container::with_local_paths(std::string text) const {
+  const fs::path directory = local_directory();
+  for (auto each = sources.rbegin(); each != sources.rend(); ++each) {
+    const auto& [path, source] = *each;
+    std::string local = source.is_absolute() ? source : source.lexically_relative(directory);
+    if (path == "/" || local.empty()) continue;
+    if (!local.starts_with('.') && !local.starts_with('/')) local.insert(0, "./");
+    if (text == path || (text.starts_with(path + "/") && join_words({text}) == text)) {
+      return local + text.substr(path.size());
+    }
+    if (join_words({local}) == local)
+      text = replace_word(text, path, local, /*may_be_directory=*/true);
+  }
+  return text;
+}
+
+// Images of Python have the name `python`, which Debian lacks.
+std::vector<std::string> Container::local_words() const {
+  std::vector<std::string> words = entrypoint;
+  words.insert(words.end(), command.begin(), command.end());
+  if (words.empty()) return words;
+  for (const auto& [path, source] : sources) {
+    if (fs::path(path).parent_path().filename() == "bin" &&
+        fs::path(path).filename() == words.front()) {
+      words.front() = path;
+    }
+  }
+  const bool needs_python3 = !is_installed("python") && is_installed("python3");
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    words[i] = with_local_paths(words[i]);
+    const bool is_command = i == 0 || i == entrypoint.size() || words[i - 1] == "-c";
+    if (needs_python3 && is_command) words[i] = replace_word(words[i], "python", "python3");
+  }
+  return words;
+}
+
+std::string Container::local_command() const {
+  std::string text;
+  if (const std::string directory = local_directory(); directory != ".") {
+    text = join_words({"cd", directory.starts_with('/') ? directory : "./" + directory}) + " && ";
+  }
+  std::vector<std::string> empty_directories{"mkdir", "-p"};
+  for (const std::string& path : volumes) empty_directories.push_back(with_local_paths(path));
+  if (!volumes.empty()) text += "{ " + join_words(empty_directories) + " || true; } && ";
+  return text + "exec " + join_words(local_words());
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,213 @@
+#include "bruit/cli/init/databases.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+#include <vector>
+
+#include "bruit/cli/init/shell_text.h"
+#include "bruit/workbench/basics/excerpt.h"
+
+namespace bruit::cli {
+namespace {
+
+// The scripts take the user's texts from the variables of the service, so they contain none. Each
+// prepares its data under another name, because a crash must not leave half of it.
+constexpr std::string_view postgresql_start = R"sh(set -e
+PATH=$PATH:$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1)
+user=${POSTGRES_USER:-postgres} data=$BRUIT_DIR/data run=
+database=${POSTGRES_DB:-$user}
+if [ "$(id -u)" = 0 ]; then  # PostgreSQL refuses to run as root.
+  run="setpriv --reuid nobody --regid $(id -g nobody) --clear-groups"
+  chown nobody "$BRUIT_DIR"
+fi
+project=$PWD
+cd "$BRUIT_DIR"
+if [ ! -e "$data" ]; then
+  rm -rf "$data.new"
+  $run initdb -D "$data.new" -U "$user" -A trust -E UTF8 --no-locale --no-sync > /dev/null
+  echo "host all all all trust" >> "$data.new/pg_hba.conf"
+  [ "$database" = postgres ] || printf 'create database "%s"\n' "$(printf %s "$database" | sed 's/"/""/g')" |
+    $run postgres --single -F -D "$data.new" postgres > /dev/null
+)sh";
+constexpr std::string_view postgresql_scripts =
+    R"sh(  $run pg_ctl -sw -D "$data.new" -o "-F -h localhost -k ''" start
+  (cd "$project" && PGUSER=$user PGDATABASE=$database psql -qX -h localhost -v ON_ERROR_STOP=1 {})
+  $run pg_ctl -sw -D "$data.new" stop
+)sh";
+constexpr std::string_view postgresql_end = R"sh(  sync && mv "$data.new" "$data" && sync
+fi
+exec $run postgres -D "$data" -h 0.0.0.0 -k '' -c shared_buffers=16MB)sh";
+
+constexpr std::string_view mysql_script = R"sh(set -e
+PATH=$PATH:/usr/sbin
+data=$BRUIT_DIR/data
+text() { printf %s "$1" | sed "s/[\\\\']/&&/g"; }
+add_user() { printf "create user if not exists '%s' identified by '%s';\n" "$(text "$1")" "$(text "$2")"; }
+database=\`$(printf %s "$MYSQL_DATABASE" | sed 's/`/``/g')\`
+{
+  add_user root "$MYSQL_ROOT_PASSWORD" && echo "grant all on *.* to root with grant option;"
+  [ -z "$MYSQL_DATABASE" ] || printf 'create database if not exists %s;\n' "$database"
+  [ -z "$MYSQL_USER" ] || add_user "$MYSQL_USER" "$MYSQL_PASSWORD"
+  [ -z "$MYSQL_USER" ] || [ -z "$MYSQL_DATABASE" ] ||
+    printf "grant all on %s.* to '%s';\n" "$database" "$(text "$MYSQL_USER")"
+} > "$BRUIT_DIR/init.sql"
+set -- --no-defaults --user="$(id -un)" --innodb-use-native-aio=0 --loose-innodb-redo-log-capacity=8M
+if [ ! -e "$data" ]; then
+  rm -rf "$data.new"
+  if mysqld --version | grep -q MariaDB; then
+    mariadb-install-db "$@" --datadir="$data.new" --skip-test-db > /dev/null
+  else
+    mysqld "$@" --datadir="$data.new" --initialize-insecure
+  fi
+  sync && mv "$data.new" "$data" && sync
+fi
+exec mysqld "$@" --datadir="$data" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
+  --init-file="$BRUIT_DIR/init.sql" --bind-address=0.0.0.0 --skip-name-resolve --loose-mysqlx=off)sh";
+
+constexpr std::string_view first_scripts_directory = "/docker-entrypoint-initdb.d";
+
+struct ImageUse {
+  std::string image;  // without its registry and its tag
+  std::vector<std::string> options;
+  std::vector<std::string> first_scripts;  // relative to the project, in their order
+  ServiceDraft& service;
+  ApplicationDraft& draft;
+
+  std::string option_text() const { return options.empty() ? "" : " " + join_words(options); }
+  void leave_out_scripts() const {
+    for (const std::string& script : first_scripts) {
+      draft.left_out.push_back(fmt::format("{}: the script {}. Run it in `setup`.", service.name,
+                                           workbench::excerpt(script)));
+    }
+  }
+};
+
+bool has_postgresql_program(const std::string& program) {
+  std::error_code ignored;
+  return is_installed(program) ||
+         std::ranges::any_of(std::filesystem::directory_iterator("/usr/lib/postgresql", ignored),
+                             [&](const auto& version) {
+                               return std::filesystem::exists(version.path() / "bin" / program,
+                                                              ignored);
+                             });
+}
+
+void replace_postgresql(ImageUse& use) {
+  std::vector<std::string> files;
+  std::erase_if(use.first_scripts, [&](const std::string& script) {
+    if (script.ends_with(".sql")) files.insert(files.end(), {"-f", script});
+    return script.ends_with(".sql");
+  });
+  use.service.comment = "This takes the place of the image of PostgreSQL. It accepts any password.";
+  use.service.command =
+      fmt::format("{}{}{}{}\n", postgresql_start,
+                  files.empty() ? "" : fmt::format(postgresql_scripts, join_words(files)),
+                  postgresql_end, use.option_text());
+  for (const std::string program : {"initdb", "postgres", files.empty() ? "postgres" : "psql"}) {
+    if (!has_postgresql_program(program)) use.draft.missing_programs.insert(program);
+  }
+}
+
+// Each of the two servers refuses options of the other, unless they are marked as loose.
+void replace_mysql(ImageUse& use) {
+  for (std::string& option : use.options) {
+    if (option.starts_with("--") && !option.starts_with("--loose")) option.insert(2, "loose-");
+  }
+  Variables& variables = use.service.environment;
+  for (const std::string name : {"ROOT_PASSWORD", "DATABASE", "USER", "PASSWORD"}) {
+    if (variables.contains("MARIADB_" + name))
+      variables["MYSQL_" + name] = variables["MARIADB_" + name];
+  }
+  use.service.comment = "This takes the place of the image of MySQL or MariaDB, and runs either.";
+  use.service.command = fmt::format("{}{}\n", mysql_script, use.option_text());
+  if (std::error_code ignored;
+      !is_installed("mysqld") && !std::filesystem::exists("/usr/sbin/mysqld", ignored)) {
+    use.draft.missing_programs.insert("mysqld");
+  }
+}
+
+// A file of configuration must be the first argument, and later options override it.
+void replace_redis(ImageUse& use) {
+  std::string program = use.image + "-server";
+  const std::string other = use.image == "redis" ? "valkey-server" : "redis-server";
+  if (!is_installed(program) && is_installed(other)) {
+    use.draft.left_out.push_back(fmt::format("{}: {}, which is not installed. {} takes its place.",
+                                             use.service.name, program, other));
+    program = other;
+  }
+  if (!is_installed(program)) use.draft.missing_programs.insert(program);
+  use.service.command =
+      fmt::format("exec {}{} --protected-mode no --dir \"$BRUIT_DIR\"", program, use.option_text());
+}
+
+struct DatabaseImage {
+  std::string_view name;
+  std::uint16_t port;
+  void (*replace)(ImageUse&);
+};
+constexpr auto database_images =
+    std::to_array<DatabaseImage>({{"postgres", 5432, replace_postgresql},
+                                  {"mysql", 3306, replace_mysql},
+                                  {"mariadb", 3306, replace_mysql},
+                                  {"redis", 6379, replace_redis},
+                                  {"valkey", 6379, replace_redis}});
+
+// The images run their files in the order of the names.
+std::vector<std::string> first_scripts_of(const Container& container,
+                                          const std::filesystem::path& project) {
+  std::map<std::string, std::string> scripts;
+  for (const auto& [path, source] : container.sources) {
+    if (path.starts_with(fmt::format("{}/", first_scripts_directory))) {
+      scripts[std::filesystem::path(path).filename()] = source;
+    }
+    if (path != first_scripts_directory) continue;
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(project / source, ignored)) {
+      const std::string name = entry.path().filename();
+      if (workbench::excerpt(name) == name && !name.starts_with('.')) scripts[name] = source / name;
+    }
+  }
+  std::vector<std::string> ordered;
+  ordered.reserve(scripts.size());
+  for (const auto& [name, source] : scripts)
+    ordered.push_back(source.starts_with('/') ? source : "./" + source);
+  return ordered;
+}
+
+}  // namespace
+
+bool replace_database_image(const std::string& image, const Container& container,
+                            ServiceDraft& service, ApplicationDraft& draft) {
+  std::string name = image.substr(0, image.find('@'));
+  name.erase(0, name.rfind('/') + 1);
+  name = name.substr(0, name.find(':'));
+  const auto* const database = std::ranges::find(database_images, name, &DatabaseImage::name);
+  // Bitnami's images have the same names, and other variables.
+  if (database == database_images.end() || image.find("bitnami") < image.size()) return false;
+  ImageUse use{name, container.local_words(), first_scripts_of(container, draft.directory), service,
+               draft};
+  constexpr std::array servers{"postgres", "mysqld", "mariadbd", "redis-server", "valkey-server"};
+  std::vector<std::string>& options = use.options;
+  if (!options.empty() && std::ranges::count(servers, options.front()) > 0) {
+    options.erase(options.begin());
+  } else if (!options.empty() && !options.front().starts_with('-') &&
+             !options.front().ends_with(".conf")) {
+    return false;  // It runs a client of the image, or a script.
+  }
+  const bool may_move_port = std::ranges::any_of(options, [](const std::string& option) {
+    return option == "-p" || option.starts_with("port=") || option.starts_with("--port") ||
+           option.ends_with(".conf");
+  });
+  if (!may_move_port && !service.environment.contains("PGPORT"))
+    service.awaited_port = database->port;
+  service.is_database = true;
+  database->replace(use);
+  use.leave_out_scripts();
+  return true;
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,17 @@
+// The commands that take the place of the official images of databases, with this machine's
+// programs.
+#pragma once
+
+#include <string>
+
+#include "bruit/cli/init/container.h"
+#include "bruit/cli/init/draft.h"
+
+namespace bruit::cli {
+
+// Returns false unless `image` is such an image. Otherwise it sets the command of `service` and the
+// port that `setup` waits for, and notes the programs that are missing.
+bool replace_database_image(const std::string& image, const Container& container,
+                            ServiceDraft& service, ApplicationDraft& draft);
+
+}  // namespace bruit::cli

@@ -1,0 +1,223 @@
+#include "bruit/cli/init/draft.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <sstream>
+#include <string_view>
+
+#include "bruit/cli/application/application_values.h"
+#include "bruit/cli/init/shell_text.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/basics/utf8.h"
+
+namespace bruit::cli {
+namespace {
+
+// Only plain ASCII is written as it is, because the application's file refuses a typographic dash
+// or quote unless it is an escape.
+std::string toml_string(std::string_view text) {
+  std::string result = "\"";
+  while (!text.empty()) {
+    const std::size_t size = std::min(workbench::utf8_length(text.front()), text.size());
+    constexpr std::array<unsigned, 4> lead_bits{0xff, 0x1f, 0x0f, 0x07};
+    unsigned code = static_cast<unsigned char>(text.front()) & lead_bits.at(size - 1);
+    for (const char each : text.substr(1, size - 1)) {
+      code = code << 6U | (static_cast<unsigned char>(each) & 0x3fU);
+    }
+    text.remove_prefix(size);
+    if (code == '"' || code == '\\') result += '\\';
+    result += code == '\n'                 ? "\\n"
+              : code >= ' ' && code <= '~' ? std::string(1, static_cast<char>(code))
+              : code <= 0xffff             ? fmt::format("\\u{:04x}", code)
+                                           : fmt::format("\\U{:08x}", code);
+  }
+  return result + '"';
+}
+
+// A script is easier to read and to edit without escapes.
+std::string toml_command(const std::string& text) {
+  const auto is_plain = [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); };
+  const bool is_script = text.ends_with('\n') && text.find("'''") == std::string::npos &&
+                         std::ranges::all_of(text, is_plain);
+  return is_script ? "'''\n" + text + "'''" : toml_string(text);
+}
+
+std::string toml_variables(std::string_view table, const Variables& variables) {
+  std::string text = variables.empty() ? "" : fmt::format("\n[{}]\n", table);
+  for (const auto& [name, value] : variables)
+    text += fmt::format("{} = {}\n", name, toml_string(value));
+  return text;
+}
+
+std::string toml_service(const ServiceDraft& service) {
+  std::string text = service.comment.empty() ? "\n" : fmt::format("\n# {}\n", service.comment);
+  text += fmt::format("[services.{}]\ncommand = {}\n", service.name, toml_command(service.command));
+  std::vector<std::string> ports;
+  ports.reserve(service.ports.size());
+  for (const auto& [published, target] : service.ports) {
+    ports.push_back(published == target ? std::to_string(target)
+                                        : fmt::format("\"{}:{}\"", published, target));
+  }
+  if (!ports.empty()) text += fmt::format("ports = [{}]\n", fmt::join(ports, ", "));
+  if (!service.aliases.empty()) {
+    text += fmt::format("aliases = [\"{}\"]\n", fmt::join(service.aliases, "\", \""));
+  }
+  if (service.replicas > 1) text += fmt::format("replicas = {}\n", service.replicas);
+  if (service.restarts) text += "restart = true\n";
+  return text +
+         toml_variables(fmt::format("services.{}.environment", service.name), service.environment);
+}
+
+// Of the programs that every machine has, only bash can open a connection.
+std::string setup_of(const ApplicationDraft& draft) {
+  std::vector<std::string> steps;
+  const auto add_waits = [&](bool of_databases) {
+    std::vector<std::string> waits;
+    for (const ServiceDraft& service : draft.services) {
+      if (!service.awaited_port || service.is_database != of_databases) continue;
+      for (std::uint32_t replica = 0; replica < service.replicas; ++replica) {
+        waits.push_back(fmt::format(": < /dev/tcp/{}{}/{}", service.name,
+                                    service.replicas > 1 ? std::to_string(replica) : "",
+                                    *service.awaited_port));
+      }
+    }
+    if (!waits.empty()) steps.push_back(fmt::format("bash -c '{}'", fmt::join(waits, " && ")));
+  };
+  add_waits(/*of_databases=*/true);
+  steps.insert(steps.end(), draft.first_steps.begin(), draft.first_steps.end());
+  add_waits(/*of_databases=*/false);
+  return steps.empty() ? "sleep 1" : fmt::to_string(fmt::join(steps, " && "));
+}
+
+constexpr std::string_view example_services = R"toml(
+# Each service runs on a host with its name. It must listen on 0.0.0.0, and stay in the foreground.
+[services.api]
+command = "echo 'Name the command of your service in bruit.toml.'; exit 1"
+# ports = [8000]                   # leads this port on the localhost of the other hosts to the service
+# replicas = 2                     # gives the hosts api0 and api1
+# environment = { MODE = "test" }
+
+# [services.redis]
+# command = "redis-server --protected-mode no --appendonly yes"
+# ports = [6379]
+)toml";
+
+}  // namespace
+
+bool is_installed(const std::string& program) {
+  const char* const path = std::getenv("PATH");
+  std::istringstream directories(path != nullptr ? path : "");
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    if (::access((std::filesystem::path(directory) / program).c_str(), X_OK) == 0) return true;
+  }
+  return false;
+}
+
+std::string with_variables(const Variables& variables, const std::string& command) {
+  if (variables.empty()) return command;
+  std::vector<std::string> words{"env"};
+  for (const auto& [name, value] : variables) words.push_back(fmt::format("{}={}", name, value));
+  words.insert(words.end(), {"sh", "-c", command});
+  return join_words(words);
+}
+
+std::string ApplicationDraft::name_for(const std::string& wanted) {
+  constexpr std::size_t room_for_suffix = 8;
+  const auto is_free = [&](const std::string& name) {
+    const std::string lower = workbench::ascii_lower(name);
+    return is_name_of_service(name) && !is_reserved_host(lower) &&
+           lower != workbench::step_host_name &&
+           std::ranges::none_of(services, [&](const ServiceDraft& other) {
+             return workbench::ascii_lower(other.name) == lower;
+           });
+  };
+  if (is_free(wanted)) return wanted;
+  std::string base = wanted.substr(0, host_name_size_max - 2 * room_for_suffix);
+  std::ranges::replace_if(
+      base,
+      [](char c) {
+        return !is_name_of_service({std::array{'a', c}.data(), 2});
+      },
+      '-');
+  if (!is_free(base)) base = "app-" + base;
+  std::string name = base;
+  for (int number = 2; !is_free(name); ++number) name = fmt::format("{}-{}", base, number);
+  left_out.push_back(fmt::format("The name {}, which no service can have. It is now {}.",
+                                 workbench::excerpt(wanted), name));
+  return name;
+}
+
+void ApplicationDraft::drop_refused(Variables& variables, const std::string& whose) {
+  std::erase_if(variables, [&](const auto& variable) {
+    const auto why = why_variable_is_refused(variable.first, variable.second);
+    if (!why) return false;
+    left_out.push_back(fmt::format("{}: the variable {}, because it {}.", whose,
+                                   workbench::excerpt(variable.first),
+                                   why->substr(0, why->find(". "))));
+    return true;
+  });
+}
+
+void ApplicationDraft::expect_programs_of(const std::string& command,
+                                          const std::filesystem::path& working_directory) {
+  for (const std::string& program : programs_of(command)) {
+    const bool exists =
+        program.find('/') == std::string::npos
+            ? is_installed(program)
+            : ::access((directory / working_directory / program).c_str(), X_OK) == 0;
+    if (!exists) missing_programs.insert(workbench::excerpt(program));
+  }
+}
+
+std::string guess_check(const ApplicationDraft& draft) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> by_file{
+      {{"pytest.ini", "python3 -m pytest"},
+       {"conftest.py", "python3 -m pytest"},
+       {"manage.py", "python3 manage.py test"},
+       {".rspec", "bundle exec rspec"},
+       {"bin/rails", "bin/rails test"},
+       {"package.json", "npm test"},
+       {"go.mod", "go test -count=1 ./..."},
+       {"tests/conftest.py", "python3 -m pytest"}}};
+  for (const auto& [file, command] : by_file) {
+    if (std::error_code ignored; std::filesystem::exists(draft.directory / file, ignored)) {
+      return std::string(command);
+    }
+  }
+  return {};
+}
+
+std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
+  std::string check = draft.check;
+  if (check.empty()) check = guess_check(draft);
+  if (check.empty()) {
+    check = "echo 'Name the command of your test as the check in bruit.toml.'; exit 1";
+  } else if (draft.check.empty()) {
+    check = with_variables(draft.environment_of_check, check);
+  }
+  std::string text = fmt::format(
+      "# This file describes the application for bruit: see docs/workbench/applications.md.\n"
+      "# `bruit init` has {}. Edit it as you need.\n"
+      "version = 2\n\n"
+      "# This command is repeated until it passes, so it waits for the services. It may create a "
+      "schema too.\n"
+      "setup = {}\n"
+      "# This is your test. It runs while a fault strikes, and again when all faults have ended.\n"
+      "check = {}\n"
+      "# With a separate load, the check can state what must hold whichever requests have failed.\n"
+      "# load = \"./place-orders\"\n",
+      source.empty() ? "written it as a template" : "made it from " + toml_string(source),
+      toml_string(setup_of(draft)), toml_string(check));
+  text += toml_variables("environment", draft.environment);
+  if (draft.services.empty()) return text + std::string(example_services);
+  for (const ServiceDraft& service : draft.services) text += toml_service(service);
+  return text;
+}
+
+}  // namespace bruit::cli

@@ -1,0 +1,60 @@
+// ApplicationDraft: what `bruit init` has learned of a project, and the application file for it.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "bruit/workbench/options/application.h"
+
+namespace bruit::cli {
+
+using Variables = std::map<std::string, std::string>;
+
+struct ServiceDraft {
+  std::string name;
+  std::string comment{};  // one line of our own
+  std::string command{};
+  Variables environment{};
+  std::vector<workbench::PortMapping> ports{};
+  std::vector<std::string> aliases{};
+  std::uint32_t replicas = 1;
+  bool restarts = false;
+  std::optional<std::uint16_t> awaited_port{};  // `setup` waits until it accepts connections.
+  bool is_database = false;                     // The first steps of `setup` may need it.
+};
+
+struct ApplicationDraft {
+  std::filesystem::path directory;  // of the project
+  std::vector<ServiceDraft> services{};
+  Variables environment{};
+  std::vector<std::string> first_steps{};  // commands that `setup` runs once the databases are up
+  std::string check{};                     // empty if the source has none
+  Variables environment_of_check{};        // for a check that is only a guess
+  std::vector<std::string> left_out{};     // Each is a sentence.
+  std::set<std::string> missing_programs{};
+
+  // Returns a free and valid name for a service, which is `wanted` if that is possible.
+  std::string name_for(const std::string& wanted);
+  // Removes the variables that an application file cannot have, and lists them.
+  void drop_refused(Variables& variables, const std::string& whose);
+  // Notes each program of a shell command that this machine lacks. `working_directory` is relative
+  // to the project.
+  void expect_programs_of(const std::string& command,
+                          const std::filesystem::path& working_directory = ".");
+};
+
+bool is_installed(const std::string& program);
+// The shell command with these variables set for it alone.
+std::string with_variables(const Variables& variables, const std::string& command);
+
+// The usual command that runs the tests of the project; empty if it has no known kind.
+std::string guess_check(const ApplicationDraft& draft);
+// `source` names the file from which the draft was made, and is empty for a template.
+std::string to_toml(const ApplicationDraft& draft, const std::string& source);
+
+}  // namespace bruit::cli

@@ -1,0 +1,49 @@
+// Reads the files of a project for `bruit init`, and expands the variables in them as Compose does.
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "bruit/cli/init/draft.h"
+
+namespace bruit::cli {
+
+inline constexpr std::size_t project_file_bytes_max = std::size_t{256} << 10U;
+// Of the values of all variables that one project expands.
+inline constexpr std::size_t expanded_bytes_max = std::size_t{1} << 20U;
+
+// Returns it as UTF-8 with LF line ends. Typographic quotes and dashes become plain ones, which the
+// draft lists. Throws std::invalid_argument, which names the file.
+std::string read_project_file(const std::filesystem::path& path, ApplicationDraft& draft);
+
+// Its functions throw std::invalid_argument.
+class Interpolation {
+ public:
+  // It reads the project's .env, if there is one. `draft` outlives the object.
+  explicit Interpolation(ApplicationDraft& draft);
+
+  // Replaces $NAME, ${NAME}, ${NAME:-default} and the other forms of Compose, and $$ by $.
+  std::string expand(std::string_view text) { return expand(text, 0); }
+  // The environment of this process comes before .env.
+  std::optional<std::string> find(const std::string& name) const;
+  const Variables& dot_env() const { return dot_env_; }
+  // Adds the lines NAME=value of a file. An error names the file and the line.
+  void read_env_file(const std::filesystem::path& path, Variables& variables);
+
+ private:
+  std::string expand(std::string_view text, std::size_t depth);
+  std::string expand_braces(std::string_view inner, std::size_t depth);
+  std::string take_value(std::string_view& text);
+
+  ApplicationDraft& draft_;
+  Variables dot_env_;
+  const Variables* being_read_ = nullptr;  // Its earlier lines count too.
+  std::set<std::string> unset_;
+  std::size_t expanded_bytes_ = 0;
+};
+
+}  // namespace bruit::cli

@@ -1,0 +1,138 @@
+#include "bruit/cli/init/shell_text.h"
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+#include <utility>
+
+namespace bruit::cli {
+namespace {
+
+constexpr std::string_view blanks = " \t\n";
+
+bool is_among(char letter, std::string_view letters) {
+  return letters.find(letter) != std::string_view::npos;
+}
+
+// Removes the first word from `text`, which begins with it. It ends at one of `ends`.
+std::string take_word(std::string_view& text, std::string_view ends) {
+  std::string word;
+  char quote = 0;
+  for (; !text.empty() && (quote != 0 || !is_among(text.front(), ends)); text.remove_prefix(1)) {
+    const char letter = text.front();
+    const bool escapes = letter == '\\' && text.size() > 1 && quote != '\'' &&
+                         (quote == 0 || is_among(text[1], "\"\\$`\n"));
+    if (escapes) {
+      text.remove_prefix(1);
+      if (text.front() != '\n') word += text.front();
+    } else if (letter == quote || (quote == 0 && is_among(letter, "'\""))) {
+      quote = quote == 0 ? letter : '\0';
+    } else {
+      word += letter;
+    }
+  }
+  if (quote != 0) throw std::invalid_argument("a quote is not closed");
+  return word;
+}
+
+std::vector<std::vector<std::string>> split_commands(std::string_view text) {
+  std::vector<std::vector<std::string>> commands(1);
+  for (char previous = 0; !text.empty();) {
+    const char letter = text.front();
+    if (!is_among(letter, " \t\n;&|()<>")) {
+      commands.back().push_back(take_word(text, " \t\n;&|()<>"));
+    } else {
+      if (is_among(letter, "\n;&|(") && !is_among(previous, "<>")) commands.emplace_back();
+      text.remove_prefix(1);
+    }
+    previous = letter;
+  }
+  return commands;
+}
+
+}  // namespace
+
+std::vector<std::string> split_words(std::string_view text) {
+  std::vector<std::string> words;
+  while (true) {
+    text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
+    if (text.empty()) return words;
+    if (text.starts_with("\\\n")) {
+      text.remove_prefix(2);
+    } else {
+      words.push_back(take_word(text, blanks));
+    }
+  }
+}
+
+std::string join_words(const std::vector<std::string>& words) {
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           is_among(c, "_-+=.,:/@%");
+  };
+  std::string line;
+  for (const std::string& word : words) {
+    if (!line.empty()) line += ' ';
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) {
+      line += word;
+      continue;
+    }
+    line += '\'';
+    for (const char letter : word) line += letter == '\'' ? "'\\''" : std::string(1, letter);
+    line += '\'';
+  }
+  return line;
+}
+
+std::string replace_word(std::string text, const std::string& from, const std::string& to,
+                         bool may_be_directory) {
+  std::string result;
+  std::size_t done = 0;
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += from.size()) {
+    const char before = at == 0 ? ' ' : text[at - 1];
+    const char after = at + from.size() == text.size() ? ' ' : text[at + from.size()];
+    if (!is_among(before, " \t\n'\";&|(=") ||
+        !(is_among(after, " \t\n'\";&|)") || (may_be_directory && after == '/'))) {
+      continue;
+    }
+    result.append(text, done, at - done).append(to);
+    done = at + from.size();
+  }
+  return result.append(text, done);
+}
+
+std::vector<std::string> programs_of(std::string_view command) {
+  constexpr std::array prefixes{"exec",  "env",   "if", "then", "else", "elif",
+                                "while", "until", "do", "!",    "{"};
+  constexpr std::array built_in{"cd",    "export", "set",    ".",    ":",    "[",    "fi",
+                                "done",  "for",    "}",      "wait", "exit", "trap", "ulimit",
+                                "umask", "unset",  "source", "case", "esac"};
+  const auto is_prefix = [&](const std::string& word) {
+    return std::ranges::count(prefixes, word) > 0 || word.find('=') != std::string::npos;
+  };
+  std::vector<std::string> programs;
+  std::vector<std::vector<std::string>> commands;
+  try {
+    commands = split_commands(command);
+  } catch (const std::invalid_argument&) {
+    return programs;  // A comment may have a single quote. The shell reports a real error.
+  }
+  bool has_moved = false;
+  for (const std::vector<std::string>& words : commands) {
+    const auto first = std::ranges::find_if_not(words, is_prefix);
+    if (first == words.end()) continue;
+    has_moved = has_moved || *first == "cd";
+    if (std::ranges::count(built_in, *first) > 0 || first->find_first_of("$`#*") < first->size() ||
+        (has_moved && first->find('/') < first->size() && !first->starts_with('/'))) {
+      continue;
+    }
+    programs.push_back(*first);
+    if (first->ends_with("sh") && words.end() - first > 2 && first[1].starts_with('-') &&
+        first[1].ends_with('c')) {
+      std::ranges::move(programs_of(first[2]), std::back_inserter(programs));
+    }
+  }
+  return programs;
+}
+
+}  // namespace bruit::cli

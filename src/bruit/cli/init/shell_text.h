@@ -1,0 +1,25 @@
+// The parts of the shell's syntax that Compose files, Dockerfiles and Procfiles use.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bruit::cli {
+
+// Splits at blanks, and removes quotes and backslashes. It expands nothing. Throws
+// std::invalid_argument if a quote is not closed.
+std::vector<std::string> split_words(std::string_view text);
+// A command whose program gets exactly these words, whatever is in them.
+std::string join_words(const std::vector<std::string>& words);
+
+// Replaces `from` wherever it is a whole word of the text or the value of an option. With
+// `may_be_directory`, a slash may follow it too.
+std::string replace_word(std::string text, const std::string& from, const std::string& to,
+                         bool may_be_directory = false);
+
+// The programs that a simple command line starts, also within `sh -c`. It omits those whose names
+// the shell would have to expand, and the relative paths after a `cd`.
+std::vector<std::string> programs_of(std::string_view command);
+
+}  // namespace bruit::cli

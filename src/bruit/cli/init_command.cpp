@@ -1,0 +1,150 @@
+// `bruit init`: writes an application file for a project.
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+#include <stdexcept>
+#include <string>
+
+#include "bruit/cli/application/application_file.h"
+#include "bruit/cli/commands.h"
+#include "bruit/cli/flags/input_file.h"
+#include "bruit/cli/init/sources.h"
+#include "bruit/cli/output/command_line.h"
+#include "bruit/cli/output/exit_codes.h"
+#include "bruit/platform/descriptor.h"
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
+
+namespace bruit::cli {
+namespace {
+
+// In the order of Compose's own preference.
+constexpr std::array usual_init_sources{"compose.yaml", "compose.yml", "docker-compose.yaml",
+                                        "docker-compose.yml", "Procfile"};
+
+// Empty if the directory has none.
+std::filesystem::path find_init_source(const std::filesystem::path& directory) {
+  for (const char* const name : usual_init_sources) {
+    if (std::error_code ignored; std::filesystem::exists(directory / name, ignored))
+      return directory / name;
+  }
+  return {};
+}
+
+[[noreturn]] void refuse_to_overwrite(const std::string& file) {
+  throw std::invalid_argument(fmt::format(
+      "{} exists, and `bruit init` never overwrites it. Edit it, or move it away first", file));
+}
+
+void write_new_file(const std::string& path, const std::string& text) {
+  constexpr mode_t for_all = 0666;
+  const platform::Descriptor file(
+      ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, for_all));
+  if (!file.is_open() && errno == EEXIST) refuse_to_overwrite(path);
+  errno = file.is_open() ? ENOSPC : errno;  // A short write sets none.
+  if (file.is_open() && ::write(file.get(), text.data(), text.size()) == std::ssize(text)) return;
+  const std::string why = std::strerror(errno);
+  if (file.is_open()) ::unlink(path.c_str());
+  throw std::runtime_error(fmt::format("{} could not be written: {}", path, why));
+}
+
+std::string describe_draft(const ApplicationDraft& draft, const std::string& source,
+                           const std::string& file) {
+  std::vector<std::string> names;
+  names.reserve(draft.services.size());
+  for (const ServiceDraft& service : draft.services) names.push_back(service.name);
+  std::string text =
+      fmt::format("Wrote {} from {}, with {} {}.\n", file, workbench::excerpt(source),
+                  names.size() == 1 ? "the service" : "the services",
+                  workbench::enumerate(names, names.size()));
+  if (names.empty()) {
+    text =
+        fmt::format("Wrote {} as a template, because {}.\n", file,
+                    source.empty() ? "the directory has no Compose file and no Procfile"
+                                   : workbench::excerpt(source) + " has no service with a command");
+  }
+  if (!draft.left_out.empty())
+    text += fmt::format("\nLeft out:\n  {}\n", fmt::join(draft.left_out, "\n  "));
+  if (!draft.missing_programs.empty()) {
+    text += fmt::format("\nInstall these programs, which this machine lacks: {}\n",
+                        fmt::join(draft.missing_programs, ", "));
+  }
+  if (std::error_code ignored;
+      !names.empty() && std::filesystem::is_regular_file(draft.directory / ".env", ignored)) {
+    text += "\nThe file may have secrets from .env. Read it before you commit it.\n";
+  }
+  const std::string guess = guess_check(draft);
+  const std::string first =
+      names.empty()          ? "Name your services and your test in the file, and then run"
+      : !draft.check.empty() ? "Read the file, and then run"
+      : guess.empty()
+          ? "Name your test as `check` in the file, and then run"
+          : fmt::format("`check` runs `{}`, which is a guess. Correct it if needed, and then run",
+                        guess);
+  return text + fmt::format("\n{}:\n\n  {}\n", first, shell_line({"bruit", "test", "--app", file}));
+}
+
+int init_application(const std::string& given) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  if (!fs::exists(given, ignored)) {
+    throw std::invalid_argument(
+        fmt::format("{} does not exist. Name a Compose file, a Procfile or a directory", given));
+  }
+  const bool is_directory = fs::is_directory(given, ignored);
+  const fs::path source = is_directory ? find_init_source(given) : "." / fs::path(given);
+  const fs::path directory = is_directory ? fs::path(given) : source.parent_path();
+  const std::string file = (directory / usual_application_file).lexically_normal();
+  if (fs::exists(fs::symlink_status(file, ignored))) refuse_to_overwrite(file);
+  const std::string name = source.filename();
+  ApplicationDraft draft{.directory = directory};
+  if (!name.empty()) {
+    draft = workbench::ascii_lower(name).find("procfile") < name.size() ? read_procfile(source)
+                                                                        : read_compose_file(source);
+  }
+  if (draft.check.empty()) draft.expect_programs_of(guess_check(draft));
+  const std::string text = to_toml(draft, name.empty() ? name : workbench::excerpt(name));
+  try {
+    if (text.size() > application_limit.mebibytes << 20U)
+      throw std::invalid_argument("it exceeds the limit of its size");
+    parse_application(text);
+  } catch (const std::invalid_argument& error) {
+    const std::string_view why = error.what();
+    throw std::invalid_argument(
+        fmt::format("{} gives no valid application file: {}", name,
+                    why.starts_with("line ") ? why.substr(why.find(": ") + 2) : why));
+  }
+  write_new_file(file, text);
+  workbench::say_to(stdout, "{}", describe_draft(draft, name, file));
+  return exit_valid;
+}
+
+}  // namespace
+
+void add_init_command(CLI::App& app, int& exit_code) {
+  auto* command = app.add_subcommand(
+      "init", "Write a bruit.toml for your application, from a Compose file or a Procfile");
+  const auto source = std::make_shared<std::string>(".");
+  command
+      ->add_option("source", *source,
+                   "Read this Compose file or Procfile, or the one in this directory, and write "
+                   "bruit.toml next to it. Default: the current directory")
+      ->type_name("PATH");
+  command->footer(
+      "Without such a file, it writes a template. It never overwrites a bruit.toml. See "
+      "docs/workbench/applications.md.\n"
+      "Exit status: 0 the file was written, 254 it exists or the source is invalid, 255 it could "
+      "not be written.");
+  command->callback([source, &exit_code] { exit_code = init_application(*source); });
+}
+
+}  // namespace bruit::cli

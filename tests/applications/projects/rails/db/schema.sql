@@ -1,0 +1,1 @@
+create table posts (title text primary key);

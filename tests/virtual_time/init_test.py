@@ -1,0 +1,199 @@
+"""`bruit init`. tests/applications/unchanged_test.py runs its commands for real databases."""
+import json
+import textwrap
+import tomllib
+
+from project_case import ProjectCase
+
+SHOW = """
+import json, os, sys, time
+print(json.dumps([sys.argv[1:], os.environ.get("TEXT"), os.path.basename(os.getcwd())]), flush=True)
+time.sleep(100000)
+"""
+
+
+class InitCase(ProjectCase):
+    def init(self, *arguments, status=0, **options):
+        ended = self.run_program("init", *arguments, **options)
+        self.assertEqual(ended.returncode, status, ended.stderr)
+        self.said = ended.stdout + ended.stderr
+        self.assertEqual((self.directory / "bruit.toml").exists(), status == 0)
+        return tomllib.loads((self.directory / "bruit.toml").read_text()) if status == 0 else None
+
+    def convert(self, text, name="compose.yaml", **options):
+        (self.directory / "bruit.toml").unlink(missing_ok=True)
+        self.put(name, textwrap.dedent(text))
+        return self.init(**options)
+
+    def run_services(self):
+        file = self.directory / "bruit.toml"
+        lines = ['check = "true"' if line.startswith("check = ") else line for line in file.read_text().split("\n")]
+        file.write_text("\n".join(lines))
+        return self.bruit("test", "--seed", 1)
+
+
+class Templates(InitCase):
+    def test_a_template_says_what_is_missing_and_is_never_overwritten(self):
+        self.assertEqual(self.init()["version"], 2)
+        self.assertIn("as a template", self.said)
+        self.assertIn("\n  bruit test --app bruit.toml\n", self.said)
+        self.assertIn("Name the command of your service", self.bruit("test", status=(1, 255)).said)
+        self.put("bruit.toml", "mine")
+        ended = self.run_program("init")
+        self.assertEqual((ended.returncode, (self.directory / "bruit.toml").read_text()), (254, "mine"))
+        self.assertIn("never overwrites", ended.stderr)
+
+    def test_the_file_is_written_next_to_its_source(self):
+        self.put("sub dir/Procfile", "a: sleep 1d\n")
+        self.assertIn("bruit test --app 'sub dir/bruit.toml'", self.run_program("init", "sub dir/Procfile").stdout)
+        self.assertIn("sleep 1d", (self.directory / "sub dir/bruit.toml").read_text())
+        self.init("missing.yaml", status=254)
+
+
+class Procfiles(InitCase):
+    def test_processes_get_their_ports_and_the_variables_of_dot_env(self):
+        self.put(".env", "# comment\nexport A=1 # one\nB='$A'\nC=\"two\\nlines $A\"\n")
+        self.put("manage.py")
+        file = self.convert("release: echo migrated\n\n# comment\nweb: python3 -m http.server $PORT\n"
+                            "worker: no-such-program; sleep 1d\n", "Procfile")
+        self.assertEqual(file["environment"], {"A": "1", "B": "$A", "C": "two\nlines 1"})
+        self.assertEqual(file["services"], {"web": {"command": "python3 -m http.server $PORT", "ports": [5000],
+                                                    "environment": {"PORT": "5000"}},
+                                            "worker": {"command": "no-such-program; sleep 1d"}})
+        self.assertEqual(file["check"], "python3 manage.py test")
+        self.assertIn("which this machine lacks: no-such-program\n", self.said)
+        self.run_services()
+        self.assertIn("migrated", self.output())
+
+    def test_a_line_without_a_name_is_refused(self):
+        self.convert("web: true\npython3 app.py --bind :80\n", "Procfile", status=254)
+        self.assertIn("Procfile: line 2: expected a name and a command", self.said)
+
+
+class ComposeFiles(InitCase):
+    def test_ports_names_replicas_and_variables_are_taken_in_all_their_forms(self):
+        self.put(".env", "FROM_FILE=file\nEMPTY=\nOVERRIDDEN=file\n")
+        self.put("app.env", "LISTED=${FROM_FILE}d\nA=lost\n")
+        services = self.convert("""
+            x-common: &common
+              command: sleep 1d
+              environment: &variables {A: 1, B: true,
+                                       C: "${FROM_FILE}-${EMPTY:-default}-${EMPTY-kept}-$$x-${NONE:-${OVERRIDDEN}}"}
+            services:
+              api:
+                <<: *common
+                env_file: [app.env]
+                container_name: my_api
+                networks: {back: {aliases: [api.internal]}}
+                deploy: {replicas: 2}
+                restart: unless-stopped
+                ports: [80, "8080:81", "127.0.0.1:82:82/tcp", "90-91:100-101",
+                        {target: 5, published: "6"}, "127.0.0.1::7"]
+              2nd.worker:
+                <<: *common
+                environment: [D=a=b, FROM_FILE, UNSET, "E=${MISSING}"]
+            """, variables={"OVERRIDDEN": "shell"})["services"]
+        self.assertEqual(services, {
+            "api": {"command": "exec sleep 1d", "ports": [80, "8080:81", 82, "90:100", "91:101", "6:5", 7],
+                    "replicas": 2,
+                    "aliases": ["api", "my_api", "api.internal"], "restart": True,
+                    "environment": {"A": "1", "B": "true", "C": "file-default--$x-shell", "LISTED": "filed"}},
+            "app-2nd-worker": {"command": "exec sleep 1d", "aliases": ["2nd.worker"],
+                               "environment": {"D": "a=b", "FROM_FILE": "file", "E": ""}}})
+        self.assertIn("The variable MISSING, which is not set", self.said)
+
+    def test_all_that_is_left_out_or_missing_is_listed(self):
+        self.put("compose.override.yaml")
+        file = self.convert("""
+            include: [other.yaml]
+            services:
+              mail: {image: "mailhog/mailhog"}
+              debug: {command: sleep 1d, profiles: [tools]}
+              web:
+                image: node:20
+                command: sh -c "no-such-tool && ./missing.sh"
+                enviroment: {A: 1}
+                environment: {TMPDIR: /x}
+                env_file: none.env
+                healthcheck: {test: [CMD, "true"]}
+                ports: [http]
+            """)
+        self.assertEqual(list(file["services"]), ["web"])
+        for text in ("`include`", "mailhog/mailhog", "debug: the whole service", "the image node:20",
+                     "`enviroment` and `healthcheck`", "TMPDIR",
+                     "none.env", 'the port "http"', "compose.override.yaml", "lacks: ./missing.sh, no-such-tool\n"):
+            self.assertIn(text, self.said)
+
+    def test_a_dockerfile_gives_the_command_and_the_directory(self):
+        self.put("back end/show.py", SHOW)
+        self.put("back end/Dockerfile", """
+FROM python:3 AS base
+WORKDIR /srv/app
+ENV TEXT="from the image" PATH=/opt/bin:$PATH
+COPY . .
+FROM base AS dev
+ENTRYPOINT ["python", \\
+  "/srv/app/show.py"]
+CMD ["dev"]
+FROM base
+CMD exit 1
+""")
+        self.convert("services: {a: {build: {context: back end, target: dev}}}")
+        self.run_services()
+        self.assertEqual(json.loads(self.said_by("a")[0]), [["dev"], "from the image", "back end"])
+
+    def test_a_service_that_ends_becomes_a_step_and_one_named_test_the_check(self):
+        file = self.convert("""
+            services:
+              migrate: {command: sh -c 'echo $$WHAT', environment: {WHAT: migrated}}
+              app: {command: sleep 1d, depends_on: {migrate: {condition: service_completed_successfully}}}
+              test: {command: [echo, tested], profiles: [test]}
+            """)
+        self.assertEqual(list(file["services"]), ["app"])
+        self.bruit("test", "--seed", 1)
+        self.assertEqual(self.said_by("test"), ["migrated", "tested", "tested"])
+
+    def test_the_texts_of_the_user_stay_text(self):
+        self.put("show.py", SHOW)
+        self.put("manage.py", "import os, json; print(json.dumps(os.environ['TEXT']))")
+        texts = ["a b", "'; touch stolen; '", '"$(touch stolen)" `touch stolen`', "'''\n[services.x]\n\\",
+                 "\u2013 \U0001f600 \t", "*", ""]
+        text = " ".join(texts)
+        service = {"command": ["python3", "show.py", *texts], "environment": {"TEXT": text}}
+        compose = json.dumps({"services": {"a": service}}, ensure_ascii=False).replace("\u2013",
+                                                                                       "\\u2013").replace("$", "$$")
+        self.convert(compose)
+        self.bruit("test", "--seed", 1)
+        self.assertEqual(json.loads(self.said_by("a")[0]), [texts, text, "project"])
+        self.assertEqual(json.loads(self.said_by("test")[0]), text)
+        self.assertEqual(list(self.directory.rglob("stolen")), [])
+
+    def test_a_file_as_editors_save_it_gives_the_same_result(self):
+        text = 'services:\n  a:\n    command: "sleep 1d"\n    ports:\n      - "80:81"\n'
+        expected = self.convert(text)
+        for saved in (text.replace("\n", "\r\n").encode("utf-8-sig"), text.encode("utf-16"),
+                      text.replace("  ", "\u00a0 ").encode(),
+                      text.replace('"sleep 1d"', "\u201csleep 1d\u201d").encode(), f"---\n{text}...\n".encode()):
+            (self.directory / "bruit.toml").unlink()
+            (self.directory / "compose.yaml").write_bytes(saved)
+            self.assertEqual(self.init(), expected)
+
+    def test_a_wrong_or_excessive_file_is_refused_with_its_cause(self):
+        doubling = "".join(f"x-{level + 1}: &a{level + 1} [*a{level}, *a{level}]\n" for level in range(40))
+        for text, cause in (("", "has no services"), ("services:\n\ta: {}", "line 2: the line is indented with a tab"),
+                            ("services:\n  a:\n  command: x", "the service a has no keys"),
+                            ("services: [", "invalid YAML"),
+                            ("services:\n  a: {command: x}\n  a: {command: y}", "line 3: the key `a` is given twice"),
+                            ("services: {a: {command: \"'\"}}", "a quote is not closed"),
+                            ("services: {a: {command: '${'}}", "closing }"),
+                            ("services: {a: {command: x, scale: 51}}", "replicas from 0 to 50"),
+                            ("a: 1\n---\nb: 1", "a second document"),
+                            ("services: &a {b: *a}", "within its own anchor"), ("[" * 200_000, "32 levels of nesting"),
+                            ("x-0: &a0 x\n" + doubling, "with its aliases expanded"),
+                            ("#" * 300_000, "limit of 256 KiB")):
+            with self.subTest(cause):
+                self.convert(text, status=254)
+                self.assertIn(cause, self.said)
+        self.put(".env", "A=x\n" + "A=$A$A\n" * 40)
+        self.convert("services: {a: {command: x}}", status=254)
+        self.assertRegex(self.said, r"\.env: line \d+: the expanded variables exceed the limit")
