@@ -1,5 +1,6 @@
 """`bruit init`. tests/applications/unchanged_test.py runs its commands for real databases."""
 import json
+import re
 import textwrap
 import tomllib
 
@@ -65,6 +66,15 @@ class Procfiles(InitCase):
         self.run_services()
         self.assertIn("migrated", self.output())
 
+    def test_a_port_in_a_command_is_published_and_a_missing_server_is_named(self):
+        self.put(".env", "CACHE=redis://localhost:6380/0\nDATABASE_URL=postgres://localhost/app\n")
+        file = self.convert("web: python3 -m http.server 3000\ncache: redis-server --port=6380\nw: sleep 9000\n",
+                            "Procfile")
+        self.assertEqual([each.get("ports") for each in file["services"].values()], [[3000], [6380], None])
+        self.assertIn("/dev/tcp/web/3000", file["setup"])
+        self.assertIn("On localhost: 3000 (web) and 6380 (cache).", self.said)
+        self.assertEqual(re.findall(r"server on localhost that (\w+)", self.said), ["DATABASE_URL"])
+
     def test_a_line_without_a_name_is_refused(self):
         self.convert("web: true\npython3 app.py --bind :80\n", "Procfile", status=254)
         self.assertIn("Procfile: line 2: expected a name and a command", self.said)
@@ -123,6 +133,29 @@ class ComposeFiles(InitCase):
                      "`enviroment` and `healthcheck`", "TMPDIR",
                      "none.env", 'the port "http"', "compose.override.yaml", "lacks: ./missing.sh, no-such-tool\n"):
             self.assertIn(text, self.said)
+
+    def test_shared_volumes_mounts_and_extended_services_are_listed(self):
+        file = self.convert("""
+            services:
+              api:
+                command: cat /etc/named.ini
+                working_dir: /code
+                volumes: ["up:/data", "own:/own", ".:/code", "./a.ini:/etc/a.ini:ro", "./named.ini:/etc/named.ini"]
+                ports: ["5678:5678", "8000:8000"]
+                healthcheck: {test: "curl -f localhost:8000/up"}
+              worker: {command: sleep 1d, volumes: ["up:/data"]}
+              jobs: {extends: api, command: sleep 1d}
+            """)
+        self.assertEqual(re.findall(r"volume (\w+) by (.*?)\.", self.said), [("up", "api and worker")])
+        self.assertEqual(re.findall(r"the mount at (\S+)\.", self.said), ["/etc/a.ini"])
+        self.assertRegex(self.said, "jobs: the whole service, because of `extends`.*docker compose config")
+        self.assertEqual(file["setup"], "bash -c ': < /dev/tcp/api/8000'")
+
+    def test_the_variables_of_a_dockerfile_are_expanded_in_its_paths(self):
+        self.put("Dockerfile", 'FROM x\nARG TOP=/srv\nENV H=${TOP}/code\nWORKDIR $H\nCOPY . $H\nENV LIB=$H/lib\n'
+                               'CMD ["python3", "/srv/code/app.py"]\n')
+        self.assertEqual(self.convert("services: {a: {build: .}}")["services"]["a"],
+                         {"command": "exec python3 ./app.py", "environment": {"H": ".", "LIB": "./lib"}})
 
     def test_a_dockerfile_gives_the_command_and_the_directory(self):
         self.put("back end/show.py", SHOW)

@@ -28,8 +28,8 @@ namespace bruit::cli {
 namespace {
 
 // In the order of Compose's own preference.
-constexpr std::array usual_init_sources{"compose.yaml", "compose.yml", "docker-compose.yaml",
-                                        "docker-compose.yml", "Procfile"};
+constexpr std::array usual_init_sources{"compose.yaml",       "compose.yml", "docker-compose.yaml",
+                                        "docker-compose.yml", "Procfile",    "Procfile.dev"};
 
 // Empty if the directory has none.
 std::filesystem::path find_init_source(const std::filesystem::path& directory) {
@@ -71,6 +71,17 @@ std::string describe_draft(const ApplicationDraft& draft, const std::string& sou
         fmt::format("Wrote {} as a template, because {}.\n", file,
                     source.empty() ? "the directory has no Compose file and no Procfile"
                                    : workbench::excerpt(source) + " has no service with a command");
+  }
+  std::vector<std::string> ports;
+  for (const ServiceDraft& service : draft.services) {
+    for (const workbench::PortMapping& port : service.ports) {
+      ports.push_back(fmt::format("{} ({})", port.published, service.name));
+    }
+  }
+  if (!ports.empty()) text += fmt::format("On localhost: {}.\n", workbench::enumerate(ports, 10));
+  if (!draft.first_steps.empty()) {
+    text += fmt::format("`setup` runs {} that must end first.\n",
+                        workbench::count_of(draft.first_steps.size(), "command"));
   }
   if (!draft.left_out.empty())
     text += fmt::format("\nLeft out:\n  {}\n", fmt::join(draft.left_out, "\n  "));

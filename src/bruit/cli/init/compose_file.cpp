@@ -30,6 +30,9 @@ constexpr std::array followed_keys{
     "expose",   "volumes",        "working_dir", "restart",    "scale",       "deploy",   "links",
     "hostname", "container_name", "networks",    "depends_on", "profiles"};
 
+constexpr std::string_view remedy_of_compose =
+    "To include it, run `bruit init` on the output of `docker compose config`";
+
 // Of "8000-8002", the first and the last port. Nothing if the text has no range.
 std::optional<std::pair<int, int>> range_in(std::string_view text) {
   const std::size_t dash = text.find('-');
@@ -83,10 +86,13 @@ class ComposeReader {
     for (const auto& [key, value] : file.entries) {
       constexpr std::array needless{"services", "version", "name", "volumes", "networks"};
       if (std::ranges::count(needless, key) > 0 || key.starts_with("x-")) continue;
-      draft_.left_out.push_back(fmt::format("The key `{}` of the file.", excerpt(key)));
+      draft_.left_out.push_back(
+          key == "include" ? fmt::format("All that `include` names. {}.", remedy_of_compose)
+                           : fmt::format("The key `{}` of the file.", excerpt(key)));
     }
     for (const auto& [name, service] : services.entries) read_relations(*service);
     for (const auto& [name, service] : services.entries) read_service(name, *service);
+    list_shared_volumes();
   }
 
  private:
@@ -156,7 +162,7 @@ class ComposeReader {
     }
   }
 
-  void read_volume(const Yaml& volume, Container& container) {
+  void read_volume(const std::string& name, const Yaml& volume, Container& container) {
     std::string source = text_of(volume.kind == Yaml::Kind::map ? volume["source"] : volume);
     std::string target = text_of(volume["target"]);
     if (volume.kind != Yaml::Kind::map) {
@@ -174,8 +180,38 @@ class ComposeReader {
     }
     if (source.starts_with('.') || source.starts_with('/') || volume["type"].text == "bind") {
       container.add_source(target, source);
+      mounts_.emplace_back(source, target);
     } else if (!target.ends_with("node_modules")) {  // That one only keeps the image's packages.
       container.volumes.push_back(target);
+      if (!source.empty()) users_of_volumes_[source].insert(excerpt(name));
+    }
+  }
+
+  void list_shared_volumes() {
+    for (const auto& [volume, users] : users_of_volumes_) {
+      if (users.size() < 2) continue;
+      draft_.left_out.push_back(fmt::format(
+          "The sharing of the volume {} by {}. Each has a copy of its own. To share it, point them "
+          "to a directory of the project, and name that in `shared`.",
+          excerpt(volume), workbench::enumerate(std::vector(users.begin(), users.end()))));
+    }
+  }
+
+  // The others are the working directory, or paths that the command or a variable has named.
+  void list_unused_mounts(const std::string& name, const Container& container) {
+    std::string named = join_words(container.local_words());
+    for (const auto& [variable, value] : container.environment) named += " " + value;
+    const auto local_path = [&](const std::string& target) {
+      return (container.local_directory() /
+              std::filesystem::path(target).lexically_relative(container.working_directory)) /
+             "";
+    };
+    for (const auto& [source, target] : mounts_) {
+      const bool is_in_place = local_path(target).lexically_normal() ==
+                               (std::filesystem::path(source) / "").lexically_normal();
+      if (is_in_place || named.find(container.with_local_paths(target)) < named.size()) continue;
+      leave_out(name, fmt::format("the mount at {}. Its programs find those files only at {}",
+                                  excerpt(target), excerpt(source)));
     }
   }
 
@@ -209,6 +245,7 @@ class ComposeReader {
 
   Container read_container(const std::string& name, const Yaml& service) {
     Container container;
+    mounts_.clear();
     if (!service["build"].is_null()) read_build(name, service["build"], container);
     if (!service["entrypoint"].is_null()) {
       container.entrypoint = words_of(service["entrypoint"]);
@@ -217,7 +254,8 @@ class ComposeReader {
     if (!service["command"].is_null()) container.command = words_of(service["command"]);
     if (!service["working_dir"].is_null())
       container.working_directory = text_of(service["working_dir"]);
-    for (const Yaml* const volume : items_of(service["volumes"])) read_volume(*volume, container);
+    for (const Yaml* const volume : items_of(service["volumes"]))
+      read_volume(name, *volume, container);
     read_environment(name, service, container.environment);
     for (auto& [variable, value] : container.environment) {
       if (value.starts_with('/')) value = container.with_local_paths(value);
@@ -251,6 +289,9 @@ class ComposeReader {
       const auto port = parse_port_mapping(text_of(*item));
       if (port && !result.awaited_port && !item->text.ends_with("/udp"))
         result.awaited_port = port->target;
+    }
+    for (const Yaml* const word : items_of(service["healthcheck"]["test"])) {
+      if (const auto port = port_of_localhost_in(text_of(*word))) result.awaited_port = port;
     }
   }
 
@@ -313,6 +354,10 @@ class ComposeReader {
     if (replicas == 0 || (!service["profiles"].is_null() && !is_check)) {
       return leave_out(name, "the whole service, which Compose does not start by default");
     }
+    if (!service["extends"].is_null()) {
+      return leave_out(
+          name, fmt::format("the whole service, because of `extends`. {}", remedy_of_compose));
+    }
     Container container = read_container(name, service);
     draft_.drop_refused(container.environment, excerpt(name));
     const std::string image = text_of(service["image"]);
@@ -331,6 +376,7 @@ class ComposeReader {
     list_other_keys(name, service);
     if (!is_database) {
       result.command = container.local_command();
+      list_unused_mounts(name, container);
       draft_.expect_programs_of(join_words(container.local_words()), container.local_directory());
       if (!image.empty() && service["build"].is_null()) {
         leave_out(name,
@@ -359,6 +405,8 @@ class ComposeReader {
   std::set<std::string> one_shots_;                       // Another service waits for their end.
   std::multimap<std::string, std::string> linked_names_;  // by service
   std::set<std::uint16_t> published_;
+  std::map<std::string, std::set<std::string>> users_of_volumes_;
+  std::vector<std::pair<std::string, std::string>> mounts_;  // of this service: source and target
 };
 
 }  // namespace
@@ -377,8 +425,7 @@ ApplicationDraft read_compose_file(const std::filesystem::path& file) {
     const std::filesystem::path other = std::filesystem::path(file).replace_extension(extension);
     if (std::error_code ignored; !std::filesystem::exists(other, ignored)) continue;
     draft.left_out.push_back(
-        fmt::format("{}. To include it, run `bruit init` on the output of `docker compose config`.",
-                    excerpt(other.filename().string())));
+        fmt::format("{}. {}.", excerpt(other.filename().string()), remedy_of_compose));
   }
   return draft;
 }

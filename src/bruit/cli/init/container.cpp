@@ -48,7 +48,27 @@ std::string take_instruction(std::string_view& text) {
   return instruction;
 }
 
-// A value with a variable, such as an addition to PATH, describes the image and not this machine.
+// Replaces $NAME and ${NAME} for the variables that the Dockerfile itself has set.
+std::string with_known_variables(std::string_view text, const Variables& variables) {
+  constexpr std::size_t size_max = 1U << 16U;
+  constexpr std::string_view letters =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+  std::string result;
+  for (std::size_t sign = 0; (sign = text.find('$')) < text.size() && result.size() < size_max;) {
+    const std::size_t braces = text.substr(sign).starts_with("${") ? 1 : 0;
+    const std::size_t begin = sign + 1 + braces;
+    const std::size_t end = std::min(text.find_first_not_of(letters, begin), text.size());
+    const auto known = variables.find(std::string(text.substr(begin, end - begin)));
+    const bool is_known = known != variables.end() && (braces == 0 || text.substr(end, 1) == "}");
+    result += text.substr(0, is_known ? sign : end);
+    if (is_known) result += known->second;
+    text.remove_prefix(is_known ? end + braces : end);
+  }
+  return result.append(text);
+}
+
+// A value with another variable, such as an addition to PATH, describes the image and not this
+// machine.
 void read_variables(const std::vector<std::string>& words, Variables& variables) {
   const bool is_old_form = words.size() == 2 && words.front().find('=') == std::string::npos;
   for (const std::string& word : is_old_form ? std::vector{words[0] + "=" + words[1]} : words) {
@@ -83,6 +103,12 @@ void Container::read_dockerfile(const std::string& text, const fs::path& context
                                 const std::string& target) {
   std::map<std::string, Container> stages;
   std::string stage;
+  Variables known;  // by ARG and ENV
+  const auto expanded_words = [&](const std::string& arguments) {
+    std::vector<std::string> words = split_words(arguments);
+    for (std::string& word : words) word = with_known_variables(word, known);
+    return words;
+  };
   for (std::string_view rest = text; !rest.empty();) {
     const std::string instruction = take_instruction(rest);
     const std::size_t blank = std::min(instruction.find_first_of(" \t"), instruction.size());
@@ -99,11 +125,15 @@ void Container::read_dockerfile(const std::string& text, const fs::path& context
     } else if (name == "cmd" || name == "entrypoint") {
       (name == "cmd" ? command : entrypoint) = words_of_instruction(arguments);
     } else if (name == "workdir") {
-      working_directory = plain_path(fs::path(working_directory) / arguments);
-    } else if (name == "env") {
-      read_variables(split_words(arguments), environment);
+      const std::vector<std::string> words = expanded_words(arguments);
+      working_directory =
+          plain_path(fs::path(working_directory) / (words.size() == 1 ? words.front() : arguments));
+    } else if (name == "env" || name == "arg") {
+      const std::vector<std::string> words = expanded_words(arguments);
+      read_variables(words, known);
+      if (name == "env") read_variables(words, environment);
     } else if (name == "copy" || name == "add") {
-      read_copy(split_words(arguments), context, *this);
+      read_copy(expanded_words(arguments), context, *this);
     }
   }
   sources.try_emplace(working_directory, plain_path(context));

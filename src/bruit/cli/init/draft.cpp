@@ -69,7 +69,9 @@ std::string toml_service(const ServiceDraft& service) {
     text += fmt::format("aliases = [\"{}\"]\n", fmt::join(service.aliases, "\", \""));
   }
   if (service.replicas > 1) text += fmt::format("replicas = {}\n", service.replicas);
-  if (service.restarts) text += "restart = true\n";
+  if (service.restarts) {
+    text += "restart = true  # Remove this line to make an unexpected exit a finding.\n";
+  }
   return text +
          toml_variables(fmt::format("services.{}.environment", service.name), service.environment);
 }

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <optional>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 
 #include "bruit/cli/application/application_values.h"
@@ -20,6 +23,40 @@ namespace {
 constexpr std::uint16_t first_process_port = 5000;
 constexpr std::uint16_t process_port_step = 100;
 
+bool is_published(const ApplicationDraft& draft, std::uint16_t port) {
+  return std::ranges::any_of(draft.services, [&](const ServiceDraft& each) {
+    return std::ranges::count(each.ports, port, &workbench::PortMapping::published) > 0;
+  });
+}
+
+// The value of an option for a port or an address, or else the last word of a `web` process.
+std::optional<std::uint16_t> port_in_command(const std::string& command, bool is_web) {
+  constexpr std::array options{"-p", "--port", "-b", "--bind"};
+  std::string text = command;
+  std::ranges::replace(text, '=', ' ');
+  std::istringstream words(text);
+  std::string previous;
+  for (std::string word; words >> word; previous = word) {
+    const bool is_last_of_web = is_web && words.eof() && !previous.starts_with('-');
+    if (std::ranges::count(options, previous) == 0 && !is_last_of_web) continue;
+    if (const auto port = parse_port_mapping(word.substr(word.rfind(':') + 1))) return port->target;
+  }
+  return std::nullopt;
+}
+
+// Foreman's processes share one host, on which the databases of the machine listen too.
+void list_unreachable_servers(ApplicationDraft& draft) {
+  for (const auto& [name, value] : draft.environment) {
+    const bool is_local_url =
+        value.find("://") < value.size() &&
+        (value.find("localhost") < value.size() || value.find("127.0.0.1") < value.size());
+    if (!is_local_url || is_published(draft, port_of_localhost_in(value).value_or(0))) continue;
+    draft.left_out.push_back(fmt::format(
+        "The server on localhost that {} names. Add a service for it, with its port in `ports`.",
+        workbench::excerpt(name)));
+  }
+}
+
 // A `web` process may take $PORT from its environment, or ignore it. So `setup` waits only for a
 // port that the command names.
 void add_process(const std::string& name, const std::string& command, ApplicationDraft& draft) {
@@ -28,14 +65,16 @@ void add_process(const std::string& name, const std::string& command, Applicatio
   ServiceDraft service{.name = draft.name_for(name), .command = command};
   const bool names_port =
       command.find("$PORT") < command.size() || command.find("${PORT") < command.size();
-  if (names_port || name == "web") {
+  const auto fixed = names_port ? std::nullopt : port_in_command(command, name == "web");
+  if (fixed && !is_published(draft, *fixed)) {
+    service.ports = {{*fixed, *fixed}};
+    if (name == "web") service.awaited_port = fixed;
+  } else if (names_port || name == "web") {
     const auto chosen = draft.environment.contains("PORT")
                             ? parse_port_mapping(draft.environment["PORT"])
                             : std::nullopt;
-    const auto earlier =
-        std::ranges::count_if(draft.services, [](const auto& each) { return !each.ports.empty(); });
-    const auto port = static_cast<std::uint16_t>((chosen ? chosen->target : first_process_port) +
-                                                 earlier * process_port_step);
+    std::uint16_t port = chosen ? chosen->target : first_process_port;
+    while (is_published(draft, port)) port += process_port_step;
     service.environment["PORT"] = std::to_string(port);
     service.ports = {{port, port}};
     if (names_port) service.awaited_port = port;
@@ -73,6 +112,7 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
     }
     add_process(name, command, draft);
   }
+  list_unreachable_servers(draft);
   return draft;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <stdexcept>
 #include <utility>
 
@@ -99,6 +100,17 @@ std::string replace_word(std::string text, const std::string& from, const std::s
     done = at + from.size();
   }
   return result.append(text, done);
+}
+
+std::optional<std::uint16_t> port_of_localhost_in(std::string_view text) {
+  for (const std::string_view host : {"localhost:", "127.0.0.1:", "0.0.0.0:"}) {
+    const std::size_t at = text.find(host);
+    if (at == std::string_view::npos) continue;
+    std::uint16_t port = 0;
+    std::from_chars(text.data() + at + host.size(), text.data() + text.size(), port);
+    if (port > 0) return port;
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> programs_of(std::string_view command) {

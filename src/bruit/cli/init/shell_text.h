@@ -1,6 +1,8 @@
 // The parts of the shell's syntax that Compose files, Dockerfiles and Procfiles use.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +19,9 @@ std::string join_words(const std::vector<std::string>& words);
 // `may_be_directory`, a slash may follow it too.
 std::string replace_word(std::string text, const std::string& from, const std::string& to,
                          bool may_be_directory = false);
+
+// The first port that follows "localhost:", "127.0.0.1:" or "0.0.0.0:" in the text.
+std::optional<std::uint16_t> port_of_localhost_in(std::string_view text);
 
 // The programs that a simple command line starts, also within `sh -c`. It omits those whose names
 // the shell would have to expand, and the relative paths after a `cd`.
