@@ -3,6 +3,7 @@
 Usage: failure_test.py BRUIT [unittest arguments]
 """
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -16,6 +17,7 @@ from browser import console_errors, frame, open_browser, open_report
 BRUIT = os.path.abspath(sys.argv.pop(1))
 FAILING = Path(__file__).resolve().parents[1] / "virtual_time/nodes/failing.py"
 COPYING = FAILING.with_name("copying.py")
+SHOP = FAILING.parents[3] / "examples/applications/shop"
 HOSTILE = "</script><img src=x onerror=window.broken=1><script>window.broken=1</script><!-- @DATA@ & <u>"
 
 
@@ -53,6 +55,29 @@ class FailureTest(unittest.TestCase):
     def rows(self, kind):
         return self.value(f"[...document.querySelectorAll('#events tr.{kind}')]"
                           ".map((row) => [...row.cells].map((cell) => cell.textContent))")
+
+    def open_application(self, file, *faults):
+        (self.folder / "faults.txt").write_text("\n".join(["scenario 7", *faults, ""]))
+        self.bruit("test", "--app", file, "--seed", 1, "--schedule", "faults.txt")
+
+    def test_the_report_of_an_application_opens_on_the_packets_around_the_fault(self):
+        self.open_application(shutil.copytree(SHOP, self.folder / "shop"), "0s kill warehouse",
+                              "100ms restart warehouse")
+        labels = self.value("bruit.spaceTime.stats.labels")
+        for label in "kill warehouse", "POST order", "refused":
+            self.assertIn(label, labels)
+        rows = [row[1:] for row in self.rows("message")]
+        self.assertIn(["warehouse → shop", "the connection is refused"], rows)
+        self.assertTrue(any(who == "test → shop" and text.startswith("POST /order-") for who, text in rows), rows)
+        self.assertIn("the warehouse did not take", str(self.rows("line")))
+        self.assertFalse({"init", "load", "check"} & set(self.value("bruit.data.types.map((each) => each.name)")))
+
+    def test_the_report_of_a_command_has_its_fault_and_its_steps_without_any_packet(self):
+        (self.folder / "bruit.toml").write_text('version = 2\nload = "sleep 1; : > $BRUIT_DIR/f"\n'
+                                                'check = "cat $BRUIT_DIR/f"\n')
+        self.open_application("bruit.toml", "500ms kill test", "600ms restart test")
+        self.assertIn("kill test", self.value("bruit.spaceTime.stats.labels"))
+        self.assertIn("check begins", str(self.rows("line")))
 
     def test_the_guilty_operations_are_in_view_with_labelled_arrows_and_log_lines_at_their_times(self):
         self.open_ids(1, "hostile", HOSTILE)

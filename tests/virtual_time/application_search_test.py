@@ -1,6 +1,7 @@
 """`bruit hunt` and `bruit replay` with an application."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -25,13 +26,22 @@ class Shop(ApplicationCase):
         self.assertLessEqual(hunt.results["found_after"], 150)
         self.assertEqual(hunt.results["faults"], 1)
         self.assertRegex(hunt.results["why"],
-                         r"(?s)^The check failed after .*test_each_order.*shop: the warehouse did not")
+                         r"(?s)^The check failed after .*shop: the warehouse did not.*test_each_order")
         return hunt
 
     def test_a_plain_hunt_finds_the_bug_and_every_view_agrees(self):
         hunt = self.find(seed=1)
         self.assertEqual(self.assert_one_verdict_of_application(hunt), ["check-failed"])
-        replay = self.bruit("replay", hunt.results["finding"], status=1, env=self.environment)
+        lines = [line for line in hunt.said.splitlines() if not re.match(r"\d+ s, ", line)]
+        self.assertLessEqual(len(lines), 30, hunt.said)
+        self.assertRegex("\n".join(lines[:10]), r'(?s)request "POST order".*shop: the warehouse did not take')
+        self.assertNotIn('HTTP/1.1" 200', hunt.said, "the pilot has logged such lines too")
+        self.assertIn("AssertionError: Lists differ", hunt.said)
+        explanation = self.explain("latest")
+        self.assertRegex(explanation,
+                         r"(?s)test -> shop +POST /order-.*kill warehouse.*warehouse -> shop +the connection")
+        self.assertNotIn(":abort", explanation)
+        replay = self.bruit("replay", "latest", status=1, env=self.environment)
         if hunt.results["repeatable"]:
             self.assertIn("Still fails, in the same run", replay.said)
 

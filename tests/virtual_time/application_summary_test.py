@@ -1,6 +1,7 @@
 """What a search in an application may call clean, and what its reports must then say."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import unittest
@@ -65,6 +66,37 @@ class Reports(SummaryCase):
         Path(finding).write_text(Path(finding).read_text().replace("--fail-on service-exit", ""))
         replay = self.bruit("replay", finding, "--tests", 12, "--junit", "junit.xml", status=(0, 2))
         self.assert_has_all_remarks(replay, replay.results["findings"][0])
+
+
+class Texts(SummaryCase):
+    def test_equal_replies_to_different_requests_are_different_kinds_of_packet(self):
+        (self.directory / "talk.py").write_text(
+            "import socket, sys\n"
+            "server = sys.argv[1:] or socket.create_server(('', 7000))\n"
+            "for word in sys.argv[1:]:\n"
+            "    client = socket.create_connection(('s', 7000)); client.send(word.encode()); client.recv(9)\n"
+            "while not sys.argv[1:]:\n"
+            "    client = server.accept()[0]; client.recv(9); client.send(b'fine')\n")
+        self.write({"s": f"{PYTHON} talk.py"}, load=f"{PYTHON} talk.py get get set")
+        self.assertEqual(self.hunt("--tests", 1, status=2).results["application"]["packet_groups"], 4)
+
+    def test_a_failed_assertion_of_the_load_comes_before_more_frequent_errors(self):
+        self.write_store(load=f"{SMALL} ask store ant 2> /dev/null || {{ sleep 5; if {SMALL} list store 2> /dev/null; "
+                              "then echo Error: refused; else echo 'E   assert 2 == 1'; fi; exit 1; }")
+        said = self.hunt("--kinds", "kill", "--tests", 12, status=(0, 2)).said
+        (rare, first), (frequent, _) = re.findall(r"  (\d+) x like: (.*)", said)
+        self.assertIn("assert 2 == 1", first)
+        self.assertLess(int(rare), int(frequent))
+        self.assertIn("let the check verify it", said)
+
+    def test_a_failure_after_a_fault_quotes_the_new_log_lines_and_the_error(self):
+        frames = "for n in $(seq 15); do echo \"  frame $n\"; done"
+        self.write({"s": "echo banner $$; [ -e $BRUIT_DIR/f ] && echo recovering; touch $BRUIT_DIR/f; sleep 1d"},
+                   load="sleep 1", check=f"echo FAIL: it; echo =====; {frames}; echo KeyError: 7; seq 9; false")
+        why = self.run_application(*self.faults("0s kill s", "10ms restart s"), status=1).results["verdict"]["why"]
+        self.assertEqual(re.findall(r" s  s: (\w+)", "\n".join(why)), ["recovering"])
+        quote = next(each for each in why if "It wrote:" in each).split("\n    ")[1:]
+        self.assertEqual(quote, ["FAIL: it", "...", "  frame 14", "  frame 15", "KeyError: 7", "1", "2", "3"])
 
 
 class Exits(SummaryCase):

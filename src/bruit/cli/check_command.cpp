@@ -15,6 +15,7 @@
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/history_check.h"
+#include "bruit/cli/stored/latest.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/check/table.h"
@@ -38,7 +39,7 @@ struct CheckCommand {
   std::filesystem::path path() const {
     namespace fs = std::filesystem;
     std::error_code ignored;
-    const fs::path stored = fs::path(store) / file;
+    const fs::path stored = stored_path(store, file);
     return !fs::exists(file, ignored) && fs::is_directory(stored, ignored) ? stored
                                                                            : fs::path(file);
   }

@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -24,6 +26,7 @@
 #include "bruit/cli/interrupt.h"
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/output/output_file.h"
+#include "bruit/cli/stored/latest.h"
 #include "bruit/cli/suggestion.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
@@ -52,6 +55,7 @@ struct ReplayCommand {
   int run() {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
     remove_old_outputs({{"--json", json_file}, {"--junit", junit_file}});
+    for (std::string& file : files) resolve_latest(file);
     const ReplayOptions options{.subject = checked_subject(),
                                 .subject_words = words_of_subject(*app, *strategy_flags, arguments),
                                 .search_tests = tests,
@@ -68,6 +72,18 @@ struct ReplayCommand {
   }
 
  private:
+  void resolve_latest(std::string& file) const {
+    if (std::error_code ignored; file != "latest" || std::filesystem::exists(file, ignored)) return;
+    const auto newest = newest_finding(store);
+    if (!newest) {
+      throw CLI::ValidationError(
+          "FINDING",
+          fmt::format("there is no finding in {}. `bruit hunt` writes one there", store));
+    }
+    file = newest->string();
+    workbench::say("The newest finding is {}.\n", file);
+  }
+
   workbench::SavedFinding::Subject checked_subject() {
     using Subject = workbench::SavedFinding::Subject;
     if (!application_file.empty()) return Subject::application;
@@ -163,7 +179,10 @@ void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> 
   const auto state = std::make_shared<ReplayCommand>();
   state->app = command;
   state->arguments = std::move(node_arguments);
-  command->add_option("FINDING", state->files, "Replay these findings, as `bruit hunt` wrote them")
+  command
+      ->add_option(
+          "FINDING", state->files,
+          "Replay these findings, as `bruit hunt` wrote them. `latest` is the newest in the store")
       ->required()
       ->type_name("FILE");
   command

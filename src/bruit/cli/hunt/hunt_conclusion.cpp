@@ -92,7 +92,7 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
                                     *hunt.finding, hunt.subject);
   const workbench::report::RunRecord record = workbench::report::read_run(find.outcome.folder);
   say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
-         find.outcome.why);
+         workbench::without_usual_lines(find.outcome.why, hunt.result.progress.rounds.log_lines));
   if (!find.late_check.empty()) say_to(out, "{}\n", find.late_check);
   if (hunt.plan.application && find.test.scenario.faults.empty() && find.found_after > 1) {
     say_to(out,
@@ -134,12 +134,14 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   } else if (!hunt.given.wants_shrinking) {
     say_to(out, "Shrinking was turned off, so a smaller test may fail too.\n");
   }
-  say_to(
-      out,
-      "{}The smallest failing test has {}. {}:\n\n  {}\n\nRun that command after a change, since "
-      "it also searches near the finding. This one runs only the one test:\n\n  {}\n\n",
-      describe_conditions(find.test), describe_size(find.test), describe_repeatability(find),
-      kept.replay_command, kept.command);
+  say_to(out, "{}The smallest failing test has {}. {}:\n\n  {}\n\n", describe_conditions(find.test),
+         describe_size(find.test), describe_repeatability(find), kept.replay_command);
+  if (!find.test.is_of_application()) {
+    say_to(out,
+           "Run that command after a change, since it also searches near the finding. This one "
+           "runs only the one test:\n\n  {}\n\n",
+           kept.command);
+  }
   say_to(out, "{}{}", describe_course(record, find.test), describe_files(kept));
   return find.is_doubtful ? exit_unknown : exit_invalid;
 }

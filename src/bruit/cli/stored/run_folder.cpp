@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "bruit/cli/flags/recording_flags.h"
+#include "bruit/cli/stored/latest.h"
 
 namespace bruit::cli {
 
@@ -19,7 +20,7 @@ fs::path RunArgument::folder() const {
   }
   if (!trace.empty()) return trace;
   if (fs::exists(run, ignored)) return run;
-  const fs::path below = fs::path(store) / run;
+  const fs::path below = stored_path(store, run);
   if (fs::is_directory(below, ignored)) return below;
   throw CLI::ValidationError(
       "RUN", fmt::format("there is no run {}: neither that path nor {} exists; expected a "

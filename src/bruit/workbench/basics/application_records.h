@@ -25,6 +25,7 @@ struct CommandRun {
   std::string message{};       // the line of its output that best names a failure; may be empty
   // The end of its output, fit to be shown. Each line begins with a line break and an indentation.
   std::string quote{};
+  std::string short_quote{};  // in the same form: only the lines that tell why it failed
 };
 
 struct ServiceExits {
@@ -72,9 +73,7 @@ struct PacketRecord {
   std::uint32_t to = 0;
   std::uint32_t size = 0;
   bool is_reply = false;  // Its sender has accepted the connection.
-  // Its first two words without digits, with a space between them. It is empty if there are none,
-  // or if the bytes look encrypted or compressed.
-  std::string words{};
+  std::string words{};    // as first_words_of() in text_shapes.h returns them
 };
 
 // A call at which its host has crashed.

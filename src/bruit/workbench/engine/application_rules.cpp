@@ -44,19 +44,6 @@ std::string name_of_rate(const LinkRate& rate, const std::vector<std::string>& h
                      hosts[rate.from], hosts[rate.to]);
 }
 
-// For an output that is not the evidence itself: its message, and its last lines.
-CommandRun shortened(CommandRun run) {
-  constexpr int lines_kept = 6;
-  std::size_t begin = run.quote.size();
-  for (int line = 0; line < lines_kept && begin > 0; ++line)
-    begin = run.quote.rfind('\n', begin - 1);
-  run.quote.erase(0, begin);
-  if (run.quote.find(run.message) == std::string::npos) {
-    run.quote.insert(0, fmt::format("\n    {}\n    ...", run.message));
-  }
-  return run;
-}
-
 class ApplicationJudge {
  public:
   ApplicationJudge(const Evidence& evidence, const Policy& policy)
@@ -114,7 +101,12 @@ class ApplicationJudge {
                                    [step](const Op& op) { return op.f == to_string(step); });
     if (last == ops.rend()) return {};
     const Citation cited{.index = last->index};
-    return name_operations({&cited, 1}, evidence_.history, Speakers(evidence_.options));
+    auto named = name_operations({&cited, 1}, evidence_.history, Speakers(evidence_.options));
+    for (NamedOperation& each : named) {
+      each.text = fmt::format("the {} {}", to_string(step),
+                              last->type == OpType::ok ? "passed" : "did not pass");
+    }
+    return named;
   }
 
   std::string describe_end_of(Step step, const CommandRun& run) const {
@@ -128,7 +120,9 @@ class ApplicationJudge {
       text += fmt::format(" If it needs more time, raise {}-timeout.",
                           to_string(application_.command_of(step).timeout_key));
     }
-    return text + " " + output_of(run);
+    // A step that passes without faults needs no debugging, so its error suffices.
+    if (faults_.empty() || run.short_quote.empty()) return text + " " + output_of(run);
+    return text + " It wrote:" + run.short_quote;
   }
 
   void judge_assertions() {
@@ -288,9 +282,8 @@ class ApplicationJudge {
     } else if (record_.load->was_crashed) {
       finding.text.emplace_back("The crash had ended the load.");
     } else {
-      finding.text.push_back(
-          fmt::format("The load had failed too, as it may under faults. It {}. {}",
-                      record_.load->ending, output_of(shortened(*record_.load))));
+      finding.text.push_back("The load had failed too, as it may under faults: " +
+                             gist_of(*record_.load));
     }
   }
 
@@ -371,8 +364,8 @@ class ApplicationJudge {
     findings_.push_back(std::move(end));
   }
 
-  // The details of the faults follow the first sentence, and the logs follow all quotes. An early
-  // end has only one text, which is printed by itself.
+  // The details of the faults and the logs follow the first sentence, because they tell the cause.
+  // An early end has only one text, which is printed by itself.
   void add_context() {
     const auto is_violation = [](const auto& each) { return each.severity == Severity::violation; };
     const auto first = std::ranges::find_if(findings_, is_violation);
@@ -381,14 +374,13 @@ class ApplicationJudge {
     for (std::size_t i = 0; i < std::min(faults_.size(), listed_faults_max); ++i) {
       details.push_back(faults_[i].detail);
     }
+    std::string logs = evidence_.application->story.logs_around_faults();
+    if (!logs.empty()) details.push_back(std::move(logs));
     first->text.insert(first->text.begin() + 1, details.begin(), details.end());
     const auto last = std::find_if(findings_.rbegin(), findings_.rend(), is_violation);
     if (!last->ended_test) std::ranges::move(surroundings(), std::back_inserter(last->text));
     has_named_unshared_files_ = faults_.empty();
     if (faults_.empty()) std::ranges::copy(record_.files.unshared, std::back_inserter(last->text));
-    if (const std::string logs = evidence_.application->story.logs_around_faults(); !logs.empty()) {
-      last->text.push_back("The services logged this around the fault:" + logs);
-    }
     if (!last->ended_test) return;
     for (std::size_t i = 1; i < last->text.size(); ++i)
       last->text.front() += "\n  " + last->text[i];

@@ -4,11 +4,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
+#include <span>
 #include <utility>
 #include <variant>
 
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/match.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/has_fault.h"
@@ -21,7 +22,6 @@ namespace {
 constexpr std::size_t lines_before_fault = 4;
 constexpr std::size_t lines_after_fault = 10;  // and as many after its end
 constexpr std::size_t story_lines_max = 60;
-constexpr std::size_t story_line_size_max = 200;
 // A fault is "just before" a packet that arrives within this time.
 constexpr Duration aimed_distance_max = std::chrono::microseconds(10);
 
@@ -45,6 +45,21 @@ std::string name_of_packet(const PacketRecord& packet, const Fault& fault,
   const std::string_view kind = packet.is_reply ? "reply" : "request";
   if (node_of(fault) == packet.from) return fmt::format("its {} to {}", kind, hosts[packet.to]);
   return fmt::format("the {} of {}", kind, hosts[packet.from]);
+}
+
+// The latest request that no packet has answered by the end of `packets`.
+std::string describe_open_request(std::span<const PacketRecord> packets,
+                                  const std::vector<std::string>& hosts) {
+  std::set<std::pair<std::uint32_t, std::uint32_t>> answered;  // the client and the server
+  for (auto packet = packets.rbegin(); packet != packets.rend(); ++packet) {
+    if (packet->is_reply) {
+      answered.emplace(packet->to, packet->from);
+    } else if (!packet->words.empty() && !answered.contains({packet->from, packet->to})) {
+      return fmt::format(" By then, {} had not answered the request \"{}\" of {}.",
+                         hosts[packet->to], packet->words, hosts[packet->from]);
+    }
+  }
+  return {};
 }
 
 std::string describe_disk_state(const DiskState& state) {
@@ -75,26 +90,26 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
   std::ranges::move(recent_lines_, std::back_inserter(kept_lines_));
   has_service_line_ = has_service_line_ || !recent_lines_.empty();
   recent_lines_.clear();
-  kept_lines_.push_back(timed(fmt::format("[bruit: {}]", to_text(fault, options_.nodes)), now));
+  kept_lines_.push_back(timed("", fmt::format("[bruit: {}]", to_text(fault, options_.nodes)), now));
   lines_wanted_ = lines_after_fault;
 }
 
 // The engine tells of a fault after it has taken effect, so bruit's own notes would precede it.
 void FaultStory::on_log_line(std::uint32_t node, LogSource /*source*/, std::string_view line,
                              Time now) {
-  if ((!load_began_ && kept_lines_.empty()) || kept_lines_.size() >= story_lines_max) return;
+  if (kept_lines_.size() >= story_lines_max) return;
   if (node == step_host) {
-    if (lines_wanted_ > 0 && line == "[bruit: check begins]")
-      kept_lines_.push_back(timed(line, now));
+    if (lines_wanted_ > 0 && line == "[bruit: check begins]" && !std::exchange(has_check_, true))
+      kept_lines_.push_back(timed("", line, now));
     return;
   }
   const bool is_end = line.starts_with("[bruit: the service exited") ||
                       line.starts_with("[bruit: the service was killed at its limit");
   if (line.starts_with("[bruit: ") && !is_end) return;
-  std::string text = timed(
-      fmt::format("{}: {}{}", options_.nodes[node], excerpt(line.substr(0, story_line_size_max)),
-                  line.size() > story_line_size_max ? "..." : ""),
-      now);
+  // After a fault only new kinds of line count, which leaves out the banner of a restart.
+  const bool is_new = kinds_.add(options_.nodes[node], line) || is_end;
+  if (kept_lines_.empty() ? !load_began_ : !is_new) return;
+  std::string text = timed(options_.nodes[node], line, now);
   if (lines_wanted_ > 0) {
     --lines_wanted_;
     has_service_line_ = true;
@@ -107,14 +122,15 @@ void FaultStory::on_log_line(std::uint32_t node, LogSource /*source*/, std::stri
   recent_lines_.push_back(std::move(text));
 }
 
-std::string FaultStory::timed(std::string_view text, Time now) const {
-  return fmt::format("\n    {}{:>9}  {}", load_began_ ? "" : "setup",
-                     moment_text(now - load_began_.value_or(Time())), text);
+std::string FaultStory::timed(std::string_view host, std::string_view line, Time now) const {
+  return quoted_log_line(fmt::format("{}{:>9}", load_began_ ? "" : "setup",
+                                     moment_text(now - load_began_.value_or(Time()))),
+                         host, line);
 }
 
 std::string FaultStory::logs_around_faults() const {
-  std::string text;
-  if (!has_service_line_) return text;
+  if (!has_service_line_) return {};
+  std::string text(log_quote_title);
   for (const std::string& line : kept_lines_) text += line;
   return text;
 }
@@ -233,10 +249,14 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     add_packet("just after", *previous);
   } else if (time == Duration::zero()) {
     entry.moment += " as the load began";
-  } else if (has_previous) {
-    entry.moment += " during the load, following " + name(*previous);
   } else {
-    entry.moment += has_next ? " during the load, ahead of " + name(*next) : " during the load";
+    entry.moment += " during the load";
+    if (has_previous) {
+      entry.moment += ", following " + name(*previous);
+    } else if (has_next) {
+      entry.moment += ", ahead of " + name(*next);
+    }
+    entry.detail += describe_open_request({record.packets.begin(), split}, options_.nodes);
   }
   return entry;
 }

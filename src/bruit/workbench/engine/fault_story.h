@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/application_records.h"
+#include "bruit/workbench/basics/log_quote.h"
 #include "bruit/workbench/faults/fault_stretches.h"
 #include "bruit/workbench/trace/event_log.h"
 
@@ -36,7 +37,7 @@ class FaultStory final : public EventLog {
 
   // One entry for each fault that began, in their order.
   std::vector<Entry> entries(const ApplicationRecord& record) const;
-  // Lines with their times, each after a line break. It is empty if the services logged nothing.
+  // The quote of log_quote.h with its title. It is empty if the services logged nothing.
   std::string logs_around_faults() const;
 
  private:
@@ -46,7 +47,7 @@ class FaultStory final : public EventLog {
   std::string describe_length(std::size_t stretch) const;
   Entry describe_in_setup(std::size_t stretch) const;
   Entry describe(std::size_t stretch, const ApplicationRecord& record) const;
-  std::string timed(std::string_view text, Time now) const;
+  std::string timed(std::string_view host, std::string_view line, Time now) const;
 
   const TestOptions& options_;
   FaultStretches stretches_;
@@ -58,6 +59,8 @@ class FaultStory final : public EventLog {
   std::size_t lines_wanted_ = 0;  // after the latest fault
   bool has_gap_ = false;          // between `kept_lines_` and `recent_lines_`
   bool has_service_line_ = false;
+  bool has_check_ = false;
+  LineKinds kinds_;
 };
 
 }  // namespace bruit::workbench

@@ -120,6 +120,7 @@ struct RoundProgress {
   std::uint64_t finished = 0;
   bool is_fragile = false;         // HuntProgress::stopped is the first pilot, which did not pass.
   FileHashes files{};              // of the project, as the first pilot has read them
+  LineKinds log_lines{};           // of the services in that pilot
   bool awaits_blind_test = false;  // It is due, and has not ended.
   // Either makes a search without a finding inconclusive. Each is whole sentences, or empty.
   std::string blind_check{};

@@ -15,6 +15,7 @@
 
 #include "bruit/workbench/basics/application_records.h"
 #include "bruit/workbench/basics/disk_records.h"
+#include "bruit/workbench/basics/log_quote.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 #include "bruit/workbench/hunt/summary/leaked_state.h"
@@ -96,6 +97,7 @@ struct TestOutcome {
   // The highest rate of each link, by the Remark::message that a storm on it has.
   std::map<std::string, double> rates{};
   FileUses files{};
+  LineKinds log_lines{};  // of a pilot
   // With ApplicationFlags::checks_without_services: the check has passed, which the file refuses.
   bool is_blind = false;
   std::string late_check{};  // With ApplicationFlags::waits_for_check: whether and when it passes.

@@ -114,6 +114,7 @@ void TestSequence::note_pilot(const HuntCase& pilot, const TestOutcome& outcome,
   progress.load_length = outcome.load_length;
   progress.why_not_repeatable = outcome.why_not_repeatable;
   progress.files = outcome.files.project;
+  progress.log_lines = outcome.log_lines;
   if (!state_.pilot) return;
   for (const auto& [site, moments] : state_.pilot->moments) {
     if (site.place == StrikePlace::packet) ++progress.packet_groups;

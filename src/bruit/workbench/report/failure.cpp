@@ -73,6 +73,22 @@ void add_lead_in(const RunRecord& record, Failure& failure) {
   failure.from = std::min(failure.from, times[times.size() - std::min(wanted, times.size())]);
 }
 
+void set_focus(const RunRecord& record, Failure& failure) {
+  constexpr std::ptrdiff_t packets_before = 6;
+  constexpr std::ptrdiff_t packets_after = 14;
+  failure.focus_from = failure.from;
+  failure.focus_to = failure.to;
+  if (!record.is_of_application() || record.faults.empty()) return;
+  const Duration fault = record.faults.front().at;
+  const std::vector<Duration> times = message_times(record, Duration::max());
+  const auto next = std::ranges::lower_bound(times, fault);
+  const auto first = next - std::min(packets_before, next - times.begin());
+  const auto end = next + std::min(packets_after, times.end() - next);
+  failure.focus_from = first == next ? fault : *first;
+  failure.focus_from = std::max(failure.focus_from, std::min(fault, Duration::zero()));
+  failure.focus_to = end == times.end() ? std::max(failure.to, fault) : *(end - 1);
+}
+
 std::vector<Failure::Moment> moments_of(const Verdict& verdict) {
   std::vector<Failure::Moment> moments;
   for (const Verdict::Finding& finding : verdict.findings) {
@@ -92,6 +108,12 @@ void add_new_operations(const Verdict::Finding& finding, std::vector<NamedOperat
 }
 
 }  // namespace
+
+Duration Failure::end() const {
+  Duration last = to;
+  for (const NamedOperation& operation : operations) last = std::max(last, operation.end());
+  return last;
+}
 
 std::optional<Failure> find_failure(const RunRecord& record) {
   const std::optional<Verdict> verdict = stored_verdict(record.results);
@@ -119,6 +141,7 @@ std::optional<Failure> find_failure(const RunRecord& record) {
     cover_operations(record, failure.operations, failure);
   }
   add_lead_in(record, failure);
+  set_focus(record, failure);
   return failure;
 }
 

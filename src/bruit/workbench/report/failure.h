@@ -25,6 +25,13 @@ struct Failure {
   Duration to{};
   std::vector<NamedOperation> operations{};  // of all violations
   std::vector<Moment> moments{};
+  // What a reader should see first. In an application that is the traffic around the first fault,
+  // since its check fails much later. Otherwise it is the interval above.
+  Duration focus_from{};
+  Duration focus_to{};
+
+  // Of the interval, or of the last operation, which may lie beyond it.
+  Duration end() const;
 };
 
 // Nothing if the stored verdict names no operation and no moment, as for a valid run.

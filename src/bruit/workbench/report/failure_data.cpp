@@ -31,8 +31,8 @@ class Lanes {
 
 void write_interval(JsonObject& page, const Failure& failure, const Lanes& lanes) {
   JsonObject data(page.member("failure"));
-  data.number("from", page_time(failure.from));
-  data.number("to", page_time(failure.to));
+  data.number("from", page_time(failure.focus_from));
+  data.number("to", page_time(failure.focus_to));
   data.objects("operations", failure.operations, [&](JsonObject& entry, const auto& operation) {
     entry.text("label", operation.label);
     entry.number("node", lanes.of(operation.node));
@@ -65,7 +65,8 @@ void write_failure_data(JsonObject& page, const RunRecord& record) {
              [](const LogLine& line) { return line.source == LogSource::server; });
   log.column("echo", find_echoes(record), [](bool is_echo) { return is_echo; });
   log.column("omitted", record.log, [](const LogLine& line) { return line.omitted_before; });
-  log.texts("text", record.log, [](const LogLine& line) -> const auto& { return line.text; });
+  log.texts(
+      "text", record.log, [](const LogLine& line) -> const auto& { return line.text; });
 }
 
 }  // namespace bruit::workbench::report

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <boost/json/array.hpp>
+#include <fstream>
 #include <limits>
 #include <unordered_map>
 #include <utility>
@@ -22,6 +23,7 @@
 #include "bruit/workbench/report/heartbeats.h"
 #include "bruit/workbench/report/irregular_deliveries.h"
 #include "bruit/workbench/report/known_values.h"
+#include "bruit/workbench/report/packet_messages.h"
 #include "bruit/workbench/report/stale_replies.h"
 #include "bruit/workbench/trace/trace_reader.h"
 #include "bruit/workbench/trace/violation.h"
@@ -437,6 +439,10 @@ void read_results_and_trace(const fs::path& run, const Bounds& bounds, RunRecord
       read_trace_file(run / name, later, record);
     }
     read_log(run / timed_log_name, record);
+    if (record.is_of_application()) {
+      std::ifstream packets(run / "packets.log");
+      replace_messages_by_packets(packets, bounds, record);
+    }
     return;
   }
 }

@@ -151,6 +151,8 @@ struct RunRecord {
 
   // Those of the cluster. Services hold nothing for clients to read, and have no client.
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(nodes.size()) - services; }
+  // Its messages are then its packets, as in packet_messages.h.
+  bool is_of_application() const { return workload == "application"; }
   // Empty if it was not kept.
   std::string_view body_of(std::size_t message) const {
     const std::size_t begin = message == 0 ? 0 : body_ends[message - 1];

@@ -20,6 +20,8 @@
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/check/set/set_full.h"
+#include "bruit/workbench/options/application.h"
+#include "bruit/workbench/report/carriers.h"
 #include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/explanation.h"
 #include "bruit/workbench/report/failure.h"
@@ -46,7 +48,7 @@ struct Line {
   bool is_echo = false;
   bool is_delivery = false;  // an irregular one, at the time of the arrival
   bool is_suspect = false;   // a delivery that suspect_deliveries() has chosen
-  bool is_lost_addition = false;
+  bool is_essential = false;  // it adds a lost value, or carries a named operation
   bool is_marked = false;   // the verdict names it, so it is always shown
   std::uint64_t order = 0;  // among the lines of the same microsecond
   std::uint32_t node = a_client;  // at which it happens
@@ -55,10 +57,6 @@ struct Line {
 
 std::string_view end_name(const RunRecord& record, std::uint32_t end) {
   return end == a_client ? std::string_view("client") : std::string_view(record.nodes[end]);
-}
-
-bool is_of_application(const RunRecord& record) {
-  return record.workload == to_string(Workload::application);
 }
 
 std::string shortened(std::string text) {
@@ -87,6 +85,7 @@ std::string fate_of(const RunRecord& record, std::size_t index, bool has_failed)
   const Message& message = record.messages[index];
   if (message.fate == Message::Fate::lost) return "LOST";
   if (message.fate == Message::Fate::under_way) return "in flight at the end";
+  if (record.is_of_application()) return {};  // Only the arrival of a packet is known.
   std::string arrivals = describe_arrivals(record, index);
   if (arrivals.empty() && has_failed && has_other_latency(record, message)) {
     arrivals = "arrives at " + listed_time(message.ended);
@@ -97,8 +96,10 @@ std::string fate_of(const RunRecord& record, std::size_t index, bool has_failed)
 
 std::string message_text(const RunRecord& record, std::size_t index, std::string_view route,
                          std::string_view fate) {
-  const std::string said =
-      in_words(record.types[record.messages[index].type].name, record.body_of(index));
+  const std::string_view body = record.body_of(index);
+  const std::string said = record.is_of_application()
+                               ? shortened(std::string(body))
+                               : in_words(record.types[record.messages[index].type].name, body);
   return fate.empty() ? fmt::format("{:<14}  {}", route, said)
                       : fmt::format("{:<14}  {:<40}  {}", route, said, fate);
 }
@@ -200,7 +201,7 @@ bool is_reaction(const std::vector<Line>& lines, std::size_t i) {
 // Which lines are told around a failure: the marked ones, and then those that most closely precede
 // one of them. Faults are preferred, since their effects last. So are the lines of a log that has
 // fewer lines than there are messages, since each of them then summarises several. The suspect
-// deliveries and the lost additions are told wherever they are, and a delivery is told with the
+// deliveries and the essential messages are told wherever they are, and a delivery is told with the
 // reaction to it.
 std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most,
                                 const Failure& failure) {
@@ -214,7 +215,7 @@ std::vector<bool> choose_around(const std::vector<Line>& lines, std::size_t most
     const Line& line = lines[i];
     told[i] = line.is_marked || (line.is_fault && line.at <= failure.to && ++faults <= most / 8);
     if (line.is_suspect || (is_reaction(lines, i) && lines[i - 1].is_suspect)) told[i] = true;
-    if (line.is_lost_addition) told[i] = true;
+    if (line.is_essential) told[i] = true;
     distance = line.is_marked ? 0 : distance + 1;
     if (!told[i] && failure.from <= line.at && line.at <= failure.to) {
       candidates.emplace_back(line.is_log ? distance / weight_of_log : distance, i);
@@ -273,7 +274,7 @@ void add_log_lines(const RunRecord& record, std::vector<Line>& lines) {
     const LogLine& line = record.log[i];
     if (line.node.empty()) continue;
     const char* source = line.source == LogSource::server ? " server" : " log";
-    if (is_of_application(record)) source = "";
+    if (record.is_of_application()) source = "";
     lines.push_back({.at = line.at,
                      .text = fmt::format("{:<14}  {}", fmt::format("{}{}:", line.node, source),
                                          shortened(excerpt(line.text))),
@@ -301,11 +302,11 @@ void drop_notes_of_moments(const RunRecord& record, const Failure& failure, std:
   });
 }
 
-// `suspects` are ascending positions in RunRecord::irregular_deliveries, and `lost_additions` are
+// `suspects` are ascending positions in RunRecord::irregular_deliveries, and `essential` are
 // positions in RunRecord::messages.
 std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>& failure,
                            bool with_logs, std::span<const std::size_t> suspects = {},
-                           const std::set<std::size_t>& lost_additions = {}) {
+                           const std::set<std::size_t>& essential = {}) {
   std::vector<Line> lines;
   // First, so that a fault stands before what it does at the same instant.
   for (const Note& fault : record.faults) {
@@ -313,13 +314,12 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
   }
   const bool has_load = !record.history.ops.empty();  // or else the start-up has failed
   const auto is_listed = [&](std::size_t i) {
-    // The messages of an application only start its steps, and its log tells that better.
-    return !is_of_application(record) && (!is_start_up(record, i) || (failure && !has_load));
+    return !is_start_up(record, i) || (failure && !has_load);
   };
   for (std::size_t i = 0; i < record.messages.size(); ++i) {
     if (!is_listed(i)) continue;
     lines.push_back(line_of(record, i, failure.has_value()));
-    lines.back().is_lost_addition = lost_additions.contains(i);
+    lines.back().is_essential = essential.contains(i);
   }
   for (std::size_t i = 0; i < record.irregular_deliveries.size(); ++i) {
     const IrregularDelivery& delivery = record.irregular_deliveries[i];
@@ -336,6 +336,20 @@ std::vector<Line> lines_of(const RunRecord& record, const std::optional<Failure>
     return std::pair(std::chrono::floor<std::chrono::microseconds>(line.at), line.order);
   });
   return lines;
+}
+
+// The verdict quotes the output of the steps, and the start matters only if it had a fault. What
+// follows the first fault is told even if the failure shows much later.
+void focus_on_fault(const Failure& failure, std::size_t most, std::vector<Line>& lines) {
+  std::erase_if(lines, [&](const Line& line) {
+    if (line.at < Duration::zero() && failure.focus_from >= Duration::zero()) return true;
+    return line.is_log && line.node == step_host && line.text.find("[bruit: ") == std::string::npos;
+  });
+  for (Line& line : lines) {
+    if (most == 0 || line.at < failure.focus_from || line.at > failure.focus_to) continue;
+    line.is_essential = true;
+    --most;
+  }
 }
 
 // Removes the echoes unless they are wanted, and returns the line that counts them.
@@ -490,7 +504,7 @@ std::string delivery_text(const RunRecord& record, const IrregularDelivery& deli
 
 std::string title_of_story(const RunRecord& record) {
   const std::optional<Failure> failure = find_failure(record);
-  const std::string_view events = is_of_application(record) ? "Events" : "Messages";
+  const std::string_view events = record.is_of_application() ? "Events" : "Messages";
   if (!failure) return fmt::format("{} of one failing run:", events);
   const auto end = std::chrono::floor<std::chrono::milliseconds>(failure->to).count();
   return fmt::format("{} of one failing run, until {} ms. >> marks what the verdict names:", events,
@@ -501,9 +515,11 @@ std::string story_of(const RunRecord& record, std::size_t lines_most, Echoes ech
   const std::optional<Failure> failure = find_failure(record);
   // Each suspect may take three lines: a gap, the delivery and the reaction. A request may take
   // two.
+  std::set<std::size_t> essential = requests_of_lost_values(record, lines_most / 12);
+  if (failure && essential.empty()) essential = carriers_of_operations(record, *failure);
   std::vector<Line> lines = lines_of(record, failure, /*with_logs=*/failure.has_value(),
-                                     suspect_deliveries(record, lines_most / 8),
-                                     requests_of_lost_values(record, lines_most / 12));
+                                     suspect_deliveries(record, lines_most / 8), essential);
+  if (failure && record.is_of_application()) focus_on_fault(*failure, lines_most / 2, lines);
   const std::string note_on_echoes = hide_echoes(lines, echoes);
   if (!note_on_echoes.empty()) --lines_most;
   const bool hides_heartbeats =

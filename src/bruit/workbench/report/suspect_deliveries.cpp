@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
 
+#include "bruit/workbench/report/carriers.h"
 #include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/failure.h"
 
@@ -59,12 +61,15 @@ std::vector<std::size_t> suspect_deliveries(const RunRecord& record, std::size_t
   const std::optional<Failure> failure = find_failure(record);
   const std::vector<Duration> times = named_times(record, failure);
   const Remarks remarks(record);
-  std::vector<std::tuple<bool, bool, Duration, std::size_t>> ranking;
+  const auto carriers =
+      failure ? carriers_of_operations(record, *failure) : std::set<std::size_t>();
+  std::vector<std::tuple<bool, bool, bool, Duration, std::size_t>> ranking;
   for (std::size_t i = 0; i < record.irregular_deliveries.size(); ++i) {
     const IrregularDelivery& delivery = record.irregular_deliveries[i];
     if (record.messages[delivery.message].is_heartbeat) continue;
-    if (failure && delivery.at > failure->to) continue;
-    ranking.emplace_back(!remarks.follow(delivery), !delivery.is_overtaken(),
+    const bool carries = carriers.contains(delivery.message);
+    if (failure && delivery.at > (carries ? failure->end() : failure->to)) continue;
+    ranking.emplace_back(!carries, !remarks.follow(delivery), !delivery.is_overtaken(),
                          distance_to_nearest(times, delivery.at), i);
   }
   std::ranges::sort(ranking);

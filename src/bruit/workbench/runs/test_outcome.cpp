@@ -13,8 +13,10 @@
 #include <vector>
 
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/history/client_error.h"
 #include "bruit/workbench/history/cluster.h"
+#include "bruit/workbench/history/compressed_input.h"
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/hunt/aims/pilot.h"
 #include "bruit/workbench/nodes/applications/packet_survey.h"
@@ -22,6 +24,7 @@
 #include "bruit/workbench/runs/file_uses.h"
 #include "bruit/workbench/runs/stored_test.h"
 #include "bruit/workbench/trace/load_log.h"
+#include "bruit/workbench/trace/timed_log.h"
 #include "bruit/workbench/warnings/programs/client_calls.h"
 #include "bruit/workbench/workloads/workloads.h"
 
@@ -236,6 +239,18 @@ void add_violations(const Verdict& verdict, std::span<const std::string> ignored
   }
 }
 
+LineKinds read_log_lines(const fs::path& run) {
+  constexpr std::uint64_t size_max = std::uint64_t{8} << 20U;
+  LineKinds kinds;
+  try {
+    const auto file = open_input((run / timed_log_name).string(), size_max);
+    for (const LogLine& line : read_timed_log(*file)) kinds.add(line.node, line.text);
+  } catch (const InputError&) {
+    return {};  // A finding then quotes more lines.
+  }
+  return kinds;
+}
+
 // The whole text counts, because it quotes the steps and the services.
 void describe_application(const Verdict& verdict, const fs::path& run, const HuntCase& test,
                           TestOutcome& outcome) {
@@ -259,6 +274,7 @@ void describe_application(const Verdict& verdict, const fs::path& run, const Hun
   if (verdict.validity() != Validity::valid && is_pilot(test.stage)) {
     outcome.folder = run;
   }
+  if (is_pilot(test.stage)) outcome.log_lines = read_log_lines(run);
   outcome.packets = read_packets(run);
 }
 

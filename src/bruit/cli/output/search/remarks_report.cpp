@@ -13,6 +13,7 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/engine/verdict.h"
 
 namespace bruit::cli {
@@ -26,14 +27,21 @@ bool has_kind(const RemarkKinds& kinds, std::string_view kind) {
   return kinds.contains(std::string(kind));
 }
 
-// The most frequent come first.
+bool tells_of_assertion(const Remarks::Example& example) {
+  return workbench::ascii_lower(example.text).find("assert") != std::string::npos;
+}
+
+// Failed assertions come first, because a rare wrong result matters more than many refused
+// connections. Otherwise the most frequent do.
 template <typename Describe>
 std::string describe_examples(const Remarks::Kind& kind, std::size_t shown_max,
                               const Describe& describe) {
   std::vector<Remarks::Example> examples;
   examples.reserve(kind.examples.size());
   for (const auto& entry : kind.examples) examples.push_back(entry.second);
-  workbench::sort_by(examples, &Remarks::Example::runs, std::greater());
+  workbench::sort_by(
+      examples, [](const auto& each) { return std::pair(tells_of_assertion(each), each.runs); },
+      std::greater());
   std::string text;
   for (std::size_t i = 0; i < std::min(examples.size(), shown_max); ++i) {
     const std::string& example = examples[i].text;
@@ -59,12 +67,18 @@ std::string describe_remark_kinds(std::string_view heading, const RemarkKinds& k
 
 std::string describe_failed_loads(const Remarks::Kind& loads, bool had_repeated_checks) {
   constexpr std::size_t shown_max = 5;
+  const bool has_assertion = std::ranges::any_of(
+      loads.examples, [](const auto& entry) { return tells_of_assertion(entry.second); });
   return fmt::format(
              "The load failed in {}, as it may under faults. The check passed after each{}.\n",
              count_of(loads.runs, "test"),
              had_repeated_checks ? ", though not always at its first attempt" : "") +
          describe_examples(loads, shown_max,
-                           [](std::uint64_t runs) { return fmt::format("{} x like", runs); });
+                           [](std::uint64_t runs) { return fmt::format("{} x like", runs); }) +
+         (has_assertion
+              ? "If such an assertion must hold under faults too, let the check verify it "
+                "for the data that the load has left.\n"
+              : "");
 }
 
 // With --strict, the tests of an application would also fail whenever their load does.

@@ -116,6 +116,18 @@ class Writer {
     return no_op;
   }
 
+  // The last poll that succeeded, preferably one whose reply names the key.
+  OpId last_poll(KeyId key) const {
+    OpId of_any_key = no_op;
+    for (auto id = static_cast<OpId>(history_.ops().size()); id-- > 0;) {
+      const ClientOp& op = history_.ops()[id];
+      if (op.type != OpType::ok) continue;
+      if (std::ranges::count(history_.polled(id), key, &Record::key) > 0) return id;
+      if (of_any_key == no_op && op.function == Function::poll) of_any_key = id;
+    }
+    return of_any_key;
+  }
+
   void write_lost() {
     if (result_.lost_writes.empty()) return;
     head("lost-write", result_.lost_writes.size(),
@@ -134,6 +146,7 @@ class Writer {
          "a message was acknowledged, but no client had polled it by the end");
     const MessageId first = result_.unseen.front();
     cite(first_sighting(first, offset_at(key_of(first), logs_.first_index(first))));
+    cite(last_poll(key_of(first)));
     std::map<KeyId, std::vector<std::string>> by_key;
     for (const MessageId message : result_.unseen)
       by_key[key_of(message)].push_back(value(message));

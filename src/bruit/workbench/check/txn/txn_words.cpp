@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -116,10 +117,12 @@ class Writer {
     if (!result_.ruled_out.weakest.empty()) {
       say_what_is_broken(result_.ruled_out.weakest);
     }
-    // What needs no cycle to be understood comes first, then the shortest cycles. A few explain
-    // enough: most kinds come of the same cause.
+    // What the named models forbid comes first. Of that, what needs no cycle to be understood, and
+    // then the shortest cycles. A few explain enough: most kinds come of the same cause.
     constexpr std::size_t explained_max = 3;
-    sort_by(kinds, [this](Anomaly kind) { return difficulty(kind); });
+    const AnomalySet forbidden = prohibited_by(result_.ruled_out.weakest);
+    sort_by(kinds,
+            [&](Anomaly kind) { return std::pair(!forbidden.contains(kind), difficulty(kind)); });
     std::vector<std::string> others;
     for (std::size_t i = 0; i < kinds.size(); ++i) {
       const Anomaly kind = kinds[i];

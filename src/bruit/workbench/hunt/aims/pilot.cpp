@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/basics/text_shapes.h"
 
 namespace bruit::workbench {
 namespace {
@@ -159,28 +160,6 @@ std::vector<std::uint32_t> Pilot::hosts_of(std::string_view service) const {
     if (is_meant && is_struck(*this, host)) hosts.push_back(host);
   }
   return hosts;
-}
-
-std::string without_numbers(std::string_view text) {
-  const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
-  const auto is_hexadecimal = [](unsigned char letter) { return std::isxdigit(letter) != 0; };
-  const auto is_of_word = [](unsigned char letter) { return std::isalnum(letter) != 0; };
-  std::string name;
-  while (!text.empty()) {
-    const auto size = std::ranges::find_if_not(text, is_of_word) - text.begin();
-    const std::string_view word = text.substr(0, std::max<std::size_t>(size, 1));
-    const bool is_number =
-        std::ranges::all_of(word, is_hexadecimal) && std::ranges::any_of(word, is_digit);
-    for (const char letter : word) {
-      if (!is_number && !is_digit(letter)) {
-        name += letter > ' ' && letter <= '~' ? letter : '?';
-      } else if (!name.ends_with('#')) {
-        name += '#';
-      }
-    }
-    text.remove_prefix(word.size());
-  }
-  return name;
 }
 
 void add_disk_moments(Pilot& pilot, const TestOutcome& outcome, const PhaseOfCall& phase_of,

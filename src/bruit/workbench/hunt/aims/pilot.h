@@ -56,10 +56,6 @@ struct Pilot {
   }
 };
 
-// Each number becomes #, and so does each word that may be a hexadecimal number. Each blank and
-// each byte outside ASCII becomes a question mark.
-std::string without_numbers(std::string_view text);
-
 // A sync that follows a deletion has a group of its own, because the deleted file may have had the
 // only copy of its data. This ends the name of such a group.
 inline constexpr std::string_view after_deletion = " after a deletion";

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bruit/workbench/basics/sort_by.h"
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/hunt/aims/opening.h"
 #include "bruit/workbench/hunt/other_seeds.h"
 

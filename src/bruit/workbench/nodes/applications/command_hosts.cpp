@@ -136,7 +136,8 @@ void CommandHosts::on_kill(std::uint32_t host, Time now) {
                .ended = now,
                .was_crashed = true,
                .ending = "was ended by the crash",
-               .quote = state.output.quote()},
+               .quote = state.output.quote(),
+               .short_quote = state.output.short_quote()},
               now);
 }
 
@@ -173,7 +174,8 @@ void CommandHosts::on_end(std::uint32_t host, const CommandEnd& end, Time now) {
                        .lacks_program = end.wait_status && is_missing_program(*end.wait_status),
                        .ending = end.description,
                        .message = state.output.message(),
-                       .quote = state.output.quote()};
+                       .quote = state.output.quote(),
+                       .short_quote = state.output.short_quote()};
   if (host == step_host) return on_step_end(run, now);
   if (const auto signal = crash_signal_in(end.wait_status.value_or(0))) {
     fail_service(host, run, fmt::format("crashed with {}", *signal), "");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/typed_text.h"
@@ -16,8 +17,14 @@ int rank_as_failure(std::string_view line) {
   constexpr std::array parts{"Error: ", "Exception: ", "AssertionError ["};
   const auto is_start = [&](const char* start) { return line.starts_with(start); };
   const auto is_part = [&](const char* part) { return line.find(part) < line.size(); };
+  if (line.starts_with("FAILED (")) return 0;  // It only counts the failures.
   if (std::ranges::any_of(starts, is_start)) return 2;
   return std::ranges::any_of(parts, is_part) ? 1 : 0;
+}
+
+// A ruler, or the marks below a line of code or of a difference.
+bool is_decoration(std::string_view line) {
+  return line.find_first_not_of(" -=_~^?*") == std::string_view::npos;
 }
 
 }  // namespace
@@ -58,6 +65,35 @@ std::string CommandOutput::quote() const {
   }
   if (!failure_lines_.empty() && number <= omitted) add("...");
   std::ranges::for_each(last_lines_, add);
+  return text;
+}
+
+std::string CommandOutput::short_quote() const {
+  constexpr std::ptrdiff_t lines_before_error = 2;  // the place and the code
+  constexpr auto most = static_cast<std::ptrdiff_t>(short_lines_max);
+  const std::uint64_t omitted = line_count_ - last_lines_.size();
+  std::vector<std::string> lines = failure_lines_;
+  const std::uint64_t known = lines.empty() ? 0 : failure_number_ - 1 + lines.size();
+  lines.insert(
+      lines.end(),
+      last_lines_.begin() + static_cast<std::ptrdiff_t>(std::max(known, omitted) - omitted),
+      last_lines_.end());
+  std::erase_if(lines, is_decoration);
+  if (failure_lines_.empty() || (failure_number_ > omitted && lines.size() < short_lines_max)) {
+    lines.assign(last_lines_.begin(), last_lines_.end());
+    std::erase_if(lines, is_decoration);
+    lines.erase(lines.begin(), lines.end() - std::min(most, std::ssize(lines)));
+  } else {
+    const auto error = std::find_if(lines.begin() + 1, lines.end(), [](const std::string& line) {
+      return rank_as_failure(trim(line)) == 1;
+    });
+    if (error != lines.end() && error - lines.begin() >= most - 1) {
+      lines.insert(lines.erase(lines.begin() + 1, error - lines_before_error), "...");
+    }
+    lines.resize(std::min(lines.size(), short_lines_max));
+  }
+  std::string text;
+  for (const std::string& line : lines) text.append("\n    ").append(line);
   return text;
 }
 

@@ -15,6 +15,7 @@ class CommandOutput {
   static constexpr std::size_t quoted_lines_max = 20;
   // Test runners print the reason a few lines below the name of the failed test.
   static constexpr std::size_t failure_lines_max = 10;
+  static constexpr std::size_t short_lines_max = 8;
 
   void add_line(std::string_view line);
 
@@ -23,6 +24,9 @@ class CommandOutput {
   std::string message() const;
   // As CommandRun::quote. If the message precedes the last lines, the quote begins with it.
   std::string quote() const;
+  // As CommandRun::short_quote: the message and what follows it, or the error that follows a long
+  // traceback, or else the last lines.
+  std::string short_quote() const;
 
  private:
   std::deque<std::string> last_lines_;

@@ -9,6 +9,7 @@
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
+#include "bruit/workbench/basics/text_shapes.h"
 
 namespace bruit::workbench {
 namespace {
@@ -16,17 +17,6 @@ namespace {
 constexpr std::string_view packets_file_name = "packets.tsv";
 constexpr std::string_view setup_packets_file_name = "setup-packets.tsv";
 constexpr std::size_t hinted_max = 5;  // names, and routes
-
-bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-bool is_ascii_letter_or_digit(char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9'); }
-
-// Half of all random bytes have the high bit, but few at the start of a protocol's message do. The
-// words in such bytes would differ in each packet.
-bool looks_random(std::string_view bytes) {
-  constexpr std::size_t size_min = 16;
-  const auto is_high = [](char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; };
-  return bytes.size() >= size_min && 5 * std::ranges::count_if(bytes, is_high) > std::ssize(bytes);
-}
 
 void write_packet_file(const std::filesystem::path& path, std::span<const PacketRecord> packets,
                        core::Time load_began) {
@@ -51,23 +41,6 @@ void read_packet_file(const std::filesystem::path& path, std::vector<PacketRecor
 }
 
 }  // namespace
-
-std::string first_words_of(std::string_view bytes) {
-  constexpr std::size_t bytes_examined = 100;
-  constexpr std::size_t word_size_max = 24;
-  bytes = bytes.substr(0, bytes_examined);
-  std::string words;
-  if (looks_random(bytes)) return words;
-  while (!bytes.empty() && words.find(' ') == std::string::npos) {
-    const auto size = static_cast<std::size_t>(
-        std::ranges::find_if_not(bytes, is_ascii_letter_or_digit) - bytes.begin());
-    const std::string_view word = bytes.substr(0, size);
-    bytes.remove_prefix(std::max<std::size_t>(size, 1));
-    if (size < 2 || !std::ranges::all_of(word, is_ascii_letter)) continue;
-    words.append(words.empty() ? "" : " ").append(word.substr(0, word_size_max));
-  }
-  return words;
-}
 
 void PacketSurvey::on_packet(const platform::WirePacket& packet, core::Time now) {
   using Kind = platform::WirePacket::Kind;

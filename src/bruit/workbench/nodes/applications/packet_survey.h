@@ -52,9 +52,6 @@ class PacketSurvey {
   bool has_loopback_addresses_ = false;  // Those of the hosts begin with 127.
 };
 
-// As PacketRecord::words.
-std::string first_words_of(std::string_view bytes);
-
 // Writes setup-packets.tsv and packets.tsv into the folder of a run, with times since `load_began`.
 // Errors are ignored, because only a search reads these files, and says so if it finds no packet.
 void save_packets(const std::filesystem::path& folder, const ApplicationRecord& record,

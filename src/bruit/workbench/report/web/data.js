@@ -103,6 +103,7 @@ bruit.data = (() => {
   if (messages.count > 0) end = Math.max(end, messages.sent[messages.count - 1]);
 
   const log = { ...raw.log, count: raw.log.text.length, at: summed(raw.log.at), next: summed(raw.log.next) };
+  if (raw.workload === 'application') end = Math.max(end, log.at.at(-1) ?? 0);
   end = raw.irregular.at.reduce((latest, at) => Math.max(latest, at), Math.max(end, raw.failure?.to ?? 0));
 
   // For how many whole seconds all messages are known: a trace that reached its limit has no more.
@@ -128,6 +129,7 @@ bruit.data = (() => {
     hasTimes: raw.has_trace || raw.has_times,
     knownSeconds,
     endedEarly,
+    isApplication: raw.workload === 'application',  // Its messages are packets, which take no time.
     messages,
     operations,
     log,

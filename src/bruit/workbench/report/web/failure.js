@@ -16,9 +16,29 @@ bruit.failure = (() => {
 
   let inView = [];
 
+  // Each fault of an application is a bar on the lanes of the hosts that it names.
+  const drawFaults = (line, y, label) => {
+    for (const { from, to, text } of data.faults) {
+      const [left, right] = [view.axis.first(from), view.axis.last(to ?? data.end)];
+      if (left > view.to || Math.max(left, right) < view.from) continue;
+      const x = Math.max(line.gutter, line.x(left));
+      const words = text.split(/[\s,]+/);
+      data.nodes.forEach((name, node) => {
+        if (!words.includes(name)) return;
+        line.context.fillStyle = theme.bad;
+        line.context.globalAlpha = 0.35;
+        line.context.fillRect(x, y(node) - 4, Math.max(0, line.x(right) - x), 8);
+        line.context.globalAlpha = 1;
+        line.context.fillRect(x - 1.5, y(node) - 9, 3, 18);
+        label(text.slice(0, 60), x, y(node) - 17, theme.bad);
+      });
+    }
+  };
+
   // `y` gives the height of a lane, and `label` writes a text if there is room for it.
   const draw = (line, y, label) => {
     const { context } = line;
+    if (data.isApplication) drawFaults(line, y, label);
     inView = named.filter((each) => span(each)[1] >= view.from && span(each)[0] <= view.to);
     context.fillStyle = context.strokeStyle = theme.bad;
     context.lineWidth = 2;

@@ -42,7 +42,9 @@ bruit.log = (() => {
     context.fillStyle = theme.ink;
     for (const i of drawn) context.fillRect(line.x(at[i]) - 2.5, y(log.node[i]) - 2.5, 5, 5);
     if (drawn.length > rowsMax) return;
-    for (const i of drawn.toReversed()) {
+    // The last lines get their labels first, but in an application those that follow the fault.
+    const isAfterFault = (i) => data.isApplication && log.at[i] >= data.faults[0]?.from;
+    for (const i of [...drawn.filter(isAfterFault), ...drawn.filter((each) => !isAfterFault(each)).reverse()]) {
       const text = log.text[i].length > 60 ? `${log.text[i].slice(0, 59)}…` : log.text[i];
       label(text, line.x(at[i]), y(log.node[i]) + 12, theme.ink);
     }

@@ -78,6 +78,7 @@
     // Of a run without messages between nodes the diagram would be empty.
     view.withClients = data.messages.count > 0 && !spaceTime.order.some((type) => type.between_nodes > 0);
     byId('show-clients').checked = view.withClients;
+    byId('show-clients').closest('label').hidden = data.isApplication;
     for (const id of ['value-input', 'only-journey']) byId(id).closest('label').hidden = data.values.length === 0;
     byId('show-clients').addEventListener('change', (event) => {
       view.withClients = event.target.checked;
@@ -116,7 +117,7 @@
   // Without latency, a time axis draws all messages of one operation as a single vertical line.
   const axisChooser = () => {
     byId('axis').addEventListener('change', (event) => view.useAxis(event.target.value));
-    if (data.options?.latency_ms !== 0) return;
+    if (data.isApplication ? data.messages.count === 0 : data.options?.latency_ms !== 0) return;
     byId('axis').value = 'events';
     view.useAxis('events');
     // The first messages of the load, as many as a reader can follow.
@@ -145,11 +146,11 @@
     byId('zoom-failure').addEventListener('click', bruit.failure.show);
     byId('list-messages').checked = true;
     if (view.value === null) {
-      byId('show-clients').checked = view.withClients = true;
+      byId('show-clients').checked = view.withClients = !data.isApplication;
       byId('hide-heartbeats').checked = view.hidesHeartbeats = messages.heartbeat.includes(1);
       // On an axis of time, the messages of one exchange would merge into a line.
       const count = messages.sent.filter((sent, i) => sent >= failure.from && sent <= failure.to && spaceTime.passes(i)).length;
-      if (count <= 300) byId('axis').value = 'events';
+      if (count <= 300 && messages.count > 0) byId('axis').value = 'events';
       view.useAxis(byId('axis').value);
     }
     bruit.failure.show();
@@ -159,16 +160,17 @@
   bruit.registers();
   bruit.banks();
   bruit.why();
-  bruit.charts();
+  if (data.isApplication) byId('time-section').hidden = true;
+  else bruit.charts();
   bruit.sockets();
-  if (data.messages.count > 0) {
+  if (data.messages.count > 0 || (data.isApplication && data.log.count > 0)) {
     typeChips();
     valueChooser();
     suspectChips();
     echoSwitch();
     controls();
     axisChooser();
-    if (data.operations.count > 0) bruit.operationsTimeline();
+    if (data.operations.count > 0 && !data.isApplication) bruit.operationsTimeline();
     else byId('operations').remove();
     spaceTime.start();
     showLostValue();

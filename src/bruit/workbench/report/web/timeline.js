@@ -3,8 +3,8 @@
 'use strict';
 
 bruit.timeline = (() => {
-  const { view, theme } = bruit;
-  const gutter = 72;   // for names, on the left
+  const { data, view, theme } = bruit;
+  const gutter = data.isApplication ? 104 : 72;   // for names, on the left
   const right = 14;
 
   return ({ canvas, height, draw, pick, describe, choose }) => {

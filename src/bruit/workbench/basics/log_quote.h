@@ -1,0 +1,32 @@
+// The quote of the services' logs in a verdict, and the lines that it need not show.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_set>
+
+namespace bruit::workbench {
+
+// The kinds of line that hosts have logged. Two lines are of one kind if they differ only in their
+// numbers, including those of the replicas that wrote them.
+class LineKinds {
+ public:
+  // Returns whether the kind is new. Beyond a bound, a new kind is not remembered.
+  bool add(std::string_view host, std::string_view line);
+  bool contains(std::string_view host, std::string_view line) const;
+
+ private:
+  std::unordered_set<std::uint64_t> hashes_;
+};
+
+inline constexpr std::string_view log_quote_title = "The services logged this around the fault:";
+
+// One line of the quote, which begins with a line break. bruit's own lines have no `host`.
+std::string quoted_log_line(std::string_view time, std::string_view host, std::string_view line);
+
+// Removes the `usual` lines from the quote in a verdict's text, and the whole quote if no line of a
+// service remains.
+std::string without_usual_lines(std::string_view verdict, const LineKinds& usual);
+
+}  // namespace bruit::workbench

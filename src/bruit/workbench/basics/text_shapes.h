@@ -1,0 +1,17 @@
+// Reduces a line or a packet to the words that it shares with others of its kind.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace bruit::workbench {
+
+// Each number becomes #, and so does each word that may be a hexadecimal number. Each blank and
+// each byte outside ASCII becomes a question mark.
+std::string without_numbers(std::string_view text);
+
+// The first two words without digits, with a space between them. It is empty if there are none, or
+// if the bytes look encrypted or compressed.
+std::string first_words_of(std::string_view bytes);
+
+}  // namespace bruit::workbench
