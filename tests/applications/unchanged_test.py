@@ -28,7 +28,8 @@ class Project(unittest.TestCase):
         return ended
 
     def files(self):
-        return {path for path in self.directory.rglob("*") if "store" not in path.relative_to(self.directory).parts}
+        return {path for path in self.directory.rglob("*")
+                if path.is_file() and "store" not in path.relative_to(self.directory).parts}
 
 
 class UsualPaths(Project):
@@ -62,11 +63,15 @@ class UsualPaths(Project):
 
     def test_three_alertmanagers(self):
         (self.directory / "alertmanager.yml").write_text("route: {receiver: none}\nreceivers: [{name: none}]\n")
+        # The package is only unpacked, so each host installs its templates in its private files.
+        self.assert_repeats("true", "true", 'idle = "sleep 1d"')
+        share = Path(shutil.which("prometheus-alertmanager")).resolve().parents[1] / "share/prometheus"
+        install = "" if share == Path("/usr/share/prometheus") else f"cp -r {share} /usr/share/ && "
         peers = " ".join(f"--cluster.peer=am{number}:9094" for number in range(3))
         self.assert_repeats("for host in am0 am1 am2; do curl -fsS $host:9093/api/v2/status | "
                             "grep '\"status\":\"ready\"'; done",
                             "test $(curl -fsS am2:9093/api/v2/status | grep -o '\"address\"' | wc -l) = 3",
-                            f'am = {{ command = "prometheus-alertmanager --config.file=alertmanager.yml '
+                            f'am = {{ command = "{install}prometheus-alertmanager --config.file=alertmanager.yml '
                             f'--storage.path=data {peers}", replicas = 3 }}')
 
     def test_seaweedfs(self):
@@ -105,7 +110,7 @@ class Init(Project):
         self.assert_passes()
 
     def test_the_databases_get_their_users_whatever_is_in_the_names(self):
-        user, database, password = "o'b\"r $(x)", "a\"b`c'd", "p'\\w\"$(x)"
+        user, database, password = "o `b` r;", "a\"b`c'd", "p'\\w\"$(x)"
         (self.directory / "compose.yaml").write_text(json.dumps({"services": {
             "pg": {"image": "postgres", "environment": {"POSTGRES_USER": user, "POSTGRES_DB": database}},
             "my": {"image": "mysql:8", "command": "--default-authentication-plugin=mysql_native_password",

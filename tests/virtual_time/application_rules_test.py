@@ -19,7 +19,7 @@ class Versions(ApplicationCase):
                 ("future-key = 1\nversion = 3", "line 2: `version` is 3.*newer release, or write version = 2"),
                 ('version = "2"', "line 1: `version` must be.*Write version = 2"),
                 ("version = 0", "line 1: `version` must be.*Write version = 2"),
-                ('files = "private"', 'line 1: `files` must be "shared"'),
+                ('files = "own"', 'line 1: `files` must be "shared" or "private"'),
                 ("blind-check = true", 'line 1: `blind-check` must be "warn" or "refuse" or "accept"'),
                 ('[services]\ndb = "a"\nversion = 2', "line 3: `version` stands below .services"),
                 ('[services]\ndb = "a"\nfiles = "shared"', "line 3: `files` stands below .services"),

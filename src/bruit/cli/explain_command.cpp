@@ -34,7 +34,7 @@
 #include "bruit/workbench/history/history_io.h"
 #include "bruit/workbench/report/explanation_text.h"
 #include "bruit/workbench/report/failure.h"
-#include "bruit/workbench/report/stale_replies.h"
+#include "bruit/workbench/report/messages/stale_replies.h"
 #include "bruit/workbench/report/story.h"
 #include "bruit/workbench/trace/trace_reader.h"
 

@@ -1,5 +1,5 @@
 // Values in the bodies of messages: whatever a node calls the field, and nothing but the values.
-#include "bruit/workbench/report/body_values.h"
+#include "bruit/workbench/report/messages/body_values.h"
 
 #include <gtest/gtest.h>
 

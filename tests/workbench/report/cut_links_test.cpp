@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bruit/workbench/report/irregular_deliveries.h"
+#include "bruit/workbench/report/messages/irregular_deliveries.h"
 #include "workbench/report/written_trace.h"
 
 namespace bruit::workbench::report::cut_links_test {

@@ -1,5 +1,5 @@
 // Messages that arrived late, out of order or twice, and how the lists of events show them.
-#include "bruit/workbench/report/irregular_deliveries.h"
+#include "bruit/workbench/report/messages/irregular_deliveries.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -59,7 +59,7 @@ set -- --no-defaults --user="$(id -un)" --innodb-use-native-aio=0 --loose-innodb
 if [ ! -e "$data" ]; then
   rm -rf "$data.new"
   if mysqld --version | grep -q MariaDB; then
-    mariadb-install-db "$@" --datadir="$data.new" --skip-test-db > /dev/null
+    mariadb-install-db "$@" --datadir="$data.new" --skip-test-db
   else
     mysqld "$@" --datadir="$data.new" --initialize-insecure
   fi

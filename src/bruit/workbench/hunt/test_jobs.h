@@ -96,6 +96,7 @@ struct TestOutcome {
   Duration load_length{};
   // The highest rate of each link, by the Remark::message that a storm on it has.
   std::map<std::string, double> rates{};
+  bool has_shortened_outage = false;  // by ApplicationFlags::ends_outages_early
   FileUses files{};
   LineKinds log_lines{};  // of a pilot
   // With ApplicationFlags::checks_without_services: the check has passed, which the file refuses.

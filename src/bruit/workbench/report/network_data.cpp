@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "bruit/workbench/report/cut_links.h"
-#include "bruit/workbench/report/suspect_deliveries.h"
+#include "bruit/workbench/report/messages/suspect_deliveries.h"
 
 namespace bruit::workbench::report {
 namespace {

@@ -11,8 +11,8 @@
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/report/failure.h"
+#include "bruit/workbench/report/messages/suspect_deliveries.h"
 #include "bruit/workbench/report/story.h"
-#include "bruit/workbench/report/suspect_deliveries.h"
 
 namespace bruit::workbench::report {
 namespace {

@@ -21,14 +21,14 @@
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/check/set/set_full.h"
 #include "bruit/workbench/options/application.h"
-#include "bruit/workbench/report/carriers.h"
 #include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/explanation.h"
 #include "bruit/workbench/report/failure.h"
 #include "bruit/workbench/report/fault_bands.h"
-#include "bruit/workbench/report/irregular_deliveries.h"
-#include "bruit/workbench/report/stale_replies.h"
-#include "bruit/workbench/report/suspect_deliveries.h"
+#include "bruit/workbench/report/messages/carriers.h"
+#include "bruit/workbench/report/messages/irregular_deliveries.h"
+#include "bruit/workbench/report/messages/stale_replies.h"
+#include "bruit/workbench/report/messages/suspect_deliveries.h"
 
 namespace bruit::workbench::report {
 namespace {

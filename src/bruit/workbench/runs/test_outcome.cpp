@@ -258,6 +258,7 @@ void describe_application(const Verdict& verdict, const fs::path& run, const Hun
   outcome.why = fmt::to_string(
       fmt::join(verdict.texts(is_invalid ? Severity::violation : Severity::doubt), "\n"));
   outcome.files = read_file_uses(run);
+  outcome.has_shortened_outage = verdict.find(finding_kinds::outage_ended) != nullptr;
   if (const Verdict::Finding* const blind = verdict.find(finding_kinds::blind_check)) {
     outcome.is_blind = blind->severity == Severity::doubt;
     outcome.why = blind->text.front();

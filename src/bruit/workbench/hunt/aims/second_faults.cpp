@@ -7,7 +7,6 @@
 #include <map>
 
 #include "bruit/workbench/basics/sort_by.h"
-#include "bruit/workbench/engine/verdict.h"
 #include "bruit/workbench/faults/fault_state.h"
 #include "bruit/workbench/hunt/aims/strike.h"
 #include "bruit/workbench/hunt/draw_faults.h"
@@ -72,7 +71,7 @@ std::vector<HostEvent> SecondFaults::take_new_events(const Pilot& pilot, const T
 void SecondFaults::observe(const Pilot& parent, const TestOutcome& outcome) {
   const HuntCase& test = parent.test;
   if (outcome.kind != TestOutcome::Kind::passed || !has_one_strike(test) || parent.is_command ||
-      std::ranges::count(outcome.remarks, finding_kinds::outage_ended, &Remark::kind) > 0) {
+      outcome.has_shortened_outage) {
     return;
   }
   const std::vector<TimedFault>& faults = test.scenario.faults;

@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/body_values.h"
+#include "bruit/workbench/report/messages/body_values.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/packet_messages.h"
+#include "bruit/workbench/report/messages/packet_messages.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/carriers.h"
+#include "bruit/workbench/report/messages/carriers.h"
 
 #include <algorithm>
 #include <boost/json/array.hpp>

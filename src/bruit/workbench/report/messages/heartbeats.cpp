@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/heartbeats.h"
+#include "bruit/workbench/report/messages/heartbeats.h"
 
 #include <cstddef>
 #include <map>

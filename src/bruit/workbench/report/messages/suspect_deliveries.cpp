@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/suspect_deliveries.h"
+#include "bruit/workbench/report/messages/suspect_deliveries.h"
 
 #include <algorithm>
 #include <optional>
@@ -7,9 +7,9 @@
 #include <tuple>
 #include <utility>
 
-#include "bruit/workbench/report/carriers.h"
 #include "bruit/workbench/report/echoes.h"
 #include "bruit/workbench/report/failure.h"
+#include "bruit/workbench/report/messages/carriers.h"
 
 namespace bruit::workbench::report {
 namespace {

@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/stale_replies.h"
+#include "bruit/workbench/report/messages/stale_replies.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "bruit/workbench/report/irregular_deliveries.h"
+#include "bruit/workbench/report/messages/irregular_deliveries.h"
 
 #include <fmt/format.h>
 
