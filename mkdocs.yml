@@ -34,25 +34,27 @@ nav:
   - choosing.md
   - The workbench:
       - Start here: workbench/README.md
-      - Guides:
-          - workbench/first-node.md
-          - workbench/from-maelstrom.md
-          - workbench/usual-solutions.md
-          - workbench/cpp/challenges.md
-          - workbench/virtual-time.md
+      - Applications and servers:
+          - workbench/applications.md
+          - workbench/writing-a-check.md
+          - workbench/crash-safety.md
+          - workbench/servers.md
+      - Searches and findings:
           - workbench/hunt.md
           - workbench/debugging.md
           - workbench/replay.md
           - workbench/continuous-integration.md
           - workbench/shards.md
-          - workbench/raft.md
-          - workbench/applications.md
-          - workbench/servers.md
-          - workbench/crash-safety.md
+          - workbench/virtual-time.md
           - workbench/mac-and-windows.md
           - workbench/serve.md
+      - Maelstrom and the challenges:
+          - workbench/first-node.md
+          - workbench/from-maelstrom.md
+          - workbench/usual-solutions.md
+          - workbench/raft.md
           - workbench/simulator.md
-      - Nodes in C++:
+          - workbench/cpp/challenges.md
           - workbench/cpp/node-library.md
           - workbench/cpp/from-go.md
           - workbench/cpp/testing-nodes.md
