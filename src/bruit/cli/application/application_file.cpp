@@ -497,18 +497,7 @@ class ApplicationParser {
       if (!node.is_boolean()) fail(key, "must be true or false. Write it without quotes");
       host.restarts = host.may_fail = node.value_or(true);
     } else if (key == "environment") {
-      if (!node.is_table()) {
-        fail(key, "must be a table. Write it as in environment = { PORT = 8000, MODE = \"test\" }");
-      }
-      for (const auto& [name, value] : *node.as_table()) {
-        if (name == "command" || name == "ports" || name == "aliases" || name == "replicas" ||
-            name == "restart") {
-          fail(name, fmt::format("stands below [services.{}.environment], and so is a variable. "
-                                 "Move the line above that table",
-                                 host.service));
-        }
-        host.environment.push_back(variable_of(name, value));
-      }
+      read_own_variables(key, node, host);
     } else if (key == "ports") {
       for (const std::string& text : list_of(key, node, "[6379, \"15432:5432\"]"))
         add_port(key, text, host);
@@ -523,6 +512,22 @@ class ApplicationParser {
       refuse_misplaced(key, "services." + host.service);
       refuse_key(key, {"command", "replicas", "restart", "environment", "ports", "aliases"},
                  "a service");
+    }
+  }
+
+  void read_own_variables(const toml::key& key, const toml::node& node,
+                          workbench::ServiceHost& host) {
+    if (!node.is_table()) {
+      fail(key, "must be a table. Write it as in environment = { PORT = 8000, MODE = \"test\" }");
+    }
+    for (const auto& [name, value] : *node.as_table()) {
+      if (name == "command" || name == "ports" || name == "aliases" || name == "replicas" ||
+          name == "restart") {
+        fail(name, fmt::format("stands below [services.{}.environment], and so is a variable. "
+                               "Move the line above that table",
+                               host.service));
+      }
+      host.environment.push_back(variable_of(name, value));
     }
   }
 

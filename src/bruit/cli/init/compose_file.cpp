@@ -285,6 +285,10 @@ class ComposeReader {
         }
       }
     }
+  }
+
+  // The port of a health check is better than the first published one, which may be a debugger's.
+  void read_awaited_port(const Yaml& service, ServiceDraft& result) {
     for (const Yaml* const item : items_of(service["expose"])) {
       const auto port = parse_port_mapping(text_of(*item));
       if (port && !result.awaited_port && !item->text.ends_with("/udp"))
@@ -343,6 +347,19 @@ class ComposeReader {
     if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
   }
 
+  void add_service(const std::string& name, const Yaml& service, ServiceDraft result,
+                   bool is_database) {
+    if (!is_database && draft_.environment_of_check.empty())
+      draft_.environment_of_check = result.environment;
+    const std::string restart = text_of(service["restart"]);
+    result.restarts = !is_database && (restart == "always" || restart == "unless-stopped" ||
+                                       restart.starts_with("on-failure"));
+    read_ports(service, result);
+    read_awaited_port(service, result);
+    read_names(name, service, result);
+    draft_.services.push_back(std::move(result));
+  }
+
   // A service that ends becomes a step, and a service with the name of bruit's own host the check.
   void read_service(const std::string& name, const Yaml& service) {
     if (service.kind != Yaml::Kind::map) {
@@ -390,14 +407,7 @@ class ComposeReader {
                                       : with_variables(container.environment, result.command);
       return is_check ? void(draft_.check = command) : draft_.first_steps.push_back(command);
     }
-    if (!is_database && draft_.environment_of_check.empty())
-      draft_.environment_of_check = result.environment;
-    const std::string restart = text_of(service["restart"]);
-    result.restarts = !is_database && (restart == "always" || restart == "unless-stopped" ||
-                                       restart.starts_with("on-failure"));
-    read_ports(service, result);
-    read_names(name, service, result);
-    draft_.services.push_back(std::move(result));
+    add_service(name, service, std::move(result), is_database);
   }
 
   ApplicationDraft& draft_;

@@ -93,6 +93,29 @@ void read_copy(std::vector<std::string> words, const fs::path& context, Containe
   container.add_source(target, context / fs::path(words[0]).relative_path());
 }
 
+// `known` has the variables of the earlier ARG and ENV.
+void follow_instruction(const std::string& name, const std::string& arguments,
+                        const fs::path& context, Variables& known, Container& container) {
+  const auto expanded_words = [&] {
+    std::vector<std::string> words = split_words(arguments);
+    for (std::string& word : words) word = with_known_variables(word, known);
+    return words;
+  };
+  if (name == "cmd" || name == "entrypoint") {
+    (name == "cmd" ? container.command : container.entrypoint) = words_of_instruction(arguments);
+  } else if (name == "workdir") {
+    const std::vector<std::string> words = expanded_words();
+    container.working_directory = plain_path(fs::path(container.working_directory) /
+                                             (words.size() == 1 ? words.front() : arguments));
+  } else if (name == "env" || name == "arg") {
+    const std::vector<std::string> words = expanded_words();
+    read_variables(words, known);
+    if (name == "env") read_variables(words, container.environment);
+  } else if (name == "copy" || name == "add") {
+    read_copy(expanded_words(), context, container);
+  }
+}
+
 }  // namespace
 
 void Container::add_source(const std::string& path, const fs::path& source) {
@@ -103,12 +126,7 @@ void Container::read_dockerfile(const std::string& text, const fs::path& context
                                 const std::string& target) {
   std::map<std::string, Container> stages;
   std::string stage;
-  Variables known;  // by ARG and ENV
-  const auto expanded_words = [&](const std::string& arguments) {
-    std::vector<std::string> words = split_words(arguments);
-    for (std::string& word : words) word = with_known_variables(word, known);
-    return words;
-  };
+  Variables known;
   for (std::string_view rest = text; !rest.empty();) {
     const std::string instruction = take_instruction(rest);
     const std::size_t blank = std::min(instruction.find_first_of(" \t"), instruction.size());
@@ -122,18 +140,8 @@ void Container::read_dockerfile(const std::string& text, const fs::path& context
       *this =
           !words.empty() && stages.contains(words.front()) ? stages.at(words.front()) : Container();
       stage = words.size() == 3 ? words.back() : "";
-    } else if (name == "cmd" || name == "entrypoint") {
-      (name == "cmd" ? command : entrypoint) = words_of_instruction(arguments);
-    } else if (name == "workdir") {
-      const std::vector<std::string> words = expanded_words(arguments);
-      working_directory =
-          plain_path(fs::path(working_directory) / (words.size() == 1 ? words.front() : arguments));
-    } else if (name == "env" || name == "arg") {
-      const std::vector<std::string> words = expanded_words(arguments);
-      read_variables(words, known);
-      if (name == "env") read_variables(words, environment);
-    } else if (name == "copy" || name == "add") {
-      read_copy(expanded_words(arguments), context, *this);
+    } else {
+      follow_instruction(name, arguments, context, known, *this);
     }
   }
   sources.try_emplace(working_directory, plain_path(context));

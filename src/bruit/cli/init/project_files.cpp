@@ -117,7 +117,8 @@ std::string Interpolation::expand(std::string_view text, std::size_t depth) {
     }
     const std::string value =
         expand_braces(has_braces ? text.substr(1, size - 2) : text.substr(0, size), depth);
-    if ((expanded_bytes_ += value.size()) > expanded_bytes_max) {
+    expanded_bytes_ += value.size();
+    if (expanded_bytes_ > expanded_bytes_max) {
       throw std::invalid_argument(fmt::format("the expanded variables exceed the limit of {} MiB",
                                               expanded_bytes_max >> 20U));
     }

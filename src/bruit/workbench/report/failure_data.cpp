@@ -1,6 +1,7 @@
 #include "bruit/workbench/report/failure_data.h"
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -65,8 +66,7 @@ void write_failure_data(JsonObject& page, const RunRecord& record) {
              [](const LogLine& line) { return line.source == LogSource::server; });
   log.column("echo", find_echoes(record), [](bool is_echo) { return is_echo; });
   log.column("omitted", record.log, [](const LogLine& line) { return line.omitted_before; });
-  log.texts(
-      "text", record.log, [](const LogLine& line) -> const auto& { return line.text; });
+  log.texts("text", record.log, std::mem_fn(&LogLine::text));
 }
 
 }  // namespace bruit::workbench::report

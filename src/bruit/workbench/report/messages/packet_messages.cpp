@@ -74,6 +74,13 @@ std::string readable_bytes(std::string_view bytes) {
   return text;
 }
 
+// Programs write a header and its body separately.
+bool is_continued_by(const PacketLine& first, const PacketLine& next) {
+  return first.kind == "data" && next.kind == "data" && first.source == next.source &&
+         first.destination == next.destination && first.is_lost == next.is_lost &&
+         next.at - first.at <= std::chrono::milliseconds(1);
+}
+
 struct PacketMessage {
   Message message;
   std::string type;
@@ -146,12 +153,7 @@ std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Boun
                           .fate = line->is_lost ? Message::Fate::lost : Message::Fate::received};
     if (!message.between_nodes() || message.from == message.to) continue;
     std::optional<PacketMessage> next = conversations.on_packet(*line);
-    // Programs write a header and its body separately.
-    const bool continues = previous && previous->kind == "data" && line->kind == "data" &&
-                           previous->source == line->source &&
-                           previous->destination == line->destination &&
-                           previous->is_lost == line->is_lost &&
-                           line->at - previous->at <= std::chrono::milliseconds(1);
+    const bool continues = previous && is_continued_by(*previous, *line);
     previous = std::move(line);
     if (!next) continue;
     if (continues && !kept.empty() && kept.back().message.id + 1 == count) {

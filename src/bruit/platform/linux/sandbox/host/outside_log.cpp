@@ -195,6 +195,19 @@ bool OutsideLog::is_listed_for_output(const std::string& directory, std::uint32_
 }
 
 // Test runners examine every file of a project, so that counts only for a path that is missing.
+std::set<std::uint32_t> OutsideLog::readers_of(const std::string& path, const Users& users) const {
+  std::set<std::uint32_t> readers = users.readers;
+  if (::access(path.c_str(), F_OK) != 0) {
+    readers.insert(users.examiners.begin(), users.examiners.end());
+  }
+  if (const auto listed = listed_.find(path.substr(0, path.rfind('/'))); listed != listed_.end()) {
+    for (const std::uint32_t host : listed->second) {
+      if (is_listed_for_output(listed->first, host)) readers.insert(host);
+    }
+  }
+  return readers;
+}
+
 std::vector<UnsharedFile> OutsideLog::unshared_files() const {
   std::error_code ignored;
   CacheFinder caches(std::filesystem::current_path(ignored));
@@ -202,16 +215,7 @@ std::vector<UnsharedFile> OutsideLog::unshared_files() const {
   for (const auto& [path, users] : users_) {
     if ((users.copy_writers.empty() && users.missed_writes.empty()) || caches.contain(path))
       continue;
-    std::set<std::uint32_t> readers = users.readers;
-    if (::access(path.c_str(), F_OK) != 0) {
-      readers.insert(users.examiners.begin(), users.examiners.end());
-    }
-    if (const auto listed = listed_.find(path.substr(0, path.rfind('/')));
-        listed != listed_.end()) {
-      for (const std::uint32_t host : listed->second) {
-        if (is_listed_for_output(listed->first, host)) readers.insert(host);
-      }
-    }
+    const std::set<std::uint32_t> readers = readers_of(path, users);
     auto pairs = users.missed_writes;
     for (const std::uint32_t writer : users.copy_writers) {
       for (const std::uint32_t reader : readers) {

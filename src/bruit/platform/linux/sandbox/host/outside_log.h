@@ -57,6 +57,7 @@ class OutsideLog {
 
   // Returns whether the access concerns the real file.
   bool note_user(const Machine& machine, const std::string& path, Access access);
+  std::set<std::uint32_t> readers_of(const std::string& path, const Users& users) const;
   bool is_listed_for_output(const std::string& directory, std::uint32_t host) const;
   void on_open(const Machine& machine, const Thread& thread);
   void note(const Machine& machine, const std::string& path, Access access);

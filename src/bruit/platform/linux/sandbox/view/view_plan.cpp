@@ -122,7 +122,7 @@ class ViewPlanner {
   // The child opens the directory now, because the tmpfs may hide its path.
   std::shared_ptr<int> hold(const std::string& path) {
     if (path.empty()) return nullptr;
-    const auto descriptor = std::make_shared<int>();
+    auto descriptor = std::make_shared<int>();
     add("cannot open " + path, [=] { return (*descriptor = ::open(path.c_str(), O_PATH)) >= 0; });
     return descriptor;
   }
