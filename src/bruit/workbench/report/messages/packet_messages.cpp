@@ -131,13 +131,22 @@ class Conversations {
   std::map<Ends, std::string> last_sender_;  // of data; empty after the connection was accepted
 };
 
-std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Bounds& bounds,
-                                               const RunRecord& record, std::uint64_t& count) {
+Message message_of_line(const PacketLine& line, std::uint64_t id, const RunRecord& record) {
   const auto host_of = [&](const std::string& end) {
     const auto host = std::ranges::find(record.nodes, end.substr(0, end.rfind(':')));
     return host == record.nodes.end() ? a_client
                                       : static_cast<std::uint32_t>(host - record.nodes.begin());
   };
+  return {.sent = line.at - record.load_began,
+          .ended = line.at - record.load_began,
+          .id = id,
+          .from = host_of(line.source),
+          .to = host_of(line.destination),
+          .fate = line.is_lost ? Message::Fate::lost : Message::Fate::received};
+}
+
+std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Bounds& bounds,
+                                               const RunRecord& record, std::uint64_t& count) {
   const Duration centre = record.faults.empty() ? Duration::max() : record.faults.front().at;
   std::deque<PacketMessage> kept;
   Conversations conversations;
@@ -145,12 +154,7 @@ std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Boun
   for (std::string text; std::getline(packets, text);) {
     std::optional<PacketLine> line = parse_packet_line(text);
     if (!line) continue;
-    const Message message{.sent = line->at - record.load_began,
-                          .ended = line->at - record.load_began,
-                          .id = count,
-                          .from = host_of(line->source),
-                          .to = host_of(line->destination),
-                          .fate = line->is_lost ? Message::Fate::lost : Message::Fate::received};
+    const Message message = message_of_line(*line, count, record);
     if (!message.between_nodes() || message.from == message.to) continue;
     std::optional<PacketMessage> next = conversations.on_packet(*line);
     const bool continues = previous && is_continued_by(*previous, *line);
