@@ -29,6 +29,12 @@ class WindowTest(AgentTest):
         replies = iter(client.read, ["pong", ""])
         return [reply[-1] for reply in replies if reply[0] in ("message", "pmessage", "smessage")]
 
+    def agent_past_its_window(self, clock: Clock) -> Agent:
+        agent = self.agent("a", *WINDOW, environment=clock.environment)
+        agent.call("PUBLISH", "u", "A write of the start would seem to hang if the clock jumped during it.")
+        clock.let_minutes_pass(11)
+        return agent
+
     def restart(self, agent: Agent) -> None:
         agent.stop()
         agent.start()
@@ -190,8 +196,7 @@ class DueMessages(WindowTest):
 
     def test_a_stalled_subscriber_gets_each_message_once_across_a_stop(self) -> None:
         clock = Clock(self)
-        agent = self.agent("a", *WINDOW, environment=clock.environment)
-        clock.let_minutes_pass(11)
+        agent = self.agent_past_its_window(clock)
         stalled = agent.client()
         stalled.call("SUBSCRIBE", "t")
         agent.publish([f"{number} {'x' * 5000}" for number in range(400)])
@@ -203,8 +208,7 @@ class DueMessages(WindowTest):
 
     def test_a_reader_of_a_stream_from_now_gets_what_arrived_after_its_last_read(self) -> None:
         clock = Clock(self)
-        agent = self.agent("a", *WINDOW, environment=clock.environment)
-        clock.let_minutes_pass(11)
+        agent = self.agent_past_its_window(clock)
         blocked = agent.client()
         blocked.socket.sendall(request("PING") + request("XREAD", "BLOCK", 0, "STREAMS", "t", "$"))
         blocked.read()
@@ -306,8 +310,7 @@ class DueKeyEvents(WindowTest):
 
     def test_a_stalled_subscriber_gets_each_event_once_across_a_stop(self) -> None:
         clock = Clock(self)
-        agent = self.agent("a", *WINDOW, environment=clock.environment)
-        clock.let_minutes_pass(11)
+        agent = self.agent_past_its_window(clock)
         agent.publish(["The agent notices the time."])
         stalled = agent.client()
         self.events(stalled, ("SUBSCRIBE", "__keyevent@0__:set"))

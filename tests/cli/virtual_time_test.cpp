@@ -133,7 +133,7 @@ TEST(Commands, ThatDoNotExistAreNamedWithThoseThatDo) {
   maelstrom::Child misspelt("bruit", {"tset", "-w", "echo"});
   EXPECT_EQ(misspelt.wait(), 254);
   EXPECT_THAT(misspelt.errors(), HasSubstr("there is no command \"tset\". Did you mean test? "
-                                           "The commands are hunt, test, "));
+                                           "The commands are init, hunt, "));
 }
 
 TEST(Numbers, ThatNoIntegerHoldsAreNamedWithWhatWasExpected) {

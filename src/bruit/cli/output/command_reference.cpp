@@ -71,7 +71,7 @@ std::string zsh_argument(const FlagHelp& flag, const std::string& name) {
 }
 
 constexpr std::string_view first_steps =
-    R"(  bruit init                               describe your application in bruit.toml
+    R"(  bruit init                               write the file for your application
   bruit hunt --app bruit.toml              search for a bug in your application
   bruit test -w broadcast --bin ./node.py  test your own node
   bruit explain latest                     explain why the last test failed
