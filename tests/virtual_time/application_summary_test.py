@@ -52,7 +52,7 @@ class Reports(SummaryCase):
             [assertion("sometimes", "never", False), *(assertion("always", str(i), True) for i in range(10_001)), ""]))
         # After a kill, the store refuses connections for a while. A first start also reports the assertions.
         store = f"mkdir $BRUIT_DIR/started || sleep 12; {SMALL} store"
-        services = {"api": f"{RETRYING} 0.05 exit", "store": store, "worker": f"{RETRYING} 0.5 0.01"}
+        services = {"api": f"{RETRYING} 0.5 exit", "store": store, "worker": f"{RETRYING} 0.5 0.01"}
         steps = {"load": f"sleep 0.5; {SMALL} list store 2> /dev/null || {{ echo error: the load has failed; false; }}",
                  "check": "mkdir $BRUIT_DIR/tried 2> /dev/null || exit 0; echo a note is lost; false"}
         # No process has an id above 2 ** 22.
