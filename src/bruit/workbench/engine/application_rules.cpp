@@ -26,8 +26,8 @@ bool has_never_held(const AssertionRecord& assertion) {
          assertion.kind != AssertionRecord::Kind::unreachable;
 }
 
-std::string output_of(const CommandRun& run) {
-  return run.quote.empty() ? "Its output is empty." : "Its output ends with:" + run.quote;
+std::string output_of(const CommandRun& run, const std::string& subject = "Its output") {
+  return subject + (run.quote.empty() ? " is empty." : " ends with:" + run.quote);
 }
 
 std::string gist_of(const CommandRun& run) {
@@ -186,7 +186,7 @@ class ApplicationJudge {
         fmt::format("The service {} {} {}.", hosts_[host], run.ending, cause_at(run.ended));
     const std::string remedy = fmt::format(
         "If {} is meant to exit and to be restarted, give it restart = true in the file.", service);
-    Sentences text{sentence, output_of(run), remedy};
+    Sentences text{sentence, output_of(run, "The output of " + hosts_[host]), remedy};
     if (severity == Severity::warning) {
       if (!run.message.empty()) sentence += fmt::format(" It wrote \"{}\".", run.message);
       text = {sentence + " " + remedy};
