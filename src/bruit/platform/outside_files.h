@@ -17,6 +17,7 @@ struct OutsideFiles {
   std::vector<std::string> left;    // A program has changed them, and they still exist.
   // A host has changed them, has lost its power, and has then read them.
   std::vector<std::string> spared;
+  std::vector<std::string> warm_programs;  // one for each warm start
 };
 
 }  // namespace bruit::platform

@@ -88,6 +88,16 @@ class Tracer {
   // These are empty without private files. The first is sorted by path, and the second by name.
   std::vector<UnsharedFile> unshared_files() const;
   std::vector<WrittenFile> written_files(std::uint32_t host) const;
+  // The sources that Python has compiled on the host, because the machine has no compiled form.
+  std::vector<std::string> uncompiled_modules(std::uint32_t host) const;
+  // Stores the host's directory and its private files for Sandbox::Host::prepared_files. Call it
+  // after the host's sandbox was destroyed. Throws std::runtime_error.
+  void pack_files(std::uint32_t host, const std::string& directory, const std::string& archive);
+
+  // Programs that start as in another test become copies of the processes that this file has, and
+  // others are added to it. It exists, begins empty, and belongs to one search. A run is the same
+  // without it. It has no effect on arm64, or without Sandbox::Options::has_long_first_turns.
+  void use_warm_starts(const std::string& file);
 
   // Gives the later sandboxes, which must be hosts, this network instead of the real one. Times are
   // the caller's own, and begin at zero.
@@ -152,6 +162,9 @@ class Sandbox {
     std::string output_directory{};
     // With both of those: the host has private files. They outlast its sandboxes, as its disk does.
     std::optional<PrivateFiles> private_files{};
+    // If this is set, the host's files begin as in this archive of Tracer::pack_files(), and are
+    // durable. Its directory is empty.
+    std::string prepared_files{};
   };
   // A second program in the same sandbox. Its stdin is empty.
   struct Server {
@@ -175,6 +188,9 @@ class Sandbox {
     bool joins_outputs = false;  // `on_stderr` gets stdout too, in the order of the writes.
     // A directory that only this program uses, by its canonical path. A host has its own instead.
     std::string own_directory{};
+    // A program that a process of this host executes may load its modules before another thread
+    // runs. It needs a network.
+    bool has_long_first_turns = false;
   };
 
   // Loads the program, but runs none of its code. Throws std::system_error with the error of

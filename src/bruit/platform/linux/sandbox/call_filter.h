@@ -11,7 +11,7 @@
 namespace bruit::platform::sandbox {
 
 // The event message of a stop at a call that is harmless, but shows or changes the times of a file,
-// or asks whether a file is a terminal.
+// asks whether a file is a terminal, or ends a prologue.
 inline constexpr std::uint32_t quiet_call = 1;
 
 // Stops every call that is not known to be harmless or absent (call_classes.h). Some frequent calls

@@ -109,6 +109,9 @@ std::optional<Registers> call_with_real_path(Machine& machine, const Thread& thr
 // Replaces the path in argument `index` if it has a virtual id. The register keeps the new value.
 void use_real_path(Machine& machine, const Thread& thread, int index);
 
+// A program opens this absolute path, which Tracer::changed_inputs() must know.
+void note_opening(Machine& machine, const std::string& path, int flags);
+
 // The program depends on the real network from now on, unless it has a virtual one; for
 // note_address(), only if that address exists.
 void note_socket(Machine& machine);

@@ -24,6 +24,13 @@ Next on_change(Machine& machine, Thread&) {
   return Next::run;
 }
 
+Next on_change_of_epoll(Machine& machine, Thread& thread) {
+  if (open_file_of(machine, thread, thread.tracee.int_arg(2)).kind == FileKind::signals) {
+    machine.has_signals_in_epoll = true;
+  }
+  return on_change(machine, thread);
+}
+
 void forget_descriptors(Machine& machine, Process& process, unsigned first, unsigned last) {
   const auto is_closed = [&](const auto& entry) {
     return first <= static_cast<unsigned>(entry.first) &&
@@ -196,7 +203,7 @@ std::vector<CallRule> descriptor_rules() {
           {SYS_connect, on_connect},
           {SYS_bind, on_bind},
           {SYS_shutdown, on_change},
-          {SYS_epoll_ctl, on_change},
+          {SYS_epoll_ctl, on_change_of_epoll},
           {SYS_mmap, on_mmap}};
 }
 

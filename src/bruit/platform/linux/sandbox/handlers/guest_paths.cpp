@@ -105,6 +105,10 @@ GuestPath path_in(const Tracee& tracee, int index, bool has_directory, bool foll
           .follows_link = follows_link};
 }
 
+bool is_of_kernel(const std::string& path) {
+  return path.starts_with("/proc/") || path.starts_with("/dev/") || path.starts_with("/sys/");
+}
+
 std::string absolute_path(const Tracee& tracee, int directory, const std::string& path) {
   if (path.starts_with('/')) return path;
   std::error_code ignored;

@@ -23,6 +23,9 @@ struct GuestPath {
 // The path in argument `index`. If `has_directory` is set, the previous argument is its directory.
 GuestPath path_in(const Tracee& tracee, int index, bool has_directory, bool follows_link = true);
 
+// Whether an absolute path lies below /proc, /dev or /sys.
+bool is_of_kernel(const std::string& path);
+
 // It resolves no link in `path`.
 std::string absolute_path(const Tracee& tracee, int directory, const std::string& path);
 

@@ -152,22 +152,26 @@ Next on_open(Machine& machine, Thread& thread) {
   if ((flags & O_ACCMODE) == O_RDONLY && machine.spin_detector.is_suspicious()) {
     machine.spin_detector.note_read(tracee.proc_path("root" + input));
   }
-  // Other hosts and programs can still change the lower layer of a view.
-  const bool reads = (flags & O_ACCMODE) != O_WRONLY && (flags & (O_EXCL | O_DIRECTORY)) == 0;
-  if (reads && machine.is_in_view(input)) machine.neighbourhood.input_files.insert(input);
-  if (machine.namespaces && machine.is_private(input)) return Next::run;
-  note_directory(machine.neighbourhood, input, flags);
-  if ((flags & O_ACCMODE) != O_RDONLY) machine.neighbourhood.output_files.insert(input);
-  if (!reads) return Next::run;
-  machine.neighbourhood.input_files.insert(input);
-  if (is_named_pipe(input)) {
-    machine.neighbourhood.outside = "a named pipe";
-    machine.note(Incident::Kind::outside, "used a named pipe");
-  }
+  note_opening(machine, input, flags);
   return Next::run;
 }
 
 }  // namespace
+
+void note_opening(Machine& machine, const std::string& path, int flags) {
+  // Other hosts and programs can still change the lower layer of a view.
+  const bool reads = (flags & O_ACCMODE) != O_WRONLY && (flags & (O_EXCL | O_DIRECTORY)) == 0;
+  if (reads && machine.is_in_view(path)) machine.neighbourhood.input_files.insert(path);
+  if (machine.namespaces && machine.is_private(path)) return;
+  note_directory(machine.neighbourhood, path, flags);
+  if ((flags & O_ACCMODE) != O_RDONLY) machine.neighbourhood.output_files.insert(path);
+  if (!reads) return;
+  machine.neighbourhood.input_files.insert(path);
+  if (is_named_pipe(path)) {
+    machine.neighbourhood.outside = "a named pipe";
+    machine.note(Incident::Kind::outside, "used a named pipe");
+  }
+}
 
 std::optional<Registers> call_with_real_path(Machine& machine, const Thread& thread, int index,
                                              const std::string& path) {

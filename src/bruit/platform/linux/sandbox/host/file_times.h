@@ -46,6 +46,12 @@ class FileTimes {
   // `file` has the kernel's values.
   Times show(const struct stat& file);
 
+  // Whether it belongs neither to the kernel nor to a program's own directory, and no program has
+  // changed it.
+  bool is_untouched(const struct stat& file) const {
+    return !files_.contains(id_of(file)) && !kernel_devices_.contains(file.st_dev);
+  }
+
   void note_creation(const struct stat& file, Now now);
   // Its contents have changed, or the entries of a directory.
   void note_modification(const struct stat& file, Now now);

@@ -21,16 +21,16 @@ namespace {
 
 // Returns an empty path for a file of the kernel, or in a directory of the host itself. A view
 // begins with the real files, so its paths count.
+std::string outside_path_of(const Machine& machine, const std::string& absolute) {
+  std::string path = std::filesystem::path(absolute).lexically_normal();
+  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  const bool is_own = machine.is_private(path) && !machine.is_in_view(path);
+  return is_of_kernel(path) || is_own ? std::string() : path;
+}
+
 std::string outside_path_of(const Machine& machine, const Thread& thread, const GuestPath& given) {
   if (given.text.empty()) return {};
-  std::string path =
-      std::filesystem::path(absolute_path(thread.tracee, given.directory, given.text))
-          .lexically_normal();
-  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-  const bool is_of_kernel =
-      path.starts_with("/proc/") || path.starts_with("/dev/") || path.starts_with("/sys/");
-  const bool is_own = machine.is_private(path) && !machine.is_in_view(path);
-  return is_of_kernel || is_own ? std::string() : path;
+  return outside_path_of(machine, absolute_path(thread.tracee, given.directory, given.text));
 }
 
 // Python only examines a source whose compiled form is current, and reads that form instead.
@@ -91,14 +91,20 @@ void OutsideLog::on_open(const Machine& machine, const Thread& thread) {
   const std::string path = outside_path_of(machine, thread, call.path(thread.tracee));
   const auto has = [&](int flag) { return (call.flags & flag) == flag; };
   if (path.empty() || has(O_TMPFILE)) return;
-  if (has(O_PATH)) return note(machine, path, Access::examine);
-  if (has(O_DIRECTORY)) return note(machine, path, Access::list);
+  if (has(O_PATH) || has(O_DIRECTORY)) return on_lookup(machine, path, call.flags);
   const bool is_new = has(O_CREAT) && !status_of(machine, thread, call.path(thread.tracee));
   // Such a call fails if an earlier test has left the file, as with a stale lock.
   if (has(O_CREAT | O_EXCL) && !is_new) return note(machine, path, Access::examine);
   if (is_new || has(O_TRUNC)) return note(machine, path, Access::replace);
   if ((call.flags & O_ACCMODE) != O_WRONLY) note(machine, path, Access::read);
   if ((call.flags & O_ACCMODE) != O_RDONLY) note(machine, path, Access::change);
+}
+
+void OutsideLog::on_lookup(const Machine& machine, const std::string& path, int flags) {
+  const Access access = (flags & O_PATH) != 0        ? Access::examine
+                        : (flags & O_DIRECTORY) != 0 ? Access::list
+                                                     : Access::read;
+  note(machine, outside_path_of(machine, path), access);
 }
 
 bool OutsideLog::note_user(const Machine& machine, const std::string& path, Access access) {
@@ -206,6 +212,16 @@ std::set<std::uint32_t> OutsideLog::readers_of(const std::string& path, const Us
     }
   }
   return readers;
+}
+
+std::vector<std::string> OutsideLog::uncompiled_modules(std::uint32_t host) const {
+  std::vector<std::string> sources;
+  for (const auto& [path, users] : users_) {
+    if (!users.readers.contains(host) || !path.ends_with(".pyc")) continue;
+    const std::optional<std::string> source = source_of_compiled_module(path);
+    if (source && ::access(path.c_str(), F_OK) != 0) sources.push_back(*source);
+  }
+  return sources;
 }
 
 std::vector<UnsharedFile> OutsideLog::unshared_files() const {

@@ -20,11 +20,14 @@ class OutsideLog {
  public:
   // Call this before each system call of a host runs.
   void on_call(const Machine& machine, const Thread& thread);
+  // The same for an open() of an absolute path with these flags, which change nothing.
+  void on_lookup(const Machine& machine, const std::string& path, int flags);
   void on_power_cut(std::uint32_t host);
 
   // `began` is the start of the test, on the clock that dates files.
   OutsideFiles files(std::timespec began) const;
   std::vector<UnsharedFile> unshared_files() const;
+  std::vector<std::string> uncompiled_modules(std::uint32_t host) const;
 
  private:
   enum class Access : std::uint8_t {

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 #include <array>
@@ -29,6 +30,14 @@ struct stat status_at(const std::string& path) {
 
 FileTime modification_of(const struct stat& file) {
   return {file.st_mtim.tv_sec, file.st_mtim.tv_nsec};
+}
+
+// The kernel's Documentation/filesystems/overlayfs.rst describes these attributes.
+bool hides_lower_directory(const std::string& upper) {
+  constexpr std::array names{"trusted.overlay.opaque", "trusted.overlay.redirect",
+                             "user.overlay.opaque"};
+  return std::ranges::any_of(
+      names, [&](const char* name) { return ::lgetxattr(upper.c_str(), name, nullptr, 0) > 0; });
 }
 
 }  // namespace
@@ -127,6 +136,23 @@ std::vector<WrittenFile> View::written_files() const {
   }
   std::ranges::sort(files, {}, &WrittenFile::name);
   return files;
+}
+
+void View::add_changes(const std::string& directory, std::vector<Change>& changes) const {
+  std::vector<std::filesystem::path> entries = entries_of(upper_path(directory + "/"));
+  std::ranges::sort(entries);
+  for (const std::filesystem::path& entry : entries) {
+    const std::string path = directory + "/" + entry.filename().string();
+    if (!covers(path)) continue;
+    changes.push_back({path, !S_ISDIR(status_at(entry).st_mode) || hides_lower_directory(entry)});
+    if (!changes.back().is_replaced) add_changes(path, changes);
+  }
+}
+
+std::vector<View::Change> View::changes() const {
+  std::vector<Change> changes;
+  add_changes("", changes);
+  return changes;
 }
 
 }  // namespace bruit::platform::sandbox

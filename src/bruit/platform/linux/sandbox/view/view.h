@@ -60,7 +60,17 @@ class View {
   void expect_room(std::uint64_t bytes) const;
   std::vector<WrittenFile> written_files() const;
 
+  struct Change {
+    std::string path;
+    // Nothing of the machine's file or tree is left. Otherwise it is a directory that may have
+    // further changes.
+    bool is_replaced = false;
+  };
+  // Sorted, with each directory before its entries.
+  std::vector<Change> changes() const;
+
  private:
+  void add_changes(const std::string& directory, std::vector<Change>& changes) const;
   std::string upper_path(const std::string& path) const;
 
   ViewNames names_;

@@ -66,6 +66,10 @@ inline constexpr unsigned audit_architecture = AUDIT_ARCH_AARCH64;
 // The argument of clone() that says where the child finds its id.
 inline constexpr int clone_child_id_index = 4;
 
+// There are no warm starts, because a copy of a process would need its keys of pointer
+// authentication.
+inline constexpr long copied_register_set = 0;
+
 // A kernel has pages of 4, 16 or 64 kB.
 inline constexpr std::size_t page_size_max = 64 * 1024;
 inline constexpr Elf64_Half elf_machine = EM_AARCH64;

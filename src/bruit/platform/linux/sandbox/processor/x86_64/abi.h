@@ -35,6 +35,9 @@ inline constexpr unsigned audit_architecture = AUDIT_ARCH_X86_64;
 // The argument of clone() that says where the child finds its id.
 inline constexpr int clone_child_id_index = 3;
 
+// The registers that a warm start needs beside `Registers`.
+inline constexpr long copied_register_set = NT_X86_XSTATE;
+
 inline constexpr std::size_t page_size_max = 4096;
 inline constexpr Elf64_Half elf_machine = EM_X86_64;
 inline constexpr std::string_view vdso_version = "LINUX_2.6";

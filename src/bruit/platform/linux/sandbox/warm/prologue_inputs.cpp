@@ -1,0 +1,99 @@
+#include "bruit/platform/linux/sandbox/warm/prologue_inputs.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <vector>
+
+#include "bruit/platform/linux/proc_file.h"
+#include "bruit/platform/linux/sandbox/calls.h"
+#include "bruit/platform/linux/sandbox/host/system_files.h"
+
+namespace bruit::platform::sandbox {
+namespace {
+
+// The sandbox answers these from the key of a warm start.
+bool is_same_in_copy(const std::string& path) {
+  return path == "/proc/self/exe" || path == "/dev/urandom" || path == "/dev/random" ||
+         path == "/dev/null";
+}
+
+}  // namespace
+
+// Each test builds the upper directories and links of its private files anew, so their real times
+// do not count, and programs do not see them either. The time of change of a regular file tells of
+// an edit that has kept its size and its time of modification.
+std::optional<std::string> PrologueInputs::version_of(const Machine& machine, const Thread& thread,
+                                                      const Lookup& lookup,
+                                                      const std::optional<struct stat>& file) {
+  if (!file) return std::string();
+  const bool is_directory = S_ISDIR(file->st_mode);
+  const bool is_regular = S_ISREG(file->st_mode);
+  if (!machine.neighbourhood.file_times.is_untouched(*file) ||
+      (!is_directory && !is_regular && !S_ISLNK(file->st_mode))) {
+    return std::nullopt;
+  }
+  RecordWriter version;
+  version.put(std::array<Word, 4>{file->st_ino, file->st_mode, file->st_uid, file->st_gid});
+  if (!is_directory) {
+    version.put(file->st_size);
+    version.put(file->st_mtim);
+  }
+  if (is_regular) version.put(file->st_ctim);
+  if (!is_directory || lookup.use != Use::open) return version.bytes();
+  const std::string path = resolved_path(machine, thread.tracee, {.text = lookup.path});
+  if (path == "/tmp") return std::nullopt;  // The sandbox hides some of its entries.
+  for (const auto& entry : entries_of(thread.tracee.proc_path("root" + path))) {
+    version.put_text(entry.filename().native());
+  }
+  return version.bytes();
+}
+
+bool PrologueInputs::add(Machine& machine, const Thread& thread, const GuestPath& path, Use use,
+                         int flags) {
+  Lookup lookup{absolute_path(thread.tracee, path.directory, path.text), path.follows_link, use,
+                flags};
+  if (is_same_in_copy(lookup.path) || versions_.contains(lookup)) return true;
+  if (!lookup.path.starts_with('/') || is_of_kernel(lookup.path) ||
+      system_file(machine, thread, lookup.path)) {
+    return false;
+  }
+  const std::optional<struct stat> file =
+      status_of(machine, thread, {.text = lookup.path, .follows_link = lookup.follows_link});
+  if (use == Use::load && (!file || !S_ISREG(file->st_mode))) return false;
+  std::optional<std::string> version = version_of(machine, thread, lookup, file);
+  if (!version) return false;
+  if (use == Use::open && file) opened_.insert(id_of(*file));
+  versions_.emplace(std::move(lookup), *std::move(version));
+  return true;
+}
+
+void PrologueInputs::store(RecordWriter& record) const {
+  record.put(versions_.size());
+  for (const auto& [lookup, version] : versions_) {
+    record.put_text(lookup.path);
+    record.put(lookup.follows_link);
+    record.put(lookup.use);
+    record.put(lookup.flags);
+    record.put_text(version);
+  }
+}
+
+bool PrologueInputs::reuse(Machine& machine, const Thread& thread, RecordReader& record) {
+  std::vector<Lookup> lookups(record.take<std::size_t>());
+  for (Lookup& lookup : lookups) {
+    lookup = {std::string(record.take_text()), record.take<bool>(), record.take<Use>(),
+              record.take<int>()};
+    const std::optional<struct stat> file =
+        status_of(machine, thread, {.text = lookup.path, .follows_link = lookup.follows_link});
+    if (version_of(machine, thread, lookup, file) != record.take_text()) return false;
+  }
+  auto& log = machine.neighbourhood.outside_log;
+  for (const auto& [path, follows_link, use, flags] : lookups) {
+    if (use == Use::open) note_opening(machine, path, flags);
+    if (log && use != Use::load) log->on_lookup(machine, path, use == Use::open ? flags : O_PATH);
+  }
+  return true;
+}
+
+}  // namespace bruit::platform::sandbox
