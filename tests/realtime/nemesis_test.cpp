@@ -115,7 +115,7 @@ TEST(Nemesis, ClocksOfProgramsCannotDrift) {
   BruitCommand command("test", {"--bin", program("broadcast-3c"), "--faults", "drift"});
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("faults of clocks cannot be injected into a program"));
+  EXPECT_THAT(finished.err, HasSubstr("clock faults cannot be injected into a program"));
 }
 
 }  // namespace

@@ -66,4 +66,4 @@ class Clocks(Case):
             run = self.bruit("test", "--faults", fault, *python(RIGHT_NODE, "spreading"), status=254)
             self.assertIn("Add --virtual-time", run.said)
         run = self.bruit("hunt", "--kinds", "clock", "--real-time", *python(RIGHT_NODE, "spreading"), status=254)
-        self.assertIn("faults of clocks need a program in virtual time", run.said)
+        self.assertIn("clock faults need a program in virtual time", run.said)

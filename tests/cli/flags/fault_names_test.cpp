@@ -107,7 +107,7 @@ TEST(FaultNames, ATestThatEndsBeforeItsFaultSaysSo) {
 TEST(FaultNames, NemesisRefusesWhatTheNodesCannotHave) {
   const Finished finished = run_bruit({"test", "--bin", "/bin/cat", "--nemesis", "drift"});
   EXPECT_EQ(finished.code, 254);
-  EXPECT_THAT(finished.err, HasSubstr("--nemesis: faults of clocks cannot be injected"));
+  EXPECT_THAT(finished.err, HasSubstr("--nemesis: clock faults cannot be injected"));
 }
 
 }  // namespace

@@ -53,8 +53,7 @@ constexpr std::array<CommandGuide, 19> command_guides{{
      "# Follow broadcast value 17 through the cluster\n"
      "bruit explain latest 17\n"},
     {"bruit hunt",
-     "--app --bin --server --challenge --workload --for --tests --kinds --node-count --strict "
-     "--seed",
+     "--app --for --tests --kinds --seed --junit --bin --server --challenge --workload",
      "# Search in the application that ./bruit.toml describes\n"
      "bruit hunt\n"
      "# Search for a minute, with only the faults of challenge 3c\n"
@@ -136,31 +135,36 @@ constexpr std::array<CommandGuide, 19> command_guides{{
 using NamedFlags = std::pair<std::string_view, std::string_view>;
 
 // A flag that is not listed here is shown under "Other flags".
-constexpr std::array<NamedFlags, 9> flag_topics{{
-    {"Cluster",
-     "--node-count --node --nodes --nodes-file --topology --start-spread --remove-after "
-     "--random-options --keys"},
-    {"Load",
-     "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
-     "--max-writes-per-key --only-operations --values --warm-up --client-timeout"},
-    {"Network",
-     "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
-     "--capacity "
-     "--network"},
-    {"Faults",
-     "--nemesis --nemesis-shape --nemesis-interval --faults --schedule --recovery --reach"},
-    {"Checks", "--consistency-models --availability --strict --failover-grace"},
-    {"Built-in strategies",
-     "--strategy --max-latency --median-latency --latency-hint --fan-out "
-     "--sweep-interval --retain-for --retain-bytes --horizon --unreplicated-bytes --flush-interval "
-     "--retry-first --retry-longest --queue-limit --log-limit --journal --sync --through-codec"},
+constexpr std::array<NamedFlags, 11> flag_topics{{
+    {"Applications",
+     "--app --no-warm-starts --check-without-services --wait-for-check --end-outages-early"},
     {"Execution",
      "--seed --seeds --jobs --test-count --shard --parts --sample --limit --keep-going "
-     "--shrink-for --real-time"},
+     "--shrink-for --shrink-tests"},
     {"Output",
      "--store --name --verbose --json --junit --csv --no-trace --no-report --trace --report "
      "--write-schedule --list --failing --marks --plot --x --y --lower-bound --fit --log-stderr "
      "--log-net-send --log-net-recv"},
+    {"Faults",
+     "--nemesis --nemesis-shape --nemesis-interval --faults --schedule --recovery --reach "
+     "--no-initial-sync"},
+    {"Checks",
+     "--consistency-models --availability --strict --fail-on --ignore --allow-failures "
+     "--require-proof --serving-nodes --reading-nodes --failover-grace"},
+    {"Time", "--date --check-repeat --event-limit --virtual-time --skip-waiting --real-time"},
+    {"Network",
+     "--latency --latency-dist --latency-matrix --latency-replay --regions --region-latency "
+     "--capacity --network --subnet"},
+    {"Nodes and servers",
+     "--bin --server --sockets --challenge --node-count --exact-node-count --node --nodes "
+     "--nodes-file --topology --start-spread --remove-after --random-options --keys"},
+    {"Load of nodes and servers",
+     "--workload --time-limit --rate --concurrency --key-count --max-txn-length "
+     "--max-writes-per-key --only-operations --values --warm-up --client-timeout"},
+    {"Built-in strategies",
+     "--strategy --max-latency --median-latency --latency-hint --fan-out "
+     "--sweep-interval --retain-for --retain-bytes --horizon --unreplicated-bytes --flush-interval "
+     "--retry-first --retry-longest --queue-limit --log-limit --journal --sync --through-codec"},
     {"Accepted for compatibility with Maelstrom",
      "--no-ssh --leave-db-running --logging-json --strict-host-key-checking --username --password "
      "--ssh-private-key"},

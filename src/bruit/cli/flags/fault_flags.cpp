@@ -70,7 +70,7 @@ std::string obstacle_for_programs(FaultHosts hosts, const workbench::TestOptions
     case FaultHosts::clocks:
     case FaultHosts::wall_clocks:
       if (options.virtual_time) break;
-      return "faults of clocks cannot be injected into a program in real time. Add --virtual-time, "
+      return "clock faults cannot be injected into a program in real time. Add --virtual-time, "
              "or remove them";
     case FaultHosts::all:
     case FaultHosts::sandbox:

@@ -278,7 +278,7 @@ std::string faults_help() {
       "chaos selects {}\n"
       "all also selects {}\n"
       "The others are {}\n"
-      "clock selects the three faults of clocks. For a program, disk selects torn-write, "
+      "clock selects the three clock faults. For a program, disk selects torn-write, "
       "lost-name, disk-full, disk-error and disk-slow",
       entries(FaultSet::chaos), entries(FaultSet::all), entries(FaultSet::none));
 }
@@ -295,8 +295,8 @@ std::string hunted_faults_help() {
   std::vector<FaultKind> of_servers = default_hunted_faults(true);
   std::erase_if(of_servers, [&](FaultKind kind) { return std::ranges::count(usual, kind) > 0; });
   return fmt::format(
-      "Inject these faults, separated by commas: {}, clock (the three faults of clocks), disk "
-      "(the five faults of disks), chaos, all (without those of disks) or none. Default: {}, and "
+      "Inject these faults, separated by commas: {}, clock (the three clock faults), disk "
+      "(the five disk faults), chaos, all (without disk faults) or none. Default: {}, and "
       "with --server also {}. With --app: kill, stop, pause and cut, or "
       "kill, power-cut and disk if it has no services",
       fmt::join(hunted_names(workbench::hunted_kinds()), ", "), all_of(hunted_names(usual)),

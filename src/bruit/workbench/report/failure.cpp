@@ -84,8 +84,7 @@ void set_focus(const RunRecord& record, Failure& failure) {
   const auto next = std::ranges::lower_bound(times, fault);
   const auto first = next - std::min(packets_before, next - times.begin());
   const auto end = next + std::min(packets_after, times.end() - next);
-  failure.focus_from = first == next ? fault : *first;
-  failure.focus_from = std::max(failure.focus_from, std::min(fault, Duration::zero()));
+  failure.focus_from = std::max(first == next ? fault : *first, std::min(fault, Duration::zero()));
   failure.focus_to = end == times.end() ? std::max(failure.to, fault) : *(end - 1);
 }
 

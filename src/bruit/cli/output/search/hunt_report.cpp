@@ -317,7 +317,7 @@ std::string what_was_tried(const workbench::HuntResult& result, const workbench:
   }
   if (progress.with_unread_data > 0) {
     text += fmt::format(
-        "The last reads of {} failed. That is no finding after a fault of clocks, after a crash of "
+        "The last reads of {} failed. That is no finding after a clock fault, after a crash of "
         "a node without a directory, in a challenge or outside virtual time.\n",
         workbench::count_of(progress.with_unread_data, "test"));
   }
