@@ -22,7 +22,8 @@ class Corpus(unittest.TestCase):
     def setUp(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="bruit-corpus-")))
         shutil.copytree(CORPUS, self.directory, dirs_exist_ok=True)
-        shutil.copy(EXAMPLES / "payments/start-postgresql.sh", self.directory)
+        for script in ("init-postgresql.sh", "start-postgresql.sh"):
+            shutil.copy(EXAMPLES / "payments" / script, self.directory)
         self.directory.chmod(0o755)  # Root runs PostgreSQL as nobody.
 
     def bruit(self, command, name, *arguments, status, release="faulty"):

@@ -20,7 +20,7 @@ SEARCH_TESTS_MAX = 100
 CORRECTED_TESTS_MIN = 100
 REPLAY_TESTS_MAX = 100
 # Other variables could change the examples, as BUG and PYTHONDONTWRITEBYTECODE do.
-INHERITED_VARIABLES = ("PATH", "POSTGRESQL_TEMPLATE", "TMPDIR")
+INHERITED_VARIABLES = ("HOME", "PATH", "POSTGRESQL_TEMPLATE", "TMPDIR")
 
 
 def cpu_seconds():
@@ -53,8 +53,8 @@ class Example:
         self.assertIn(ended.returncode, statuses, self.output)
         return json.loads(ended.stdout)
 
-    def hunt(self, seed, tests, **options):
-        results = self.bruit("hunt", "--seed", seed, "--tests", tests, "--jobs", JOBS, **options)
+    def hunt(self, seed, tests, *flags, **options):
+        results = self.bruit("hunt", "--seed", seed, "--tests", tests, "--jobs", JOBS, *flags, **options)
         self.figures(f"{results['runs']} tests, a round has {results['application']['round_size']}"
                      + (f", found after {results['found_after']}" if results["found"] else ""))
         return results
@@ -111,9 +111,10 @@ class Application(Example):
         self.assertEqual(results["not-repeatable-because"], [])
 
     def test_the_correction_passes_a_whole_round(self):
-        # The first test tells the size of the round.
+        # The first test tells the size of the round. The second run of each test has no warm starts, and a
+        # difference between the two would leave it undecided.
         round_size = self.hunt(1, 1, bug="none", statuses=[0, 2])["application"]["round_size"]
-        results = self.hunt(1, max(round_size, CORRECTED_TESTS_MIN), bug="none", statuses=[0])
+        results = self.hunt(1, max(round_size, CORRECTED_TESTS_MIN), "--check-repeat", bug="none", statuses=[0])
         self.assertGreaterEqual(results["application"]["finished_rounds"], 1, self.output)
         self.assertGreaterEqual(results["runs"], max(results["application"]["round_size"], CORRECTED_TESTS_MIN))
         self.assertEqual(results["undecided"], 0, self.output)

@@ -208,7 +208,10 @@ class Disks(PrivateCase):
         for number in range(25):
             self.put(f"module{number}.py", "")
         modules = ", ".join(f"module{number}" for number in range(25))
-        self.write({"s": f"{PYTHON} -c 'import {modules}'; echo ready{STAY}"})
+        command = f"{PYTHON} -c 'import {modules}'; echo ready{STAY}"
+        self.write({"s": command})
+        self.assertRegex(notes_of(self.run_application()), r"s compiled 25 modules, such as \S+/module0.py")
+        self.write({"s": {"command": command, "environment": {"PYTHONDONTWRITEBYTECODE": ""}}})
         run = self.run_application(*self.faults("0s power-cut s tear 1 undo all", "1s restart s"))
         self.assertEqual(self.said_by("s"), ["ready"] * 2)
         self.assertNotIn("pyc", "".join(self.output("s")))

@@ -51,6 +51,7 @@ struct ReplayCommand {
   std::string json_file;
   std::string junit_file;
   std::string store = "store";
+  bool starts_cold = false;
 
   int run() {
     std::FILE* const out = check_outputs({{"--json", json_file}, {"--junit", junit_file}});
@@ -61,7 +62,8 @@ struct ReplayCommand {
                                 .search_tests = tests,
                                 .jobs = jobs,
                                 .date = date,
-                                .store = store};
+                                .store = store,
+                                .starts_cold = starts_cold};
     Replays replays;
     for (const std::string& file : files) {
       replays.push_back(std::make_unique<FindingReplay>(file, options));
@@ -202,6 +204,7 @@ void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> 
       ->capture_default_str();
   command->add_option("--jobs", state->jobs, "Run at most N tests at once. Default: as for `hunt`")
       ->check(whole_number(1, hunt_jobs_max));
+  add_warm_start_flag(*command, state->starts_cold);
   add_date_option(*command, state->date,
                   "Start the wall clocks at this date instead of the finding's, as in 2027-03-01. "
                   "`now` is the next whole hour");

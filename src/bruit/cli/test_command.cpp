@@ -68,6 +68,7 @@ struct TestCommand {
   std::string program;
   std::string application_file;
   workbench::ApplicationFlags application_flags;
+  workbench::SearchCache cache;
   const CLI::App* strategy_flags = nullptr;
   std::vector<std::string> arguments;
   std::string store = "store";
@@ -96,6 +97,7 @@ struct TestCommand {
     workbench::TestOptions test = flags.options();
     auto application = std::make_shared<workbench::Application>(read_application(application_file));
     application->flags = application_flags;
+    application->cache = cache;
     application->keeps_files_if_passed = recording.report;
     apply_application(std::move(application), *app, test);
     sockets.apply_to(test);
@@ -284,6 +286,7 @@ void add_test_command(CLI::App& app, int& exit_code) {
       ->type_name("PROGRAM");
   add_application_option(*command, state->application_file);
   add_application_test_flags(*command, state->application_flags);
+  add_search_cache_flags(*command, state->cache);
   state->verdict.add_to(*command);
   state->sockets.add_to(*command, {"--skip-waiting"});
   CLI::Option_group* const strategy_flags = command->add_option_group("Without --bin");

@@ -259,6 +259,10 @@ class ApplicationParser {
         }
         application_.shared_directories.push_back(path);
       }
+    } else if (key == "prepare") {
+      fail(key,
+           "is a key of a service. Write it as in db = { prepare = \"./init.sh\", command = "
+           "\"./start.sh\" }");
     } else if (key == "date") {
       application_.date = date_of(key, node);
     } else if (key == "setup-faults") {
@@ -487,6 +491,8 @@ class ApplicationParser {
                   std::optional<std::int64_t>& replicas) {
     if (key == "command") {
       host.command = command_of(key, node);
+    } else if (key == "prepare") {
+      host.prepare = command_of(key, node);
     } else if (key == "replicas") {
       replicas = node.is_integer() ? node.value_or<std::int64_t>(0) : 0;
       if (*replicas < 1 || *replicas > workbench::service_hosts_max) {
@@ -510,7 +516,8 @@ class ApplicationParser {
            "images. Install the program, and name it in `command`");
     } else {
       refuse_misplaced(key, "services." + host.service);
-      refuse_key(key, {"command", "replicas", "restart", "environment", "ports", "aliases"},
+      refuse_key(key,
+                 {"command", "prepare", "replicas", "restart", "environment", "ports", "aliases"},
                  "a service");
     }
   }
@@ -522,7 +529,7 @@ class ApplicationParser {
     }
     for (const auto& [name, value] : *node.as_table()) {
       if (name == "command" || name == "ports" || name == "aliases" || name == "replicas" ||
-          name == "restart") {
+          name == "restart" || name == "prepare") {
         fail(name, fmt::format("stands below [services.{}.environment], and so is a variable. "
                                "Move the line above that table",
                                host.service));

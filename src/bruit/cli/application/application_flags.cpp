@@ -36,8 +36,10 @@ std::string why_not_for_applications(std::string_view flag) {
 
 void refuse_flags_of(const CLI::App& group, std::initializer_list<std::string_view> allowed) {
   for (const CLI::Option* const option : group.get_options()) {
-    const std::string name = option->get_name();
-    if (option->count() == 0 || name == "--app" || std::ranges::count(allowed, name) > 0) continue;
+    const std::string name = option->get_name();  // empty for a flag that the help omits
+    if (option->count() == 0 || name.empty() || name == "--app" ||
+        std::ranges::count(allowed, name) > 0)
+      continue;
     throw CLI::ValidationError(name, why_not_for_applications(name));
   }
   for (const CLI::App* const inner :
@@ -84,6 +86,17 @@ void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& 
                 "End a fault of the application as soon as it has caused a storm or a loop of "
                 "crashes, as `bruit hunt` does to save time")
       ->needs("--app");
+}
+
+void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
+  command.add_option("--warm-starts", cache.warm_starts)->needs("--app")->group("");
+  command.add_option("--prepared-files", cache.prepared_files)->needs("--app")->group("");
+}
+
+void add_warm_start_flag(CLI::App& command, bool& starts_cold) {
+  command.add_flag("--no-warm-starts", starts_cold,
+                   "Start each program of an application as usual, instead of copying a process "
+                   "that an earlier test has started. The tests are the same, and take longer");
 }
 
 bool select_usual_application(CLI::App& command, std::string& file) {

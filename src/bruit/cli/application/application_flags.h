@@ -27,6 +27,9 @@ void expect_only_flags_of_applications(const CLI::App& command,
 // The flags of `bruit test` that only an application has. `command` has --app, and `flags` outlives
 // the parse.
 void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& flags);
+// A search passes these to its tests. The help omits them.
+void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache);
+void add_warm_start_flag(CLI::App& command, bool& starts_cold);
 
 // Sets the workload, the nodes, the date and the usual latency. Its faults are still to be read.
 void apply_application(std::shared_ptr<const workbench::Application> application,

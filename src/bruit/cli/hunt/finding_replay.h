@@ -23,6 +23,7 @@ struct ReplayOptions {
   std::optional<unsigned> jobs;
   std::optional<workbench::Date> date;  // replaces that of the finding
   std::filesystem::path store;
+  bool starts_cold = false;
 };
 
 class FindingReplay {

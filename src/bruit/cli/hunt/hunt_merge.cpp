@@ -382,7 +382,7 @@ CLI::App* add_hunt_merge_command(CLI::App& hunt, int& exit_code) {
   command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
   command->footer(
-      "See docs/workbench/shards.md.\n"
+      "See docs/workbench/continuous-integration.md.\n"
       "Exit status: 0 every shard found nothing, 1 a shard found a failure, 2 a shard is missing, "
       "unfinished or inconclusive, 254 invalid arguments or mismatched parts.");
   command->callback([state, &exit_code] { exit_code = state->run(); });

@@ -158,6 +158,7 @@ HuntSetup::HuntSetup(CLI::App& command)
   command.add_flag("--keep-going", keep_going_,
                    "Search for the whole time, then shrink the smallest failing test, and save a "
                    "finding for each other kind or message of failure");
+  add_warm_start_flag(command, starts_cold_);
   strategy_flags_ =
       command.add_option_group("Instead of --bin", "Test a built-in strategy in virtual time");
   strategy_.add_to(*strategy_flags_);
@@ -173,29 +174,13 @@ void HuntSetup::read_subject() {
       (names_other || !select_usual_application(*app_, application_file_))) {
     return;
   }
-  expect_only_flags_of_applications(*app_, {"--seed",
-                                            "--for",
-                                            "--tests",
-                                            "--shrink-for",
-                                            "--shrink-tests",
-                                            "--jobs",
-                                            "--kinds",
-                                            "--strict",
-                                            "--fail-on",
-                                            "--ignore",
-                                            "--no-initial-sync",
-                                            "--event-limit",
-                                            "--virtual-time",
-                                            "--sockets",
-                                            "--subnet",
-                                            "--check-repeat",
-                                            "--date",
-                                            "--keep-going",
-                                            "--shard",
-                                            "--parts",
-                                            "--json",
-                                            "--junit",
-                                            "--store"});
+  expect_only_flags_of_applications(
+      *app_, {"--seed",         "--for",        "--tests",           "--shrink-for",
+              "--shrink-tests", "--jobs",       "--kinds",           "--strict",
+              "--fail-on",      "--ignore",     "--no-initial-sync", "--event-limit",
+              "--virtual-time", "--sockets",    "--subnet",          "--check-repeat",
+              "--date",         "--keep-going", "--no-warm-starts",  "--shard",
+              "--parts",        "--json",       "--junit",           "--store"});
   application_ =
       std::make_shared<const workbench::Application>(read_application(application_file_));
   bounds_.use_rounds();
@@ -309,7 +294,7 @@ std::optional<std::string> HuntSetup::choose_time(workbench::HuntPlan& plan) con
         "--kinds", fmt::format("{} need a program in virtual time. Use --bin, without "
                                "--real-time or --skip-waiting",
                                is_clock_fault(*needy)
-                                   ? "faults of clocks"
+                                   ? "clock faults"
                                    : workbench::names_of_faults({workbench::FaultHosts::sandbox})));
   }
   if (application_) require_virtual_time("--app");
@@ -359,7 +344,8 @@ std::unique_ptr<workbench::TestJobs> HuntSetup::make_jobs(const workbench::HuntP
                                    .has_sockets = plan.sockets,
                                    .ignored = ignored_,
                                    .event_limit = event_limit_,
-                                   .stops_slow_tests = !bounds_.is_counted()});
+                                   .stops_slow_tests = !bounds_.is_counted(),
+                                   .has_warm_starts = application_ && !starts_cold_});
 }
 
 workbench::HuntPlan HuntSetup::make_plan() const {

@@ -95,6 +95,7 @@ class HuntSetup {
   bool skips_initial_sync_ = false;
   std::optional<std::uint64_t> event_limit_;
   bool keep_going_ = false;
+  bool starts_cold_ = false;
 };
 
 // The words that name what is tested, as they were typed: the flags of a strategy, --app, or

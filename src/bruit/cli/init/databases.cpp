@@ -14,38 +14,36 @@
 namespace bruit::cli {
 namespace {
 
-// The scripts take the user's texts from the variables of the service, so they contain none. Each
-// prepares its data under another name, because a crash must not leave half of it.
-constexpr std::string_view postgresql_start = R"sh(set -e
-PATH=$PATH:$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1)
-user=${POSTGRES_USER:-postgres} data=$BRUIT_DIR/data run=
+// The scripts take the user's texts from the variables of the service, so they contain none.
+constexpr std::string_view postgresql_user =
+    R"sh(PATH=$PATH:$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1)
+run=  # PostgreSQL refuses to run as root.
+[ "$(id -u)" != 0 ] || run="setpriv --reuid nobody --regid $(id -g nobody) --clear-groups"
+)sh";
+constexpr std::string_view postgresql_preparation =
+    R"sh(user=${POSTGRES_USER:-postgres} project=$PWD
 database=${POSTGRES_DB:-$user}
-if [ "$(id -u)" = 0 ]; then  # PostgreSQL refuses to run as root.
-  run="setpriv --reuid nobody --regid $(id -g nobody) --clear-groups"
-  chown nobody "$BRUIT_DIR"
-fi
-project=$PWD
 cd "$BRUIT_DIR"
-if [ ! -e "$data" ]; then
-  rm -rf "$data.new"
-  $run initdb -D "$data.new" -U "$user" -A trust -E UTF8 --no-locale --no-sync > /dev/null
-  echo "host all all all trust" >> "$data.new/pg_hba.conf"
-  [ "$database" = postgres ] || printf 'create database "%s"\n' "$(printf %s "$database" | sed 's/"/""/g')" |
-    $run postgres --single -F -D "$data.new" postgres > /dev/null
+[ -z "$run" ] || chown nobody .
+$run initdb -D data -U "$user" -A trust -E UTF8 --no-locale --no-sync > /dev/null
+echo "host all all all trust" >> data/pg_hba.conf
+[ "$database" = postgres ] || printf 'create database "%s"\n' "$(printf %s "$database" | sed 's/"/""/g')" |
+  $run postgres --single -F -D data postgres > /dev/null
 )sh";
 constexpr std::string_view postgresql_scripts =
-    R"sh(  $run pg_ctl -sw -D "$data.new" -o "-F -h localhost -k ''" start
-  (cd "$project" && PGUSER=$user PGDATABASE=$database psql -qX -h localhost -v ON_ERROR_STOP=1 {})
-  $run pg_ctl -sw -D "$data.new" stop
+    R"sh($run pg_ctl -sw -D data -o "-F -h localhost -k ''" start
+(cd "$project" && PGUSER=$user PGDATABASE=$database psql -qX -h localhost -v ON_ERROR_STOP=1 {})
+$run pg_ctl -sw -D data stop
 )sh";
-constexpr std::string_view postgresql_end = R"sh(  sync && mv "$data.new" "$data" && sync
-fi
-exec $run postgres -D "$data" -h 0.0.0.0 -k '' -c shared_buffers=16MB)sh";
+constexpr std::string_view postgresql_start = R"sh(cd "$BRUIT_DIR"
+exec $run postgres -D data -h 0.0.0.0 -k '' -c shared_buffers=16MB)sh";
 
-constexpr std::string_view mysql_script = R"sh(set -e
-PATH=$PATH:/usr/sbin
-data=$BRUIT_DIR/data
-text() { printf %s "$1" | sed "s/[\\\\']/&&/g"; }
+constexpr std::string_view mysql_options = R"sh(PATH=$PATH:/usr/sbin
+set -- --no-defaults --user="$(id -un)" --datadir="$BRUIT_DIR/data" --innodb-use-native-aio=0 \
+  --loose-innodb-redo-log-capacity=8M
+)sh";
+constexpr std::string_view mysql_preparation =
+    R"sh(text() { printf %s "$1" | sed "s/[\\\\']/&&/g"; }
 add_user() { printf "create user if not exists '%s' identified by '%s';\n" "$(text "$1")" "$(text "$2")"; }
 database=\`$(printf %s "$MYSQL_DATABASE" | sed 's/`/``/g')\`
 {
@@ -55,17 +53,14 @@ database=\`$(printf %s "$MYSQL_DATABASE" | sed 's/`/``/g')\`
   [ -z "$MYSQL_USER" ] || [ -z "$MYSQL_DATABASE" ] ||
     printf "grant all on %s.* to '%s';\n" "$database" "$(text "$MYSQL_USER")"
 } > "$BRUIT_DIR/init.sql"
-set -- --no-defaults --user="$(id -un)" --innodb-use-native-aio=0 --loose-innodb-redo-log-capacity=8M
-if [ ! -e "$data" ]; then
-  rm -rf "$data.new"
-  if mysqld --version | grep -q MariaDB; then
-    mariadb-install-db "$@" --datadir="$data.new" --skip-test-db
-  else
-    mysqld "$@" --datadir="$data.new" --initialize-insecure
-  fi
-  sync && mv "$data.new" "$data" && sync
+if mysqld --version | grep -q MariaDB; then
+  mariadb-install-db "$@" --skip-test-db
+else
+  mysqld "$@" --initialize-insecure
 fi
-exec mysqld "$@" --datadir="$data" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
+)sh";
+constexpr std::string_view mysql_start =
+    R"sh(exec mysqld "$@" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
   --init-file="$BRUIT_DIR/init.sql" --bind-address=0.0.0.0 --skip-name-resolve --loose-mysqlx=off)sh";
 
 constexpr std::string_view first_scripts_directory = "/docker-entrypoint-initdb.d";
@@ -103,10 +98,11 @@ void replace_postgresql(ImageUse& use) {
     return script.ends_with(".sql");
   });
   use.service.comment = "This takes the place of the image of PostgreSQL. It accepts any password.";
+  use.service.prepare =
+      fmt::format("{}{}{}", postgresql_user, postgresql_preparation,
+                  files.empty() ? "" : fmt::format(postgresql_scripts, join_words(files)));
   use.service.command =
-      fmt::format("{}{}{}{}\n", postgresql_start,
-                  files.empty() ? "" : fmt::format(postgresql_scripts, join_words(files)),
-                  postgresql_end, use.option_text());
+      fmt::format("{}{}{}\n", postgresql_user, postgresql_start, use.option_text());
   for (const std::string program : {"initdb", "postgres", files.empty() ? "postgres" : "psql"}) {
     if (!has_postgresql_program(program)) use.draft.missing_programs.insert(program);
   }
@@ -123,7 +119,8 @@ void replace_mysql(ImageUse& use) {
       variables["MYSQL_" + name] = variables["MARIADB_" + name];
   }
   use.service.comment = "This takes the place of the image of MySQL or MariaDB, and runs either.";
-  use.service.command = fmt::format("{}{}\n", mysql_script, use.option_text());
+  use.service.prepare = fmt::format("{}{}", mysql_options, mysql_preparation);
+  use.service.command = fmt::format("{}{}{}\n", mysql_options, mysql_start, use.option_text());
   if (std::error_code ignored;
       !is_installed("mysqld") && !std::filesystem::exists("/usr/sbin/mysqld", ignored)) {
     use.draft.missing_programs.insert("mysqld");

@@ -57,7 +57,10 @@ std::string toml_variables(std::string_view table, const Variables& variables) {
 
 std::string toml_service(const ServiceDraft& service) {
   std::string text = service.comment.empty() ? "\n" : fmt::format("\n# {}\n", service.comment);
-  text += fmt::format("[services.{}]\ncommand = {}\n", service.name, toml_command(service.command));
+  text += fmt::format("[services.{}]\n", service.name);
+  if (!service.prepare.empty())
+    text += fmt::format("prepare = {}\n", toml_command(service.prepare));
+  text += fmt::format("command = {}\n", toml_command(service.command));
   std::vector<std::string> ports;
   ports.reserve(service.ports.size());
   for (const auto& [published, target] : service.ports) {
@@ -101,6 +104,7 @@ constexpr std::string_view example_services = R"toml(
 # Each service runs on a host with its name. It must listen on 0.0.0.0, and stay in the foreground.
 [services.api]
 command = "echo 'Name the command of your service in bruit.toml.'; exit 1"
+# prepare = "./create-data.sh"     # runs once, and every test starts from the files that it leaves
 # ports = [8000]                   # leads this port on the localhost of the other hosts to the service
 # replicas = 2                     # gives the hosts api0 and api1
 # environment = { MODE = "test" }

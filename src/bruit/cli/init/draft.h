@@ -18,6 +18,7 @@ using Variables = std::map<std::string, std::string>;
 struct ServiceDraft {
   std::string name;
   std::string comment{};  // one line of our own
+  std::string prepare{};
   std::string command{};
   Variables environment{};
   std::vector<workbench::PortMapping> ports{};

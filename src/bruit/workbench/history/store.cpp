@@ -126,6 +126,20 @@ StoreFile::~StoreFile() {
   fs::remove(temporary_, ignored);
 }
 
+void remove_tree(const fs::path& path) {
+  std::error_code error;
+  fs::remove_all(path, error);
+  if (!error) return;
+  std::error_code ignored;
+  fs::permissions(path, fs::perms::owner_all, fs::perm_options::add, ignored);
+  for (fs::recursive_directory_iterator entry(path, error); !error && entry != end(entry);
+       entry.increment(error)) {
+    if (entry->symlink_status(ignored).type() != fs::file_type::directory) continue;
+    fs::permissions(*entry, fs::perms::owner_all, fs::perm_options::add, ignored);
+  }
+  fs::remove_all(path, ignored);
+}
+
 void write_whole_file(const fs::path& path, std::string_view content) {
   StoreFile file(path);
   file.stream().write(content.data(), static_cast<std::streamsize>(content.size()));

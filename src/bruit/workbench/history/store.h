@@ -59,6 +59,8 @@ class StoreFile {
 
 // A file of a run that is there already, whole or not at all. Throws StoreError.
 void write_whole_file(const std::filesystem::path& path, std::string_view content);
+// Also removes the directories that a program has made read-only. Errors are ignored.
+void remove_tree(const std::filesystem::path& path);
 
 class Store {
  public:

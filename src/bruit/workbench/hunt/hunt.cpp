@@ -166,9 +166,11 @@ class Hunt {
 
   // A test that passes once is not repeatable after all, so its rate of failure needs every run.
   HuntFind count_as_found(Reruns& reruns, FailedTest found) {
-    Reruns::Tally tally = reruns.repeat(found.test, repetitions_for(found.outcome));
+    HuntCase cold = found.test;
+    cold.is_cold = true;
+    Reruns::Tally tally = reruns.repeat(cold, repetitions_for(found.outcome));
     if (tally.failed < tally.runs || !tally.outcome || !tally.outcome->is_repeatable) {
-      Reruns::Tally more = reruns.repeat(found.test, limits_.repetitions - tally.runs);
+      Reruns::Tally more = reruns.repeat(cold, limits_.repetitions - tally.runs);
       tally.runs += more.runs;
       tally.failed += more.failed;
       if (more.outcome) tally.outcome = std::move(more.outcome);

@@ -95,6 +95,7 @@ struct HuntCase {
   // faults, and its file says the rest.
   std::vector<std::string> hosts{};
   ApplicationFlags application{};
+  bool is_cold = false;  // It must run without warm starts.
 
   bool is_of_application() const { return workload == Workload::application; }
   std::vector<std::string> node_names() const {

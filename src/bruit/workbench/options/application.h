@@ -28,6 +28,7 @@ struct ServiceHost {
   std::string name;
   std::string service;    // Replicas share it.
   std::string command{};  // empty for the host of the steps
+  std::string prepare{};  // Its files are those with which the host starts; it may be empty.
   bool restarts = false;  // Otherwise an exit of the command ends the test.
   bool may_fail = false;  // The file says `restart = true`, so no exit is unexpected.
   std::vector<std::string> environment{};  // NAME=value; it overrides that of the application
@@ -68,6 +69,12 @@ struct ApplicationFlags {
   friend bool operator==(const ApplicationFlags&, const ApplicationFlags&) = default;
 };
 
+// What the tests of one search share. A test is the same without it, and only takes longer.
+struct SearchCache {
+  std::string warm_starts{};     // the file of platform::Tracer::use_warm_starts(), or empty
+  std::string prepared_files{};  // the directory of PreparedFiles, or empty
+};
+
 struct Application {
   struct Command {
     std::string text{};  // Only that of `setup` can be empty.
@@ -93,8 +100,9 @@ struct Application {
   std::vector<std::string> environment{};  // NAME=value
   std::optional<Date> date{};
 
-  // The next four belong to one test, and settle_application_test() sets the last two.
+  // The next five belong to one test, and settle_application_test() sets the last two.
   ApplicationFlags flags{};
+  SearchCache cache{};
   bool keeps_files_if_passed = true;    // Otherwise only a test that may fail keeps private files.
   std::vector<Duration> check_waits{};  // before each attempt
   std::size_t check_attempts = 0;       // So many of them decide the verdict.

@@ -29,6 +29,7 @@ void save_file_uses(const std::filesystem::path& folder, const platform::Outside
     }
   };
   if (are_files_private) add("private", "/");
+  for (const std::string& program : files.warm_programs) add("warm", program);
   add_unaccepted("observed", files.observed);
   add_unaccepted("left", files.left);
   add_unaccepted("spared", files.spared);
@@ -52,6 +53,8 @@ FileUses read_file_uses(const std::filesystem::path& folder) {
     std::string path = path_of_schedule_word(word);
     if (use == "private") {
       uses.are_private = true;
+    } else if (use == "warm") {
+      uses.has_warm_start = true;
     } else if (use == "observed") {
       uses.observed.push_back(std::move(path));
     } else if (use == "left") {

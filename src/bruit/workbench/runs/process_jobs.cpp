@@ -26,6 +26,8 @@ constexpr std::chrono::milliseconds look_interval{3};
 // Of a small test. Guess: three nodes in Python start in that time.
 constexpr std::chrono::milliseconds usual_computing{100};
 
+constexpr std::string_view prepared_files_name = "prepared";
+
 // What a pipe holds now. It must not fill up, or its writer stands still.
 void drain(int pipe, std::string& into) {
   std::array<char, 4096> buffer{};
@@ -55,9 +57,13 @@ std::uint64_t usual_event_limit(const HuntCase& test) {
 ProcessJobs::ProcessJobs(ProcessJobOptions options)
     : options_(std::move(options)), pace_(options_.width) {
   for (const pid_t child : platform::children_of(::getpid())) not_ours_.insert(child);
+  if (options_.has_warm_starts) warm_starts_ = WarmStarts(options_.folder);
 }
 
-ProcessJobs::~ProcessJobs() { cancel(); }
+ProcessJobs::~ProcessJobs() {
+  cancel();
+  remove_tree(options_.folder / prepared_files_name);
+}
 
 // A test in virtual time keeps one core busy and cannot move to another. With two tests per core,
 // a core is rarely idle, and more would only delay each other.
@@ -125,6 +131,15 @@ std::vector<std::string> ProcessJobs::command(const HuntCase& test,
   return words;
 }
 
+std::vector<std::string> ProcessJobs::cache_flags(const HuntCase& test) const {
+  if (!test.is_of_application()) return {};
+  std::vector<std::string> flags{"--prepared-files", options_.folder / prepared_files_name};
+  if (const std::string file = warm_starts_.path(); !file.empty() && !test.is_cold) {
+    flags.insert(flags.end(), {"--warm-starts", file});
+  }
+  return flags;
+}
+
 void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const fs::path folder = options_.folder / std::to_string(started_++);
   fs::create_directories(folder);
@@ -137,6 +152,8 @@ void ProcessJobs::start(const HuntCase& test, std::uint64_t ticket) {
   const Duration recovery_wait = test.expected_recovery.value_or(HuntCase::Recovery()).within;
   std::vector<std::string> words = command(test, schedule);
   words.insert(words.begin() + 1, {"--no-report", "--store", folder.string()});
+  const std::vector<std::string> cache = cache_flags(test);
+  words.insert(words.begin() + 1, cache.begin(), cache.end());
   // The command of a server may have relative paths.
   const std::string directory = options_.has_sockets ? "." : node_directory;
   const Program bruit = options_.bruit.empty() ? Program::running_build(std::move(words))
@@ -193,10 +210,21 @@ void ProcessJobs::end_job(std::uint64_t ticket) {
   guardian_.forget(group);
 }
 
-TestJobs::Done ProcessJobs::finish(std::uint64_t ticket, Job& job) {
+std::optional<TestJobs::Done> ProcessJobs::finish(std::uint64_t ticket, Job& job) {
   const auto now = JobPace::Clock::now();
   Done done{ticket, outcome_of(job)};
   TestOutcome& outcome = done.outcome;
+  if (warm_starts_.needs_cold_run(outcome) && !job.was_stopped) {
+    HuntCase cold = job.test;
+    cold.is_cold = true;
+    remove_tree(job.folder);
+    end_job(ticket);
+    start(cold, ticket);
+    running_.at(ticket).warm_outcome = std::move(outcome);
+    return std::nullopt;
+  }
+  if (!outcome.files.has_warm_start) warm_starts_.note_cold_run(outcome);
+  if (job.warm_outcome) outcome = warm_starts_.settle(*job.warm_outcome, std::move(outcome));
   if (job.found_slow && outcome.kind == TestOutcome::Kind::undecided && !outcome.is_runaway) {
     outcome.why = "the nodes are so busy that a test took longer than in real time";
     outcome.why_real_time = outcome.why;
@@ -220,7 +248,9 @@ std::optional<TestJobs::Done> ProcessJobs::wait(std::chrono::milliseconds timeou
       std::string ignored;
       drain(job.process.standard_output(), ignored);
       drain(job.process.standard_error(), job.said);
-      if (ended || stop_if_slow(job)) return finish(ticket, job);
+      if (!ended && !stop_if_slow(job)) continue;
+      if (std::optional<Done> done = finish(ticket, job)) return done;
+      break;  // `running_` has changed.
     }
     if (std::chrono::steady_clock::now() >= until) return std::nullopt;
     std::this_thread::sleep_for(look_interval);
@@ -246,7 +276,7 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
   if (left_results) outcome = outcome_in(run, job.test, options_.ignored);
   has_run_ = has_run_ || left_results;
   // What is left there takes room and nothing else.
-  if (outcome.folder.empty()) fs::remove_all(job.folder, error);
+  if (outcome.folder.empty()) remove_tree(job.folder);
   return outcome;
 }
 

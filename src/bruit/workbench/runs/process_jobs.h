@@ -15,6 +15,7 @@
 #include "bruit/workbench/nodes/processes/descendants.h"
 #include "bruit/workbench/nodes/processes/guardian.h"
 #include "bruit/workbench/runs/job_pace.h"
+#include "bruit/workbench/runs/warm_starts.h"
 
 namespace bruit::workbench {
 
@@ -31,6 +32,7 @@ struct ProcessJobOptions {
   std::optional<std::uint64_t> event_limit{};  // instead of the default for the test's cluster
   // A test in virtual time is stopped once it has taken longer than it would in real time.
   bool stops_slow_tests = true;
+  bool has_warm_starts = false;
 };
 
 class ProcessJobs final : public TestJobs {
@@ -60,13 +62,16 @@ class ProcessJobs final : public TestJobs {
     std::string said;  // on stderr
     std::optional<JobPace::Clock::time_point> found_slow{};
     bool was_stopped = false;
+    std::optional<TestOutcome> warm_outcome{};  // of the failure that this run must confirm
   };
   TestOutcome outcome_of(Job& job);
   bool is_slower_than_real_time(const Job& job) const;
   static void ask_to_stop(Job& job);
   // Stops the job if it is too slow. Returns whether it has not reacted to that.
   bool stop_if_slow(Job& job) const;
-  Done finish(std::uint64_t ticket, Job& job);
+  // Returns nothing if the test has begun again, without warm starts.
+  std::optional<Done> finish(std::uint64_t ticket, Job& job);
+  std::vector<std::string> cache_flags(const HuntCase& test) const;
   bool is_job(pid_t process) const;
   void end_job(std::uint64_t ticket);
 
@@ -75,6 +80,7 @@ class ProcessJobs final : public TestJobs {
   Guardian guardian_;           // kills the tests if this process dies
   std::set<pid_t> not_ours_;    // children that this process had before
   JobPace pace_;
+  WarmStarts warm_starts_;
   std::map<std::uint64_t, Job> running_;  // by ticket
   std::uint64_t started_ = 0;
   JobPace::Clock::duration last_waited_{};  // the test that ended last, for time to pass

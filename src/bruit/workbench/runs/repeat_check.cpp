@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <fstream>
+#include <memory>
 #include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/history/store.h"
+#include "bruit/workbench/options/application.h"
 #include "bruit/workbench/runs/sandboxed_run.h"
 #include "bruit/workbench/trace/trace_hash.h"
 
@@ -95,6 +98,11 @@ std::optional<std::string> RepeatCheck::run_again(
   std::filesystem::create_directories(folder / "node-logs");
   TestOptions options = options_;
   options.log_stderr = false;
+  if (options.application) {
+    auto cold = std::make_shared<Application>(*options.application);
+    cold->cache.warm_starts.clear();
+    options.application = std::move(cold);
+  }
   RepeatCheck messages(options, folder);
   ConductLog conduct(options);
   TraceHash hash;
@@ -113,7 +121,7 @@ std::optional<std::string> RepeatCheck::run_again(
   const std::string differences = describe_differences(options, folder_, folder);
   if (differences.empty() && first.trace_hash == second.trace_hash) {
     first.note_same_second_run();
-    std::filesystem::remove_all(folder);
+    remove_tree(folder);
     return std::nullopt;
   }
   first.obstacles.emplace_back("a second run differed");

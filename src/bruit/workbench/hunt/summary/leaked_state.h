@@ -17,6 +17,7 @@ struct FileUses {
   std::vector<std::string> spared{};
   FileHashes project{};  // the inputs below the application's directory, if the test had no fault
   bool are_private = false;  // The services had private files.
+  bool has_warm_start = false;
 };
 
 class LeakedState {

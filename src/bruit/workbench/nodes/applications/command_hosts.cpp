@@ -19,8 +19,13 @@ namespace {
 constexpr std::uint32_t early_failures_without_backoff = 5;
 constexpr Duration early_failure_time = std::chrono::seconds(10);
 constexpr Duration setup_retry_delay = std::chrono::seconds(1);
+// Most services listen by then, which saves an attempt.
+constexpr Duration first_setup_delay = std::chrono::milliseconds(100);
 // Without `setup`, the services get this long to begin listening.
 constexpr Duration start_without_setup = std::chrono::seconds(1);
+// After a fault, the check begins at a multiple of this, so that the tests of a search share its
+// warm starts.
+constexpr Duration check_grid = std::chrono::seconds(1);
 constexpr std::uint64_t exits_before_setup_max = 5;
 
 constexpr std::string_view missing_program_remedy =
@@ -83,10 +88,17 @@ void CommandHosts::on_request(std::uint32_t host, const Packet& request, Time no
   }
   hosts_[host].due = now;
   if (host != step_host) return reply(host, open, {{"type", "init_ok"}}, now);
-  if (step == Step::check && step_ != step) rates_.on_recovery(now);
+  if (step == Step::setup && !application_.setup.text.empty() && !application_.is_command()) {
+    hosts_[host].due += first_setup_delay;
+  }
+  if (step == Step::check && step_ != step) {
+    rates_.on_recovery(now);
+    if (context_.first_fault())
+      hosts_[host].due += (check_grid - now.time_since_epoch() % check_grid) % check_grid;
+  }
   step_ = step;
   request_ = open;
-  step_deadline_ = now + application_.command_of(step).timeout;
+  step_deadline_ = hosts_[host].due + application_.command_of(step).timeout;
   if (step == Step::load) {
     packets_.begin_load();
     if (const std::optional<Duration> at = context_.first_fault()) first_fault_ = now + *at;

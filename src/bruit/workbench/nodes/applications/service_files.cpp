@@ -8,14 +8,13 @@
 #include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
-#include "bruit/workbench/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {
 
 constexpr std::size_t unshared_paths_max = 5;
 // Fewer files take less time to compile than a test takes to start.
-constexpr std::ptrdiff_t cold_cache_files_min = 20;
+constexpr std::size_t cold_cache_files_min = 20;
 
 // A file of the project keeps its place below `project`, and likewise for `home` and `root`.
 std::filesystem::path place_of_kept_file(const std::string& name) {
@@ -83,14 +82,19 @@ std::vector<std::string> ServiceFiles::describe_unshared(const platform::Tracer&
 
 std::string ServiceFiles::describe_cold_caches(const platform::Tracer& tracer) const {
   for (std::uint32_t host = step_host + 1; host < application_.hosts.size(); ++host) {
-    const std::vector<platform::WrittenFile> files = tracer.written_files(host);
-    const auto count = std::ranges::count(files, true, &platform::WrittenFile::is_cache);
-    if (count < cold_cache_files_min) continue;
+    if (!application_.hosts[host].prepare.empty()) continue;  // It may have filled the caches.
+    std::vector<std::string> names;
+    for (const platform::WrittenFile& file : tracer.written_files(host)) {
+      if (file.is_cache) names.push_back(file.name);
+    }
+    const bool has_written = names.size() >= cold_cache_files_min;
+    if (!has_written) names = tracer.uncompiled_modules(host);
+    if (names.size() < cold_cache_files_min) continue;
     return fmt::format(
-        "{} wrote {} of caches, such as {}. Private files are discarded, so every test repeats "
-        "that work. To save the time, run the program once without bruit.",
-        application_.hosts[host].service, count_of(static_cast<std::size_t>(count), "file"),
-        excerpt(std::ranges::find(files, true, &platform::WrittenFile::is_cache)->name));
+        "{} {} {} {}, such as {}. Private files are discarded, so every test repeats that work. To "
+        "save the time, run the program once without bruit.",
+        application_.hosts[host].service, has_written ? "wrote" : "compiled", names.size(),
+        has_written ? "files of caches" : "modules", excerpt(names.front()));
   }
   return {};
 }

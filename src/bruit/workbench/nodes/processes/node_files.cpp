@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/history/store.h"
 
 namespace bruit::workbench {
 
@@ -38,8 +39,7 @@ void NodeFiles::log(std::uint32_t node, std::string_view line, Time now) {
 }
 
 void NodeFiles::remove_folder(std::uint32_t node) const {
-  std::error_code ignored;
-  std::filesystem::remove_all(node_folders_ / options_.nodes[node], ignored);
+  remove_tree(node_folders_ / options_.nodes[node]);
 }
 
 bool NodeFiles::has_own_file(std::uint32_t node) const {

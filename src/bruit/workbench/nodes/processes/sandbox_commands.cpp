@@ -10,6 +10,17 @@
 #include "bruit/workbench/nodes/processes/sandbox_host.h"
 
 namespace bruit::workbench {
+namespace {
+
+// Python caches a module before it runs it. That write would be discarded with the private files,
+// and would end the part of the start that a warm start saves.
+void keep_python_from_caching(std::vector<std::string>& environment) {
+  const std::string name = "PYTHONDONTWRITEBYTECODE=";
+  const auto has_name = [&](const std::string& variable) { return variable.starts_with(name); };
+  if (std::ranges::none_of(environment, has_name)) environment.push_back(name + "1");
+}
+
+}  // namespace
 
 // A paused host restarts nothing.
 Time SandboxHost::next_supervision(std::uint32_t index) const {
@@ -39,36 +50,61 @@ void SandboxHost::supervise(std::uint32_t index) {
   }
 }
 
+platform::Sandbox::Options SandboxHost::sandbox_of_command(std::uint32_t index,
+                                                           const std::string& command) {
+  platform::Sandbox::Options sandbox;
+  sockets_->place(index, files_.make_folder(index), sandbox);
+  if (!sandbox.host->mount_point.empty()) {
+    sandbox.host->output_directory = commands_->assertions().directory_of(index);
+    sandbox.host->private_files = service_files_->of_host(index);
+  }
+  std::ranges::copy(options_.application->environment_of(index),
+                    std::back_inserter(sandbox.environment));
+  sandbox.command = shell_words(command);
+  sandbox.directory = options_.application->directory;
+  sandbox.joins_outputs = sandbox.has_long_first_turns = true;
+  return sandbox;
+}
+
+void SandboxHost::prepare_files() {
+  for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
+    if (services_[index].prepare.empty()) continue;
+    platform::Sandbox::Options sandbox = sandbox_of_command(index, services_[index].prepare);
+    sandbox.command.insert(sandbox.command.begin() + 1, "-e");
+    for (platform::Incident& incident :
+         prepared_files_->prepare({std::move(sandbox), sockets_->network_options(), *options_.date,
+                                   callbacks_.should_stop})) {
+      incidents_.push_back({index, std::move(incident)});
+    }
+    files_.remove_folder(index);
+  }
+}
+
 void SandboxHost::launch_command(std::uint32_t index, const std::string& command) {
   Node& node = nodes_[index];
   if (index == step_host) {
     node.server_log->note(fmt::format("{} begins", to_string(commands_->current_step())));
   }
-  platform::Sandbox::Options sandbox;
-  sockets_->place(index, files_.make_folder(index), sandbox);
+  platform::Sandbox::Options sandbox = sandbox_of_command(index, command);
   complete(index, sandbox);
+  if (!std::exchange(node.has_files, true) && !services_[index].prepare.empty()) {
+    sandbox.host->prepared_files = prepared_files_->archive_of(index);
+  }
   // Antithesis's libraries truncate their file whenever a process starts.
   std::string assertions = commands_->assertions().directory_of(index);
   sandbox.host->append_only_files = {fmt::format("{}/{}", assertions, AssertionLog::file_name)};
-  if (!sandbox.host->mount_point.empty()) {
-    sandbox.host->output_directory = std::exchange(assertions, platform::host_output_directory);
-    sandbox.host->private_files = service_files_->of_host(index);
-  }
-  std::ranges::copy(options_.application->environment_of(index),
-                    std::back_inserter(sandbox.environment));
+  if (!sandbox.host->output_directory.empty()) assertions = platform::host_output_directory;
   sandbox.environment.push_back("ANTITHESIS_OUTPUT_DIR=" + assertions);
   sandbox.environment.push_back(
       fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}/{}", assertions, AssertionLog::file_name));
+  if (sandbox.host->private_files) keep_python_from_caching(sandbox.environment);
   if (index == step_host && commands_->current_step() == Step::check) {
     sandbox.environment.push_back(
         fmt::format("BRUIT_LOAD={}", commands_->has_load_passed() ? "passed" : "failed"));
   }
-  sandbox.command = shell_words(command);
   if (index == step_host && options_.application->rules.stops_at_errors) {
     sandbox.command.insert(sandbox.command.begin() + 1, "-e");
   }
-  sandbox.directory = options_.application->directory;
-  sandbox.joins_outputs = true;
   sandbox.on_stderr = [log = node.server_log.get()](std::string_view bytes) { log->write(bytes); };
   node.command = std::make_unique<platform::Sandbox>(tracer_, std::move(sandbox));
   node.command->close_input();

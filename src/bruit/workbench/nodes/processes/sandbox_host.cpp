@@ -83,6 +83,10 @@ SandboxHost::SandboxHost(const Program& program, const TestOptions& options,
   if (options.application) {
     commands_.emplace(*options.application, log_folder.parent_path(), context);
     service_files_.emplace(*options.application, sockets_->why_paths_vary());
+    prepared_files_.emplace(*options.application, log_folder.parent_path());
+    if (const std::string& file = options.application->cache.warm_starts; !file.empty()) {
+      tracer_.use_warm_starts(file);
+    }
     network.on_packet = [this, log = std::move(network.on_packet)](const auto& packet) {
       log(packet);
       commands_->on_packet(packet, now_);
@@ -101,7 +105,8 @@ void SandboxHost::offset_clock(std::uint32_t index, Duration by) {
 void SandboxHost::start() {
   constexpr std::size_t socket_factor = 200;  // The tracer holds a descriptor for each socket.
   allow_files_for_nodes(nodes_.size() * (sockets_ ? socket_factor : 1));
-  if (commands_) return;  // Each host starts its command when its `init` has arrived.
+  if (commands_)
+    return prepare_files();  // Each host starts its command when its `init` has arrived.
   for (std::uint32_t index = 0; index < nodes_.size() && !callbacks_.should_stop(); ++index) {
     launch(index);
   }
@@ -473,6 +478,7 @@ void SandboxHost::step_clock(std::uint32_t index, Duration by, Time now) {
 
 void SandboxHost::wipe_disk(std::uint32_t index, Time) {
   files_.remove_folder(index);
+  nodes_[index].has_files = false;
   tracer_.forget_disk(index);
 }
 

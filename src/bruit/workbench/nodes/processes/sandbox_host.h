@@ -17,6 +17,7 @@
 #include "bruit/platform/sandbox.h"
 #include "bruit/workbench/basics/random.h"
 #include "bruit/workbench/nodes/applications/command_hosts.h"
+#include "bruit/workbench/nodes/applications/prepared_files.h"
 #include "bruit/workbench/nodes/applications/service_files.h"
 #include "bruit/workbench/nodes/host.h"
 #include "bruit/workbench/nodes/lines.h"
@@ -120,6 +121,7 @@ class SandboxHost final : public Host {
     std::unique_ptr<SandboxedNode> process{};  // null while the node is killed
     // It replaces `process` in an application, and is null between two commands too.
     std::unique_ptr<platform::Sandbox> command{};
+    bool has_files = false;  // A command has run since its directory was last empty.
     bool is_paused = false;
     bool has_exited = false;               // after an error of its disk, and is about to be killed
     std::uint32_t changes_until_halt = 0;  // including the call at which it halts; 0 if none does
@@ -146,6 +148,9 @@ class SandboxHost final : public Host {
   // These serve an application. The first starts or kills a command that is due.
   void supervise(std::uint32_t index);
   void request_command(std::uint32_t index, const Packet& request);
+  void prepare_files();
+  // Without what complete() adds.
+  platform::Sandbox::Options sandbox_of_command(std::uint32_t index, const std::string& command);
   void launch_command(std::uint32_t index, const std::string& command);
   void run_command(std::uint32_t index);
   void crash_command(std::uint32_t index);
@@ -184,7 +189,8 @@ class SandboxHost final : public Host {
   AdoptOrphans adopt_orphans_;
   std::vector<ServiceHost> services_;  // by node; empty if the nodes have only programs
   std::optional<CommandHosts> commands_;
-  std::optional<ServiceFiles> service_files_;  // with `commands_`
+  std::optional<ServiceFiles> service_files_;    // with `commands_`
+  std::optional<PreparedFiles> prepared_files_;  // likewise
   std::optional<SocketHosts> sockets_;
   DiskLog disk_log_;
   platform::Tracer tracer_;

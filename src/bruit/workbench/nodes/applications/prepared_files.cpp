@@ -1,0 +1,134 @@
+#include "bruit/workbench/nodes/applications/prepared_files.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <optional>
+#include <stdexcept>
+#include <utility>
+
+#include "bruit/core/duration.h"
+#include "bruit/platform/descriptor.h"
+#include "bruit/workbench/history/store.h"
+#include "bruit/workbench/nodes/applications/command_output.h"
+#include "bruit/workbench/nodes/processes/child_process.h"
+#include "bruit/workbench/nodes/processes/server_log.h"
+
+namespace bruit::workbench {
+namespace {
+
+constexpr Duration uptime_of_preparation = std::chrono::seconds(1000);
+constexpr Duration preparation_step = std::chrono::microseconds(20);
+
+// Returns the wait status, or nothing if the time is over or the test was interrupted.
+std::optional<int> run_alone(platform::Tracer& tracer, platform::Sandbox& sandbox, Duration timeout,
+                             const std::function<bool()>& should_stop) {
+  sandbox.close_input();
+  for (Duration now{}; now <= timeout && !should_stop();) {
+    tracer.advance_network(now);
+    sandbox.run(uptime_of_preparation + now);
+    if (const std::optional<int> status = sandbox.status()) return status;
+    const bool has_input = !tracer.advance_network(now).empty();
+    const Duration next =
+        std::min(tracer.next_packet().value_or(Duration::max()),
+                 sandbox.next_timer().value_or(Duration::max()) - uptime_of_preparation);
+    now = std::max(now + preparation_step, has_input ? now : next);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+PreparedFiles::PreparedFiles(const Application& application,
+                             const std::filesystem::path& run_folder)
+    : application_(application),
+      folder_(application.cache.prepared_files.empty()
+                  ? run_folder / "prepared"
+                  : std::filesystem::path(application.cache.prepared_files)) {}
+
+PreparedFiles::~PreparedFiles() {
+  if (application_.cache.prepared_files.empty()) remove_tree(folder_);
+}
+
+std::string PreparedFiles::archive_of(std::uint32_t host) const {
+  return folder_ / (application_.hosts[host].name + ".files");
+}
+
+// The list of the incidents is written last, and so tells that the archive is complete.
+std::vector<platform::Incident> PreparedFiles::prepare(Preparation preparation) const {
+  std::filesystem::create_directories(folder_);
+  const std::string archive = archive_of(preparation.sandbox.host->index);
+  const platform::Descriptor lock(::open(archive.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  while (::flock(lock.get(), LOCK_EX) != 0 && errno == EINTR) {
+    if (preparation.should_stop()) return {};
+  }
+  const std::string list = archive + ".incidents";
+  if (!std::filesystem::exists(list)) {
+    std::string text;
+    for (const auto& [kind, what] : run(preparation, archive)) {
+      text += fmt::format("{} {} in `prepare`\n", static_cast<int>(kind), what);
+    }
+    if (preparation.should_stop()) return {};
+    write_whole_file(list, text);
+  }
+  std::vector<platform::Incident> incidents;
+  std::ifstream lines(list);
+  int kind = 0;
+  for (std::string what; std::getline(lines >> kind >> std::ws, what);) {
+    incidents.push_back({static_cast<platform::Incident::Kind>(kind), what});
+  }
+  return incidents;
+}
+
+// It ends before the date of the test, so that none of its files or records lies in the future.
+std::vector<platform::Incident> PreparedFiles::run(Preparation preparation,
+                                                   const std::string& archive) const {
+  platform::Sandbox::Options& options = preparation.sandbox;
+  const platform::Sandbox::Host host = *options.host;
+  const std::string& name = application_.hosts[host.index].name;
+  const Duration timeout = application_.setup.timeout;
+  CommandOutput output;
+  ServerLog log(folder_, name, /*is_printed=*/false,
+                [&](std::string_view line) { output.add_line(line); });
+  options.on_stderr = [&](std::string_view bytes) { log.write(bytes); };
+  options.seed = host.index;
+  options.now = uptime_of_preparation;
+  options.wall_offset =
+      std::max<Duration>(preparation.date.time_since_epoch() - timeout - uptime_of_preparation, {});
+  preparation.network.delay = [](auto, auto, auto) { return platform::Transit(); };
+  preparation.network.passage = [](auto, auto) { return platform::Passage::lost; };
+  preparation.network.on_packet = [](const auto&) {};
+  platform::Tracer tracer(preparation.should_stop);
+  tracer.create_network(std::move(preparation.network));
+  std::vector<platform::Incident> incidents;
+  std::string failure;
+  try {
+    platform::Sandbox sandbox(tracer, std::move(options));
+    const std::optional<int> status = run_alone(tracer, sandbox, timeout, preparation.should_stop);
+    incidents = sandbox.incidents();
+    if (status != 0) {
+      failure = status ? describe_end(*status)
+                       : fmt::format(
+                             "did not end within {}. No other host runs meanwhile. If it "
+                             "needs more time, raise setup-timeout",
+                             core::format_duration(timeout));
+    }
+  } catch (const std::runtime_error& error) {
+    failure = error.what();
+  }
+  if (preparation.should_stop()) return {};
+  log.end_line();
+  if (!failure.empty()) {
+    const std::string quote = output.quote();
+    throw std::runtime_error(fmt::format("The `prepare` of {} {}.{}{}", name, failure,
+                                         quote.empty() ? "" : "\n  Its output ends with:", quote));
+  }
+  tracer.pack_files(host.index, host.directory, archive);
+  return incidents;
+}
+
+}  // namespace bruit::workbench

@@ -1,0 +1,165 @@
+"""Warm starts: a test is the same with them, and no finding depends on them."""
+import os
+import resource
+import subprocess
+import time
+from pathlib import Path
+
+from application_case import DATE, PYTHON
+from harness import IS_ARM64
+from project_case import NOBODY, ProjectCase
+
+STAY = "; sleep 1d"
+HEAVY = f"{PYTHON} -c 'import asyncio, decimal, http.server, unittest; print()'"
+
+
+class WarmCase(ProjectCase):
+    def setUp(self):
+        super().setUp()
+        if IS_ARM64:
+            self.skipTest("arm64 has no warm starts")
+        self.write(version=2)
+        self.skip_unless_repeatable(self.run_application().results)
+        self.starts = self.top / "starts"
+        self.starts.touch()
+
+    def write(self, services=None, **keys):
+        super().write(services, **{"version": 2, **keys})
+
+    def run_warm(self, *flags):
+        """Returns the trace hash, the output of the service, and the files that it has used."""
+        return self.observe(self.run_application("--no-report", "--warm-starts", self.starts, *flags))
+
+    def observe(self, run):
+        uses = (self.directory / "store/latest/files.tsv").read_text().splitlines()
+        self.warm_starts = sum(line.startswith("warm\t") for line in uses)
+        return run.results["trace-hash"], self.output("s"), [line for line in uses if not line.startswith("warm\t")]
+
+
+class Copies(WarmCase):
+    def assert_is_same(self, *flags, warm_starts):
+        self.starts.write_text("")
+        cold = self.observe(self.run_application("--no-report", *flags))
+        self.assertEqual(self.run_warm(*flags), cold)
+        self.assertEqual(self.warm_starts, 0)
+        self.assertEqual(self.run_warm(*flags), cold)
+        self.assertEqual(self.warm_starts, warm_starts)
+
+    def test_a_copy_has_the_state_of_its_original_and_a_restart_keeps_its_time(self):
+        self.write({"s": f"{self.node('start_state.py')} pass{STAY}"})
+        self.assert_is_same(*self.faults("0s power-cut s undo all", "1234ms restart s"), warm_starts=2)
+        self.assertEqual([self.said_by("s").count(line) for line in ("handled", "b'kept'")], [2, 2])
+
+    def test_a_prologue_ends_before_a_call_whose_effect_a_copy_would_lack(self):
+        for statement in ("os.umask(0o71)", "os.chdir('/')", "resource.setrlimit(resource.RLIMIT_CORE, (7, 7))",
+                          "LIBC.personality(0x60000)", "pipe = os.pipe()", "waiter.register(1)"):
+            with self.subTest(statement):
+                self.write({"s": f"{self.node('start_state.py')} \"{statement}\"{STAY}"})
+                self.assert_is_same(warm_starts=1)
+
+    def test_a_program_starts_as_usual_after_an_unseen_effect_that_a_copy_would_lack(self):
+        for statement in "memory.madvise(18)", "os.set_inheritable(0, False)", "directory = os.open('/', 0)":
+            with self.subTest(statement):
+                self.write({"s": f"{self.node('start_state.py')} \"{statement}\"{STAY}"})
+                self.assert_is_same(warm_starts=0)
+
+    def test_a_short_prologue_is_not_stored(self):
+        self.write({"s": f"ls /dev/null{STAY}"})
+        self.assert_is_same(warm_starts=0)
+        self.assertEqual(self.starts.stat().st_size, 0)
+
+    def test_each_change_of_an_input_between_two_tests_is_noticed(self):
+        def edit_in_place(text):
+            before = module.stat()
+            module.write_text(text)
+            os.utime(module, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+        module = self.put("settings.py", "WORD = 'one'")
+        self.put("plugins/a")
+        self.put("targets/first", "1")
+        self.put("targets/second", "2")
+        (self.directory / "link").symlink_to("targets/first")
+        self.write({"s": self.script("import asyncio, os, settings\n"
+                                     "print(settings.WORD, *sorted(os.listdir('plugins')), os.path.exists('flag'),\n"
+                                     "      open('link').read())\n") + STAY})
+        for change, said in ((lambda: None, "one a False 1"),
+                             (lambda: edit_in_place("WORD = 'two'"), "two a False 1"),
+                             (lambda: self.put("plugins/b"), "two a b False 1"),
+                             (lambda: self.put("flag"), "two a b True 1"),
+                             (lambda: subprocess.run(["ln", "-sf", "targets/second", self.directory / "link"],
+                                                     check=True), "two a b True 2")):
+            change()
+            for warm_starts in 0, 1:
+                self.run_warm()
+                self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
+
+    def test_a_file_that_the_test_has_written_is_read_again(self):
+        self.put("count", "")
+        self.write({"s": self.script("import asyncio\nprint(open('count').read(), open('count', 'a').write('x'))")
+                    + STAY})
+        self.assert_is_same(*self.faults("0s kill s", "1s restart s"), warm_starts=2)
+        self.assertEqual(self.said_by("s"), [" 1", "x 1"])
+
+
+class CopiesOfAnOrdinaryUser(WarmCase):
+    user = NOBODY
+
+    def test_a_copy_has_the_state_of_its_original(self):
+        self.write({"s": f"{self.node('start_state.py')} pass{STAY}"})
+        first = self.run_warm()
+        self.keeps_owners = True  # chown would change the files.
+        self.assertEqual((self.run_warm(), self.warm_starts), (first, 1))
+
+
+class Searches(WarmCase):
+    def switches_of(self, *arguments, **options):
+        before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw
+        run = self.bruit(*arguments, "--jobs", 1, **options)
+        return run, resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw - before
+
+    def test_the_tests_of_a_search_share_their_starts_unless_a_flag_forbids_it(self):
+        self.write({"s": HEAVY + STAY}, load=HEAVY, check=HEAVY, blind_check="accept")
+        hunt = ["hunt", "--seed", 1, "--date", DATE, "--tests", 8, "--kinds", "pause"]
+        warm = self.switches_of(*hunt, status=(0, 2))[1]
+        self.assertLess(warm, self.switches_of(*hunt, "--no-warm-starts", status=(0, 2))[1] * 0.7)
+
+    def test_a_finding_is_a_run_without_warm_starts(self):
+        self.write_store()
+        run = self.hunt("--tests", 30, "--kinds", "power-cut", "--shrink-tests", 0, status=1)
+        kept = Path(run.results["run"])
+        self.assertNotIn("\nwarm\t", (kept / "files.tsv").read_text())
+        self.assertNotIn("--warm-starts", run.said + Path(run.results["finding"]).read_text())
+        for flags in [], ["--no-warm-starts"]:
+            self.bruit("replay", run.results["finding"], *flags, status=1)
+
+    def test_a_failure_that_needs_a_warm_start_is_no_finding(self):
+        # The check looks at the flags of its test, and fails only after a fault and with warm starts.
+        self.write({"s": HEAVY + STAY}, load="true", blind_check="accept",
+                   check="! grep -qae '--warm-starts.*--schedule' /proc/$PPID/cmdline")
+        run = self.hunt("--tests", 6, "--jobs", 1, "--kinds", "pause", status=(0, 2))
+        self.assertEqual((run.results["found"], run.results["undecided"]), (False, 1))
+        self.assertIn("it failed with warm starts, and passed without them", run.said)
+
+    def test_no_stored_process_has_a_name_or_outlasts_a_killed_search(self):
+        self.write({"s": HEAVY + STAY}, load=HEAVY, blind_check="accept")
+        secret = os.urandom(8).hex()
+        with subprocess.Popen([self.program, "hunt", "--for", "10min"], cwd=self.directory,
+                              env={"PATH": "/usr/bin:/bin", "HOME": str(self.home), "SECRET": secret},
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:
+            self.addCleanup(hunt.kill)
+            while not (stored := stored_processes_of(hunt.pid, secret)):
+                self.assertIsNone(hunt.poll())
+                time.sleep(0.1)
+            hunt.kill()
+        self.assertEqual((stored.st_nlink, stored.st_mode & 0o777), (0, 0o600))
+
+
+def stored_processes_of(pid, secret):
+    """Returns the status of the file in which the search has stored the secret."""
+    for link in Path(f"/proc/{pid}/fd").iterdir():
+        try:
+            if "warm-starts" in os.readlink(link) and secret.encode() in link.read_bytes():
+                return link.stat()
+        except FileNotFoundError:
+            pass  # The search has closed another descriptor.
+    return None
