@@ -41,10 +41,7 @@ nav:
           - workbench/servers.md
       - Searches and findings:
           - workbench/hunt.md
-          - workbench/debugging.md
-          - workbench/replay.md
           - workbench/continuous-integration.md
-          - workbench/shards.md
           - workbench/virtual-time.md
           - workbench/mac-and-windows.md
           - workbench/serve.md
@@ -66,6 +63,7 @@ nav:
           - workbench/checkers.md
           - workbench/results.md
           - workbench/hunt-reference.md
+          - workbench/replay.md
           - workbench/applications-reference.md
           - workbench/histories.md
           - workbench/transactions.md
@@ -105,6 +103,8 @@ nav:
       - internals/cluster-faults.md
       - internals/explorer.md
       - internals/strategies.md
+      - internals/search.md
+      - internals/findings.md
       - internals/glossary.md
       - Decisions: internals/decisions/README.md
   - Benchmarks:

@@ -45,8 +45,9 @@ def run(bruit: Path, work: Path, words: list[str], program: Path, bug: str) -> A
 
 
 def describe(result: dict[str, Any]) -> str:
-    step = f", step {STEPS[result['step']]}" if "step" in result else f", {result['runs']} tests"
-    return f"{result['status']}{step}"
+    if "step" in result:
+        return f"Step {STEPS[result['step']]}"
+    return f"{'Not found' if result['status'] == 0 else 'Undecided'} in {result['runs']} tests"
 
 
 def main() -> int:
@@ -57,7 +58,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as name:
         work = Path(name)
         programs = [compile_edit(work, number, *edit) for number, edit in enumerate(EDITS.values())]
-        print("| bug | found after | k |", " | ".join(list(EDITS)[1:]), "| fixed |\n" + "|---" * 7 + "|", flush=True)
+        print("| bug | found after | failures in 20 seeds |", " | ".join(list(EDITS)[1:]), "| fixed |\n" + "|---" * 7 + "|", flush=True)
         for bug in sys.argv[2:] or BUGS:
             hunt = run(bruit, work, ["hunt", "-w", "lin-kv", "--seed", "1", "--tests", "2000", *KINDS.get(bug, [])],
                        programs[0], bug)

@@ -22,6 +22,9 @@ if [[ ! -e redis.conf ]]; then
   sync redis.conf sentinel.conf  # A power cut would otherwise empty them.
 fi
 
-redis-server redis.conf "$@" &
-redis-server sentinel.conf --sentinel &
+# Debian's redis-tools has the server under another name. The name by which it is started selects its function.
+server=redis-server
+command -v "$server" > /dev/null || server=redis-check-rdb
+exec -a redis-server "$server" redis.conf "$@" &
+exec -a redis-server "$server" sentinel.conf --sentinel &
 wait -n  # bruit watches this script, so it ends as soon as either program does.

@@ -27,7 +27,7 @@ everything=(. :!scripts/release :!tests/{applications,arm64,containers,disks,sha
 check ci .ci/run . +prose
 check model scripts/check-model "${set_up[@]}" scripts/check-model src/bruit/core/{anti_entropy,keys}/model
 check upgrade "scripts/check-upgrade $previous_release" "${agent[@]}" run scripts/{check-upgrade,mesh-demo} bench
-check shards scripts/check-shards "${bruit[@]}" "${nodes[@]}" scripts/check-shards tests/shards docs/workbench/shards.md
+check shards scripts/check-shards "${bruit[@]}" "${nodes[@]}" scripts/check-shards tests/shards docs/workbench/continuous-integration.md
 check applications scripts/check-applications "${bruit[@]}" scripts/check-applications tests/applications
 check servers scripts/check-servers "${programs[@]}" scripts/check-servers tests/servers docs/workbench/real-bugs.md
 check disks scripts/check-disks "${bruit[@]}" scripts/check-disks tests/disks docs/workbench/real-bugs.md
@@ -40,7 +40,7 @@ check containers-release 'scripts/check-containers release' "${static[@]}" "${no
   scripts/{check-containers,build-images} Containerfile deploy tests/{containers,docs,virtual_time/nodes} \
   docs/workbench/mac-and-windows.md
 check containers-deployment 'scripts/check-containers deployment' "${programs[@]}" "${nodes[@]}" \
-  scripts/check-containers Containerfile .dockerignore deploy tests/containers docs/agent docs/workbench/shards.md
+  scripts/check-containers Containerfile .dockerignore deploy tests/containers docs/agent docs/workbench/continuous-integration.md
 
 asan='./check --preset asan --skip-long --module'
 check asan-core "$asan core" "${core[@]}" "${unit_tests[@]}"

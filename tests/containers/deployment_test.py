@@ -140,7 +140,7 @@ class Kubernetes(Commands):
     def test_an_api_server_accepts_the_job_of_a_search(self):
         self.start_api_server()
         shutil.copytree(ROOT / "examples/shards", self.directory / "examples/shards")
-        self.assertNotIn("Warning", self.shell(recipe("workbench/shards.md", "kubernetes")).stderr)
+        self.assertNotIn("Warning", self.shell(recipe("workbench/continuous-integration.md", "kubernetes")).stderr)
         job = json.loads(self.shell("kubectl get job bruit-hunt --output json").stdout)["spec"]
         self.assertEqual((job["completionMode"], job["backoffLimitPerIndex"]), ("Indexed", 0))
 

@@ -5,7 +5,7 @@ docs/internals/protocol.md every rule of `rounds`.
 
     docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE...]
 
---write puts what commands print today into the pages, where it differs.
+--write puts what commands print today into the pages, where it differs or the block has a pattern.
 
 Of fenced blocks, by the word behind the fence:
 
@@ -29,6 +29,10 @@ A comment before a block says more, with commas between:
     <!-- test: needs program go -->    is not run where that program is missing
     <!-- test: needs core files -->    is not run where the system forbids core files, or sends them elsewhere
     <!-- test: needs containers -->    is run only by scripts/check-containers, whose files are then in the folder
+
+Output that differs between machines is shown as it was once printed. A comment above the others, from a line
+"<!-- pattern" to a line "-->", then has what is compared, with a line "$" between two commands. The shown output must match
+it too. --write shows "..." for more than three lines that the pattern omits, unless the block is marked `whole`.
 
 A block that is the file .bashrc is read before each later command.
 
@@ -67,8 +71,8 @@ FAULT_SYNONYMS = {"double": "duplicate", "freeze": "pause", "mend": "heal", "tha
 
 
 class Block:
-    def __init__(self, page, line, kind, mark, lines):
-        self.page, self.line, self.kind, self.lines = page, line, kind, lines
+    def __init__(self, page, line, kind, mark, lines, patterns=None):
+        self.page, self.line, self.kind, self.lines, self.patterns = page, line, kind, lines, patterns
         self.marks = [part.strip() for part in mark.split(",")] if mark else []
 
     def marked(self, word):
@@ -92,14 +96,29 @@ class Block:
                 found[-1][2].append(text)
         return found
 
+    def output_line(self, index: int) -> int:
+        """The number of the line after which the output of a command begins."""
+        line = self.commands()[index][0]
+        while self.lines[line - self.line - 1].endswith("\\"):
+            line += 1
+        return line
+
 
 def blocks_of(page, name):
-    blocks, mark, inside = [], None, None
+    blocks, mark, inside, patterns, is_in_pattern = [], None, None, None, False
     for number, text in enumerate(page.read_text().splitlines(), 1):
         fence = FENCE.match(text)
-        if inside is None and fence:
-            inside = Block(name, number, fence[2], mark, [])
-            indent, mark = len(fence[1]), None
+        if text == "<!-- pattern":
+            patterns, is_in_pattern = [[]], True
+        elif is_in_pattern:
+            is_in_pattern = text != "-->"
+            if text == "$":
+                patterns.append([])
+            elif is_in_pattern:
+                patterns[-1].append(text)
+        elif inside is None and fence:
+            inside = Block(name, number, fence[2], mark, [], patterns)
+            indent, mark, patterns = len(fence[1]), None, None
         elif inside is not None and text.strip() == "```":
             blocks.append(inside)
             inside = None
@@ -119,11 +138,21 @@ def anchors_of(page):
 
 
 def matches(expected, printed):
-    """Lines against lines, with "..." as above."""
+    """Lines against lines, with "..." as above. The match has a group for each expected line."""
     pattern = "".join(
-        r"(?:.*\n)*" if line.strip() == "..." else ".*".join(re.escape(part) for part in line.rstrip().split("...")) + r"\s*\n"
-        for line in expected)
-    return re.fullmatch(pattern, "".join(line.rstrip() + "\n" for line in printed)) is not None
+        r"((?:.*\n)*?)" if line.strip() == "..."
+        else "(" + ".*".join(re.escape(part) for part in line.rstrip().split("...")) + r"\s*\n)" for line in expected)
+    return re.fullmatch(pattern, "".join(line.rstrip() + "\n" for line in printed))
+
+
+def sample_of(pattern: list[str], printed: list[str], is_whole: bool) -> list[str]:
+    """Returns the lines that a page shows of an output that matches its pattern."""
+    shown_lines_max = 3
+    lines = []
+    for expected, text in zip(pattern, matches(pattern, printed).groups(), strict=True):
+        is_omitted = expected.strip() == "..." and not is_whole and text.count("\n") > shown_lines_max
+        lines += ["..."] if is_omitted else text.splitlines()
+    return lines
 
 
 def without_numbers(line):
@@ -225,16 +254,33 @@ class Tester:
         if is_slow and self.slow == "no" or not is_slow and self.slow == "only":
             return
         commands = block.commands()
-        for line, command, expected in commands:
+        for index, (line, command, expected) in enumerate(commands):
             wanted = int(block.marked("exit") or 0) if command == commands[-1][1] else 0
             if block.marked("maelstrom") is not None:
                 command = re.sub(r"--time-limit \d+", "--time-limit 1", command)
                 command = command.replace("./maelstrom test", "bruit test --virtual-time --seed 1 --no-report --no-trace")
+            if block.patterns:
+                self.command_with_pattern(block, index, wanted, folder)
+                continue
             if block.marked("numbers vary") is not None:
                 expected = [without_numbers(text) for text in expected]
-            self.command(block.page, line, command, expected, wanted, folder)
+            if (printed := self.command(block.page, line, command, expected, wanted, folder)) is not None:
+                if not matches(expected, printed):
+                    self.printed.setdefault(block.page, []).append((block.output_line(index), len(expected), printed))
+
+    def command_with_pattern(self, block: Block, index: int, wanted: int, folder: Path) -> None:
+        line, command, shown = block.commands()[index]
+        pattern = block.patterns[index]
+        if not matches(pattern, shown):
+            self.fail(block.page, line, f"shows an output that does not match its pattern: {command}")
+        printed = self.command(block.page, line, command, pattern, wanted, folder)
+        if printed is not None and matches(pattern, printed):
+            sample = sample_of(pattern, printed, block.marked("whole") is not None)
+            sample = [text.replace(str(folder), "/project").replace(str(self.source), "/bruit") for text in sample]
+            self.printed.setdefault(block.page, []).append((block.output_line(index), len(shown), sample))
 
     def command(self, page, line, command, expected, wanted, folder):
+        """Returns the printed lines if they were compared."""
         started = time.monotonic()
         if not self.has_virtual_time:
             command = command.replace(" --virtual-time", "")
@@ -255,10 +301,9 @@ class Tester:
             expected.pop()
         self.outputs += 1
         if not matches(expected, printed):
-            self.printed.setdefault(page, []).append((line, len(expected), printed))
             difference = "\n".join(difflib.unified_diff(expected, printed, "the page", "printed", lineterm=""))
             self.fail(page, line, f"prints something else: {command}\n{difference}")
-        return None
+        return printed
 
     def fault_rows(self, page: str) -> list[tuple[int, dict[str, str]]]:
         """Returns the line number and the cells of each row in the page's table of faults."""

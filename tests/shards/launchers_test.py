@@ -1,4 +1,4 @@
-"""The recipes of docs/workbench/shards.md under the real launchers. scripts/check-shards provides them."""
+"""The recipes of docs/workbench/continuous-integration.md under the real launchers. scripts/check-shards provides them."""
 import json
 import os
 import re
@@ -57,7 +57,7 @@ PartitionName=all Nodes=ALL Default=YES State=UP
 
 
 def recipe(name):
-    text = (ROOT / "docs/workbench/shards.md").read_text()
+    text = (ROOT / "docs/workbench/continuous-integration.md").read_text()
     return re.search(rf"<!-- test: not here, recipe {name} -->\n```sh\n(.*?)```", text, re.S)[1]
 
 
