@@ -58,7 +58,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as name:
         work = Path(name)
         programs = [compile_edit(work, number, *edit) for number, edit in enumerate(EDITS.values())]
-        print("| bug | found after | failures in 20 seeds |", " | ".join(list(EDITS)[1:]), "| fixed |\n" + "|---" * 7 + "|", flush=True)
+        print("| bug | found after | failures in 20 seeds |", " | ".join(list(EDITS)[1:]),
+              "| fixed |\n" + "|---" * 7 + "|", flush=True)
         for bug in sys.argv[2:] or BUGS:
             hunt = run(bruit, work, ["hunt", "-w", "lin-kv", "--seed", "1", "--tests", "2000", *KINDS.get(bug, [])],
                        programs[0], bug)

@@ -1,4 +1,4 @@
-"""The recipes of docs/workbench/continuous-integration.md under the real launchers. scripts/check-shards provides them."""
+"""The recipes of docs/workbench/continuous-integration.md under real launchers, which scripts/check-shards provides."""
 import json
 import os
 import re

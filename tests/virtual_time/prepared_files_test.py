@@ -51,6 +51,17 @@ class PreparedFiles(ProjectCase):
         self.assertEqual((self.directory / "out/runs").read_text(), "ran\n")
         self.assertEqual(list(self.directory.glob("store/**/prepared")), [])
 
+    def test_the_files_that_it_reads_identify_the_application(self):
+        self.put("schema.sh", "true")
+        self.write_service("sh schema.sh", "true")
+        self.run_application()
+        self.assertRegex((self.directory / "store/latest/files.tsv").read_text(), r"\n[0-9a-f]{16}\tschema.sh\n")
+
+    def test_it_is_refused_outside_the_table_of_a_service(self):
+        for services, keys in ({"prepare": "true"}, {}), (None, {"prepare": "true"}):
+            self.write(services, version=2, **keys)
+            self.assertIn("`prepare` is a key of a service", self.run_application(status=254).said)
+
     def test_a_failure_names_the_service_and_quotes_its_output(self):
         for prepare, keys, text in (
                 ("echo no space; false; true", {}, "The `prepare` of s exited with status 1.\n  Its output ends with:"),

@@ -93,6 +93,25 @@ class Copies(WarmCase):
                 self.run_warm()
                 self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
 
+    def test_a_change_of_a_type_or_of_a_count_of_links_is_noticed(self):
+        entry = self.put("plugins/entry")
+        self.put("tree/file")
+        self.write({"s": self.script("import asyncio, os\n"
+                                     "print(next(os.scandir('plugins')).is_dir(), os.stat('tree').st_nlink)") + STAY})
+        for change in lambda: (entry.unlink(), entry.mkdir()), (self.directory / "tree/branch").mkdir:
+            self.run_warm()
+            change()
+            self.assertEqual(self.run_warm(), self.observe(self.run_application()))
+
+    def test_a_prepared_file_is_the_same_input_in_each_test(self):
+        self.need_private_files()
+        self.write({"s": {"prepare": "echo made > settings",
+                          "command": self.script("import asyncio\nprint(open('settings').read())") + STAY}})
+        self.assert_is_same(warm_starts=1)
+        size = self.starts.stat().st_size
+        self.run_warm()
+        self.assertEqual(self.starts.stat().st_size, size)
+
     def test_a_file_that_the_test_has_written_is_read_again(self):
         self.put("count", "")
         self.write({"s": self.script("import asyncio\nprint(open('count').read(), open('count', 'a').write('x'))")

@@ -260,9 +260,7 @@ class ApplicationParser {
         application_.shared_directories.push_back(path);
       }
     } else if (key == "prepare") {
-      fail(key,
-           "is a key of a service. Write it as in db = { prepare = \"./init.sh\", command = "
-           "\"./start.sh\" }");
+      refuse_lone_prepare(key);
     } else if (key == "date") {
       application_.date = date_of(key, node);
     } else if (key == "setup-faults") {
@@ -287,6 +285,12 @@ class ApplicationParser {
     fail(key, meant.empty() ? fmt::format("is not a key of {}. Remove it; the keys are {}", whose,
                                           fmt::join(known, ", "))
                             : fmt::format("is not a key of {}. Did you mean `{}`?", whose, meant));
+  }
+
+  [[noreturn]] static void refuse_lone_prepare(const toml::key& key) {
+    fail(key,
+         "is a key of a service. Write it as in db = { prepare = \"./init.sh\", command = "
+         "\"./start.sh\" }");
   }
 
   void read_choice(const ChoiceKey& choice, const toml::key& key, const toml::node& node) {
@@ -469,6 +473,7 @@ class ApplicationParser {
     const bool is_command =
         is_free_name(key) && node.is_string() && !(key == "subnet" && is_like_subnet(node)) &&
         (choice == nullptr || std::ranges::count(choice->words, node.as_string()->get()) == 0);
+    if (key == "prepare" && !node.is_table() && application_.version > 1) refuse_lone_prepare(key);
     if (!node.is_table() && !is_command) refuse_misplaced(key, "services");
     workbench::ServiceHost host{.name = {}, .service = std::string(key.str()), .restarts = true};
     std::optional<std::int64_t> replicas;

@@ -58,35 +58,43 @@ std::string PreparedFiles::archive_of(std::uint32_t host) const {
   return folder_ / (application_.hosts[host].name + ".files");
 }
 
-// The list of the incidents is written last, and so tells that the archive is complete.
-std::vector<platform::Incident> PreparedFiles::prepare(Preparation preparation) const {
+// The result is written last, and so tells that the archive is complete. Each of its entries is a
+// number and a text that ends with a NUL.
+PreparedFiles::Result PreparedFiles::prepare(Preparation preparation) const {
   std::filesystem::create_directories(folder_);
   const std::string archive = archive_of(preparation.sandbox.host->index);
   const platform::Descriptor lock(::open(archive.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   while (::flock(lock.get(), LOCK_EX) != 0 && errno == EINTR) {
     if (preparation.should_stop()) return {};
   }
-  const std::string list = archive + ".incidents";
+  constexpr int of_input = -1;  // Any other number is the kind of an incident.
+  const std::string list = archive + ".result";
   if (!std::filesystem::exists(list)) {
-    std::string text;
-    for (const auto& [kind, what] : run(preparation, archive)) {
-      text += fmt::format("{} {} in `prepare`\n", static_cast<int>(kind), what);
-    }
+    const auto [incidents, inputs] = run(preparation, archive);
     if (preparation.should_stop()) return {};
+    std::string text;
+    for (const auto& [kind, what] : incidents) {
+      text += fmt::format("{} {} in `prepare`{}", static_cast<int>(kind), what, '\0');
+    }
+    for (const std::string& path : inputs) text += fmt::format("{} {}{}", of_input, path, '\0');
     write_whole_file(list, text);
   }
-  std::vector<platform::Incident> incidents;
-  std::ifstream lines(list);
-  int kind = 0;
-  for (std::string what; std::getline(lines >> kind >> std::ws, what);) {
-    incidents.push_back({static_cast<platform::Incident::Kind>(kind), what});
+  Result result;
+  std::ifstream entries(list);
+  int number = 0;
+  for (std::string text; std::getline(entries >> number >> std::ws, text, '\0');) {
+    if (number == of_input) {
+      result.inputs.push_back(text);
+    } else {
+      result.incidents.push_back({static_cast<platform::Incident::Kind>(number), text});
+    }
   }
-  return incidents;
+  return result;
 }
 
 // It ends before the date of the test, so that none of its files or records lies in the future.
-std::vector<platform::Incident> PreparedFiles::run(Preparation preparation,
-                                                   const std::string& archive) const {
+PreparedFiles::Result PreparedFiles::run(Preparation preparation,
+                                         const std::string& archive) const {
   platform::Sandbox::Options& options = preparation.sandbox;
   const platform::Sandbox::Host host = *options.host;
   const std::string& name = application_.hosts[host.index].name;
@@ -103,6 +111,7 @@ std::vector<platform::Incident> PreparedFiles::run(Preparation preparation,
   preparation.network.passage = [](auto, auto) { return platform::Passage::lost; };
   preparation.network.on_packet = [](const auto&) {};
   platform::Tracer tracer(preparation.should_stop);
+  tracer.watch_outside_files();
   tracer.create_network(std::move(preparation.network));
   std::vector<platform::Incident> incidents;
   std::string failure;
@@ -128,7 +137,7 @@ std::vector<platform::Incident> PreparedFiles::run(Preparation preparation,
                                          quote.empty() ? "" : "\n  Its output ends with:", quote));
   }
   tracer.pack_files(host.index, host.directory, archive);
-  return incidents;
+  return {std::move(incidents), tracer.outside_files().inputs};
 }
 
 }  // namespace bruit::workbench

@@ -30,14 +30,18 @@ class PreparedFiles {
     Date date;                         // of the test
     std::function<bool()> should_stop;
   };
-  // Runs the command unless a test has done so, and returns its incidents. It leaves files in the
-  // host's directory. Throws std::runtime_error with a message for people.
-  std::vector<platform::Incident> prepare(Preparation preparation) const;
+  struct Result {
+    std::vector<platform::Incident> incidents;
+    std::vector<std::string> inputs;  // as in platform::OutsideFiles
+  };
+  // Runs the command unless a test has done so. It leaves files in the host's directory. Throws
+  // std::runtime_error with a message for people.
+  Result prepare(Preparation preparation) const;
   // For Sandbox::Host::prepared_files.
   std::string archive_of(std::uint32_t host) const;
 
  private:
-  std::vector<platform::Incident> run(Preparation preparation, const std::string& archive) const;
+  Result run(Preparation preparation, const std::string& archive) const;
 
   const Application& application_;
   std::filesystem::path folder_;

@@ -71,11 +71,10 @@ void SandboxHost::prepare_files() {
     if (services_[index].prepare.empty()) continue;
     platform::Sandbox::Options sandbox = sandbox_of_command(index, services_[index].prepare);
     sandbox.command.insert(sandbox.command.begin() + 1, "-e");
-    for (platform::Incident& incident :
-         prepared_files_->prepare({std::move(sandbox), sockets_->network_options(), *options_.date,
-                                   callbacks_.should_stop})) {
-      incidents_.push_back({index, std::move(incident)});
-    }
+    auto [incidents, inputs] = prepared_files_->prepare(
+        {std::move(sandbox), sockets_->network_options(), *options_.date, callbacks_.should_stop});
+    for (platform::Incident& each : incidents) incidents_.push_back({index, std::move(each)});
+    prepared_inputs_.insert(inputs.begin(), inputs.end());
     files_.remove_folder(index);
   }
 }

@@ -524,6 +524,9 @@ platform::Tracer::ChangedInputs SandboxHost::changed_files() const {
 // Without namespaces, the directories of the hosts are ordinary ones in the store.
 platform::OutsideFiles SandboxHost::outside_files() const {
   platform::OutsideFiles files = tracer_.outside_files();
+  std::set<std::string> inputs = prepared_inputs_;
+  inputs.insert(files.inputs.begin(), files.inputs.end());
+  files.inputs.assign(inputs.begin(), inputs.end());
   for (auto* const paths : {&files.left, &files.spared}) {
     std::erase_if(*paths,
                   [this](const std::string& path) { return files_.is_in_node_folder(path); });

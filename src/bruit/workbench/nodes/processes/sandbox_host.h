@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -191,6 +192,7 @@ class SandboxHost final : public Host {
   std::optional<CommandHosts> commands_;
   std::optional<ServiceFiles> service_files_;    // with `commands_`
   std::optional<PreparedFiles> prepared_files_;  // likewise
+  std::set<std::string> prepared_inputs_;        // the files that any `prepare` has read
   std::optional<SocketHosts> sockets_;
   DiskLog disk_log_;
   platform::Tracer tracer_;

@@ -79,7 +79,8 @@ class Archive {
   }
 
   // A directory gets its mode last, because that may forbid new entries.
-  void unpack() {
+  std::set<FileId> unpack() {
+    std::set<FileId> files;
     std::vector<std::pair<std::string, ArchiveEntry>> directories;
     for (ArchiveEntry entry; ::read(file_.get(), &entry, sizeof entry) == sizeof entry;) {
       const std::string path = take_text(entry.path_size);
@@ -92,13 +93,14 @@ class Archive {
         throw_error("cannot create the prepared file " + path);
       } else if (S_ISDIR(entry.mode)) {
         directories.emplace_back(path, entry);
-      } else {
-        set_attributes(place.path, entry);
+      } else if (const FileId file = set_attributes(place.path, entry); S_ISREG(entry.mode)) {
+        files.insert(file);
       }
     }
     for (auto each = directories.rbegin(); each != directories.rend(); ++each) {
       set_attributes(place_of(each->first).path, each->second);
     }
+    return files;
   }
 
  private:
@@ -155,16 +157,17 @@ class Archive {
   }
 
   // An overlay copies a directory of the machine up for any change, so only differences are set.
-  static void set_attributes(const std::string& path, const ArchiveEntry& entry) {
+  static FileId set_attributes(const std::string& path, const ArchiveEntry& entry) {
     struct stat file {};
     ::lstat(path.c_str(), &file);
     if (file.st_uid != entry.user || file.st_gid != entry.group) {
       [[maybe_unused]] const int ignored = ::lchown(path.c_str(), entry.user, entry.group);
     }
     if (file.st_mode != entry.mode && !S_ISLNK(entry.mode)) ::chmod(path.c_str(), entry.mode);
-    if (S_ISDIR(entry.mode)) return;
+    if (S_ISDIR(entry.mode)) return id_of(file);
     const std::timespec time{entry.modified.seconds, entry.modified.nanoseconds};
     ::utimensat(AT_FDCWD, path.c_str(), std::array{time, time}.data(), AT_SYMLINK_NOFOLLOW);
+    return id_of(file);
   }
 
   Descriptor file_;
@@ -189,8 +192,9 @@ void pack_files(const std::string& archive, const std::string& directory, const 
   }
 }
 
-void unpack_files(const std::string& archive, const std::string& directory, const View* view) {
-  Archive(archive, O_RDONLY, directory, view).unpack();
+std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
+                              const View* view) {
+  return Archive(archive, O_RDONLY, directory, view).unpack();
 }
 
 }  // namespace bruit::platform::sandbox

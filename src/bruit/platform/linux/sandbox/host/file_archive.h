@@ -4,6 +4,7 @@
 // modification. Hard links become copies. Only the build that wrote an archive reads it.
 #pragma once
 
+#include <set>
 #include <string>
 
 #include "bruit/platform/linux/sandbox/host/file_times.h"
@@ -15,6 +16,8 @@ namespace bruit::platform::sandbox {
 // host runs meanwhile. Both throw std::runtime_error.
 void pack_files(const std::string& archive, const std::string& directory, const View* view,
                 FileTimes& times);
-void unpack_files(const std::string& archive, const std::string& directory, const View* view);
+// Returns the regular files.
+std::set<FileId> unpack_files(const std::string& archive, const std::string& directory,
+                              const View* view);
 
 }  // namespace bruit::platform::sandbox

@@ -43,16 +43,21 @@ std::string target_of_link(const Tracee& tracee, const std::string& name) {
   return std::filesystem::read_symlink(tracee.proc_path(name), ignored);
 }
 
-// Pipes and sockets have other inodes in each run, so only their type counts.
+// Pipes and sockets have other inodes in each run, so only their type counts. A program can map a
+// regular file without a stop, so its version counts too.
 std::map<int, std::string> descriptors_of(const Tracee& tracee) {
   std::map<int, std::string> descriptors;
   for (const std::filesystem::path& entry : entries_of(tracee.proc_path("fd"))) {
     const std::string number = entry.filename();
     const std::string target = target_of_link(tracee, "fd/" + number);
     const std::string state = read_proc_file(tracee.proc_path("fdinfo/" + number));
-    descriptors[std::stoi(number)] =
-        (target.starts_with('/') ? target : target.substr(0, target.find(':'))) + '\n' +
-        state.substr(0, state.find("mnt_id"));
+    RecordWriter version;
+    version.put_text(target.starts_with('/') ? target : target.substr(0, target.find(':')));
+    version.put_text(state.substr(0, state.find("mnt_id")));
+    if (struct stat file{}; ::stat(entry.c_str(), &file) == 0 && S_ISREG(file.st_mode)) {
+      version.put(file.st_ctim);
+    }
+    descriptors[std::stoi(number)] = version.bytes();
   }
   return descriptors;
 }

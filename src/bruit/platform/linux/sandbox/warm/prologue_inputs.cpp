@@ -1,11 +1,10 @@
 #include "bruit/platform/linux/sandbox/warm/prologue_inputs.h"
 
-#include <algorithm>
+#include <dirent.h>
+
 #include <array>
-#include <filesystem>
 #include <vector>
 
-#include "bruit/platform/linux/proc_file.h"
 #include "bruit/platform/linux/sandbox/calls.h"
 #include "bruit/platform/linux/sandbox/host/system_files.h"
 
@@ -18,11 +17,21 @@ bool is_same_in_copy(const std::string& path) {
          path == "/dev/null";
 }
 
+void put_listing(const std::string& directory, RecordWriter& version) {
+  DIR* const listing = ::opendir(directory.c_str());
+  if (listing == nullptr) return;
+  while (const dirent* const entry = ::readdir(listing)) {
+    version.put_text(entry->d_name);
+    version.put(entry->d_type);
+  }
+  ::closedir(listing);
+}
+
 }  // namespace
 
-// Each test builds the upper directories and links of its private files anew, so their real times
-// do not count, and programs do not see them either. The time of change of a regular file tells of
-// an edit that has kept its size and its time of modification.
+// Each test builds its prepared files, and the upper directories and links of its private files,
+// anew. So their real times do not count, and programs do not see them either. The time of change
+// of a regular file tells of an edit that has kept its size and its time of modification.
 std::optional<std::string> PrologueInputs::version_of(const Machine& machine, const Thread& thread,
                                                       const Lookup& lookup,
                                                       const std::optional<struct stat>& file) {
@@ -35,17 +44,18 @@ std::optional<std::string> PrologueInputs::version_of(const Machine& machine, co
   }
   RecordWriter version;
   version.put(std::array<Word, 4>{file->st_ino, file->st_mode, file->st_uid, file->st_gid});
-  if (!is_directory) {
+  // Other programs keep changing a directory such as /tmp.
+  if (!is_directory || (file->st_mode & S_ISVTX) == 0) {
     version.put(file->st_size);
-    version.put(file->st_mtim);
+    version.put(file->st_nlink);
   }
-  if (is_regular) version.put(file->st_ctim);
+  if (!is_directory) version.put(file->st_mtim);
+  if (is_regular && !machine.neighbourhood.prepared_files.contains(id_of(*file)))
+    version.put(file->st_ctim);
   if (!is_directory || lookup.use != Use::open) return version.bytes();
   const std::string path = resolved_path(machine, thread.tracee, {.text = lookup.path});
   if (path == "/tmp") return std::nullopt;  // The sandbox hides some of its entries.
-  for (const auto& entry : entries_of(thread.tracee.proc_path("root" + path))) {
-    version.put_text(entry.filename().native());
-  }
+  put_listing(thread.tracee.proc_path("root" + path), version);
   return version.bytes();
 }
 

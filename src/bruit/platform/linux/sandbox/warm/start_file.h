@@ -20,8 +20,8 @@ namespace bruit::platform::sandbox {
 class RecordWriter {
  public:
   template <typename Value>
-  requires std::is_trivially_copyable_v<Value>
   void put(const Value& value) {
+    static_assert(std::is_trivially_copyable_v<Value>);
     bytes_.append(reinterpret_cast<const char*>(&value), sizeof value);
   }
   void put_text(std::string_view text) {
