@@ -161,6 +161,11 @@ void FindingReplay::run_tests(const std::string& label) {
   StatusLine line(std::chrono::milliseconds(200), StatusLine::First::after_an_interval);
   const std::function<void(const workbench::HuntProgress&)> show = [&](const auto& progress) {
     if (!line.due()) return;
+    if (progress.phase == workbench::HuntProgress::Phase::count) {
+      return line.show(
+          fmt::format("{}{:.0f} s, a test has failed; trying whether its check passes later", label,
+                      seconds_elapsed_since(began)));
+    }
     line.show(fmt::format(
         "{}{:.0f} s, {} of about {} tests near the finding; a search follows", label,
         seconds_elapsed_since(began), progress.runs,

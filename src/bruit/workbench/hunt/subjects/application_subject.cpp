@@ -168,6 +168,7 @@ std::string wait_for_check(Trials& trials, const HuntCase& test, const TestOutco
   if (std::ranges::none_of(outcome.mistakes, is_of_check) || test.nodes == 1) return text;
   HuntCase patient = test;
   patient.application.waits_for_check = true;
+  trials.begin(HuntProgress::Phase::count);
   run_in_order(trials, {&patient, 1}, [&](const Trial& trial) {
     text = trial.outcome.late_check;
     return true;
