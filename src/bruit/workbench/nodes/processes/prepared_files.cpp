@@ -1,4 +1,4 @@
-#include "bruit/workbench/nodes/applications/prepared_files.h"
+#include "bruit/workbench/nodes/processes/prepared_files.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
