@@ -62,6 +62,15 @@ std::string describe_open_request(std::span<const PacketRecord> packets,
   return {};
 }
 
+std::string describe_next_request(std::span<const PacketRecord> packets,
+                                  const std::vector<std::string>& hosts) {
+  const auto next = std::ranges::find_if(
+      packets, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
+  if (next == packets.end()) return {};
+  return fmt::format(" The request \"{}\" of {} to {} came next.", next->words, hosts[next->from],
+                     hosts[next->to]);
+}
+
 std::string describe_disk_state(const DiskState& state) {
   if (state.free_blocks > 0) return "had room for only " + count_of(state.free_blocks, "block");
   if (state.full) return "was full";
@@ -256,7 +265,9 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     } else if (has_next) {
       entry.moment += ", ahead of " + name(*next);
     }
-    entry.detail += describe_open_request({record.packets.begin(), split}, options_.nodes);
+    const std::string open = describe_open_request({record.packets.begin(), split}, options_.nodes);
+    entry.detail +=
+        open.empty() ? describe_next_request({split, record.packets.end()}, options_.nodes) : open;
   }
   return entry;
 }
