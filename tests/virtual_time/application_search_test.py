@@ -38,8 +38,8 @@ class Shop(ApplicationCase):
         self.assertNotIn('HTTP/1.1" 200', hunt.said, "the pilot has logged such lines too")
         self.assertIn("AssertionError: Lists differ", hunt.said)
         explanation = self.explain("latest")
-        self.assertRegex(explanation,
-                         r"(?s)test -> shop +POST /order-.*kill warehouse.*warehouse -> shop +the connection")
+        for cause in "test -> shop +POST /order-", "ms  kill warehouse":
+            self.assertRegex(explanation, rf"(?s){cause}.*warehouse -> shop +the connection")
         self.assertNotIn(":abort", explanation)
         replay = self.bruit("replay", "latest", status=1, env=self.environment)
         if hunt.results["repeatable"]:
