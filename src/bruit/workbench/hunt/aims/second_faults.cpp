@@ -49,8 +49,11 @@ std::vector<FaultKind> second_kinds_of(const HuntPlan& plan) {
 
 }  // namespace
 
+// A service may answer the check's reads by itself, just as it answers writes in a degraded mode.
+// So what the check causes does not count as known.
 void SecondFaults::observe_pilot(const Pilot& pilot, const TestOutcome& outcome) {
-  take_new_events(pilot, outcome, Duration::min(), Duration::max());
+  const Duration end = pilot.test.is_of_application() ? outcome.load_length : Duration::max();
+  take_new_events(pilot, outcome, Duration::min(), end);
 }
 
 std::vector<HostEvent> SecondFaults::take_new_events(const Pilot& pilot, const TestOutcome& outcome,
