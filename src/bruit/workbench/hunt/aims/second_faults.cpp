@@ -49,11 +49,14 @@ std::vector<FaultKind> second_kinds_of(const HuntPlan& plan) {
 
 }  // namespace
 
-// A service may answer the check's reads by itself, just as it answers writes in a degraded mode.
-// So what the check causes does not count as known.
+// A service may answer the reads of `setup` and of the check by itself, just as it answers writes
+// in a degraded mode. So only the packets of the load count as known.
 void SecondFaults::observe_pilot(const Pilot& pilot, const TestOutcome& outcome) {
-  const Duration end = pilot.test.is_of_application() ? outcome.load_length : Duration::max();
-  take_new_events(pilot, outcome, Duration::min(), end);
+  TestOutcome usual{.why = {}, .folder = {}, .syncs = outcome.syncs, .packets = outcome.packets};
+  std::erase_if(usual.packets, [&](const PacketRecord& packet) {
+    return packet.at < Time() || packet.at > Time(outcome.load_length);
+  });
+  take_new_events(pilot, usual, Duration::min(), Duration::max());
 }
 
 std::vector<HostEvent> SecondFaults::take_new_events(const Pilot& pilot, const TestOutcome& outcome,
