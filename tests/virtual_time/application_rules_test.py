@@ -44,8 +44,8 @@ class Versions(ApplicationCase):
 
     def test_a_test_of_a_strategy_ends_by_naming_the_untested_application(self):
         self.write()
-        ended = subprocess.run([BRUIT, "test", "--time-limit", "1", "--no-report"], cwd=self.directory, text=True,
-                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=True)
+        ended = subprocess.run([BRUIT, "test", "--time-limit", "1", "--seed", "1", "--no-report"], cwd=self.directory,
+                               text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=True)
         self.assertRegex(ended.stdout.splitlines()[-1], "strategy rounds, and not .*bruit test --app bruit.toml")
 
 
