@@ -1,120 +1,13 @@
-// The search against programs that are functions of the test: no process runs here.
-#include "bruit/workbench/hunt/hunt.h"
-
+// Which tests a search runs, when it ends, and when it is inconclusive.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <deque>
-#include <functional>
-#include <map>
-#include <set>
-#include <string>
 #include <tuple>
 
-#include "bruit/workbench/hunt/draw_case.h"
+#include "workbench/hunt/instant_jobs.h"
 
 namespace bruit::workbench::hunt_test {
 namespace {
-
-using Kind = TestOutcome::Kind;
-
-// What it lists, or additions of 0, 1, 2, ..., one each millisecond.
-std::vector<TimedOperation> asked_in(const HuntCase& test) {
-  if (test.scenario.operations) return *test.scenario.operations;
-  std::vector<TimedOperation> load;
-  for (std::uint32_t i = 0; i < size_of(test).operations; ++i) {
-    load.push_back({std::chrono::milliseconds(i),
-                    i % test.clients,
-                    {Verb::add, {static_cast<std::int32_t>(i)}}});
-  }
-  return load;
-}
-
-// Tests end in the order in which they were started, unless a member says otherwise.
-class InstantJobs final : public TestJobs {
- public:
-  explicit InstantJobs(std::function<Kind(const HuntCase&)> program)
-      : program_(std::move(program)) {}
-
-  std::size_t width(HuntTime /*time*/) const override { return places; }
-  std::size_t undisturbed_width(HuntTime /*time*/) const override {
-    return std::min(cores, places);
-  }
-  std::size_t running() const { return running_.size(); }
-  void start(const HuntCase& test, std::uint64_t ticket) override {
-    const auto others = std::ranges::count_if(
-        running_, [&](const Done& each) { return times_.at(each.ticket) == test.time; });
-    EXPECT_LT(static_cast<std::size_t>(others), places);
-    times_[ticket] = test.time;
-    running_.push_back({ticket,
-                        {.kind = program_(test),
-                         .why = "",
-                         .mistakes = mistakes ? mistakes(test) : std::set<std::string>(),
-                         .folder = {},
-                         .never_began = never_begin,
-                         .link_effects = {1, 1, 1, 1, 1, 1},
-                         .load = asked_in(test)}});
-    if (amend) amend(test, running_.back().outcome);
-    ++started;
-  }
-  std::optional<Done> wait(std::chrono::milliseconds) override {
-    if (running_.empty()) return std::nullopt;
-    if (waits_in_vain > 0) {
-      --waits_in_vain;
-      return std::nullopt;
-    }
-    auto next = ends_last_first ? running_.end() - 1 : running_.begin();
-    while (next != running_.end() && times_.at(next->ticket) == never_ends) ++next;
-    if (next == running_.end()) return std::nullopt;
-    Done done = std::move(*next);
-    running_.erase(next);
-    return done;
-  }
-  void cancel() override { running_.clear(); }
-  std::vector<std::string> command(const HuntCase&, const std::filesystem::path&) const override {
-    return {};
-  }
-
-  std::function<std::set<std::string>(const HuntCase&)> mistakes;
-  std::function<void(const HuntCase&, TestOutcome&)> amend;
-  std::size_t places = 20;
-  std::size_t cores = 20;
-  bool ends_last_first = false;
-  std::optional<HuntTime> never_ends;
-  bool never_begin = false;
-  std::uint64_t started = 0;
-  std::uint64_t waits_in_vain = 0;  // before the first test ends
-
- private:
-  std::function<Kind(const HuntCase&)> program_;
-  std::deque<Done> running_;
-  std::map<std::uint64_t, HuntTime> times_;  // by ticket
-};
-
-HuntPlan plan() {
-  return {.workload = Workload::broadcast, .faults = hunted_kinds(), .nodes_most = 3, .seed = 1};
-}
-
-HuntPlan virtual_plan() {
-  HuntPlan result = plan();
-  result.virtual_time = true;
-  return result;
-}
-
-HuntLimits until(const InstantJobs& jobs, std::uint64_t runs) {
-  return {.search_is_over = [&jobs, runs] { return jobs.started >= runs; }, .stop = {}};
-}
-
-bool is_probe(const HuntCase& test) { return test.stage == SearchStage::probe; }
-
-template <typename Struct>
-bool has(const HuntCase& test) {
-  const auto& faults = test.scenario.faults;
-  return std::any_of(faults.begin(), faults.end(), [](const TimedFault& timed) {
-    return std::holds_alternative<Struct>(timed.fault);
-  });
-}
 
 // The tests of the opening are not drawn, so the shares of the drawn tests do not apply to them.
 std::uint64_t runs_beside_opening(const HuntProgress& progress) {
@@ -149,53 +42,6 @@ TEST(Hunt, GivesAWarmUpToAClusterThatStartsQuicklyButLeftATestInconclusive) {
   const HuntProgress progress = hunt(virtual_plan(), until(jobs, 100), jobs).progress;
   EXPECT_EQ(progress.undecided, 0U);
   EXPECT_GT(2 * progress.long_tests, runs_beside_opening(progress));
-}
-
-TEST(Hunt, EndsAtItsDeadlineAlthoughNoRerunEnds) {
-  InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
-  HuntLimits limits = until(jobs, 1000);
-  limits.last_tests = {};
-  limits.deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
-  const HuntResult result = hunt(plan(), limits, jobs, [&](const HuntProgress& progress) {
-    if (progress.phase != HuntProgress::Phase::search) jobs.waits_in_vain = 1;
-  });
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->repeated, 0U);
-}
-
-TEST(Hunt, FindsTheOneFaultThatBreaksAProgram) {
-  InstantJobs jobs(
-      [](const HuntCase& test) { return has<Kill>(test) ? Kind::failed : Kind::passed; });
-  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_TRUE(has<Kill>(result.find->test));
-  const HuntSize size = size_of(result.find->test);
-  EXPECT_EQ(size.nodes, 1U);
-  EXPECT_EQ(size.faults, 1U);
-  EXPECT_LE(size.operations, 6U);
-  EXPECT_EQ(result.find->failed_again, 10U);
-}
-
-// As a node does that takes ids from its clock: on a crowded machine no two come within one tick.
-TEST(Hunt, ShrinksAndCountsOnAMachineThatIsNotCrowded) {
-  InstantJobs jobs(
-      [&](const HuntCase&) { return jobs.running() < jobs.cores ? Kind::failed : Kind::passed; });
-  jobs.cores = 2;
-  const HuntResult result = hunt(plan(), until(jobs, 100), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(size_of(result.find->test).operations, 1U);
-  EXPECT_EQ(result.find->failed_again, 10U);
-}
-
-TEST(Hunt, EndsShrinkingInTimeThoughNoTestOfARoundHasEnded) {
-  InstantJobs jobs([](const HuntCase&) { return Kind::failed; });
-  HuntLimits limits = until(jobs, 100);
-  limits.shrinking_time = std::chrono::milliseconds(5);
-  const HuntResult result = hunt(plan(), limits, jobs, [&](const HuntProgress& progress) {
-    jobs.waits_in_vain = progress.phase == HuntProgress::Phase::shrink ? 1 : 0;
-  });
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->failed_again, 10U);
 }
 
 TEST(Hunt, TellsWhatItTriedOfAProgramThatHolds) {
@@ -235,39 +81,6 @@ TEST(Hunt, LetsTestsEndThatTakeLongerThanTheSearch) {
   EXPECT_EQ(hunt(plan(), limits, jobs).progress.runs, 0U) << "not for ever";
 }
 
-TEST(Hunt, SaysHowOftenAProgramFailsThatDoesNotAlways) {
-  std::uint64_t runs = 0;
-  InstantJobs jobs([&](const HuntCase&) { return ++runs % 3 == 0 ? Kind::failed : Kind::passed; });
-  const HuntResult result = hunt(plan(), until(jobs, 50), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_GE(result.find->failed_again, 3U);
-  EXPECT_LE(result.find->failed_again, 4U);
-}
-
-// Time to recover changes nothing about a register, so what was seen once was seen.
-TEST(Hunt, ReportsAFailureThatNeverCameAgain) {
-  const auto hunt_with = [](Workload workload, bool rules_out_slowness = false) {
-    std::uint64_t runs = 0;
-    InstantJobs jobs([&](const HuntCase&) { return ++runs == 7 ? Kind::failed : Kind::passed; });
-    jobs.amend = [&](const HuntCase&, TestOutcome& outcome) {
-      outcome.rules_out_slowness = rules_out_slowness;
-    };
-    HuntPlan rare = plan();
-    rare.workload = workload;
-    return hunt(rare, until(jobs, 300), jobs);
-  };
-  const HuntResult of_register = hunt_with(Workload::lin_kv);
-  ASSERT_TRUE(of_register.find);
-  EXPECT_EQ(of_register.find->failed_again, 0U);
-  EXPECT_FALSE(of_register.find->is_doubtful);
-  const HuntResult of_lost_value = hunt_with(Workload::broadcast);
-  ASSERT_TRUE(of_lost_value.find);
-  EXPECT_TRUE(of_lost_value.find->is_doubtful) << "the nodes may have been slow";
-  const HuntResult of_crash = hunt_with(Workload::broadcast, true);
-  ASSERT_TRUE(of_crash.find);
-  EXPECT_FALSE(of_crash.find->is_doubtful);
-}
-
 Kind needs_ten_seconds(const HuntCase& test) {
   return test.recovery < quiet_period ? Kind::failed : Kind::passed;
 }
@@ -295,25 +108,6 @@ TEST(Hunt, IsInconclusiveIfMostTestsAre) {
   InstantJobs jobs(
       [&](const HuntCase&) { return ++runs % 3 == 0 ? Kind::passed : Kind::undecided; });
   EXPECT_TRUE(hunt(plan(), until(jobs, 100), jobs).is_mostly_undecided());
-}
-
-TEST(Hunt, KeepsRealThreadsForAFailureThatNeedsThem) {
-  InstantJobs jobs([](const HuntCase& test) {
-    return test.time == HuntTime::real_threads ? Kind::failed : Kind::passed;
-  });
-  const HuntResult result = hunt(virtual_plan(), until(jobs, 100), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->test.time, HuntTime::real_threads);
-  EXPECT_EQ(result.find->failed_again, 10U);
-}
-
-TEST(Hunt, MovesAFailureWithRealThreadsToVirtualTimeIfItOccursThereToo) {
-  const std::uint64_t seed = draw_case(virtual_plan(), real_threads_every - 1).seed;
-  InstantJobs jobs(
-      [&](const HuntCase& test) { return test.seed == seed ? Kind::failed : Kind::passed; });
-  const HuntResult result = hunt(virtual_plan(), until(jobs, 100), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->test.time, HuntTime::virtual_time);
 }
 
 TEST(Hunt, RepeatsATestInRealTimeIfVirtualTimeCannotRunIt) {
@@ -365,88 +159,6 @@ TEST(Hunt, ASpinningNodeNeedsSeveralCleanRunsInRealTime) {
   EXPECT_FALSE(hunt_a_spinning_node(100, false).is_inconclusive());
   EXPECT_TRUE(hunt_a_spinning_node(2, false).is_inconclusive());
   EXPECT_EQ(hunt_a_spinning_node(100, true).progress.why_unchecked, "in real time, n0 fell silent");
-}
-
-TEST(Hunt, ShrinksTheTimesOfATestInVirtualTime) {
-  using std::chrono::seconds;
-  InstantJobs jobs([](const HuntCase& test) {
-    return has<CutLinks>(test) && test.time_limit >= seconds(17) ? Kind::failed : Kind::passed;
-  });
-  const HuntResult result = hunt(virtual_plan(), until(jobs, 5000), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->test.time_limit, seconds(17));
-  EXPECT_EQ(result.find->test.recovery, seconds(34)) << "enough for an exponential backoff";
-}
-
-TEST(Hunt, TakesALargerTestIfTheSmallestFailsTooSeldom) {
-  std::uint64_t runs = 0;
-  InstantJobs jobs([&](const HuntCase& test) {
-    const bool is_rare = size_of(test).operations <= 3;
-    return !is_rare || ++runs % 5 < 3 ? Kind::failed : Kind::passed;
-  });
-  HuntLimits limits = until(jobs, 50);
-  limits.counted_most = 20;
-  const HuntResult result = hunt(plan(), limits, jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_GT(runs, 0U);
-  EXPECT_EQ(result.find->failed_again, 10U);
-  EXPECT_GT(size_of(result.find->test).operations, 3U);
-}
-
-TEST(Hunt, TakesAFewOperationsMoreIfThenItFailsEachTime) {
-  std::uint64_t runs = 0;
-  InstantJobs jobs([&](const HuntCase& test) {
-    return size_of(test).operations > 1 || ++runs % 10 != 0 ? Kind::failed : Kind::passed;
-  });
-  const HuntResult result = hunt(plan(), until(jobs, 50), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(result.find->failed_again, 10U);
-  EXPECT_LE(size_of(result.find->test).operations, 6U);
-}
-
-// Whatever is smallest of all that is wrong: a crash that any test shows may hide a lost value.
-TEST(Hunt, StaysWithTheMistakeThatItFound) {
-  InstantJobs jobs(
-      [](const HuntCase& test) { return has<Kill>(test) ? Kind::failed : Kind::passed; });
-  jobs.mistakes = [](const HuntCase& test) {
-    return std::set<std::string>{size_of(test).operations > 3 ? "loss" : "crash"};
-  };
-  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(size_of(result.find->test).operations, 4U);
-  EXPECT_THAT(result.find->outcome.mistakes, testing::ElementsAre("loss"));
-}
-
-TEST(Hunt, FindsFourOperationsFarApartAmongHundreds) {
-  InstantJobs jobs([](const HuntCase& test) {
-    std::set<std::int32_t> lacks{3, 170, 171, 555};
-    for (const auto& operation : asked_in(test)) lacks.erase(operation.what.arguments.front());
-    return lacks.empty() ? Kind::failed : Kind::passed;
-  });
-  jobs.cores = 2;
-  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(size_of(result.find->test).operations, 4U);
-  EXPECT_EQ(result.find->test.scenario.operations->front().at, Duration::zero())
-      << "the tidiest of them";
-  EXPECT_LT(result.progress.runs - result.find->found_after, 600U);
-}
-
-TEST(Hunt, TakesAnotherTestIfTheFirstDoesNotBecomeSmall) {
-  std::optional<std::uint64_t> first;
-  InstantJobs jobs([&](const HuntCase& test) {
-    if (!first) first = test.seed;
-    return test.seed == first && test.scenario.operations ? Kind::passed : Kind::failed;
-  });
-  const HuntResult result = hunt(plan(), until(jobs, 1000), jobs);
-  ASSERT_TRUE(result.find);
-  EXPECT_EQ(size_of(result.find->test).operations, 1U);
-}
-
-HuntLimits counted(std::uint64_t tests) {
-  HuntLimits limits{.search_is_over = [] { return false; }, .stop = {}};
-  limits.tests_max = tests;
-  return limits;
 }
 
 TEST(Hunt, KeepsARareFailureThatWasWaitingWhenTheProbeBegan) {
@@ -625,39 +337,6 @@ TEST(Hunt, NamesTheNodesWithoutWhichTheOthersAcceptNoChange) {
   };
   EXPECT_THAT(indispensable(false), testing::ElementsAre(1));
   EXPECT_THAT(indispensable(true), testing::IsEmpty());
-}
-
-TEST(Hunt, CutsARepeatableTestOffAfterItsFailureAndRerunsItTwice) {
-  constexpr std::chrono::milliseconds failure(3);
-  std::vector<HuntCase> tests;
-  InstantJobs jobs([&](const HuntCase& test) {
-    tests.push_back(test);
-    return size_of(test).operations > 3 ? Kind::failed : Kind::passed;
-  });
-  jobs.amend = [&](const HuntCase&, TestOutcome& outcome) {
-    outcome.is_repeatable = outcome.rules_out_slowness = true;
-    outcome.failed_at = failure;
-  };
-  jobs.places = 1;
-  HuntLimits limits = counted(1);
-  limits.shrinking_tests_max = 1;
-  const HuntFind find = hunt(plan(), limits, jobs).find.value();
-  EXPECT_GT(size_of(tests.front()).operations, 4U);
-  EXPECT_EQ(find.test.scenario.operations.value().back().at, failure);
-  EXPECT_EQ(std::pair(find.failed_again, find.repeated), std::pair(2U, 2U));
-  EXPECT_EQ(tests.size(), 4U);
-}
-
-TEST(Hunt, RerunsATestTenTimesIfItOnlySeemedRepeatable) {
-  std::uint64_t runs = 0;
-  InstantJobs jobs([&](const HuntCase&) { return ++runs == 3 ? Kind::passed : Kind::failed; });
-  jobs.amend = [](const HuntCase&, TestOutcome& outcome) {
-    outcome.is_repeatable = outcome.rules_out_slowness = true;
-  };
-  HuntLimits limits = counted(1);
-  limits.shrinking_tests_max = 0;
-  const HuntFind find = hunt(plan(), limits, jobs).find.value();
-  EXPECT_EQ(std::pair(find.failed_again, find.repeated), std::pair(9U, 10U));
 }
 
 TEST(Hunt, IsInconclusiveIfItIsInterruptedAndKeepsAProbeThatRanAway) {
