@@ -103,6 +103,18 @@ class Copies(WarmCase):
             change()
             self.assertEqual(self.run_warm(), self.observe(self.run_application()))
 
+    def test_a_lookup_that_fails_for_another_reason_is_noticed(self):
+        (self.directory / "top").mkdir()
+        entry = self.directory / "top/entry"
+        self.write({"s": self.script("import asyncio, errno, os\ntry:\n    os.stat('top/entry/file')\n"
+                                     "except OSError as error:\n    print(errno.errorcode[error.errno])") + STAY})
+        for change, said in ((lambda: None, "ENOENT"), (entry.touch, "ENOTDIR"),
+                             (lambda: (entry.unlink(), entry.symlink_to("entry")), "ELOOP")):
+            change()
+            for warm_starts in 0, 1:
+                self.run_warm()
+                self.assertEqual((self.said_by("s"), self.warm_starts), ([said], warm_starts))
+
     def test_a_prepared_file_is_the_same_input_in_each_test(self):
         self.need_private_files()
         self.write({"s": {"prepare": "echo made > settings",

@@ -45,9 +45,7 @@ void add_host_properties(const Machine& machine, const Tracee& tracee, const std
     file.socket = machine.network()->id_of(status.st_ino);
   }
   file.can_sync = S_ISREG(status.st_mode) || S_ISDIR(status.st_mode);
-  std::error_code ignored;
-  if (S_ISREG(status.st_mode) && machine.is_on_disk(std::filesystem::read_symlink(
-                                     tracee.proc_path("fd/" + number), ignored))) {
+  if (S_ISREG(status.st_mode) && machine.is_on_disk(tracee.proc_link("fd/" + number))) {
     file.disk_file = id_of(status);
     file.flags = tracee.proc_number("fdinfo/" + number, "flags:", 8);
   }

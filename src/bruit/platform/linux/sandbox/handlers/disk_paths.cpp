@@ -1,7 +1,5 @@
 #include "bruit/platform/linux/sandbox/handlers/disk_paths.h"
 
-#include <filesystem>
-
 #include "bruit/platform/linux/sandbox/handlers/guest_paths.h"
 
 namespace bruit::platform::sandbox {
@@ -20,9 +18,7 @@ std::optional<std::string> relative_to_disk(const Machine& machine, const std::s
 
 std::optional<std::string> disk_path_of(const Machine& machine, const Tracee& tracee,
                                         int descriptor) {
-  std::error_code ignored;
-  return relative_to_disk(
-      machine, std::filesystem::read_symlink(link_of_descriptor(tracee, descriptor), ignored));
+  return relative_to_disk(machine, tracee.path_of(descriptor));
 }
 
 // The host's directory has its own name in a directory that is not on its disk.

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <unordered_map>
@@ -233,9 +232,7 @@ AfterCall on_dated_open(Machine& machine, Thread& thread) {
   return [&](long result) {
     const auto descriptor = static_cast<int>(result);
     note_creation(machine, status_of(machine, thread, {.directory = descriptor}));
-    std::error_code ignored;
-    const GuestPath path{.text = std::filesystem::read_symlink(
-                             link_of_descriptor(thread.tracee, descriptor), ignored)};
+    const GuestPath path{.text = thread.tracee.path_of(descriptor)};
     note_modification(machine, status_of(machine, thread, path.parent()));
   };
 }

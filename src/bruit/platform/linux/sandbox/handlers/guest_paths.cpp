@@ -73,6 +73,7 @@ Descriptor walk_path(const Machine& machine, const Tracee& tracee, Descriptor at
       at = Descriptor(::openat(at.get(), name.c_str(), only_path));
     }
   }
+  if (at.is_open()) errno = ELOOP;
   return {};
 }
 
@@ -111,21 +112,20 @@ bool is_of_kernel(const std::string& path) {
 
 std::string absolute_path(const Tracee& tracee, int directory, const std::string& path) {
   if (path.starts_with('/')) return path;
-  std::error_code ignored;
-  return std::filesystem::read_symlink(
-             tracee.proc_path(directory == AT_FDCWD ? "cwd" : "fd/" + std::to_string(directory)),
-             ignored) /
-         path;
+  const std::filesystem::path start =
+      directory == AT_FDCWD ? tracee.proc_link("cwd") : tracee.path_of(directory);
+  return start / path;
 }
 
 std::optional<struct stat> status_of(const Machine& machine, const Thread& thread,
                                      const GuestPath& path) {
   struct stat status {};
-  const int result =
-      path.text.empty() && path.directory != AT_FDCWD
-          ? ::stat(thread.tracee.proc_path("fd/" + std::to_string(path.directory)).c_str(), &status)
-          : ::fstat(open_guest_path(machine, thread.tracee, path).get(), &status);
-  return result == 0 ? std::optional(status) : std::nullopt;
+  if (path.text.empty() && path.directory != AT_FDCWD) {
+    const std::string link = thread.tracee.proc_path("fd/" + std::to_string(path.directory));
+    return ::stat(link.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;
+  }
+  const Descriptor file = open_guest_path(machine, thread.tracee, path);
+  return file.is_open() && ::fstat(file.get(), &status) == 0 ? std::optional(status) : std::nullopt;
 }
 
 std::string resolved_path(const Machine& machine, const Tracee& tracee, GuestPath path) {

@@ -30,7 +30,7 @@ bool is_of_kernel(const std::string& path);
 std::string absolute_path(const Tracee& tracee, int directory, const std::string& path);
 
 // Resolves links as the kernel would for the thread: in its own mounts, and with its own
-// /proc/self. Returns nothing if there is no such file.
+// /proc/self. Returns nothing if the lookup fails, and errno then tells why.
 std::optional<struct stat> status_of(const Machine& machine, const Thread& thread,
                                      const GuestPath& path);
 

@@ -8,7 +8,6 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <set>
 
 #include "bruit/platform/linux/sandbox/calls.h"
@@ -22,9 +21,8 @@ bool locks_own_file(const Machine& machine, const Tracee& tracee) {
   const std::string link = link_of_descriptor(tracee, tracee.int_arg(0));
   struct stat file {};
   if (::stat(link.c_str(), &file) != 0) return false;
-  std::error_code ignored;
   return file.st_nlink == 0 || machine.neighbourhood.append_only_files.contains(id_of(file)) ||
-         machine.is_private(std::filesystem::read_symlink(link, ignored));
+         machine.is_private(tracee.path_of(tracee.int_arg(0)));
 }
 
 // The thread's process waits for a process that in turn waits for it. Linux refuses the request

@@ -2,7 +2,6 @@
 #include <sys/syscall.h>
 
 #include <charconv>
-#include <filesystem>
 #include <string_view>
 
 #include "bruit/platform/linux/sandbox/call_names.h"
@@ -88,8 +87,7 @@ pid_t id_behind_descriptor(const Thread& thread, int descriptor) {
   // The id is -1 once the process has been reaped.
   auto id = static_cast<pid_t>(tracee.proc_number("fdinfo/" + number, "Pid:", 10));
   if (id != 0) return id > 0 ? id : -ESRCH;
-  std::error_code ignored;
-  const std::string path = std::filesystem::read_symlink(tracee.proc_path("fd/" + number), ignored);
+  const std::string path = tracee.path_of(descriptor);
   if (!path.starts_with(prefix)) return -EBADF;
   const char* const rest = std::from_chars(&path[prefix.size()], &path[path.size()], id).ptr;
   if (id > 0 && *rest == '\0') return id;

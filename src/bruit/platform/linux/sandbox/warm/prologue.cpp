@@ -38,18 +38,13 @@ std::string whole_proc_file(const Tracee& tracee, const std::string& name) {
   return text.str();
 }
 
-std::string target_of_link(const Tracee& tracee, const std::string& name) {
-  std::error_code ignored;
-  return std::filesystem::read_symlink(tracee.proc_path(name), ignored);
-}
-
 // Pipes and sockets have other inodes in each run, so only their type counts. A program can map a
 // regular file without a stop, so its version counts too.
 std::map<int, std::string> descriptors_of(const Tracee& tracee) {
   std::map<int, std::string> descriptors;
   for (const std::filesystem::path& entry : entries_of(tracee.proc_path("fd"))) {
     const std::string number = entry.filename();
-    const std::string target = target_of_link(tracee, "fd/" + number);
+    const std::string target = tracee.proc_link("fd/" + number);
     const std::string state = read_proc_file(tracee.proc_path("fdinfo/" + number));
     RecordWriter version;
     version.put_text(target.starts_with('/') ? target : target.substr(0, target.find(':')));
@@ -82,7 +77,7 @@ std::string key_of(const Machine& machine, const Thread& thread,
     key.put_text(whole_proc_file(tracee, name));
   }
   key.put_text(settings_of(tracee));
-  for (const char* const name : {"exe", "cwd"}) key.put_text(target_of_link(tracee, name));
+  for (const char* const name : {"exe", "cwd"}) key.put_text(tracee.proc_link(name));
   for (const auto& [descriptor, state] : descriptors) {
     key.put(descriptor);
     key.put_text(state);
@@ -135,8 +130,8 @@ Prologue::Prologue(Machine& machine, Thread& thread)
 
 std::optional<Prologue> Prologue::begin(Machine& machine, Thread& thread) {
   static const bool is_possible = copied_register_set != 0 && can_fix_addresses();
-  if (!machine.neighbourhood.warm_starts || !is_possible || !machine.has_long_first_turns ||
-      !thread.process->timer_files.empty() || pending_signals(thread.tracee) != 0) {
+  if (!machine.neighbourhood.warm_starts || !is_possible || !thread.process->timer_files.empty() ||
+      pending_signals(thread.tracee) != 0) {
     return std::nullopt;
   }
   Prologue prologue(machine, thread);
@@ -160,7 +155,7 @@ bool Prologue::restore() {
   machine.changes += effects.changes;
   machine.random = effects.random;
   thread_->turn = effects.turn;
-  machine.neighbourhood.warm_programs.push_back(target_of_link(thread_->tracee, "exe"));
+  machine.neighbourhood.warm_programs.push_back(thread_->tracee.proc_link("exe"));
   return true;
 }
 
@@ -250,7 +245,7 @@ bool Prologue::add_loaded_files(const std::vector<MemoryRegion>& regions) {
   for (const auto& [descriptor, state] : descriptors) {
     if (inherited_.contains(descriptor)) continue;
     origin_.opened_descriptors.push_back(descriptor);
-    paths.push_back(target_of_link(thread_->tracee, "fd/" + std::to_string(descriptor)));
+    paths.push_back(thread_->tracee.path_of(descriptor));
   }
   for (const int descriptor : origin_.opened_descriptors) descriptors.erase(descriptor);
   return descriptors == inherited_ &&

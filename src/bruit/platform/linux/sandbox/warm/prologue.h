@@ -29,8 +29,8 @@ std::vector<long> unseen_calls_of_prologues();
 
 class Prologue {
  public:
-  // Call this after prepare_image(). Returns nothing if the process has become a copy, or if it
-  // cannot have a warm start.
+  // Call this after prepare_image(), in a long first turn. Returns nothing if the process has
+  // become a copy, or if it cannot have a warm start.
   static std::optional<Prologue> begin(Machine& machine, Thread& thread);
 
   // Call this at each stop of the filter, before the call is handled.

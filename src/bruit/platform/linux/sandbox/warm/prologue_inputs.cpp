@@ -3,6 +3,7 @@
 #include <dirent.h>
 
 #include <array>
+#include <cerrno>
 #include <vector>
 
 #include "bruit/platform/linux/sandbox/calls.h"
@@ -34,8 +35,10 @@ void put_listing(const std::string& directory, RecordWriter& version) {
 // of a regular file tells of an edit that has kept its size and its time of modification.
 std::optional<std::string> PrologueInputs::version_of(const Machine& machine, const Thread& thread,
                                                       const Lookup& lookup,
-                                                      const std::optional<struct stat>& file) {
-  if (!file) return std::string();
+                                                      std::optional<struct stat>& file) {
+  const GuestPath guest_path{.text = lookup.path, .follows_link = lookup.follows_link};
+  file = status_of(machine, thread, guest_path);
+  if (!file) return std::to_string(errno);
   const bool is_directory = S_ISDIR(file->st_mode);
   const bool is_regular = S_ISREG(file->st_mode);
   if (!machine.neighbourhood.file_times.is_untouched(*file) ||
@@ -68,11 +71,9 @@ bool PrologueInputs::add(Machine& machine, const Thread& thread, const GuestPath
       system_file(machine, thread, lookup.path)) {
     return false;
   }
-  const std::optional<struct stat> file =
-      status_of(machine, thread, {.text = lookup.path, .follows_link = lookup.follows_link});
-  if (use == Use::load && (!file || !S_ISREG(file->st_mode))) return false;
+  std::optional<struct stat> file;
   std::optional<std::string> version = version_of(machine, thread, lookup, file);
-  if (!version) return false;
+  if (!version || (use == Use::load && (!file || !S_ISREG(file->st_mode)))) return false;
   if (use == Use::open && file) opened_.insert(id_of(*file));
   versions_.emplace(std::move(lookup), *std::move(version));
   return true;
@@ -94,8 +95,7 @@ bool PrologueInputs::reuse(Machine& machine, const Thread& thread, RecordReader&
   for (Lookup& lookup : lookups) {
     lookup = {std::string(record.take_text()), record.take<bool>(), record.take<Use>(),
               record.take<int>()};
-    const std::optional<struct stat> file =
-        status_of(machine, thread, {.text = lookup.path, .follows_link = lookup.follows_link});
+    std::optional<struct stat> file;
     if (version_of(machine, thread, lookup, file) != record.take_text()) return false;
   }
   auto& log = machine.neighbourhood.outside_log;

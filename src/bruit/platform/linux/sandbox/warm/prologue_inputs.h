@@ -39,9 +39,11 @@ class PrologueInputs {
     friend auto operator<=>(const Lookup&, const Lookup&) = default;
   };
 
+  // Looks up the file, and sets `file` to its status. The version of a failed lookup is its error.
+  // Returns nothing if the file is no input.
   static std::optional<std::string> version_of(const Machine& machine, const Thread& thread,
                                                const Lookup& lookup,
-                                               const std::optional<struct stat>& file);
+                                               std::optional<struct stat>& file);
 
   std::map<Lookup, std::string> versions_;
   std::set<FileId> opened_;
