@@ -71,6 +71,7 @@ class PreparedFiles(ProjectCase):
                 ended = self.run_program(command)
                 self.assertEqual(ended.returncode, 255, ended.stderr)
                 self.assertIn(text, ended.stderr)
+                self.assertEqual(ended.stderr.count("bruit: "), 1, ended.stderr)
                 self.assertEqual("no space" in ended.stderr, "no space" in prepare)
 
     def test_what_virtual_time_does_not_model_is_reported(self):

@@ -42,6 +42,15 @@ std::string last_line(std::string_view text) {
   return std::string(text.substr(text.rfind('\n') + 1));
 }
 
+// The error with which `bruit test` has ended, without the seed and the date that precede it.
+std::optional<std::string> error_in(std::string_view said) {
+  constexpr std::string_view prefix = "\nbruit: ";
+  const std::size_t place = said.find(prefix);
+  if (place == std::string_view::npos) return std::nullopt;
+  while (said.ends_with('\n')) said.remove_suffix(1);
+  return std::string(said.substr(place + prefix.size()));
+}
+
 // An operation may be retransmitted for as long as a cut lasts. With sockets there is no real time
 // to fall back on, so the limit exceeds the 100,000 events that polling alone causes in a window.
 std::uint64_t usual_event_limit(const HuntCase& test) {
@@ -264,8 +273,9 @@ TestOutcome ProcessJobs::outcome_of(Job& job) {
   const fs::path run = fs::canonical(job.folder / "latest", error);
   const bool left_results = !error;
   if (status == 254 || (!left_results && !has_run_ && !job.was_stopped)) {
-    throw std::runtime_error(
-        fmt::format("a test could not be run: it {}\n{}", job.process.how_it_ended(), job.said));
+    throw std::runtime_error("a test could not be run: " +
+                             error_in(job.said).value_or(
+                                 fmt::format("it {}\n{}", job.process.how_it_ended(), job.said)));
   }
   // If others have run, it is for want of something that the machine has less of now.
   TestOutcome outcome{
