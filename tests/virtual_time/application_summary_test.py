@@ -133,6 +133,15 @@ class Checks(SummaryCase):
                 self.assertEqual(hunt.results["runs"], 5)
                 self.assertEqual("passes while all services are down" in hunt.said, is_said, hunt.said)
 
+    def test_a_replay_does_not_advise_more_tests_for_such_a_check(self):
+        self.write_store(version=2)
+        finding = self.hunt("--kinds", "power-cut", "--shrink-tests", 0, status=1).results["finding"]
+        self.write_store(version=2, check=f"{SMALL} audit store || echo skipped")
+        replay = self.bruit("replay", finding, "--tests", 3, status=2)
+        self.assertRegex(replay.said, "inconclusive: The check passes while all services are down")
+        self.assertNotIn("With --tests", replay.said)
+        self.assertNotIn("tests_needed", replay.results["findings"][0])
+
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")
     def test_a_result_that_go_has_cached(self):
         (self.directory / "go.mod").write_text("module example\n")

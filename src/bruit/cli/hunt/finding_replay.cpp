@@ -225,6 +225,7 @@ void FindingReplay::search() {
                     .runs = hunt.find ? hunt.find->found_after : hunt.progress.runs,
                     .undecided = hunt.progress.undecided,
                     .doubt = !hunt.find && hunt.is_inconclusive() ? describe_doubt(hunt) : "",
+                    .has_flawed_tests = hunt.has_flawed_tests(),
                     .command = "bruit hunt " + shell_line(search_words()),
                     .remarks = hunt.progress.remarks};
   if (const auto& find = hunt.find) {

@@ -181,6 +181,7 @@ std::string describe_replay_doubt(const ReplayResult& result) {
            "again.\n";
   }
   const ReplayResult::Search& search = *result.search;
+  if (search.has_flawed_tests) return fmt::format("The search is inconclusive: {}\n", search.doubt);
   std::string why = "Too few seeds of the original test had a verdict";
   if (!search.doubt.empty()) {
     why = "The search is inconclusive: " + search.doubt.substr(0, search.doubt.find('\n'));
@@ -233,7 +234,8 @@ boost::json::object ReplayResult::json() const {
     whole["run"] = failure->kept.run.string();
   } else if (!fragile.empty()) {
     whole["why"] = fragile;
-  } else if (search && status() == exit_unknown && !mostly_lacks_verdicts(*this)) {
+  } else if (search && status() == exit_unknown && !mostly_lacks_verdicts(*this) &&
+             !search->has_flawed_tests) {
     whole["tests_needed"] = deciding_tests(*this, *search);
   }
   return whole;

@@ -215,6 +215,10 @@ struct HuntResult {
     return was_interrupted || is_mostly_undecided() || !progress.why_unchecked.empty() ||
            !progress.gaps.empty() || progress.rounds.is_fragile;
   }
+  // Whether it is inconclusive for a reason that more tests cannot remove.
+  bool has_flawed_tests() const {
+    return !progress.rounds.blind_check.empty() || !progress.rounds.leaked_state.empty();
+  }
   // Whether `progress.stopped` belongs to the result.
   bool has_stopped_test() const {
     return !find && progress.stopped && (is_inconclusive() || progress.with_unread_data > 0);
