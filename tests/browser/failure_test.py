@@ -17,6 +17,7 @@ from browser import console_errors, frame, open_browser, open_report
 BRUIT = os.path.abspath(sys.argv.pop(1))
 FAILING = Path(__file__).resolve().parents[1] / "virtual_time/nodes/failing.py"
 COPYING = FAILING.with_name("copying.py")
+SMALL = f"{sys.executable} -S {FAILING.with_name('small_app.py')}"
 SHOP = FAILING.parents[3] / "examples/applications/shop"
 HOSTILE = "</script><img src=x onerror=window.broken=1><script>window.broken=1</script><!-- @DATA@ & <u>"
 
@@ -71,6 +72,17 @@ class FailureTest(unittest.TestCase):
         self.assertTrue(any(who == "test → shop" and text.startswith("POST /order-") for who, text in rows), rows)
         self.assertIn("the warehouse did not take", str(self.rows("line")))
         self.assertFalse({"init", "load", "check"} & set(self.value("bruit.data.types.map((each) => each.name)")))
+
+    def test_a_power_cut_is_in_view_after_a_sync_and_its_losses_are_among_the_reasons(self):
+        (self.folder / "bruit.toml").write_text(
+            f'version = 2\nload = "for i in $(seq 30); do {SMALL} ask store w$i; sleep 0.1; done"\n'
+            f'check = "{SMALL} audit store"\n[services]\nstore = "{SMALL} store"\n')
+        self.open_application("bruit.toml", "0s sync", "2500.7ms power-cut store undo all", "2.6s restart store")
+        self.assertIn(["2.500 s", "fault"], [row[:2] for row in self.rows("fault")])
+        self.assertRegex(self.value("document.querySelector('#reasons .bad').textContent"),
+                         r"lost its power at 2\.500 s(?s:.*)On store at 2\.500 s, words ")
+        self.assertNotIn("On store at", self.value("document.querySelector('#notices').textContent"))
+        self.assertNotIn("Operations", self.value("document.querySelector('#figures').textContent"))
 
     def test_the_report_of_a_command_has_its_fault_and_its_steps_without_any_packet(self):
         (self.folder / "bruit.toml").write_text('version = 2\nload = "sleep 1; : > $BRUIT_DIR/f"\n'

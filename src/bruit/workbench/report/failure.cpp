@@ -78,8 +78,9 @@ void set_focus(const RunRecord& record, Failure& failure) {
   constexpr std::ptrdiff_t packets_after = 14;
   failure.focus_from = failure.from;
   failure.focus_to = failure.to;
-  if (!record.is_of_application() || record.faults.empty()) return;
-  const Duration fault = record.faults.front().at;
+  const std::optional<Duration> first_fault = record.time_of_first_fault();
+  if (!record.is_of_application() || !first_fault) return;
+  const Duration fault = *first_fault;
   const std::vector<Duration> times = message_times(record, Duration::max());
   const auto next = std::ranges::lower_bound(times, fault);
   const auto first = next - std::min(packets_before, next - times.begin());

@@ -147,7 +147,7 @@ Message message_of_line(const PacketLine& line, std::uint64_t id, const RunRecor
 
 std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Bounds& bounds,
                                                const RunRecord& record, std::uint64_t& count) {
-  const Duration centre = record.faults.empty() ? Duration::max() : record.faults.front().at;
+  const Duration centre = record.time_of_first_fault().value_or(Duration::max());
   std::deque<PacketMessage> kept;
   Conversations conversations;
   std::optional<PacketLine> previous;

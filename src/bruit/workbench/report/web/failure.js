@@ -40,19 +40,19 @@ bruit.failure = (() => {
     const { context } = line;
     if (data.isApplication) drawFaults(line, y, label);
     inView = named.filter((each) => span(each)[1] >= view.from && span(each)[0] <= view.to);
-    context.fillStyle = context.strokeStyle = theme.bad;
     context.lineWidth = 2;
     for (const each of inView) {
       const [left, right] = span(each).map(line.x);
       const lane = y(each.node);
       const box = [left - 3, lane - 6, right - left + 6, 12];
+      const colour = each.text === 'the load passed' ? theme.muted : theme.bad;
       context.globalAlpha = each.isMoment ? 1 : 0.25;
-      context.fillStyle = theme.bad;
+      context.fillStyle = context.strokeStyle = colour;
       context.fillRect(...box);
       context.globalAlpha = 1;
       context.strokeRect(...box);
       const text = each.text.length > 60 ? `${each.text.slice(0, 59)}…` : each.text;
-      [-15, -28, 16].some((offset) => label(text, (left + right) / 2, lane + offset, theme.bad));
+      [-15, -28, 16].some((offset) => label(text, (left + right) / 2, lane + offset, colour));
     }
   };
 

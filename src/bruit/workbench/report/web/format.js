@@ -13,8 +13,8 @@ bruit.format = (() => {
     if (size < 10e6) return `${count(us / 1000)} ms`;
     return `${trimmed(us / 1e6, 2)} s`;
   };
-  // A moment, in seconds with as many decimals as milliseconds need.
-  const moment = (us) => `${(us / 1e6).toFixed(3)} s`;
+  // A moment, in seconds. It is rounded down to a millisecond, as in the sentences of a verdict.
+  const moment = (us) => `${(Math.floor(us / 1000) / 1000).toFixed(3)} s`;
   const ratio = (number) => (number === null || number === undefined ? '–' : number.toFixed(2));
   // 1, 2 or 5 times a power of ten: the step that divides `span` into at most `parts` parts.
   const roundStep = (span, parts) => {

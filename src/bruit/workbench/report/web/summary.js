@@ -67,11 +67,16 @@ bruit.summary = (() => {
     // Before version 2, a verdict had no findings, and an early end was its only reason.
     const early = findings.length > 0 ? findings.find((finding) => finding['ended-test'])?.text[0] : at('early-end', 'reason');
     const others = findings.length === 0 && early ? [] : given('why').filter((text) => text !== early);
+    // What a disk has lost often explains a violation, so it is listed with the reasons.
+    const losses = kinds.length > 0 ? findings.filter(({ kind }) => kind === 'disk-event').map(({ text }) => text[0]) : [];
     const why = [
-      ...others, ...(early ? [`The run ended early: ${early}`] : []), ...given('missed'),
+      ...others, ...(early ? [`The run ended early: ${early}`] : []), ...losses, ...given('missed'),
       ...(data.results ? [] : violations.slice(0, 3))
     ];
-    const remarks = [...given('warnings').map((text) => `Warning: ${text}`), ...given('notes').map((text) => `Note: ${text}`)];
+    const remarks = [
+      ...given('warnings').map((text) => `Warning: ${text}`),
+      ...given('notes').filter((text) => !losses.includes(text)).map((text) => `Note: ${text}`),
+    ];
     const isBad = byId('verdict').classList.contains('bad');
     const { words, notes, disagreement } = data.check;
     const list = (kind, texts) => (texts.length === 0 ? '' : element('ul', { class: `notice reasons ${kind}` }, ...texts.map(reasonItem)));
@@ -156,7 +161,8 @@ bruit.summary = (() => {
     }
     if (at('workload', 'lost-count') !== undefined && at('workload', 'stable-count') !== undefined) cards.push(lostFigure());
     const stats = at('stats') ?? {};
-    if (stats.count !== undefined) {
+    // The only operations of an application are its steps, which may pass although a service has crashed.
+    if (stats.count !== undefined && !results.application) {
       const others = [['fail-count', 'failed'], ['info-count', 'unknown']].filter(([key]) => stats[key] > 0);
       cards.push(figure('Operations', format.count(stats.count), '', others.map(([key, name]) => `${format.count(stats[key])} ${name}`).join(', ') || (stats.count > 0 ? 'all ok' : undefined), others.length > 0 ? 'unknown' : 'good'));
     }
@@ -175,7 +181,7 @@ bruit.summary = (() => {
 
   const operationsTable = () => {
     const { operations } = data;
-    if (operations.count === 0 || !data.hasTimes) return null;
+    if (operations.count === 0 || !data.hasTimes || results.application) return null;
     const rows = operations.kinds.map((kind, f) => {
       const took = [];
       const outcomes = [0, 0, 0, 0];
