@@ -62,6 +62,14 @@ class Exits(ApplicationCase):
                 self.assertRegex(findings_of(run, severity)["service-exit"],
                                  r"(?s)api exited with status 3.*exit number 02.*restart = true")
 
+    def test_a_long_recovery_does_not_hide_the_error_of_a_client(self):
+        recovery = "[ $(date +%S) = 00 ] || echo a b c d e f g h i j k l | xargs -n 1 echo recovered"
+        self.write({"db": f"{recovery}; sleep 1d", "api": "sleep 2; echo no such script; sleep 1; exit 3"},
+                   version=2, setup="true", load="sleep 4")
+        run = self.run_application(*self.faults("1s kill db", "1.1s restart db"), status=1)
+        self.assertRegex(findings_of(run, "violation")["service-exit"],
+                         r"(?s)db: recovered j\n.* s  api: no such script\n.*api exited at 2\.9\d\d s\. Its output")
+
     def test_which_exits_are_expected(self):
         own_fault = ["1s pause api", "1.1s resume api"]
         for name, service, setup, faults, status in (

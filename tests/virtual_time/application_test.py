@@ -127,6 +127,16 @@ class Steps(ApplicationCase):
                 lines = [line.strip() for line in quote.splitlines()]
                 self.assertEqual(lines[lines.index("not ok") + 1:-1], list(map(str, expected)))
 
+    def test_after_a_fault_a_short_quote_marks_its_cut_and_the_check_has_one_start(self):
+        for last, expected in (8, range(1, 9)), (9, ["...", *range(2, 10)]):
+            self.write(load="sleep 0.3", check=f"seq {last}; false")
+            run = self.run_application(*self.faults("0s kill idle", "100ms restart idle"), status=1)
+            lines = findings_of(run, "violation")["check-failed"].partition("It wrote:\n")[2].splitlines()
+            self.assertEqual([line.strip() for line in lines[:-1]], list(map(str, expected)))
+        story = self.explain("latest")
+        self.assertIn(re.search(r"did not pass \(invoked at (\d+) ms", story)[1],
+                      re.findall(r"(\d+) ms .*check begins", story), story)
+
     def test_output_stays_text_and_is_bounded(self):
         markup = "</script><img src=x onerror=alert(1)> ]]> & {}"
         (self.directory / "text").write_bytes(b"FAIL: " + markup.encode() + b" \x1b[31m\xff\0\n")

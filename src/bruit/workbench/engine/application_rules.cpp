@@ -26,8 +26,8 @@ bool has_never_held(const AssertionRecord& assertion) {
          assertion.kind != AssertionRecord::Kind::unreachable;
 }
 
-std::string output_of(const CommandRun& run, const std::string& subject = "Its output") {
-  return subject + (run.quote.empty() ? " is empty." : " ends with:" + run.quote);
+std::string output_of(const CommandRun& run) {
+  return run.quote.empty() ? "Its output is empty." : "Its output ends with:" + run.quote;
 }
 
 std::string gist_of(const CommandRun& run) {
@@ -105,6 +105,10 @@ class ApplicationJudge {
     for (NamedOperation& each : named) {
       each.text = fmt::format("the {} {}", to_string(step),
                               last->type == OpType::ok ? "passed" : "did not pass");
+      // After a fault, the check waits for a whole second before it begins.
+      const Time invoked = evidence_.load_began + each.invoked;
+      const auto run = std::ranges::lower_bound(record_.checks, invoked, {}, &CommandRun::began);
+      if (step == Step::check && run != record_.checks.end()) each.invoked += run->began - invoked;
     }
     return named;
   }
@@ -184,16 +188,19 @@ class ApplicationJudge {
     const std::string& service = application_.hosts[host].service;
     std::string sentence =
         fmt::format("The service {} {} {}.", hosts_[host], run.ending, cause_at(run.ended));
-    const std::string remedy = fmt::format(
-        "If {} is meant to exit and to be restarted, give it restart = true in the file.", service);
-    Sentences text{sentence, output_of(run, "The output of " + hosts_[host]), remedy};
+    const std::string remedy =
+        fmt::format("If {} is meant to exit, give it restart = true in the file.", service);
+    const Duration time = run.ended - evidence_.load_began;
+    Sentences text{sentence,
+                   fmt::format("{} exited {}. {}", hosts_[host], at_time(time), output_of(run)),
+                   remedy};
     if (severity == Severity::warning) {
       if (!run.message.empty()) sentence += fmt::format(" It wrote \"{}\".", run.message);
       text = {sentence + " " + remedy};
     }
     Verdict::Finding& finding = add(kind, severity, std::move(text));
     finding.node = hosts_[host];
-    finding.time = run.ended - evidence_.load_began;
+    finding.time = time;
     finding.message = fmt::format("{}: {}", service, gist_of(run));
   }
 

@@ -100,7 +100,8 @@ void FaultStory::on_fault(const Fault& fault, Time now) {
   has_service_line_ = has_service_line_ || !recent_lines_.empty();
   recent_lines_.clear();
   kept_lines_.push_back(timed("", fmt::format("[bruit: {}]", to_text(fault, options_.nodes)), now));
-  lines_wanted_ = lines_after_fault;
+  struck_host_ = node_of(fault);
+  lines_wanted_ = struck_lines_wanted_ = lines_after_fault;
 }
 
 // The engine tells of a fault after it has taken effect, so bruit's own notes would precede it.
@@ -119,8 +120,9 @@ void FaultStory::on_log_line(std::uint32_t node, LogSource /*source*/, std::stri
   const bool is_new = kinds_.add(options_.nodes[node], line) || is_end;
   if (kept_lines_.empty() ? !load_began_ : !is_new) return;
   std::string text = timed(options_.nodes[node], line, now);
-  if (lines_wanted_ > 0) {
-    --lines_wanted_;
+  if (std::size_t& wanted = node == struck_host_ ? struck_lines_wanted_ : lines_wanted_;
+      wanted > 0) {
+    --wanted;
     has_service_line_ = true;
     return kept_lines_.push_back(std::move(text));
   }
@@ -240,6 +242,10 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     entry.detail += fmt::format(" The first words of that packet are \"{}\".", packet.words);
   };
   const auto is_own = [&](const PacketRecord& packet) { return node_of(fault) == packet.from; };
+  // "Following the request of app" would read as if app had asked for the fault.
+  const auto name_with_receiver = [&](const PacketRecord& packet) {
+    return is_own(packet) ? name(packet) : name(packet) + " to " + options_.nodes[packet.to];
+  };
   const auto call =
       std::ranges::find_if(record.interrupted_calls, [&](const InterruptedCall& each) {
         return is_one_of<Kill>(fault) && each.at == at && node_of(fault) == each.host;
@@ -261,9 +267,9 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
   } else {
     entry.moment += " during the load";
     if (has_previous) {
-      entry.moment += ", following " + name(*previous);
+      entry.moment += ", following " + name_with_receiver(*previous);
     } else if (has_next) {
-      entry.moment += ", ahead of " + name(*next);
+      entry.moment += ", ahead of " + name_with_receiver(*next);
     }
     const std::string open = describe_open_request({record.packets.begin(), split}, options_.nodes);
     entry.detail +=

@@ -56,8 +56,12 @@ class FaultStory final : public EventLog {
   std::map<std::size_t, Time> undone_steps_;
   std::deque<std::string> recent_lines_;  // that are not in `kept_lines_`
   std::vector<std::string> kept_lines_;
-  std::size_t lines_wanted_ = 0;  // after the latest fault
-  bool has_gap_ = false;          // between `kept_lines_` and `recent_lines_`
+  // After the latest fault. Its host has its own count, because a database logs so much of its
+  // recovery that no room would be left for the errors of its clients.
+  std::size_t lines_wanted_ = 0;
+  std::size_t struck_lines_wanted_ = 0;
+  std::optional<std::uint32_t> struck_host_;
+  bool has_gap_ = false;  // between `kept_lines_` and `recent_lines_`
   bool has_service_line_ = false;
   bool has_check_ = false;
   LineKinds kinds_;

@@ -82,7 +82,9 @@ std::string CommandOutput::short_quote() const {
   if (failure_lines_.empty() || (failure_number_ > omitted && lines.size() < short_lines_max)) {
     lines.assign(last_lines_.begin(), last_lines_.end());
     std::erase_if(lines, is_decoration);
+    const bool is_cut = omitted > 0 || std::ssize(lines) > most;
     lines.erase(lines.begin(), lines.end() - std::min(most, std::ssize(lines)));
+    if (is_cut && !lines.empty()) lines.insert(lines.begin(), "...");
   } else {
     const auto error = std::find_if(lines.begin() + 1, lines.end(), [](const std::string& line) {
       return rank_as_failure(trim(line)) == 1;
