@@ -125,6 +125,14 @@ class Summary(StageCase):
         self.assertEqual(1 + sum(each["tests"] for each in stages), hunt.results["runs"])
         self.assertNotIn("Not finished", hunt.said)
 
+    def test_the_summary_says_so_if_it_counts_a_test_twice(self):
+        (self.directory / "bruit.toml").write_text('load = "cd $BRUIT_DIR; echo a > f; sync f"\ncheck = "true"\n')
+        for flags, counts_twice in (["--kinds", "kill"], False), ([], True):
+            hunt = self.hunt(*flags, status=(0, 2))
+            counted = hunt.results["without_faults"] + sum(hunt.results["with_fault"].values())
+            self.assertEqual(counted > hunt.results["runs"], counts_twice, hunt.said)
+            self.assertEqual("A test counts for each kind of its faults." in hunt.said, counts_twice)
+
     def test_each_distinct_failure_gets_a_finding(self):
         # Each service counts its starts in its own store.
         services = {name: f"echo start >> $BRUIT_DIR/words; {SMALL} store" for name in ("first", "second")}

@@ -199,7 +199,7 @@ void add_replay_command(CLI::App& app, int& exit_code, std::vector<std::string> 
       ->excludes("--bin", "--server");
   command
       ->add_option("--tests", state->tests,
-                   "If the tests of a finding pass, search with N new tests as its search did")
+                   "After the tests near a finding have passed, search with N further tests")
       ->check(whole_number(1))
       ->capture_default_str();
   command->add_option("--jobs", state->jobs, "Run at most N tests at once. Default: as for `hunt`")

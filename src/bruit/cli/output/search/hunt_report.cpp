@@ -93,11 +93,13 @@ std::vector<FaultKind> untried_kinds(const HuntProgress& progress,
 
 std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
   std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
+  std::uint64_t sum = progress.without_faults;
   for (const FaultKind fault : workbench::hunted_kinds()) {
     const std::uint64_t tests = progress.with_fault[static_cast<std::size_t>(fault)];
     if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(fault));
+    sum += tests;
   }
-  text += ".\n";
+  text += sum > progress.runs ? ". A test counts for each kind of its faults.\n" : ".\n";
   std::vector<std::string> untried;
   std::vector<std::string> idle;
   std::vector<std::string> idle_on_disks;
