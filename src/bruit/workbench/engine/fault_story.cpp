@@ -47,6 +47,13 @@ std::string name_of_packet(const PacketRecord& packet, const Fault& fault,
   return fmt::format("the {} of {}", kind, hosts[packet.from]);
 }
 
+// "Following the request of app" would read as if app had asked for the fault.
+std::string name_with_receiver(const PacketRecord& packet, const Fault& fault,
+                               const std::vector<std::string>& hosts) {
+  const std::string name = name_of_packet(packet, fault, hosts);
+  return node_of(fault) == packet.from ? name : name + " to " + hosts[packet.to];
+}
+
 // The latest request that no packet has answered by the end of `packets`.
 std::string describe_open_request(std::span<const PacketRecord> packets,
                                   const std::vector<std::string>& hosts) {
@@ -242,10 +249,6 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     entry.detail += fmt::format(" The first words of that packet are \"{}\".", packet.words);
   };
   const auto is_own = [&](const PacketRecord& packet) { return node_of(fault) == packet.from; };
-  // "Following the request of app" would read as if app had asked for the fault.
-  const auto name_with_receiver = [&](const PacketRecord& packet) {
-    return is_own(packet) ? name(packet) : name(packet) + " to " + options_.nodes[packet.to];
-  };
   const auto call =
       std::ranges::find_if(record.interrupted_calls, [&](const InterruptedCall& each) {
         return is_one_of<Kill>(fault) && each.at == at && node_of(fault) == each.host;
@@ -267,9 +270,9 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
   } else {
     entry.moment += " during the load";
     if (has_previous) {
-      entry.moment += ", following " + name_with_receiver(*previous);
+      entry.moment += ", following " + name_with_receiver(*previous, fault, options_.nodes);
     } else if (has_next) {
-      entry.moment += ", ahead of " + name_with_receiver(*next);
+      entry.moment += ", ahead of " + name_with_receiver(*next, fault, options_.nodes);
     }
     const std::string open = describe_open_request({record.packets.begin(), split}, options_.nodes);
     entry.detail +=

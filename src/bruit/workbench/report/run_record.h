@@ -50,7 +50,7 @@ struct Message {
   std::uint32_t to = a_client;
   std::uint32_t type = 0;  // a position in RunRecord::types
   Fate fate = Fate::under_way;
-  bool is_heartbeat = false;   // as in heartbeats.h
+  bool is_heartbeat = false;  // as in heartbeats.h
   bool is_duplicated = false;  // the network delivered it more than once
 
   bool between_nodes() const { return from != a_client && to != a_client; }
@@ -107,10 +107,10 @@ struct RunRecord {
   std::vector<std::string> nodes;  // and after them the services that they asked: "lin-kv"
   std::uint32_t services = 0;      // how many of these
   boost::json::object options;
-  Edn results;                 // nil if the run has none
-  std::string results_error;   // why results.edn is unreadable; empty if it is readable or absent
-  std::string why;             // what is wrong with transactions or a log, in words
-  std::string replay;          // the command in replay_file_name; may be empty
+  Edn results;                // nil if the run has none
+  std::string results_error;  // why results.edn is unreadable; empty if it is readable or absent
+  std::string why;            // what is wrong with transactions or a log, in words
+  std::string replay;         // the command in replay_file_name; may be empty
   std::string replay_finding;  // likewise for replay_finding_file_name
   History history;
   std::unordered_set<ElementId> died;  // with the only node that had them, as the results say
