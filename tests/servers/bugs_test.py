@@ -43,7 +43,7 @@ class RealBugs(Case):
     def test_each_section_of_the_page_has_a_source_and_a_test(self):
         tested = re.findall(r'self\.run_recipe\("(\S+)"\)', Path(__file__).read_text())
         self.assertEqual(sorted(tested), sorted(RECIPES))
-        _, _, *sections = PAGE.read_text().partition("\n## Bugs of disks\n")[0].split("\n## ")
+        _, _, *sections = PAGE.read_text().partition("\n## Bugs under disk faults\n")[0].split("\n## ")
         for section in sections:
             self.assertRegex(section, r"(?s)<!-- test: not here, recipe .*\]\(https://")
 
