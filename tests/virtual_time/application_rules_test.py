@@ -68,7 +68,19 @@ class Exits(ApplicationCase):
                    version=2, setup="true", load="sleep 4")
         run = self.run_application(*self.faults("1s kill db", "1.1s restart db"), status=1)
         self.assertRegex(findings_of(run, "violation")["service-exit"],
-                         r"(?s)db: recovered j\n.* s  api: no such script\n.*api exited at 2\.9\d\d s\. Its output")
+                         r"(?s)db: recovered j\n.* s  api: no such script\n.*api exited at 2\.9\d\d s\. It wrote")
+
+    def test_a_stack_trace_is_quoted_once(self):
+        trace = "echo TypeError: no socket; echo at nextWrite; exit 3"
+        # So many lines follow the fault in the second case that the logs around it end before the trace.
+        for noise in "true", "echo a b c d e f g h i j k l | xargs -n 1 echo line":
+            with self.subTest(noise):
+                self.write({"db": "sleep 1d", "api": f"sleep 2; {noise}; {trace}"},
+                           version=2, setup="true", load="sleep 2.5")
+                run = self.run_application(*self.faults("1s kill db", "1.1s restart db"), status=1)
+                text = findings_of(run, "violation")["service-exit"]
+                self.assertEqual(text.count("at nextWrite"), 1, text)
+                self.assertRegex(text, r"(?s)api exited at .*TypeError: no socket")
 
     def test_which_exits_are_expected(self):
         own_fault = ["1s pause api", "1.1s resume api"]

@@ -40,6 +40,10 @@ bool LineKinds::contains(std::string_view host, std::string_view line) const {
   return hashes_.contains(kind_of_line(host, line));
 }
 
+std::string describe_output(std::string_view quote) {
+  return quote.empty() ? "Its output is empty." : fmt::format("Its output ends with:{}", quote);
+}
+
 std::string quoted_log_line(std::string_view time, std::string_view host, std::string_view line) {
   return fmt::format("{}{}  {}{}{}", quote_indentation, time, host, host.empty() ? "" : end_of_host,
                      shown_log_text(line));

@@ -1,4 +1,4 @@
-// The quote of the services' logs in a verdict, and the lines that it need not show.
+// The quotes of logs in a verdict, and the lines that they need not show.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,9 @@ class LineKinds {
  private:
   std::unordered_set<std::uint64_t> hashes_;
 };
+
+// The sentence that introduces a CommandRun::quote, with that quote.
+std::string describe_output(std::string_view quote);
 
 inline constexpr std::string_view log_quote_title = "The services logged this around the fault:";
 

@@ -10,6 +10,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/workbench/basics/figures.h"
+#include "bruit/workbench/basics/log_quote.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/speakers.h"
@@ -24,10 +25,6 @@ constexpr std::size_t listed_assertions_max = 10;
 bool has_never_held(const AssertionRecord& assertion) {
   return assertion.must_be_reached && !assertion.has_held && !assertion.violation &&
          assertion.kind != AssertionRecord::Kind::unreachable;
-}
-
-std::string output_of(const CommandRun& run) {
-  return run.quote.empty() ? "Its output is empty." : "Its output ends with:" + run.quote;
 }
 
 std::string gist_of(const CommandRun& run) {
@@ -105,10 +102,11 @@ class ApplicationJudge {
     for (NamedOperation& each : named) {
       each.text = fmt::format("the {} {}", to_string(step),
                               last->type == OpType::ok ? "passed" : "did not pass");
+      if (step != Step::check) continue;
       // After a fault, the check waits for a whole second before it begins.
       const Time invoked = evidence_.load_began + each.invoked;
       const auto run = std::ranges::lower_bound(record_.checks, invoked, {}, &CommandRun::began);
-      if (step == Step::check && run != record_.checks.end()) each.invoked += run->began - invoked;
+      if (run != record_.checks.end()) each.invoked += run->began - invoked;
     }
     return named;
   }
@@ -124,9 +122,20 @@ class ApplicationJudge {
       text += fmt::format(" If it needs more time, raise {}-timeout.",
                           to_string(application_.command_of(step).timeout_key));
     }
-    // A step that passes without faults needs no debugging, so its error suffices.
-    if (faults_.empty() || run.short_quote.empty()) return text + " " + output_of(run);
-    return text + " It wrote:" + run.short_quote;
+    return text + " " + quote_of(run);
+  }
+
+  // A command that works without faults needs no debugging, so its error suffices.
+  std::string quote_of(const CommandRun& run) const {
+    if (faults_.empty() || run.short_quote.empty()) return describe_output(run.quote);
+    return "It wrote:" + run.short_quote;
+  }
+
+  // The logs around the faults are quoted too, and often have the whole stack trace already.
+  std::string quote_of_exit(const CommandRun& run) const {
+    const std::string logs = evidence_.application->story.logs_around_faults();
+    if (run.message.empty() || logs.find(run.message) == std::string::npos) return quote_of(run);
+    return fmt::format("It wrote \"{}\".", run.message);
   }
 
   void judge_assertions() {
@@ -192,7 +201,7 @@ class ApplicationJudge {
         fmt::format("If {} is meant to exit, give it restart = true in the file.", service);
     const Duration time = run.ended - evidence_.load_began;
     Sentences text{sentence,
-                   fmt::format("{} exited {}. {}", hosts_[host], at_time(time), output_of(run)),
+                   fmt::format("{} exited {}. {}", hosts_[host], at_time(time), quote_of_exit(run)),
                    remedy};
     if (severity == Severity::warning) {
       if (!run.message.empty()) sentence += fmt::format(" It wrote \"{}\".", run.message);
@@ -408,7 +417,8 @@ class ApplicationJudge {
       const bool is_suspect = faults_.empty() || (checked && last.began > *checked);
       if (!is_suspect || (is_quoted && count == 1) || text.size() >= listed_faults_max) continue;
       text.push_back(fmt::format("The service {} exited {}. The last time it {}. {}", hosts_[host],
-                                 count_of(count, "time"), last.ending, output_of(last)));
+                                 count_of(count, "time"), last.ending,
+                                 describe_output(last.quote)));
     }
     return text;
   }

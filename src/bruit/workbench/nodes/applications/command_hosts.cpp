@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/log_quote.h"
 #include "bruit/workbench/basics/phrases.h"
 
 namespace bruit::workbench {
@@ -60,11 +61,6 @@ Duration restart_delay_after(std::uint32_t early_failures) {
     delay *= 2;
   }
   return delay;
-}
-
-std::string quoted_output(std::string_view whose, const CommandRun& run) {
-  return run.quote.empty() ? fmt::format("\n  {} output is empty.", whose)
-                           : fmt::format("\n  {} output ends with:{}", whose, run.quote);
 }
 
 }  // namespace
@@ -214,18 +210,18 @@ void CommandHosts::on_setup_failure(const CommandRun& run, Time now) {
   ++setup_attempts_;
   if (!run.has_timed_out || !failed_setup_ || !run.quote.empty()) failed_setup_ = run;
   if (run.lacks_program) {
-    return context_.fail({fmt::format("`setup` {}. {}.{}", run.ending, missing_program_remedy,
-                                      quoted_output("Its", run)),
+    return context_.fail({fmt::format("`setup` {}. {}.\n  {}", run.ending, missing_program_remedy,
+                                      describe_output(run.quote)),
                           step_host, /*is_timeout=*/true});
   }
   hosts_[step_host].due = now + setup_retry_delay;
   if (hosts_[step_host].due < step_deadline_) return;
   context_.fail(
       {fmt::format("`setup` did not pass within {}, in {}. The last one {}. If the services need "
-                   "more time, raise setup-timeout.{}{}",
+                   "more time, raise setup-timeout.\n  {}{}",
                    core::format_duration(application_.setup.timeout),
                    count_of(setup_attempts_, "attempt"), failed_setup_->ending,
-                   quoted_output("Its", *failed_setup_), describe_obstacles()),
+                   describe_output(failed_setup_->quote), describe_obstacles()),
        step_host, /*is_timeout=*/true});
 }
 
@@ -290,7 +286,7 @@ void CommandHosts::fail_service(std::uint32_t host, const CommandRun& run, std::
                                 std::string_view remedy) {
   std::string text = fmt::format("The service {} {}.", application_.hosts[host].name, what);
   if (!remedy.empty()) text += fmt::format(" {}.", remedy);
-  text += quoted_output("Its", run);
+  text += "\n  " + describe_output(run.quote);
   if (step_ == Step::setup) {
     for (const std::string& hint : packets_.hints()) text += "\n  " + hint;
   }

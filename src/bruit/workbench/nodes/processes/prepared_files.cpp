@@ -13,6 +13,7 @@
 
 #include "bruit/core/duration.h"
 #include "bruit/platform/descriptor.h"
+#include "bruit/workbench/basics/log_quote.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/nodes/applications/command_output.h"
 #include "bruit/workbench/nodes/processes/child_process.h"
@@ -132,9 +133,8 @@ PreparedFiles::Result PreparedFiles::run(Preparation preparation,
   if (preparation.should_stop()) return {};
   log.end_line();
   if (!failure.empty()) {
-    const std::string quote = output.quote();
-    throw std::runtime_error(fmt::format("The `prepare` of {} {}.{}{}", name, failure,
-                                         quote.empty() ? "" : "\n  Its output ends with:", quote));
+    throw std::runtime_error(fmt::format("The `prepare` of {} {}.\n  {}", name, failure,
+                                         describe_output(output.quote())));
   }
   tracer.pack_files(host.index, host.directory, archive);
   return {std::move(incidents), tracer.outside_files().inputs};
