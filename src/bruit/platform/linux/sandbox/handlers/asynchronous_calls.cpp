@@ -40,8 +40,8 @@ void note_submission(Machine& machine, const Tracee& tracee, const iocb& request
   }
   const off_t size = size_of_submitted_write(tracee, request);
   if (size == 0 || !open.disk_file) return;
-  DiskFile* const file = machine.disk().file(
-      *open.disk_file, link_of_descriptor(tracee, static_cast<int>(request.aio_fildes)));
+  DiskFile* const file =
+      machine.disk().file(*open.disk_file, tracee.link_of(static_cast<int>(request.aio_fildes)));
   if (file == nullptr) return;
   const bool appends = (open.flags & O_APPEND) != 0 || (request.aio_rw_flags & RWF_APPEND) != 0;
   const off_t from =

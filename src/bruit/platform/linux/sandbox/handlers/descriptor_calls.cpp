@@ -177,7 +177,7 @@ Next on_bind(Machine& machine, Thread& thread) {
 Next on_mmap(Machine& machine, Thread& thread) {
   Tracee& tracee = thread.tracee;
   if ((tracee.arg(3) & (MAP_ANONYMOUS | MAP_SHARED)) != 0) return Next::run;
-  const std::string path = tracee.proc_path("fd/" + std::to_string(tracee.int_arg(4)));
+  const std::string path = tracee.link_of(tracee.int_arg(4));
   if (!is_cpp_library(path)) return Next::run;
   const long address = tracee.substitute(tracee.call());
   if (address > 0) {

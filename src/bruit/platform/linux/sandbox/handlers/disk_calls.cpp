@@ -41,8 +41,7 @@ off_t as_file_length(Word value) {
 std::optional<DiskWrite> disk_write_to(Machine& machine, Thread& thread, int descriptor) {
   const OpenFile open = open_file_of(machine, thread, descriptor);
   if (!open.disk_file || (open.flags & O_ACCMODE) == O_RDONLY) return std::nullopt;
-  DiskFile* const file =
-      machine.disk().file(*open.disk_file, link_of_descriptor(thread.tracee, descriptor));
+  DiskFile* const file = machine.disk().file(*open.disk_file, thread.tracee.link_of(descriptor));
   if (file == nullptr) return std::nullopt;
   return DiskWrite{
       .descriptor = descriptor, .id = *open.disk_file, .file = file, .flags = open.flags};
@@ -90,8 +89,8 @@ bool halts_before(Machine& machine, Thread& thread, const DiskWrite& write) {
 off_t size_of_copy(const Tracee& tracee, int source, Word offset_address, Word size) {
   const auto wanted = static_cast<off_t>(std::min<Word>(size, INT_MAX));
   struct stat status {};
-  if (::stat(link_of_descriptor(tracee, source).c_str(), &status) != 0 ||
-      !S_ISREG(status.st_mode) || status.st_size == 0) {
+  if (::stat(tracee.link_of(source).c_str(), &status) != 0 || !S_ISREG(status.st_mode) ||
+      status.st_size == 0) {
     return wanted;
   }
   const Word offset = offset_address != 0

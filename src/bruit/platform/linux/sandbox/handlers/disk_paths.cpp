@@ -4,10 +4,6 @@
 
 namespace bruit::platform::sandbox {
 
-std::string link_of_descriptor(const Tracee& tracee, int descriptor) {
-  return tracee.proc_path("fd/" + std::to_string(descriptor));
-}
-
 std::optional<std::string> relative_to_disk(const Machine& machine, const std::string& path) {
   if (!machine.is_on_disk(path)) return std::nullopt;
   const std::string& root =

@@ -9,9 +9,6 @@
 
 namespace bruit::platform::sandbox {
 
-// The path by which the tracer can open a descriptor of the program.
-std::string link_of_descriptor(const Tracee& tracee, int descriptor);
-
 // `path` is absolute, has no links, and is as the program sees it.
 std::optional<std::string> relative_to_disk(const Machine& machine, const std::string& path);
 

@@ -121,7 +121,7 @@ std::optional<struct stat> status_of(const Machine& machine, const Thread& threa
                                      const GuestPath& path) {
   struct stat status {};
   if (path.text.empty() && path.directory != AT_FDCWD) {
-    const std::string link = thread.tracee.proc_path("fd/" + std::to_string(path.directory));
+    const std::string link = thread.tracee.link_of(path.directory);
     return ::stat(link.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;
   }
   const Descriptor file = open_guest_path(machine, thread.tracee, path);

@@ -46,7 +46,7 @@ std::optional<Next> on_open_system_file(Machine& machine, Thread& thread) {
   const long descriptor = tracee.substitute(
       SYS_memfd_create, {lend(machine, thread, '\0'), (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0});
   if (descriptor >= 0) {
-    std::ofstream(tracee.proc_path("fd/" + std::to_string(descriptor))) << *contents;
+    std::ofstream(tracee.link_of(static_cast<int>(descriptor))) << *contents;
   }
   return finish(thread, descriptor);
 }

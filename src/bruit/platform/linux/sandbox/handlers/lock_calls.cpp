@@ -11,14 +11,13 @@
 #include <set>
 
 #include "bruit/platform/linux/sandbox/calls.h"
-#include "bruit/platform/linux/sandbox/handlers/disk_paths.h"
 
 namespace bruit::platform::sandbox {
 namespace {
 
 // A file without a name is shared only through descriptors.
 bool locks_own_file(const Machine& machine, const Tracee& tracee) {
-  const std::string link = link_of_descriptor(tracee, tracee.int_arg(0));
+  const std::string link = tracee.link_of(tracee.int_arg(0));
   struct stat file {};
   if (::stat(link.c_str(), &file) != 0) return false;
   return file.st_nlink == 0 || machine.neighbourhood.append_only_files.contains(id_of(file)) ||

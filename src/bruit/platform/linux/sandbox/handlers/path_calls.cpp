@@ -117,8 +117,7 @@ Next on_create(Machine& machine, Thread& thread) {
 Next on_listing(Machine& machine, Thread& thread) {
   if (const std::optional<Next> next = list_private_tmp(machine, thread)) return *next;
   std::error_code ignored;
-  const std::string directory =
-      thread.tracee.proc_path("fd/" + std::to_string(thread.tracee.int_arg(0)));
+  const std::string directory = thread.tracee.link_of(thread.tracee.int_arg(0));
   if (!std::filesystem::equivalent(directory, tmp_directory, ignored)) return Next::run;
   if (machine.neighbourhood.uses_tmp) {
     machine.note(Incident::Kind::outside, "used and listed /tmp, which other programs change");

@@ -33,12 +33,12 @@ void put_listing(const std::string& directory, RecordWriter& version) {
 // Each test builds its prepared files, and the upper directories and links of its private files,
 // anew. So their real times do not count, and programs do not see them either. The time of change
 // of a regular file tells of an edit that has kept its size and its time of modification.
-std::optional<std::string> PrologueInputs::version_of(const Machine& machine, const Thread& thread,
-                                                      const Lookup& lookup,
-                                                      std::optional<struct stat>& file) {
+std::optional<PrologueInputs::Input> PrologueInputs::look_up(const Machine& machine,
+                                                             const Thread& thread,
+                                                             const Lookup& lookup) {
   const GuestPath guest_path{.text = lookup.path, .follows_link = lookup.follows_link};
-  file = status_of(machine, thread, guest_path);
-  if (!file) return std::to_string(errno);
+  const std::optional<struct stat> file = status_of(machine, thread, guest_path);
+  if (!file) return Input{.version = std::to_string(errno)};
   const bool is_directory = S_ISDIR(file->st_mode);
   const bool is_regular = S_ISREG(file->st_mode);
   if (!machine.neighbourhood.file_times.is_untouched(*file) ||
@@ -55,11 +55,11 @@ std::optional<std::string> PrologueInputs::version_of(const Machine& machine, co
   if (!is_directory) version.put(file->st_mtim);
   if (is_regular && !machine.neighbourhood.prepared_files.contains(id_of(*file)))
     version.put(file->st_ctim);
-  if (!is_directory || lookup.use != Use::open) return version.bytes();
+  if (!is_directory || lookup.use != Use::open) return Input{version.bytes(), file};
   const std::string path = resolved_path(machine, thread.tracee, {.text = lookup.path});
   if (path == "/tmp") return std::nullopt;  // The sandbox hides some of its entries.
   put_listing(thread.tracee.proc_path("root" + path), version);
-  return version.bytes();
+  return Input{version.bytes(), file};
 }
 
 bool PrologueInputs::add(Machine& machine, const Thread& thread, const GuestPath& path, Use use,
@@ -71,11 +71,12 @@ bool PrologueInputs::add(Machine& machine, const Thread& thread, const GuestPath
       system_file(machine, thread, lookup.path)) {
     return false;
   }
-  std::optional<struct stat> file;
-  std::optional<std::string> version = version_of(machine, thread, lookup, file);
-  if (!version || (use == Use::load && (!file || !S_ISREG(file->st_mode)))) return false;
+  std::optional<Input> input = look_up(machine, thread, lookup);
+  if (!input) return false;
+  const std::optional<struct stat>& file = input->status;
+  if (use == Use::load && (!file || !S_ISREG(file->st_mode))) return false;
   if (use == Use::open && file) opened_.insert(id_of(*file));
-  versions_.emplace(std::move(lookup), *std::move(version));
+  versions_.emplace(std::move(lookup), std::move(input->version));
   return true;
 }
 
@@ -95,8 +96,8 @@ bool PrologueInputs::reuse(Machine& machine, const Thread& thread, RecordReader&
   for (Lookup& lookup : lookups) {
     lookup = {std::string(record.take_text()), record.take<bool>(), record.take<Use>(),
               record.take<int>()};
-    std::optional<struct stat> file;
-    if (version_of(machine, thread, lookup, file) != record.take_text()) return false;
+    const std::optional<Input> input = look_up(machine, thread, lookup);
+    if (!input || input->version != record.take_text()) return false;
   }
   auto& log = machine.neighbourhood.outside_log;
   for (const auto& [path, follows_link, use, flags] : lookups) {

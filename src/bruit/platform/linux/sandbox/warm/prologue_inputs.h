@@ -39,11 +39,14 @@ class PrologueInputs {
     friend auto operator<=>(const Lookup&, const Lookup&) = default;
   };
 
-  // Looks up the file, and sets `file` to its status. The version of a failed lookup is its error.
+  struct Input {
+    std::string version;                  // For a failed lookup, it is the error.
+    std::optional<struct stat> status{};  // nothing after a failed lookup
+  };
+
   // Returns nothing if the file is no input.
-  static std::optional<std::string> version_of(const Machine& machine, const Thread& thread,
-                                               const Lookup& lookup,
-                                               std::optional<struct stat>& file);
+  static std::optional<Input> look_up(const Machine& machine, const Thread& thread,
+                                      const Lookup& lookup);
 
   std::map<Lookup, std::string> versions_;
   std::set<FileId> opened_;
