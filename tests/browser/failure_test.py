@@ -83,6 +83,7 @@ class FailureTest(unittest.TestCase):
                          r"lost its power at 2\.500 s(?s:.*)On store at 2\.500 s, .* words was lost")
         self.assertNotIn("On store at", self.value("document.querySelector('#notices').textContent"))
         self.assertNotIn("Operations", self.value("document.querySelector('#figures').textContent"))
+        self.assertEqual(self.value("bruit.data.failure.operations.map((each) => each.hasPassed)"), [False, True])
 
     def test_the_report_of_a_command_has_its_fault_and_its_steps_without_any_packet(self):
         (self.folder / "bruit.toml").write_text('version = 2\nload = "sleep 1; : > $BRUIT_DIR/f"\n'
@@ -90,6 +91,7 @@ class FailureTest(unittest.TestCase):
         self.open_application("bruit.toml", "500ms kill test", "600ms restart test")
         self.assertIn("kill test", self.value("bruit.spaceTime.stats.labels"))
         self.assertIn("check begins", str(self.rows("line")))
+        self.assertEqual(self.value("bruit.data.failure.operations.map((each) => each.hasPassed)"), [False, False])
 
     def test_the_guilty_operations_are_in_view_with_labelled_arrows_and_log_lines_at_their_times(self):
         self.open_ids(1, "hostile", HOSTILE)

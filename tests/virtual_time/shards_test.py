@@ -56,6 +56,7 @@ class Shards(Case):
         parts = [self.part(index) for index in range(4)]
         self.assertEqual(self.merge(*parts, status=0)["runs"], 64)
         self.assertIn("The shortest shard had 16 runs. Every shard begins with mild tests", self.said)
+        self.assertRegex(self.said, r"Tried: \d+ without faults, .*\. A test counts for each kind of its faults\.\n")
 
         parts[2].unlink()
         self.assertEqual(self.merge(*parts[:2], parts[3], status=2)["open_shards"],

@@ -239,16 +239,19 @@ class MergedSearch {
 
   std::string describe_coverage() const {
     if (sum("runs") == 0) return {};
-    std::string text = fmt::format("Tried: {} without faults", sum("without_faults"));
+    workbench::HuntProgress total;
+    total.runs = sum("runs");
+    total.without_faults = sum("without_faults");
     std::map<std::string, std::uint64_t> faults = sum_of_faults();
     for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
-      const std::uint64_t tests = faults[std::string(row_of(kind).hunted.key)];
-      if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(kind));
+      total.with_fault[static_cast<std::size_t>(kind)] =
+          faults[std::string(row_of(kind).hunted.key)];
     }
+    std::string text = describe_tests_by_fault(total);
     if (const std::vector<std::string> untried = untried_kinds(); !untried.empty()) {
-      text += ".\nNo shard tried " + workbench::enumerate(untried, untried.size(), "or");
+      text += "No shard tried " + workbench::enumerate(untried, untried.size(), "or") + ".\n";
     }
-    text += fmt::format(".\nLong tests: {}. Inconclusive tests: {}.\nThe shortest shard had {}.",
+    text += fmt::format("Long tests: {}. Inconclusive tests: {}.\nThe shortest shard had {}.",
                         sum("long_tests"), sum("undecided"), count_of(fewest_runs(), "run"));
     if (fewest_runs() >= advised_shard_tests) return text + "\n";
     return fmt::format("{} Every shard begins with mild tests, so give each at least {}.\n", text,

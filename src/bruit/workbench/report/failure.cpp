@@ -7,6 +7,7 @@
 
 #include "bruit/workbench/check/table.h"
 #include "bruit/workbench/history/edn_fields.h"
+#include "bruit/workbench/report/fault_bands.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -78,8 +79,9 @@ void set_focus(const RunRecord& record, Failure& failure) {
   constexpr std::ptrdiff_t packets_after = 14;
   failure.focus_from = failure.from;
   failure.focus_to = failure.to;
-  const std::optional<Duration> first_fault = record.time_of_first_fault();
-  if (!record.is_of_application() || !first_fault) return;
+  if (!record.is_of_application()) return;
+  const std::optional<Duration> first_fault = time_of_first_fault(record);
+  if (!first_fault) return;
   const Duration fault = *first_fault;
   const std::vector<Duration> times = message_times(record, Duration::max());
   const auto next = std::ranges::lower_bound(times, fault);

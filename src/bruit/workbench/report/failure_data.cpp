@@ -1,5 +1,6 @@
 #include "bruit/workbench/report/failure_data.h"
 
+#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -30,7 +31,15 @@ class Lanes {
   std::map<std::string_view, std::int64_t> lanes_;
 };
 
-void write_interval(JsonObject& page, const Failure& failure, const Lanes& lanes) {
+// The verdict on a failed check names the load too, even if the load has passed.
+bool is_passed_step(const NamedOperation& operation, const RunRecord& record) {
+  if (!record.is_of_application()) return false;
+  const auto entry = std::ranges::find(record.history.ops, operation.index, &Op::index);
+  return entry != record.history.ops.end() && entry->type == OpType::ok;
+}
+
+void write_interval(JsonObject& page, const Failure& failure, const RunRecord& record,
+                    const Lanes& lanes) {
   JsonObject data(page.member("failure"));
   data.number("from", page_time(failure.focus_from));
   data.number("to", page_time(failure.focus_to));
@@ -40,6 +49,7 @@ void write_interval(JsonObject& page, const Failure& failure, const Lanes& lanes
     entry.number("from", page_time(operation.invoked));
     entry.number("to", page_time(operation.end()));
     entry.text("text", operation.text);
+    entry.flag("hasPassed", is_passed_step(operation, record));
   });
   data.objects("moments", failure.moments, [&](JsonObject& entry, const Failure::Moment& moment) {
     entry.number("node", lanes.of(moment.node));
@@ -52,7 +62,7 @@ void write_interval(JsonObject& page, const Failure& failure, const Lanes& lanes
 
 void write_failure_data(JsonObject& page, const RunRecord& record) {
   const Lanes lanes(record);
-  if (const auto failure = find_failure(record)) write_interval(page, *failure, lanes);
+  if (const auto failure = find_failure(record)) write_interval(page, *failure, record, lanes);
   if (!record.replay.empty()) page.text("replay", record.replay);
   if (!record.replay_finding.empty()) page.text("replay_finding", record.replay_finding);
   JsonObject log(page.member("log"));

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <unordered_set>
 #include <utility>
+#include <variant>
 
 #include "bruit/workbench/basics/sort_by.h"
 #include "bruit/workbench/faults/fault_stretches.h"
@@ -116,6 +117,14 @@ std::vector<std::optional<Fault>> faults_of_nodes(const RunRecord& record) {
     if (record.faults[i].is_of_jepsen) faults[i].reset();
   }
   return faults;
+}
+
+std::optional<Duration> time_of_first_fault(const RunRecord& record) {
+  const std::vector<std::optional<Fault>> faults = faults_of_nodes(record);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (!faults[i] || !std::holds_alternative<SyncDisks>(*faults[i])) return record.faults[i].at;
+  }
+  return std::nullopt;
 }
 
 std::vector<FaultBand> fault_bands(const RunRecord& record) {

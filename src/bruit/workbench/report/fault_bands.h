@@ -31,6 +31,9 @@ std::vector<FaultBand> fault_bands(const RunRecord& record);
 // of ServiceName.
 std::vector<std::optional<Fault>> faults_of_nodes(const RunRecord& record);
 
+// The line `sync` of a schedule only prepares the disks, and does not count.
+std::optional<Duration> time_of_first_fault(const RunRecord& record);
+
 // The latency of the run's options. If the record lacks it, its mean is Duration::min(), which no
 // fault can set.
 LatencyModel usual_latency(const RunRecord& record);

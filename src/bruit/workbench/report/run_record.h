@@ -153,13 +153,6 @@ struct RunRecord {
   std::uint32_t node_count() const { return static_cast<std::uint32_t>(nodes.size()) - services; }
   // Its messages are then its packets, as in packet_messages.h.
   bool is_of_application() const { return workload == "application"; }
-  // The line `sync` of a schedule only prepares the disks, and does not count.
-  std::optional<Duration> time_of_first_fault() const {
-    for (const Note& fault : faults) {
-      if (fault.text != "sync") return fault.at;
-    }
-    return std::nullopt;
-  }
   // Empty if it was not kept.
   std::string_view body_of(std::size_t message) const {
     const std::size_t begin = message == 0 ? 0 : body_ends[message - 1];

@@ -92,14 +92,7 @@ std::vector<FaultKind> untried_kinds(const HuntProgress& progress,
 }
 
 std::string describe_faults_tried(const HuntProgress& progress, const workbench::HuntPlan& plan) {
-  std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
-  std::uint64_t sum = progress.without_faults;
-  for (const FaultKind fault : workbench::hunted_kinds()) {
-    const std::uint64_t tests = progress.with_fault[static_cast<std::size_t>(fault)];
-    if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(fault));
-    sum += tests;
-  }
-  text += sum > progress.runs ? ". A test counts for each kind of its faults.\n" : ".\n";
+  std::string text = describe_tests_by_fault(progress);
   std::vector<std::string> untried;
   std::vector<std::string> idle;
   std::vector<std::string> idle_on_disks;
@@ -285,6 +278,17 @@ std::string describe_time(const HuntProgress& progress) {
   return fmt::format("{} ran in virtual time, and {} with real threads, which can race.\n",
                      workbench::count_of(progress.in_virtual_time, "test"),
                      progress.with_real_threads);
+}
+
+std::string describe_tests_by_fault(const HuntProgress& progress) {
+  std::string text = fmt::format("Tried: {} without faults", progress.without_faults);
+  std::uint64_t sum = progress.without_faults;
+  for (const FaultKind fault : workbench::hunted_kinds()) {
+    const std::uint64_t tests = progress.with_fault[static_cast<std::size_t>(fault)];
+    if (tests > 0) text += fmt::format(", {} with {}", tests, hunted_name(fault));
+    sum += tests;
+  }
+  return text + (sum > progress.runs ? ". A test counts for each kind of its faults.\n" : ".\n");
 }
 
 std::string what_was_tried(const workbench::HuntResult& result, const workbench::HuntPlan& plan,

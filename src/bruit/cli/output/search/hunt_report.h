@@ -29,6 +29,9 @@ std::string describe_size(const workbench::HuntCase& test);
 // because shrinking tries only the neighbours of one test.
 std::string describe_conditions(const workbench::HuntCase& test);
 
+// The line that begins with "Tried:". It needs only `runs`, `without_faults` and `with_fault`.
+std::string describe_tests_by_fault(const workbench::HuntProgress& progress);
+
 // Of a hunt that found nothing: how many tests had which faults, which messages these met, and what
 // was left out. Sentences and a table, each line with its end.
 std::string what_was_tried(const workbench::HuntResult& result, const workbench::HuntPlan& plan,

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "bruit/workbench/basics/text_shapes.h"
+#include "bruit/workbench/report/fault_bands.h"
 
 namespace bruit::workbench::report {
 namespace {
@@ -147,7 +148,7 @@ Message message_of_line(const PacketLine& line, std::uint64_t id, const RunRecor
 
 std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Bounds& bounds,
                                                const RunRecord& record, std::uint64_t& count) {
-  const Duration centre = record.time_of_first_fault().value_or(Duration::max());
+  const Duration centre = time_of_first_fault(record).value_or(Duration::max());
   std::deque<PacketMessage> kept;
   Conversations conversations;
   std::optional<PacketLine> previous;

@@ -45,7 +45,7 @@ bruit.failure = (() => {
       const [left, right] = span(each).map(line.x);
       const lane = y(each.node);
       const box = [left - 3, lane - 6, right - left + 6, 12];
-      const colour = each.text === 'the load passed' ? theme.muted : theme.bad;
+      const colour = each.hasPassed ? theme.muted : theme.bad;
       context.globalAlpha = each.isMoment ? 1 : 0.25;
       context.fillStyle = context.strokeStyle = colour;
       context.fillRect(...box);
