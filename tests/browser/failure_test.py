@@ -85,6 +85,15 @@ class FailureTest(unittest.TestCase):
         self.assertNotIn("Operations", self.value("document.querySelector('#figures').textContent"))
         self.assertEqual(self.value("bruit.data.failure.operations.map((each) => each.hasPassed)"), [False, True])
 
+    def test_a_line_is_drawn_after_the_fault_that_has_caused_it(self):
+        (self.folder / "bruit.toml").write_text(
+            f'version = 2\nload = "{SMALL} ask store ant; sleep 2; {SMALL} ask store bee"\ncheck = "false"\n'
+            f'[services]\nstore = "echo starting; {SMALL} store"\n')
+        self.open_application("bruit.toml", "1s kill store", "1.1s restart store")
+        self.assertEqual(self.value("bruit.view.axis.name"), "events")
+        self.assertGreater(self.value("bruit.log.position(bruit.data.log.text.lastIndexOf('starting'))"),
+                           self.value("bruit.view.axis.first(bruit.data.faults[0].from)"))
+
     def test_the_report_of_a_command_has_its_fault_and_its_steps_without_any_packet(self):
         (self.folder / "bruit.toml").write_text('version = 2\nload = "sleep 1; : > $BRUIT_DIR/f"\n'
                                                 'check = "cat $BRUIT_DIR/f"\n')

@@ -1,5 +1,7 @@
 #include "bruit/workbench/report/messages/packet_messages.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cmath>
@@ -14,7 +16,9 @@
 #include <string_view>
 #include <utility>
 
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/text_shapes.h"
+#include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/report/fault_bands.h"
 
 namespace bruit::workbench::report {
@@ -27,7 +31,8 @@ struct PacketLine {
   std::string destination;
   bool is_lost = false;
   std::string kind;
-  std::string bytes;
+  std::size_t size = 0;
+  std::string bytes;  // only the first ones
 };
 
 std::string unescaped_bytes(std::string_view text) {
@@ -56,7 +61,7 @@ std::optional<PacketLine> parse_packet_line(const std::string& text) {
   if (line.is_lost) in >> line.kind;
   if (!in || std::abs(seconds) > seconds_max) return std::nullopt;
   line.at = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
-  if (std::size_t size = 0; in >> size && std::getline(in.ignore(), line.bytes)) {
+  if (in >> line.size && std::getline(in.ignore(), line.bytes)) {
     line.bytes = unescaped_bytes(line.bytes);
   }
   return line;
@@ -71,6 +76,28 @@ std::string readable_bytes(std::string_view bytes) {
     } else if (!text.empty() && !text.ends_with(' ')) {
       text += ' ';
     }
+  }
+  return text;
+}
+
+bool is_binary_byte(char byte) {
+  return static_cast<unsigned char>(byte) < ' ' && byte != '\t' && byte != '\n' && byte != '\r';
+}
+
+// The tags and lengths of a binary protocol often are letters by chance, so only longer texts are
+// shown. Bytes without any word, as encrypted ones, have only their size.
+std::string describe_payload(const PacketLine& line) {
+  constexpr std::size_t text_size_min = 3;
+  std::string_view rest = line.bytes;
+  if (std::ranges::none_of(rest, is_binary_byte)) return readable_bytes(rest);
+  std::string text = fmt::format("[{}]", count_of(line.size, "binary byte"));
+  if (first_words_of(rest).empty()) return text;
+  for (std::string_view separator = " "; !rest.empty();) {
+    const auto size =
+        static_cast<std::size_t>(std::ranges::find_if(rest, is_binary_byte) - rest.begin());
+    const std::string part(trim(readable_bytes(rest.substr(0, size))));
+    if (part.size() >= text_size_min) text.append(std::exchange(separator, " | ")).append(part);
+    rest.remove_prefix(std::max<std::size_t>(size, 1));
   }
   return text;
 }
@@ -96,7 +123,7 @@ class Conversations {
     if (line.kind == "data" || line.kind == "datagram") {
       if (!line.is_lost) last_sender_[ends_of(line)] = line.source;
       const std::string words = first_words_of(line.bytes);
-      return said(words.empty() ? line.kind : words, readable_bytes(line.bytes));
+      return said(words.empty() ? line.kind : words, describe_payload(line));
     }
     if (line.kind == "refusal") return said("refused", "the port is closed");
     if (line.is_lost) return said(line.kind, line.kind);
@@ -176,6 +203,19 @@ std::deque<PacketMessage> read_packet_messages(std::istream& packets, const Boun
   return kept;
 }
 
+// packets.log has whole microseconds. If a line kept its exact time, it could precede the packet
+// that has caused it.
+void place_log_among_packets(RunRecord& record) {
+  constexpr std::chrono::nanoseconds half_microsecond(500);
+  for (LogLine& line : record.log) {
+    line.at = std::chrono::floor<std::chrono::microseconds>(line.at + record.load_began +
+                                                            half_microsecond) -
+              record.load_began;
+    const auto next = std::ranges::upper_bound(record.messages, line.at, {}, &Message::sent);
+    line.next_message = next == record.messages.end() ? record.message_count : next->id;
+  }
+}
+
 }  // namespace
 
 void replace_messages_by_packets(std::istream& packets, const Bounds& bounds, RunRecord& record) {
@@ -204,10 +244,7 @@ void replace_messages_by_packets(std::istream& packets, const Bounds& bounds, Ru
     record.body_ends.push_back(record.bodies.size());
     if (message.sent < Duration::zero()) ++record.messages_before_load;
   }
-  for (LogLine& line : record.log) {
-    const auto next = std::ranges::upper_bound(record.messages, line.at, {}, &Message::sent);
-    line.next_message = next == record.messages.end() ? record.message_count : next->id;
-  }
+  place_log_among_packets(record);
 }
 
 }  // namespace bruit::workbench::report

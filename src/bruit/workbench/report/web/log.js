@@ -10,10 +10,12 @@ bruit.log = (() => {
   const listedMessagesMax = 300;
 
   // Many events may have a line's time, so on the axis of events it stands before the next message.
+  // A fault takes no room on that axis, and a line must not precede the fault that has caused it.
   const positionsOn = (axis) => (axis.name === 'time' ? log.at : log.at.map((at, i) => {
     const next = countBefore(messages.id, (id) => id < log.next[i]);
     const latest = Math.min(axis.last(at) + 0.25, (axis.sent[next] ?? Infinity) - 0.5);
-    return Math.max(axis.first(at) - 0.25, latest);
+    const fault = data.faults[countBefore(data.faults, ({ from }) => from <= at) - 1];
+    return Math.max(axis.first(at) - 0.25, latest, fault ? axis.first(fault.from) + 0.125 : -Infinity);
   }));
   const positionsByAxis = new Map();
   const positions = () => {

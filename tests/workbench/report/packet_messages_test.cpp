@@ -1,0 +1,57 @@
+// The packets of an application as the messages of its report.
+#include "bruit/workbench/report/messages/packet_messages.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace bruit::workbench::report::packet_messages_test {
+namespace {
+
+using std::chrono::nanoseconds;
+
+RunRecord record_with_packet(const std::string& payload, std::vector<LogLine> log = {}) {
+  RunRecord record;
+  record.nodes = {"api", "db"};
+  record.load_began = nanoseconds(1'000'000'300);
+  record.log = std::move(log);
+  std::istringstream packets("1.000011 api:32769 > db:5432 data " + payload + "\n");
+  replace_messages_by_packets(packets, {}, record);
+  return record;
+}
+
+std::string body_for(const std::string& payload) {
+  return std::string(record_with_packet(payload).body_of(0));
+}
+
+TEST(PacketMessages, ShowATextProtocolWhole) {
+  EXPECT_EQ(body_for(R"(20 *2\x0d\x0a$3\x0d\x0aGET\x0d\x0a$1\x0d\x0ak)"), "*2 $3 GET $1 k");
+}
+
+TEST(PacketMessages, ShowTheSizeAndTheTextsOfABinaryProtocol) {
+  EXPECT_EQ(body_for(R"(300 C\x00\x00\x00\x0fINSERT 0 1\x00Z\x00\x00\x00\x05I\x00orders\x00)"),
+            "[300 binary bytes] INSERT 0 1 | orders");
+  EXPECT_EQ(body_for(R"(5 X\x00\x00\x00\x04)"), "[5 binary bytes]");
+}
+
+TEST(PacketMessages, ShowOnlyTheSizeOfEncryptedBytes) {
+  EXPECT_EQ(body_for(R"(18 \x17\x03\x03\x00\x0dqxT7\x91\xe3\xc4\x88\xfe\xa0Zu\x02)"),
+            "[18 binary bytes]");
+}
+
+// The packet arrived 10.6 microseconds after the first second, and its line has rounded that time.
+TEST(PacketMessages, PrecedeALogLineOfTheSameInstant) {
+  const RunRecord record = record_with_packet(
+      "4 ping",
+      {{.at = nanoseconds(9'000), .node = "db"}, {.at = nanoseconds(10'300), .node = "db"}});
+  EXPECT_EQ(record.log[0].next_message, 0);
+  EXPECT_EQ(record.log[1].next_message, 1);
+  EXPECT_EQ(record.log[1].at, record.messages.at(0).sent);
+}
+
+}  // namespace
+}  // namespace bruit::workbench::report::packet_messages_test
