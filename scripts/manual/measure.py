@@ -77,6 +77,9 @@ class Bench:
     def document(self, command: str) -> Any:
         return json.loads(self.run(f"{command} --json -").stdout)
 
+    def release(self) -> str:
+        return self.run("bruit --version").stdout.split()[1].partition("+")[0]
+
     def keep(self, name: str) -> None:
         """Copy a file that a command wrote to docs/."""
         shutil.copy(self.scratch / name, DOCS / "pictures" / name)
@@ -343,7 +346,8 @@ def split_page(page: str, name: str) -> tuple[str, str]:
 def update(page: Path, name: str, bench: Bench) -> None:
     split_page(page.read_text(), name)  # fail before a long measurement
     *tables, commands = SECTIONS[name](bench)
-    text = "\n\n".join([*tables, paragraph(f"Section `{name}`: {commands} ({cpu_name()}).")])
+    method = f"Section `{name}`: {commands} (release {bench.release()}, {cpu_name()})."
+    text = "\n\n".join([*tables, paragraph(method)])
     before, after = split_page(page.read_text(), name)
     page.write_text(f"{before}\n{text}\n\n{after}")
     print(text, flush=True)
