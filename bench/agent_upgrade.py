@@ -177,7 +177,7 @@ class Writer(threading.Thread):
             before = self.outcomes.get(key, [Entry()])
             command, after = self.draw(key, str(number), before)
             try:
-                self.host.client.execute_command(*command)
+                self.send(key, command)
                 self.outcomes[key] = after
                 self.acknowledged += 1
             except redis.ResponseError:  # It was refused.
@@ -185,6 +185,15 @@ class Writer(threading.Thread):
             except redis.RedisError:
                 self.outcomes[key] = before + after
                 self.ends.wait(0.05)
+
+    def send(self, key: str, command: list[object]) -> None:
+        """A loading agent accepts a SET without having seen the key, whose earlier value then shows when the new one
+        has expired (docs/agent/guarantees.md, "Exceptions for expiry"). That agent answers the read with LOADING, which
+        redis-py raises as a broken connection, so only then are both outcomes allowed."""
+        pipeline = self.host.client.pipeline(transaction=False)
+        if "PX" in command:
+            pipeline.exists(key)
+        pipeline.execute_command(*command).execute()
 
     def draw(self, key: str, value: str, before: list[Entry]) -> tuple[list[object], list[Entry]]:
         """Returns a command, and what the key may be after it."""
