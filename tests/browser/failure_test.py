@@ -83,7 +83,6 @@ class FailureTest(unittest.TestCase):
                          r"lost its power at 2\.500 s(?s:.*)On store at 2\.500 s, .* words was lost")
         self.assertNotIn("On store at", self.value("document.querySelector('#notices').textContent"))
         self.assertNotIn("Operations", self.value("document.querySelector('#figures').textContent"))
-        self.assertEqual(self.value("bruit.data.failure.operations.map((each) => each.hasPassed)"), [False, True])
 
     def test_a_line_is_drawn_after_the_fault_that_has_caused_it(self):
         (self.folder / "bruit.toml").write_text(
@@ -93,6 +92,7 @@ class FailureTest(unittest.TestCase):
         self.assertEqual(self.value("bruit.view.axis.name"), "events")
         self.assertGreater(self.value("bruit.log.position(bruit.data.log.text.lastIndexOf('starting'))"),
                            self.value("bruit.view.axis.first(bruit.data.faults[0].from)"))
+        self.assertEqual(self.value("bruit.data.failure.operations.map((each) => each.hasPassed)"), [False, True])
 
     def test_the_report_of_a_command_has_its_fault_and_its_steps_without_any_packet(self):
         (self.folder / "bruit.toml").write_text('version = 2\nload = "sleep 1; : > $BRUIT_DIR/f"\n'

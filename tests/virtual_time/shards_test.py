@@ -50,13 +50,20 @@ class Shards(Case):
         self.assertTrue(self.part(2).exists())
         self.assertIn("--seed", self.bruit("hunt", "--shard", "0/2", "--strategy", "tree", status=254).said)
 
+    def test_a_merge_counts_the_faults_as_the_search_does(self):
+        said = self.bruit("hunt", "--shard", "0/1", "--parts", "parts", "--seed", 1, "--tests", 40,
+                          "--strategy", "tree").said
+        tried = next(line for line in said.splitlines() if line.startswith("Tried:"))
+        self.assertIn("A test counts for each kind", tried)
+        self.merge(self.part(0, count=1), status=0)
+        self.assertIn(tried, self.said.splitlines())
+
     def test_only_all_parts_together_are_a_clean_result(self):
         for index in range(4):
             self.shard(f"{index}/4")
         parts = [self.part(index) for index in range(4)]
         self.assertEqual(self.merge(*parts, status=0)["runs"], 64)
         self.assertIn("The shortest shard had 16 runs. Every shard begins with mild tests", self.said)
-        self.assertRegex(self.said, r"Tried: \d+ without faults, .*\. A test counts for each kind of its faults\.\n")
 
         parts[2].unlink()
         self.assertEqual(self.merge(*parts[:2], parts[3], status=2)["open_shards"],
