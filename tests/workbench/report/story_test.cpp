@@ -2,6 +2,7 @@
 #include "bruit/workbench/report/story.h"
 
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
@@ -180,6 +181,30 @@ TEST(Story, HasTheAdditionsOfLostValuesBeforeManyFinalReads) {
   EXPECT_THAT(story, testing::HasSubstr(line(3, "client -> n0    add element=3")));
   EXPECT_THAT(story, testing::HasSubstr(line(7, "client -> n0    add element=7")));
   EXPECT_THAT(story, testing::Not(testing::HasSubstr("element=5")));
+}
+
+TEST(Story, ExplainsTheValueOfTheVerdictAlthoughFaultsShiftItsIndex) {
+  std::string text = R"({"at":0,"event":"start","workload":"broadcast","nodes":["n0"]}
+{"at":0,"event":"load"}
+{"at":1,"event":"fault","fault":"pause n0"}
+{"at":2,"event":"fault","fault":"resume n0"}
+)";
+  for (const int value : {7, 8}) {
+    for (const char* type : {"invoke", "ok"}) {
+      text += fmt::format(
+          R"({{"at":{0},"event":"operation","type":"{1}","process":0,"f":"broadcast","value":{0}}})"
+          "\n",
+          value, type);
+    }
+  }
+  std::istringstream trace(text);
+  RunRecord record;
+  read_trace(trace, "trace.jsonl", {}, record);
+  const std::chrono::milliseconds published(7);
+  record.results = results_with_violation(
+      {.kind = "lost-value",
+       .operations = {{3, "", 0, "n0", published, published, "broadcast 7 -> ok"}}});
+  EXPECT_THAT(loss_in_words(record), testing::HasSubstr("value 7"));
 }
 
 TEST(Story, OfALongRunLeavesOutWhatNodesSayToEachOtherAllTheTime) {

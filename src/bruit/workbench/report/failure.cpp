@@ -1,6 +1,7 @@
 #include "bruit/workbench/report/failure.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <span>
 #include <stdexcept>
@@ -115,6 +116,21 @@ Duration Failure::end() const {
   Duration last = to;
   for (const NamedOperation& operation : operations) last = std::max(last, operation.end());
   return last;
+}
+
+const Op* last_entry_of(const NamedOperation& operation, const RunRecord& record) {
+  const Op* entry = nullptr;
+  Duration nearest = std::chrono::milliseconds(1);  // A trace may have rounded the time.
+  for (const Op& op : record.history.ops) {
+    const bool is_completion = op.type != OpType::invoke;
+    const Duration distance = std::chrono::abs(op.time - operation.end());
+    if (op.process.id == operation.process && is_completion == operation.completed.has_value() &&
+        distance < nearest) {
+      entry = &op;
+      nearest = distance;
+    }
+  }
+  return entry;
 }
 
 std::optional<Failure> find_failure(const RunRecord& record) {

@@ -34,6 +34,10 @@ struct Failure {
   Duration end() const;
 };
 
+// The last entry of the operation in the record's history, or null if the record lacks it. The
+// operation's index does not lead there, because history.edn also counts the faults.
+const Op* last_entry_of(const NamedOperation& operation, const RunRecord& record);
+
 // Nothing if the stored verdict names no operation and no moment, as for a valid run.
 std::optional<Failure> find_failure(const RunRecord& record);
 

@@ -1,6 +1,5 @@
 #include "bruit/workbench/report/failure_data.h"
 
-#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -34,8 +33,8 @@ class Lanes {
 // The verdict on a failed check names the load too, even if the load has passed.
 bool is_passed_step(const NamedOperation& operation, const RunRecord& record) {
   if (!record.is_of_application()) return false;
-  const auto entry = std::ranges::find(record.history.ops, operation.index, &Op::index);
-  return entry != record.history.ops.end() && entry->type == OpType::ok;
+  const Op* const entry = last_entry_of(operation, record);
+  return entry != nullptr && entry->type == OpType::ok;
 }
 
 void write_interval(JsonObject& page, const Failure& failure, const RunRecord& record,

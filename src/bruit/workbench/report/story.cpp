@@ -479,8 +479,8 @@ std::optional<ElementId> value_lost_in_verdict(const RunRecord& record) {
   const Verdict::Finding* loss = verdict.find(finding_kinds::lost_value);
   if (loss == nullptr) return std::nullopt;
   for (const NamedOperation& named : loss->operations) {
-    const auto op = std::ranges::find(record.history.ops, named.index, &Op::index);
-    if (op == record.history.ops.end()) continue;
+    const Op* const op = last_entry_of(named, record);
+    if (op == nullptr) continue;
     if (const auto* element = std::get_if<ElementId>(&op->value)) return *element;
   }
   return std::nullopt;
