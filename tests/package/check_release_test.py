@@ -84,7 +84,7 @@ class DummyChecks(Repository):
 
     def test_a_failed_check_fails_the_run_and_stays_open(self):
         self.table("echo the reason; false; true")
-        self.assertRegex(self.release(status=1), r"the reason\nsecond +FAILED")
+        self.assertRegex(self.release(status=1), r"(?s)the reason\nsecond +FAILED.*checks failed: second\n$")
         self.assertEqual(self.open_checks(), {"second"})
         self.release("--list", status=2)
         self.release("first", "third")
@@ -119,6 +119,8 @@ class DummyChecks(Repository):
     def test_an_input_that_has_moved_and_an_unknown_check_are_errors(self):
         self.table()
         self.assertIn('unknown check "fourth"', self.release("fourth", status=254))
+        for arguments in ["first second"], [""], ["--records", ""], ["--records", "--list"]:
+            self.release(*arguments, status=254)
         self.git("mv", "a", "moved")
         self.assertIn('the input a of "first" does not exist', self.release("--list", status=255))
 
