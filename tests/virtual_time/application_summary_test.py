@@ -3,7 +3,9 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
+import time
 import unittest
 import xml.etree.ElementTree
 from pathlib import Path
@@ -255,3 +257,40 @@ class Identity(SummaryCase):
         replay = self.bruit("replay", finding, status=1)
         self.assertTrue(replay.results["findings"][0]["program_changed"])
         self.assertIn("The application has changed in the store.sh", replay.said)
+
+    def test_a_replay_that_cannot_tell_names_the_changed_file_too(self):
+        (self.directory / "store.sh").write_text(f"{SMALL} store\n")
+        self.write({"store": "sh store.sh"}, load=f"{SMALL} ask store ant", check=f"{SMALL} audit store")
+        finding = self.hunt("--kinds", "power-cut", status=1).results["finding"]
+        for text in f"{SMALL} store synced\n", "sleep 1d\n":
+            with self.subTest(text):
+                (self.directory / "store.sh").write_text(text)
+                self.assertIn("has changed in store.sh", self.bruit("replay", finding, "--tests", 1, status=2).said)
+
+
+class WhileASearchRuns(ApplicationCase):
+    def search_until(self, lines, action):
+        """Calls `action` with the search when its commands have written so many lines to out/lines."""
+        (self.directory / "out").mkdir()
+        (self.directory / "out/lines").touch()
+        with subprocess.Popen([BRUIT, "hunt", "--seed", "1", "--jobs", "1", "--kinds", "pause", "--for", "4min"],
+                              cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True) as search:
+            while search.poll() is None and (self.directory / "out/lines").read_text().count("\n") < lines:
+                time.sleep(0.01)
+            action(search)
+            return search.communicate()[0]
+
+    def test_an_edit_is_named_instead_of_chance(self):
+        (self.directory / "check.sh").write_text("true\n")
+        self.write(load="echo >> out/lines", check="sh check.sh", shared=["out"], blind_check="accept")
+        said = self.search_until(3, lambda _: (self.directory / "check.sh").write_text("false\n"))
+        self.assertRegex(said, r"(?s)Found a failure.*has changed in check.sh during the search")
+        self.assertNotIn("on chance", said)
+
+    def test_an_interrupt_before_the_first_load_says_nothing_of_the_load(self):
+        self.write({"s": {"prepare": "while echo >> out/lines; do /bin/true; done", "command": "sleep 1d"}},
+                   version=2, shared=["out"])
+        said = self.search_until(20, lambda search: search.send_signal(signal.SIGINT))
+        self.assertIn("Interrupted", said)
+        self.assertNotIn("the load", said)

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "bruit/cli/output/search/hunt_report.h"
 #include "bruit/cli/output/search/remarks_report.h"
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/file_hashes.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/engine/verdict.h"
@@ -30,6 +32,21 @@ bool may_need_peers(const workbench::Verdict& verdict, const workbench::HuntCase
 std::string_view describe_stop(const workbench::TestOutcome& stopped) {
   if (stopped.is_runaway) return "ran away";
   return stopped.has_unread_data ? "could not read its data" : "was stopped";
+}
+
+// Each test runs the project as it is at that moment, and a search is long enough for an edit.
+std::string describe_edits(const HuntConclusion& hunt) {
+  if (!hunt.plan.application) return {};
+  const std::filesystem::path project = hunt.plan.application->directory;
+  std::vector<std::string> edited;
+  for (const auto& [name, hash] : hunt.result.progress.rounds.files) {
+    if (workbench::hash_text_of_file(project / name) != hash) edited.push_back(name);
+  }
+  if (edited.empty()) return {};
+  return fmt::format(
+      "The application has changed in {} during the search, so the result may come from either "
+      "version. Search again.\n",
+      workbench::enumerate(edited));
 }
 
 int print_fragile_test(const HuntConclusion& hunt, std::FILE* out) {
@@ -94,7 +111,9 @@ int print_failure(const HuntConclusion& hunt, const workbench::HuntFind& find, s
   say_to(out, "Found a failure after {}: {}\n", workbench::count_of(find.found_after, "run"),
          workbench::without_usual_lines(find.outcome.why, hunt.result.progress.rounds.log_lines));
   if (!find.late_check.empty()) say_to(out, "{}\n", find.late_check);
-  if (hunt.plan.application && find.test.scenario.faults.empty() && find.found_after > 1) {
+  if (const std::string edits = describe_edits(hunt); !edits.empty()) {
+    say_to(out, "{}", edits);
+  } else if (hunt.plan.application && find.test.scenario.faults.empty() && find.found_after > 1) {
     say_to(out,
            "It passed with another seed, so it depends on the order of events, or on chance.\n");
   }
@@ -153,7 +172,7 @@ bool HuntConclusion::keeps_run() const {
 }
 
 std::string HuntConclusion::summary() const {
-  return (result.find ? "" : what_was_tried(result, plan, given)) +
+  return (result.find ? "" : what_was_tried(result, plan, given) + describe_edits(*this)) +
          describe_remarks(result.progress.remarks, given.is_strict);
 }
 

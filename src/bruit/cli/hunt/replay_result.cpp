@@ -106,12 +106,14 @@ std::string describe_step(const ReplayResult& result, const ReplayResult::Failur
                      count_of(all_runs(result), "test"));
 }
 
+std::string describe_changed_files(const ReplayResult& result) {
+  const std::vector<std::string> changed = changed_files_of(result);
+  return changed.empty() ? "" : why_run_differs(result.finding, result.program, changed) + "\n";
+}
+
 std::string describe_difference(const ReplayResult& result) {
   if (result.finding.trace.empty() || result.tests.trace.empty()) return {};
-  if (has_same_run(result)) {
-    const std::vector<std::string> changed = changed_files_of(result);
-    return changed.empty() ? "" : why_run_differs(result.finding, result.program, changed) + "\n";
-  }
+  if (has_same_run(result)) return describe_changed_files(result);
   if (result.finding.has_private_files != result.tests.are_files_private) {
     return fmt::format(
         "The run differs from that of the finding, whose services had {} files. Here they are "
@@ -206,13 +208,16 @@ int ReplayResult::status() const {
 std::string ReplayResult::text(bool is_alone) const {
   const std::string headline = headline_of(*this).words;
   if (failure) return headline + ": " + describe_replayed_failure(*this, *failure, is_alone);
-  if (!fragile.empty()) return fmt::format("{}. {}\n", headline, fragile);
+  if (!fragile.empty())
+    return fmt::format("{}. {}\n{}", headline, fragile, describe_changed_files(*this));
   std::string text =
       headline + ".\n" + describe_replayed_tests(*this) + describe_remarks(all_remarks(*this));
   // An unchanged program that passes is worth a word, since the user may have tested another file.
   if (program == finding.program && !finding.test.is_of_application())
     text += describe_difference(*this);
-  return status() == exit_valid ? text : text + describe_replay_doubt(*this);
+  return status() == exit_valid
+             ? text
+             : text + describe_changed_files(*this) + describe_replay_doubt(*this);
 }
 
 boost::json::object ReplayResult::json() const {

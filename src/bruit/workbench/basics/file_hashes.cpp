@@ -1,5 +1,7 @@
 #include "bruit/workbench/basics/file_hashes.h"
 
+#include <fmt/format.h>
+
 #include <fstream>
 #include <string_view>
 #include <system_error>
@@ -24,6 +26,11 @@ std::optional<std::uint64_t> hash_of_file(const std::filesystem::path& path) {
         core::fnv1a(std::string_view(buffer.data(), static_cast<std::size_t>(file.gcount())), hash);
   }
   return hash;
+}
+
+std::optional<std::string> hash_text_of_file(const std::filesystem::path& path) {
+  const std::optional<std::uint64_t> hash = hash_of_file(path);
+  return hash ? std::optional(fmt::format("{:016x}", *hash)) : std::nullopt;
 }
 
 std::vector<std::string> differing_files(const FileHashes& first, const FileHashes& second) {

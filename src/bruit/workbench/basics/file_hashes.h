@@ -18,6 +18,9 @@ std::optional<std::uint64_t> hash_of_file(const std::filesystem::path& path);
 // The files of a project by their relative names, each with 16 hexadecimal digits.
 using FileHashes = std::map<std::string, std::string>;
 
+// The hash of a file as FileHashes has it, with the limits of hash_of_file().
+std::optional<std::string> hash_text_of_file(const std::filesystem::path& path);
+
 // The names that both have, with different hashes.
 std::vector<std::string> differing_files(const FileHashes& first, const FileHashes& second);
 

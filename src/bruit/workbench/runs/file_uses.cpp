@@ -36,8 +36,8 @@ void save_file_uses(const std::filesystem::path& folder, const platform::Outside
   const std::string project = std::filesystem::path(application.directory) / "";
   for (const std::string& path : files.inputs) {
     if (!hashes_inputs || !path.starts_with(project)) continue;
-    if (const auto hash = hash_of_file(path)) {
-      add(fmt::format("{:016x}", *hash), path.substr(project.size()));
+    if (const auto hash = hash_text_of_file(path)) {
+      add(*hash, path.substr(project.size()));
     }
   }
   write_whole_file(folder / file_uses_name, text);
