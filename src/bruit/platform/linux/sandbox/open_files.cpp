@@ -39,15 +39,15 @@ FileKind kind_of_file(const Machine& machine, const std::string& path, const str
   return is_anonymous(path, "signalfd") ? FileKind::signals : FileKind::events;
 }
 
-void add_host_properties(const Machine& machine, const Tracee& tracee, const std::string& number,
+void add_host_properties(const Machine& machine, const Tracee& tracee, int descriptor,
                          const struct stat& status, OpenFile& file) {
   if (S_ISSOCK(status.st_mode) && machine.network() != nullptr) {
     file.socket = machine.network()->id_of(status.st_ino);
   }
   file.can_sync = S_ISREG(status.st_mode) || S_ISDIR(status.st_mode);
-  if (S_ISREG(status.st_mode) && machine.is_on_disk(tracee.proc_link("fd/" + number))) {
+  if (S_ISREG(status.st_mode) && machine.is_on_disk(tracee.path_of(descriptor))) {
     file.disk_file = id_of(status);
-    file.flags = tracee.proc_number("fdinfo/" + number, "flags:", 8);
+    file.flags = tracee.flags_of(descriptor);
   }
 }
 
@@ -56,19 +56,18 @@ void add_host_properties(const Machine& machine, const Tracee& tracee, const std
 OpenFile open_file_of(const Machine& machine, Thread& thread, int descriptor) {
   auto& known = thread.process->files;
   if (const auto found = known.find(descriptor); found != known.end()) return found->second;
-  const std::string number = std::to_string(descriptor);
-  const std::string path = thread.tracee.proc_path("fd/" + number);
+  const std::string path = thread.tracee.link_of(descriptor);
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) return {};
   OpenFile file{.kind = kind_of_file(machine, path, status)};
   if (file.kind != FileKind::plain && file.kind != FileKind::random) {
-    const Word flags = thread.tracee.proc_number("fdinfo/" + number, "flags:", 8);
+    const Word flags = thread.tracee.flags_of(descriptor);
     file.blocks_reads = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_WRONLY;
     file.blocks_writes = (flags & O_NONBLOCK) == 0 && (flags & O_ACCMODE) != O_RDONLY;
   }
   file.is_epoll = file.kind == FileKind::events && is_anonymous(path, "eventpoll");
   if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) file.id = id_of(status);
-  if (machine.host) add_host_properties(machine, thread.tracee, number, status, file);
+  if (machine.host) add_host_properties(machine, thread.tracee, descriptor, status, file);
   return known[descriptor] = file;
 }
 
@@ -76,8 +75,7 @@ Word flags_of_file(Thread& thread, int descriptor) {
   OpenFile& file = thread.process->files[descriptor];
   if (file.disk_file) return file.flags;
   if (!file.status_flags) {
-    file.status_flags =
-        thread.tracee.proc_number("fdinfo/" + std::to_string(descriptor), "flags:", 8);
+    file.status_flags = thread.tracee.flags_of(descriptor);
   }
   return *file.status_flags;
 }

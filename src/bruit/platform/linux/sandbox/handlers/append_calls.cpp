@@ -19,7 +19,7 @@ bool is_append_only(const Machine& machine, const Thread& thread, const GuestPat
 
 bool writes_append_only_file(const Machine& machine, const Thread& thread, int descriptor) {
   if (descriptor < 0 || !is_append_only(machine, thread, {.directory = descriptor})) return false;
-  const Word flags = thread.tracee.proc_number("fdinfo/" + std::to_string(descriptor), "flags:", 8);
+  const Word flags = thread.tracee.flags_of(descriptor);
   return (flags & O_ACCMODE) != O_RDONLY;
 }
 

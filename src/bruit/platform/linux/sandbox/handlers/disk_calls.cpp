@@ -50,8 +50,7 @@ std::optional<DiskWrite> disk_write_to(Machine& machine, Thread& thread, int des
 off_t offset_of_write(const Tracee& tracee, const DiskWrite& write, std::optional<Word> given) {
   if ((write.flags & O_APPEND) != 0) return write.file->length();
   if (given) return as_file_length(*given);
-  return as_file_length(
-      tracee.proc_number("fdinfo/" + std::to_string(write.descriptor), "pos:", 10));
+  return as_file_length(tracee.offset_of(write.descriptor));
 }
 
 std::string path_of_write(const Machine& machine, const Thread& thread, const DiskWrite& write) {
@@ -93,9 +92,8 @@ off_t size_of_copy(const Tracee& tracee, int source, Word offset_address, Word s
       status.st_size == 0) {
     return wanted;
   }
-  const Word offset = offset_address != 0
-                          ? tracee.get<Word>(offset_address)
-                          : tracee.proc_number("fdinfo/" + std::to_string(source), "pos:", 10);
+  const Word offset =
+      offset_address != 0 ? tracee.get<Word>(offset_address) : tracee.offset_of(source);
   return std::clamp<off_t>(status.st_size - as_file_length(offset), 0, wanted);
 }
 

@@ -20,11 +20,10 @@ constexpr std::size_t terminal_settings_size = 36;
 constexpr std::size_t terminal_settings_2_size = 44;
 
 bool is_append_only_writer(const Machine& machine, const Tracee& tracee, int descriptor) {
-  const std::string number = std::to_string(descriptor);
   struct stat file {};
-  return ::stat(tracee.proc_path("fd/" + number).c_str(), &file) == 0 &&
+  return ::stat(tracee.link_of(descriptor).c_str(), &file) == 0 &&
          machine.neighbourhood.append_only_files.contains(id_of(file)) &&
-         (tracee.proc_number("fdinfo/" + number, "flags:", 8) & O_ACCMODE) != O_RDONLY;
+         (tracee.flags_of(descriptor) & O_ACCMODE) != O_RDONLY;
 }
 
 // For a call whose first argument is a descriptor.
@@ -70,10 +69,9 @@ bool has_unused_writer(const Machine& machine, const Process& process) {
   if (thread == machine.threads.end()) return false;
   const Tracee& tracee = thread->tracee;
   return std::ranges::any_of(entries_of(tracee.proc_path("fd")), [&](const auto& entry) {
-    const std::string number = entry.filename();
-    const int descriptor = std::atoi(number.c_str());
+    const int descriptor = std::atoi(entry.filename().c_str());
     if (!is_append_only_writer(machine, tracee, descriptor)) return false;
-    const Word position = tracee.proc_number("fdinfo/" + number, "pos:", 10);
+    const Word position = tracee.offset_of(descriptor);
     const auto size = process.opening_sizes.find(descriptor);
     return position == 0 || (size != process.opening_sizes.end() && position == size->second);
   });

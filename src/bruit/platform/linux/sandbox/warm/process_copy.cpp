@@ -245,12 +245,10 @@ bool store_process(Machine& machine, Thread& thread, const std::vector<MemoryReg
   }
   record.put(origin.opened_descriptors.size());
   for (const int descriptor : origin.opened_descriptors) {
-    const std::string number = std::to_string(descriptor);
-    std::error_code error;
-    const std::string path = std::filesystem::read_symlink(tracee.proc_path("fd/" + number), error);
-    if (error || path.size() >= sizeof(LentPath)) return false;
-    record.put(std::array{Word(descriptor), tracee.proc_number("fdinfo/" + number, "flags:", 8),
-                          tracee.proc_number("fdinfo/" + number, "pos:", 10)});
+    const std::string path = tracee.path_of(descriptor);
+    if (path.empty() || path.size() >= sizeof(LentPath)) return false;
+    record.put(
+        std::array{Word(descriptor), tracee.flags_of(descriptor), tracee.offset_of(descriptor)});
     record.put_text(path);
   }
   // Each kB of pages gets a little room for its headers, so that the record is never moved.

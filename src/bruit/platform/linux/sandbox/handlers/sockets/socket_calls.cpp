@@ -91,7 +91,7 @@ Next connect_datagrams(const SocketCall& call) {
 Next renew_socket(const SocketCall& call) {
   constexpr int closes_on_exec = 02000000;  // O_CLOEXEC
   Tracee& tracee = call.tracee;
-  const Word flags = tracee.proc_number("fdinfo/" + std::to_string(tracee.int_arg(0)), "flags:", 8);
+  const Word flags = tracee.flags_of(tracee.int_arg(0));
   const long descriptor = open_unix_socket(call.thread, static_cast<int>(flags));
   if (descriptor < 0) return call.finish(descriptor);
   Socket& socket = call.network.create(call.socket.host, Protocol::tcp);

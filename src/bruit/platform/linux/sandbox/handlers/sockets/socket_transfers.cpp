@@ -127,10 +127,9 @@ Next send_file(const SocketCall& call) {
     return call.finish(-EINVAL);
   }
   if (const auto next = obstacle_to_sending(call, call.blocks, 0)) return *next;
-  const std::string number = std::to_string(source);
-  const Word offset = tracee.arg(2) != 0 ? tracee.get<Word>(tracee.arg(2))
-                                         : tracee.proc_number("fdinfo/" + number, "pos:", 10);
-  const Descriptor file(::open(tracee.proc_path("fd/" + number).c_str(), O_RDONLY | O_CLOEXEC));
+  const Word offset =
+      tracee.arg(2) != 0 ? tracee.get<Word>(tracee.arg(2)) : tracee.offset_of(source);
+  const Descriptor file(::open(tracee.link_of(source).c_str(), O_RDONLY | O_CLOEXEC));
   std::string bytes(std::min(tracee.arg(3), room_in_window(call.socket)), '\0');
   const ssize_t size = ::pread(file.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
   if (size < 0) return call.finish(-errno);
