@@ -86,12 +86,12 @@ bool is_binary_byte(char byte) {
 
 // The tags and lengths of a binary protocol often are letters by chance, so only longer texts are
 // shown. Bytes without any word, as encrypted ones, have only their size.
-std::string describe_payload(const PacketLine& line) {
+std::string describe_payload(const PacketLine& line, bool has_words) {
   constexpr std::size_t text_size_min = 3;
   std::string_view rest = line.bytes;
   if (std::ranges::none_of(rest, is_binary_byte)) return readable_bytes(rest);
   std::string text = fmt::format("[{}]", count_of(line.size, "binary byte"));
-  if (first_words_of(rest).empty()) return text;
+  if (!has_words) return text;
   for (std::string_view separator = " "; !rest.empty();) {
     const auto size =
         static_cast<std::size_t>(std::ranges::find_if(rest, is_binary_byte) - rest.begin());
@@ -123,7 +123,7 @@ class Conversations {
     if (line.kind == "data" || line.kind == "datagram") {
       if (!line.is_lost) last_sender_[ends_of(line)] = line.source;
       const std::string words = first_words_of(line.bytes);
-      return said(words.empty() ? line.kind : words, describe_payload(line));
+      return said(words.empty() ? line.kind : words, describe_payload(line, !words.empty()));
     }
     if (line.kind == "refusal") return said("refused", "the port is closed");
     if (line.is_lost) return said(line.kind, line.kind);
