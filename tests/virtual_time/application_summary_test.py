@@ -269,12 +269,12 @@ class Identity(SummaryCase):
 
 
 class WhileASearchRuns(ApplicationCase):
-    def search_until(self, lines, action):
+    def search_until(self, lines, action, *flags):
         """Calls `action` with the search when its commands have written so many lines to out/lines."""
         (self.directory / "out").mkdir()
         (self.directory / "out/lines").touch()
-        with subprocess.Popen([BRUIT, "hunt", "--seed", "1", "--jobs", "1", "--kinds", "pause", "--for", "4min"],
-                              cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        with subprocess.Popen([BRUIT, "hunt", "--seed", "1", "--jobs", "1", "--kinds", "pause", "--for", "4min",
+                               *flags], cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True) as search:
             while search.poll() is None and (self.directory / "out/lines").read_text().count("\n") < lines:
                 time.sleep(0.01)
@@ -291,6 +291,7 @@ class WhileASearchRuns(ApplicationCase):
     def test_an_interrupt_before_the_first_load_says_nothing_of_the_load(self):
         self.write({"s": {"prepare": "while echo >> out/lines; do /bin/true; done", "command": "sleep 1d"}},
                    version=2, shared=["out"])
-        said = self.search_until(20, lambda search: search.send_signal(signal.SIGINT))
+        said = self.search_until(20, lambda search: search.send_signal(signal.SIGINT), "--json", "results.json")
         self.assertIn("Interrupted", said)
         self.assertNotIn("the load", said)
+        self.assertEqual(json.loads((self.directory / "results.json").read_text())["application"]["round_size"], 0)

@@ -110,7 +110,8 @@ struct PassProgress {
 };
 
 struct RoundProgress {
-  // Of the first round and its pilot. The size is zero in a search with random tests.
+  // Of the first round and its pilot. The size is zero until a pilot has passed, and in a search
+  // with random tests.
   std::uint64_t size = 0;
   std::uint64_t packet_groups = 0;
   std::uint64_t disk_calls = 0;  // changes and syncs

@@ -135,7 +135,8 @@ void TestSequence::note_plans(HuntProgress& progress) {
   for (std::size_t i = 0; i < planned.size(); ++i) progress.stages.at(i).planned = planned.at(i);
   if (state_.plan.has_random_tests()) return;
   const std::uint64_t size = std::accumulate(planned.begin(), planned.end(), std::uint64_t{0});
-  first_round_size_ = progress.rounds.size = size == 1 ? pilots_without_faults : size;
+  first_round_size_ = size == 1 ? pilots_without_faults : size;
+  if (has_passed_pilot_) progress.rounds.size = *first_round_size_;
 }
 
 void TestSequence::rewind(std::uint64_t drawn_min) {

@@ -122,8 +122,7 @@ std::string describe_doubts_of_round(const workbench::HuntProgress& progress) {
 std::string describe_rounds(const workbench::HuntProgress& progress,
                             const workbench::HuntPlan& plan) {
   const RoundProgress& rounds = progress.rounds;
-  // Nothing is known of the load until a pilot has passed.
-  if (rounds.size == 0 || progress.runs == progress.undecided) return {};
+  if (rounds.size == 0) return {};
   const bool is_command = plan.application->is_command();
   const bool is_finished = progress.runs >= rounds.size;
   std::string text = is_command ? describe_load_of_command(rounds, is_finished)
