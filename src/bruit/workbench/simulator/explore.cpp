@@ -300,9 +300,8 @@ std::uint64_t default_message_limit(std::uint32_t node_count, std::span<const De
 
 std::optional<FailureKind> failure_in(const SimulationResult& result) {
   const auto failure = failure_of(result);
-  using Kind = FailureKind::Kind;
-  const bool is_verdict =
-      failure && (failure->kind == Kind::invalid || failure->kind == Kind::unsuccessful);
+  const bool is_verdict = failure && (failure->kind == FailureKind::Kind::invalid ||
+                                      failure->kind == FailureKind::Kind::unsuccessful);
   return is_verdict ? std::nullopt : failure;
 }
 

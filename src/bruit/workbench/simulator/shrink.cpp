@@ -211,17 +211,16 @@ std::optional<FailureKind> failure_of(const SimulationResult& result) {
                          .invariant = static_cast<Invariant>(i)};
     }
   }
-  using Kind = FailureKind::Kind;
   std::optional<FailureKind> failure;
   for (const Verdict::Finding& finding : result.verdict.findings) {
     if (finding.severity != Severity::violation) continue;
     if (warning_behind(finding, result.verdict) != nullptr) {
-      failure = {.kind = Kind::breach};
+      failure = {.kind = FailureKind::Kind::breach};
     } else if (finding.kind != finding_kinds::no_success &&
                finding.kind != finding_kinds::unavailable) {
-      return FailureKind{.kind = Kind::invalid};
+      return FailureKind{.kind = FailureKind::Kind::invalid};
     } else if (!failure) {
-      failure = {.kind = Kind::unsuccessful};
+      failure = {.kind = FailureKind::Kind::unsuccessful};
     }
   }
   return failure;
