@@ -31,6 +31,22 @@ class Disks(AgentTest):
         wait_for(lambda: a.reader.has(["after"]))
         self.assertIn(a.reader.values, (["before", "pending", "after"], ["before", "after"]))
 
+    def test_a_write_does_not_hang_because_the_host_was_suspended_during_it(self):
+        host = Host(self)
+        a = self.agent("a", environment=host.environment)
+        a.publish(["before"])
+        host.set("disk_hangs")
+        client = a.client()
+        client.send("XADD", "t", "*", "value", "pending")
+        wait_for(lambda: host.get("sync_waits"), "a write")
+        host.set("resumed_seconds", 600)
+        a.client().send("XADD", "t", "*", "value", "after")
+        self.assertTrue(a.status()["ready"])
+        host.set("disk_hangs", 0)
+        self.assertRegex(client.read(), r"^\d+-\d+$")
+        self.assert_delivers(a, ["before", "pending", "after"])
+        self.assertNotIn("The journal cannot be written", a.log.read_text())
+
     def test_an_agent_starts_on_a_full_disk_after_a_kill(self):
         host = Host(self)
         a = self.agent("a", environment=host.environment)

@@ -48,6 +48,7 @@ static void record(const char* name, long number) {
 
 // Returns whether the sync succeeds.
 static int begin_sync(int file) {
+  if (control("disk_hangs")) (void)!symlinkat("1", controls, "sync_waits");
   while (control("disk_hangs")) usleep(10000);
   record("syncs", file);
   const int fails = control("syncs_fail") != 0;

@@ -31,7 +31,6 @@ class WindowTest(AgentTest):
 
     def agent_past_its_window(self, clock: Clock) -> Agent:
         agent = self.agent("a", *WINDOW, environment=clock.environment)
-        agent.call("PUBLISH", "u", "A write of the start would seem to hang if the clock jumped during it.")
         clock.let_minutes_pass(11)
         return agent
 

@@ -211,7 +211,7 @@ void Engine::on_reconnected(core::NodeId peer) {
   pass([&](core::Time now) { member_->reconnected(peer, now, output_); });
 }
 
-void Engine::on_receiving(core::NodeId peer) { member_->receiving(peer, member_now()); }
+void Engine::on_receiving(core::NodeId peer) { member_->receiving(peer, read_clocks()); }
 
 void Engine::on_new_address() {
   options_.log(LogLevel::info, "This member advertises the address " + address() + ".");

@@ -181,6 +181,24 @@ TEST(MemberJournal, AHangingWriteEndsAllCallsAndItsValuesArriveWhenItReturns) {
   EXPECT_EQ(cluster["b"].completions.back(), (Completion{Outcome::published, {2, 3}}));
 }
 
+TEST(MemberJournal, ASuspendDoesNotCountTowardsTheTimeoutOfAWrite) {
+  MemberCluster cluster;
+  cluster.start_durable("a");
+  cluster.run(1s);
+  cluster["a"].disk_result.reset();
+  cluster.publish("a", "1");
+  cluster.run(4s);
+  cluster.now += 30min;
+  cluster.call("a", [&](Member& at, auto&) {
+    at.set_clocks(cluster.now.time_since_epoch(), 30min, cluster.now);
+  });
+  cluster.run(6s - 1ns);
+  EXPECT_EQ(cluster.member("a").journal_health(), Health::working);
+  EXPECT_THAT(cluster["a"].completions, IsEmpty());
+  cluster.run(1ns);
+  EXPECT_EQ(cluster.member("a").journal_health(), Health::hanging);
+}
+
 TEST(MemberJournal, WhileAWriteHangsItQueuesNoMoreThanTheLogHolds) {
   MemberCluster cluster;
   cluster.options.rounds.retention.bytes_max = 20 * log_bytes(Value("v"));

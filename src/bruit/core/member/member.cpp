@@ -295,7 +295,7 @@ Time Member::next_settle() const {
                    copies_.next_settle(), fences_.next_deadline(), log_targets_.next_settle(),
                    contact_at(), impaired_until_.value_or(holds_up_keys_at()),
                    queue_.next().value_or(Time::max()),
-                   may_hang ? writing_->since + write_timeout_ : Time::max()});
+                   may_hang ? write_lasts_at(write_timeout_) : Time::max()});
 }
 
 void Member::check_invariants() const {

@@ -54,7 +54,7 @@ class Member {
     std::size_t pending_bytes_max = std::size_t{16} << 20;
     // Own values that are numbered but not durable. It bounds a write and the burst after it.
     std::size_t unsynced_bytes_max = std::size_t{1} << 20;
-    // A journal whose write has taken this long counts as hanging.
+    // A journal whose write has taken this long, without suspends, counts as hanging.
     Duration write_timeout = std::chrono::seconds(10);
     // A census waits this long for answers.
     Duration census_timeout = std::chrono::milliseconds(500);
@@ -261,6 +261,7 @@ class Member {
   void confirm_values(std::size_t count, Time now, Output& output);
   Progress progress() const;
   void begin_write(Time now, Output& output);
+  Time write_lasts_at(Duration length) const;
   void watch_write(Time now, Output& output);
   Time holds_up_keys_at() const;
   void update_rank(Time now, Output& output);
@@ -329,7 +330,7 @@ class Member {
   struct Writing {
     Progress progress;
     std::size_t own;
-    Time since;
+    Time since;  // on the running clock
   };
   std::optional<Writing> writing_;
 };

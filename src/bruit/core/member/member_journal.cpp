@@ -49,12 +49,15 @@ void Member::begin_write(Time now, Output& output) {
   if (keys_synced_at_) write.keys.synced_wall = keys_synced_at_->time_since_epoch() + wall_offset_;
   if (next.roster_revision != stored_.roster_revision) write.roster = node_.records(now);
   if (next.member != stored_.member) write.member = next.member;
-  writing_ = {next, batch->own, now};
+  writing_ = {next, batch->own, running_clock(now)};
 }
+
+// When the running write will have lasted this long. The disk does not work during a suspend.
+Time Member::write_lasts_at(Duration length) const { return writing_->since + suspended_ + length; }
 
 // A call that waited for a hanging write would hold up all later ones, which complete in order.
 void Member::watch_write(Time now, Output& output) {
-  if (!writing_ || now < writing_->since + write_timeout_) return;
+  if (!writing_ || now < write_lasts_at(write_timeout_)) return;
   health_ = JournalHealth::hanging;
   publishes_.abandon();
   publishes_.complete(output.completions);
@@ -62,7 +65,7 @@ void Member::watch_write(Time now, Output& output) {
 }
 
 Time Member::holds_up_keys_at() const {
-  return writing_ && keys_.awaits_journal() ? writing_->since + sync_wait_max : Time::max();
+  return writing_ && keys_.awaits_journal() ? write_lasts_at(sync_wait_max) : Time::max();
 }
 
 // A hub whose journal does not work fetches no keys, so it cannot pass them on once it has missed
