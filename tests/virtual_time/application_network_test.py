@@ -117,9 +117,11 @@ print(inbox.recv(9).decode(), inbox.recv(9).decode(), flush=True)""")
 
     def test_run_has_the_directories_of_the_machine_without_their_files(self):
         self.need_private_files()
-        self.write({"s": "find /run -mindepth 1 -path '/run/bruit*' -prune -o -print; sleep 1d"}, version=2)
+        self.write({"s": "find /run -mindepth 1 -regex '/run/bruit\\(-output\\)?' -prune -o -print; sleep 1d"},
+                   version=2)
         self.run_application()
         real = {str(path) for path in Path("/run").iterdir() if path.is_dir() and not path.is_symlink()}
+        real -= {"/run/bruit", "/run/bruit-output"}  # The host has its own files there.
         self.assertEqual({line for line in self.said_by("s") if line.startswith("/")}, real | {"/run/tmp"})
 
     def test_setup_ends_when_it_reports_that_it_is_complete(self):
