@@ -11,7 +11,9 @@
 #include "bruit/cli/application/application_file.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/core/duration.h"
+#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/scenario_text.h"
+#include "bruit/workbench/nodes/applications/service_files.h"
 #include "bruit/workbench/workloads/steps.h"
 
 namespace bruit::cli {
@@ -91,6 +93,16 @@ void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& 
 void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
   command.add_option("--warm-starts", cache.warm_starts)->needs("--app")->group("");
   command.add_option("--prepared-files", cache.prepared_files)->needs("--app")->group("");
+  command.add_option("--created-files", cache.created_files)->needs("--app")->group("");
+}
+
+void note_missing_private_files(const workbench::Application& application) {
+  const std::optional<std::string> obstacle = workbench::obstacle_to_private_files(application);
+  if (!obstacle) return;
+  workbench::say(
+      "note: private files are unavailable, because {}. New files are real, and a test ends before "
+      "{} changes an existing one\n",
+      *obstacle, application.is_command() ? "the load" : "a service");
 }
 
 void add_warm_start_flag(CLI::App& command, bool& starts_cold) {

@@ -29,6 +29,8 @@ void expect_only_flags_of_applications(const CLI::App& command,
 void add_application_test_flags(CLI::App& command, workbench::ApplicationFlags& flags);
 // A search passes these to its tests. The help omits them.
 void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache);
+// Call this before the first test. It prints a note if the machine refuses private files.
+void note_missing_private_files(const workbench::Application& application);
 void add_warm_start_flag(CLI::App& command, bool& starts_cold);
 
 // Sets the workload, the nodes, the date and the usual latency. Its faults are still to be read.

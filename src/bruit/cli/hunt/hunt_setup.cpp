@@ -274,6 +274,7 @@ void HuntSetup::print_notes(const workbench::HuntPlan& plan,
       say("note: a failure may not repeat: {}. {}\n", cause, remedy);
     }
   }
+  if (application_) note_missing_private_files(*application_);
   if (app_->count("--for") > 0 &&
       workbench::is_bare_number(app_->get_option("--for")->results().back())) {
     say("note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");

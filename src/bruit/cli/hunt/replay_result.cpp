@@ -116,7 +116,7 @@ std::string describe_difference(const ReplayResult& result) {
   if (has_same_run(result)) return describe_changed_files(result);
   if (result.finding.has_private_files != result.tests.are_files_private) {
     return fmt::format(
-        "The run differs from that of the finding, whose services had {} files. Here they are "
+        "The run differs from that of the finding, which had {} files. Here they are "
         "{}.\n",
         result.finding.has_private_files ? "private" : "shared",
         result.tests.are_files_private ? "private" : "shared");

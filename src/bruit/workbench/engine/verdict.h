@@ -59,6 +59,7 @@ inline constexpr std::string_view late_check = "late-check";
 inline constexpr std::string_view outage_ended = "outage-ended";
 inline constexpr std::string_view missed_change = "missed-change";
 inline constexpr std::string_view private_files = "private-files";
+inline constexpr std::string_view real_file = "real-file";
 inline constexpr std::string_view virtual_time = "virtual-time";
 inline constexpr std::string_view never_held = "never-held";
 inline constexpr std::string_view unread_assertions = "unread-assertions";

@@ -122,6 +122,7 @@ void SearchCoverage::add(const HuntCase& test, const TestOutcome& outcome, HuntP
   }
   ++progress.undecided;
   if (outcome.never_began) ++progress.never_began;
+  if (outcome.has_spared_real_file && spared_real_file_.empty()) spared_real_file_ = outcome.why;
   if (progress.why_undecided.empty() && !outcome.is_runaway) {
     progress.why_undecided = outcome.why;
     if (!outcome.was_merely_stopped) progress.undecided_test = test;
@@ -159,11 +160,14 @@ void SearchCoverage::add_faults(const HuntCase& test, const TestOutcome& outcome
 
 std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
                                               const HuntProgress& progress) const {
-  std::vector<std::string> gaps{progress.rounds.blind_check, progress.rounds.leaked_state};
+  std::vector<std::string> gaps{progress.rounds.blind_check, progress.rounds.leaked_state,
+                                spared_real_file_};
   std::erase(gaps, std::string());
   const bool is_command = plan.application && plan.application->is_command();
   if (is_command && progress.rounds.size > 0 && progress.rounds.disk_calls == 0) {
-    gaps.emplace_back("The load changed no file in $BRUIT_DIR, and faults strike only those.");
+    gaps.emplace_back(
+        "The load changed no file in $BRUIT_DIR or among its private files, and faults reach only "
+        "those.");
   }
   if (progress.runaways > 0) {
     gaps.push_back(fmt::format("{} ran away.", count_of(progress.runaways, "test")));
@@ -221,9 +225,8 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
   std::string_view remedy = progress.how_to_search_longer();
   if (progress.with_idle_fault[index] > 0 && is_disk_kind(kind)) {
     if (count == 0) {
-      remedy = plan.application
-                   ? "It strikes only the files in $BRUIT_DIR, and the private files of a service"
-                   : "It strikes only the files in a node's own directory";
+      remedy = plan.application ? "It strikes only the files in $BRUIT_DIR, and private files"
+                                : "It strikes only the files in a node's own directory";
     }
     return fmt::format("The fault {} met a file in {} with a verdict. {}.", hunted_name(kind),
                        count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);

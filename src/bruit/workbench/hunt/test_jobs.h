@@ -98,6 +98,7 @@ struct TestOutcome {
   std::map<std::string, double> rates{};
   bool has_shortened_outage = false;  // by ApplicationFlags::ends_outages_early
   FileUses files{};
+  bool has_spared_real_file = false;  // It was ended before it changed one, as `why` explains.
   LineKinds log_lines{};  // of a pilot
   // With ApplicationFlags::checks_without_services: the check has passed, which the file refuses.
   bool is_blind = false;

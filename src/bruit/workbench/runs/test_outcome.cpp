@@ -129,7 +129,7 @@ bool is_remark(const Verdict::Finding& finding, const Verdict& verdict, const Hu
   }
   if (finding.kind == kinds::load_failed) return verdict.validity() == Validity::valid;
   return finding.kind != kinds::never_held && finding.kind != kinds::disk_event &&
-         finding.kind != kinds::interrupted;
+         finding.kind != kinds::interrupted && finding.kind != kinds::real_file;
 }
 
 // A search expects the load to fail, so it notes only the message of that failure.
@@ -258,6 +258,7 @@ void describe_application(const Verdict& verdict, const fs::path& run, const Hun
   outcome.why = fmt::to_string(
       fmt::join(verdict.texts(is_invalid ? Severity::violation : Severity::doubt), "\n"));
   outcome.files = read_file_uses(run);
+  outcome.has_spared_real_file = verdict.find(finding_kinds::real_file) != nullptr;
   outcome.has_shortened_outage = verdict.find(finding_kinds::outage_ended) != nullptr;
   if (const Verdict::Finding* const blind = verdict.find(finding_kinds::blind_check)) {
     outcome.is_blind = blind->severity == Severity::doubt;

@@ -73,7 +73,7 @@ std::string describe_unselected_kinds(const workbench::HuntPlan& plan) {
 
 std::string describe_load_of_command(const RoundProgress& rounds, bool is_finished) {
   std::string text = fmt::format(
-      "Without faults, the load has {} a file in $BRUIT_DIR. ",
+      "Without faults, the load has {} a file. ",
       count_of(rounds.disk_calls, "call that changes or syncs", "calls that change or sync"));
   if (!is_finished) return text;
   return text + (rounds.disk_calls > workbench::single_calls_max

@@ -15,6 +15,9 @@ namespace {
 constexpr std::size_t unshared_paths_max = 5;
 // Fewer files take less time to compile than a test takes to start.
 constexpr std::size_t cold_cache_files_min = 20;
+constexpr std::string_view how_to_allow_private_files =
+    "To allow private files, see \"Private files in CI\" in "
+    "docs/workbench/continuous-integration.md";
 
 // A file of the project keeps its place below `project`, and likewise for `home` and `root`.
 std::filesystem::path place_of_kept_file(const std::string& name) {
@@ -23,32 +26,79 @@ std::filesystem::path place_of_kept_file(const std::string& name) {
   return top + name.substr(slash);
 }
 
+std::string path_for_user(const std::filesystem::path& path, const Application& application) {
+  const std::filesystem::path relative = path.lexically_relative(application.directory);
+  return fit_to_show((relative.empty() || *relative.begin() == ".." ? path : relative).string());
+}
+
+// Sharing is never recommended without its price, and never for the whole project.
+std::string advice_on_sharing(const std::filesystem::path& file, const Application& application) {
+  const std::filesystem::path directory = file.parent_path();
+  if ((application.directory + "/").starts_with((directory / "").native())) {
+    return "move it into a directory of its own, and name that in `shared`. Tests can then change "
+           "or delete all real files in that directory, so do not share the whole project";
+  }
+  return fmt::format(
+      "add shared = [\"{}\"] to the application's file. Tests can then change or delete all real "
+      "files in that directory",
+      path_for_user(directory, application));
+}
+
 }  // namespace
 
-ServiceFiles::ServiceFiles(const Application& application,
-                           const std::optional<std::string>& why_no_namespaces)
-    : application_(application) {
+std::optional<std::string> obstacle_to_private_files(const Application& application) {
+  if (!application.rules.wants_private_files) return std::nullopt;
+  auto obstacle = platform::namespace_obstacle(application.directory + "/");
+  if (!obstacle) obstacle = platform::private_files_obstacle({application.directory});
+  return obstacle ? std::optional(fit_to_show(*obstacle)) : std::nullopt;
+}
+
+std::string describe_risk(const platform::RealFileAtRisk& risk, const Application& application) {
+  const std::string remedy =
+      risk.is_hard_link
+          ? "That name is a hard link to a file that existed before. Copy the file instead"
+          : "If an earlier run has left the file, delete it, or keep such data in $BRUIT_DIR.\n  "
+            "If the real file may change, " +
+                advice_on_sharing(risk.path, application);
+  return fmt::format(
+      "would have changed the real file {} with {}, so bruit ended the test before that call.\n  "
+      "Private files are unavailable here. {}.\n  {}",
+      path_for_user(risk.path, application), risk.call, how_to_allow_private_files, remedy);
+}
+
+ServiceFiles::ServiceFiles(const Application& application)
+    : application_(application), obstacle_(obstacle_to_private_files(application)) {
   for (const std::string& directory : application.shared_directories) {
     std::filesystem::create_directories(directory);
   }
-  if (!application.rules.wants_private_files || application.is_command()) return;
-  const platform::PrivateFiles files{application.directory, application.shared_directories};
-  const auto obstacle =
-      why_no_namespaces ? why_no_namespaces : platform::private_files_obstacle(files);
-  if (!obstacle) {
-    files_ = files;
-    return;
+}
+
+// Beside services, the steps keep the real files, so that reports and the caches of their runners
+// work as usual. The steps of a command must all see the same files.
+void ServiceFiles::give_files(platform::Sandbox::Host& host, Step step) const {
+  if (!application_.rules.wants_private_files) return;
+  platform::PrivateFiles files{application_.directory, application_.shared_directories};
+  const bool is_service = host.index != step_host;
+  if (obstacle_) {
+    const std::string& ledger = application_.cache.created_files;
+    host.file_guard = {
+        .files = std::move(files),
+        .ledger = ledger.empty() ? platform::ledger_of_created_files() : ledger,
+        .only_records = !is_service && (!application_.is_command() || step != Step::load)};
+  } else if (is_service || application_.is_command()) {
+    host.private_files = std::move(files);
   }
-  why_shared_ = fmt::format(
-      "The services have no private files, because {}. What they write outside $BRUIT_DIR is real, "
-      "and no disk fault reaches it. To allow private files, see \"Private files in CI\" in "
-      "docs/workbench/continuous-integration.md. To do without them, add files = \"shared\" to the "
-      "application's file.",
-      fit_to_show(*obstacle));
 }
 
 PrivateFilesRecord ServiceFiles::record(const platform::Tracer& tracer) const {
-  if (!files_) return {.why_shared = why_shared_};
+  if (!application_.rules.wants_private_files) return {};
+  if (obstacle_) {
+    return {.why_shared = fmt::format(
+                "The {} no private files, because {}. New files outside $BRUIT_DIR are real, and "
+                "no disk fault reaches them. {}.",
+                application_.is_command() ? "command has" : "services have", *obstacle_,
+                how_to_allow_private_files)};
+  }
   return {.are_private = true,
           .unshared = describe_unshared(tracer),
           .cold_caches = describe_cold_caches(tracer)};
@@ -56,10 +106,6 @@ PrivateFilesRecord ServiceFiles::record(const platform::Tracer& tracer) const {
 
 // Replicas are meant to have their own data under the same name. One path stands for its directory.
 std::vector<std::string> ServiceFiles::describe_unshared(const platform::Tracer& tracer) const {
-  const auto shown = [&](const std::filesystem::path& path) {
-    const std::filesystem::path relative = path.lexically_relative(application_.directory);
-    return excerpt((relative.empty() || *relative.begin() == ".." ? path : relative).string());
-  };
   const auto name_of = [&](std::uint32_t host) {
     return host == step_host ? "a step" : application_.hosts[host].service;
   };
@@ -73,9 +119,9 @@ std::vector<std::string> ServiceFiles::describe_unshared(const platform::Tracer&
     }
     sentences.push_back(fmt::format(
         "Each service has private files, so {} {} what {} wrote to {}. If they must share that, "
-        "add shared = [\"{}\"] to the application's file.",
+        "{}.",
         name_of(reader), writer == step_host ? "may not see" : "cannot see", name_of(writer),
-        shown(path), shown(directory)));
+        path_for_user(path, application_), advice_on_sharing(path, application_)));
   }
   return sentences;
 }
@@ -100,7 +146,7 @@ std::string ServiceFiles::describe_cold_caches(const platform::Tracer& tracer) c
 }
 
 void ServiceFiles::keep(const platform::Tracer& tracer, const std::filesystem::path& folder) const {
-  for (std::uint32_t host = step_host + 1; host < application_.hosts.size(); ++host) {
+  for (std::uint32_t host = 0; host < application_.hosts.size(); ++host) {
     std::vector<platform::WrittenFile> files = tracer.written_files(host);
     std::ranges::stable_sort(files, {}, &platform::WrittenFile::size);
     const std::filesystem::path top = folder / (application_.hosts[host].name + ".written");

@@ -20,16 +20,11 @@ constexpr std::size_t packet_header_size = 40;  // of IPv4 and TCP
 
 std::optional<std::string> obstacle_to_fixed_paths(const Program& program,
                                                    const TestOptions& options) {
-  std::string needed =
-      fmt::format(" {}/ {}", std::filesystem::current_path().string(), program.command());
-  if (options.application) needed = fmt::format(" {}/", options.application->directory);
   // The commands of an application are written for these hosts, which have such directories.
-  if (!options.server.empty()) needed += " " + options.server;
-  for (const char* const hidden : platform::host_private_directories) {
-    if (needed.find(fmt::format(" {}/", hidden)) == std::string::npos) continue;
-    return fmt::format("the test uses {}, which a fixed path would hide", hidden);
-  }
-  return platform::namespace_obstacle();
+  if (options.application)
+    return platform::namespace_obstacle(options.application->directory + "/");
+  return platform::namespace_obstacle(fmt::format(
+      "{}/ {} {}", std::filesystem::current_path().string(), program.command(), options.server));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <linux/magic.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 
 #include <algorithm>
 #include <array>
@@ -77,6 +78,8 @@ Descriptor walk_path(const Machine& machine, const Tracee& tracee, Descriptor at
   return {};
 }
 
+}  // namespace
+
 Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const GuestPath& path) {
   constexpr Word without_links = 0x04;  // RESOLVE_NO_SYMLINKS
   std::string start = path.directory == AT_FDCWD ? "cwd" : "fd/" + std::to_string(path.directory);
@@ -93,8 +96,6 @@ Descriptor open_guest_path(const Machine& machine, const Tracee& tracee, const G
   return walk_path(machine, tracee, std::move(at), path.text, path.follows_link);
 }
 
-}  // namespace
-
 GuestPath GuestPath::parent() const {
   const std::size_t slash = text.rfind('/', text.find_last_not_of('/'));
   return {directory, slash == std::string::npos ? "" : text.substr(0, slash + 1)};
@@ -104,6 +105,13 @@ GuestPath path_in(const Tracee& tracee, int index, bool has_directory, bool foll
   return {.directory = has_directory ? tracee.int_arg(index - 1) : AT_FDCWD,
           .text = tracee.read_path(tracee.arg(index)),
           .follows_link = follows_link};
+}
+
+GuestPath by_socket_address(const Tracee& tracee) {
+  sockaddr_un address{};
+  const Word size = std::min<Word>(static_cast<socklen_t>(tracee.arg(2)), sizeof address);
+  if (!tracee.read(tracee.arg(1), &address, size) || address.sun_family != AF_UNIX) return {};
+  return {.text = {address.sun_path, ::strnlen(address.sun_path, sizeof address.sun_path)}};
 }
 
 bool is_of_kernel(const std::string& path) {
@@ -158,7 +166,10 @@ OpenCall::OpenCall(const Tracee& tracee)
   if (tracee.number() == SYS_creat) {
     flags = O_WRONLY | O_CREAT | O_TRUNC;
   } else if (tracee.number() == openat2_number) {
-    flags = tracee.get<int>(tracee.arg(2));
+    constexpr Word in_root = 0x10;
+    const auto how = tracee.get<OpenHow>(tracee.arg(2));
+    flags = static_cast<int>(how.flags);
+    has_own_root = (how.resolve & in_root) != 0;
   } else {
     flags = tracee.int_arg(has_directory ? 2 : 1);
   }
