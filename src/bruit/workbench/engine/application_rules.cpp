@@ -442,6 +442,7 @@ class ApplicationJudge {
   void note_private_files() {
     Sentences notes = has_named_unshared_files_ ? Sentences() : record_.files.unshared;
     notes.insert(notes.end(), {record_.files.why_shared, record_.files.cold_caches});
+    std::ranges::copy(record_.files.volumes, std::back_inserter(notes));
     for (std::string& text : notes) {
       if (!text.empty()) add(finding_kinds::private_files, Severity::note, {std::move(text)});
     }

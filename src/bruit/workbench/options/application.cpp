@@ -40,6 +40,14 @@ bool Application::accepts_sharing_of(std::string_view path) const {
          });
 }
 
+std::vector<std::string> Application::users_of_volume(std::string_view name) const {
+  std::vector<std::string> users;
+  for (const ServiceHost& host : hosts) {
+    if (std::ranges::count(host.volumes, name, &VolumeMount::name) > 0) users.push_back(host.name);
+  }
+  return users;
+}
+
 bool Application::has_empty_check() const { return trim(check.text) == "true"; }
 
 bool Application::needs_test_without_services() const {

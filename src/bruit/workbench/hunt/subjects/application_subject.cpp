@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <set>
 #include <vector>
 
@@ -95,6 +96,8 @@ class ApplicationSubject final : public SearchSubject {
                 .load_length = outcome.load_length,
                 .is_command = application().is_command()};
     if (!pilot.is_command) pilot.services[step_host].clear();
+    const std::vector<std::string> with_jobs = pilot.services;
+    spare_jobs(pilot);
     // One test cannot tell a storm from a link that is that busy in the pilot too.
     pilot.test.application.ends_outages_early =
         !pilot.is_command && std::ranges::none_of(outcome.rates, [](const auto& link) {
@@ -111,6 +114,7 @@ class ApplicationSubject final : public SearchSubject {
     if (pilot.is_command) return pilot;
     add_packet_moments(pilot, outcome, names);
     add_opening_moments(pilot, outcome.packets);
+    pilot.services = with_jobs;
     if (application().has_setup_faults) add_setup_moments(pilot, outcome);
     return pilot;
   }
@@ -135,6 +139,15 @@ class ApplicationSubject final : public SearchSubject {
 
  private:
   const Application& application() const { return *plan().application; }
+
+  // A job has ended before the load, so only a fault during `setup` can meet it.
+  void spare_jobs(Pilot& pilot) const {
+    const std::vector<ServiceHost>& hosts = application().hosts;
+    if (std::all_of(hosts.begin() + 1, hosts.end(), std::mem_fn(&ServiceHost::is_job))) return;
+    for (std::size_t host = 0; host < hosts.size(); ++host) {
+      if (hosts[host].is_job) pilot.services[host].clear();
+    }
+  }
 };
 
 }  // namespace

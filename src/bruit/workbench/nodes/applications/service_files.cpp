@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <fstream>
+#include <map>
 #include <set>
+#include <stdexcept>
 #include <vector>
 
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
 
 namespace bruit::workbench {
 namespace {
@@ -29,6 +32,14 @@ std::filesystem::path place_of_kept_file(const std::string& name) {
 std::string path_for_user(const std::filesystem::path& path, const Application& application) {
   const std::filesystem::path relative = path.lexically_relative(application.directory);
   return fit_to_show((relative.empty() || *relative.begin() == ".." ? path : relative).string());
+}
+
+std::map<std::string, std::set<std::string>> paths_by_volume(const Application& application) {
+  std::map<std::string, std::set<std::string>> paths;
+  for (const ServiceHost& host : application.hosts) {
+    for (const auto& [name, path] : host.volumes) paths[name].insert(path);
+  }
+  return paths;
 }
 
 // Sharing is never recommended without its price, and never for the whole project.
@@ -66,10 +77,21 @@ std::string describe_risk(const platform::RealFileAtRisk& risk, const Applicatio
       path_for_user(risk.path, application), risk.call, how_to_allow_private_files, remedy);
 }
 
-ServiceFiles::ServiceFiles(const Application& application)
+ServiceFiles::ServiceFiles(const Application& application, const std::filesystem::path& run_folder)
     : application_(application), obstacle_(obstacle_to_private_files(application)) {
   for (const std::string& directory : application.shared_directories) {
     std::filesystem::create_directories(directory);
+  }
+  for (const auto& [name, paths] : paths_by_volume(application)) {
+    if (obstacle_ && paths.size() > 1) {
+      throw std::runtime_error(fmt::format(
+          "The volume {} has several paths, which needs private files, but {}. Give it the same "
+          "path in each service. {}.",
+          name, *obstacle_, how_to_allow_private_files));
+    }
+    if (obstacle_ || application.users_of_volume(name).size() == 1) continue;
+    std::filesystem::create_directories(run_folder / "volumes" / name);
+    shared_volumes_ = std::filesystem::canonical(run_folder / "volumes");
   }
 }
 
@@ -78,6 +100,10 @@ ServiceFiles::ServiceFiles(const Application& application)
 void ServiceFiles::give_files(platform::Sandbox::Host& host, Step step) const {
   if (!application_.rules.wants_private_files) return;
   platform::PrivateFiles files{application_.directory, application_.shared_directories};
+  for (const auto& [name, path] : application_.hosts[host.index].volumes) {
+    const bool is_shared = !obstacle_ && application_.users_of_volume(name).size() > 1;
+    files.volumes.push_back({path, is_shared ? fmt::format("{}/{}", shared_volumes_, name) : ""});
+  }
   const bool is_service = host.index != step_host;
   if (obstacle_) {
     const std::string& ledger = application_.cache.created_files;
@@ -97,11 +123,31 @@ PrivateFilesRecord ServiceFiles::record(const platform::Tracer& tracer) const {
                 "The {} no private files, because {}. New files outside $BRUIT_DIR are real, and "
                 "no disk fault reaches them. {}.",
                 application_.is_command() ? "command has" : "services have", *obstacle_,
-                how_to_allow_private_files)};
+                how_to_allow_private_files),
+            .volumes = describe_volumes()};
   }
   return {.are_private = true,
           .unshared = describe_unshared(tracer),
-          .cold_caches = describe_cold_caches(tracer)};
+          .cold_caches = describe_cold_caches(tracer),
+          .volumes = describe_volumes()};
+}
+
+std::vector<std::string> ServiceFiles::describe_volumes() const {
+  std::vector<std::string> sentences;
+  for (const auto& [name, paths] : paths_by_volume(application_)) {
+    const std::vector<std::string> users = application_.users_of_volume(name);
+    if (obstacle_) {
+      sentences.push_back(fmt::format(
+          "Without private files, the volume {} is the real directory {}. It is not emptied for "
+          "each test, and no disk fault reaches it.",
+          name, path_for_user(*paths.begin(), application_)));
+    } else if (users.size() > 1) {
+      sentences.push_back(
+          fmt::format("No disk fault or power cut reaches the volume {}, because {} share it.",
+                      name, enumerate(users)));
+    }
+  }
+  return sentences;
 }
 
 // Replicas are meant to have their own data under the same name. One path stands for its directory.
@@ -117,11 +163,17 @@ std::vector<std::string> ServiceFiles::describe_unshared(const platform::Tracer&
         !directories.insert(directory).second) {
       continue;
     }
+    std::string remedy = "keep it in a directory that both name in `volumes`";
+    if (writer == step_host || reader == step_host) {
+      remedy = advice_on_sharing(path, application_);
+    } else if (application_.hosts[writer].is_job) {
+      remedy += fmt::format(", or run that job's command as the `prepare` of {}", name_of(reader));
+    }
     sentences.push_back(fmt::format(
         "Each service has private files, so {} {} what {} wrote to {}. If they must share that, "
         "{}.",
         name_of(reader), writer == step_host ? "may not see" : "cannot see", name_of(writer),
-        path_for_user(path, application_), advice_on_sharing(path, application_)));
+        path_for_user(path, application_), remedy));
   }
   return sentences;
 }

@@ -29,6 +29,7 @@ class PreparedFiles {
     platform::NetworkOptions network;  // No other host has power.
     Date date;                         // of the test
     std::function<bool()> should_stop;
+    std::string shared_volumes;  // as in ServiceFiles. They become what the command has left.
   };
   struct Result {
     std::vector<platform::Incident> incidents;

@@ -67,5 +67,15 @@ bool CreatedFiles::contain(const Descriptor& file) {
   return known_.contains(wanted);
 }
 
+void CreatedFiles::make_directories(const std::filesystem::path& path) {
+  const Descriptor locked = lock();
+  std::filesystem::path directory;
+  for (const std::filesystem::path& name : path) {
+    if (std::error_code ignored; !std::filesystem::create_directory(directory /= name, ignored))
+      continue;
+    add(Descriptor(::open(directory.c_str(), O_PATH | O_CLOEXEC)), /*is_visible_to_others=*/true);
+  }
+}
+
 }  // namespace sandbox
 }  // namespace bruit::platform

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <filesystem>
 #include <set>
 #include <string>
 
@@ -25,6 +26,8 @@ class CreatedFiles {
   // Other tests learn of the file only if `is_visible_to_others`.
   void add(const Descriptor& file, bool is_visible_to_others);
   bool contain(const Descriptor& file);
+  // Creates and adds the missing directories of an absolute path, as far as the user may.
+  void make_directories(const std::filesystem::path& path);
 
  private:
   // The device, the inode and the time of birth, which tells a reused inode from the original.

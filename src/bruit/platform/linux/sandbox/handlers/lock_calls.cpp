@@ -15,6 +15,9 @@
 namespace bruit::platform::sandbox {
 namespace {
 
+// No event tells a host that another has released a lock in a volume.
+constexpr Nanos volume_lock_retry_interval = std::chrono::milliseconds(10);
+
 // A file without a name is shared only through descriptors.
 bool locks_own_file(const Machine& machine, const Tracee& tracee) {
   const std::string link = tracee.link_of(tracee.int_arg(0));
@@ -81,6 +84,10 @@ Next await_lock(Machine& machine, Thread& thread, Word command) {
   const long result = tracee.substitute(tracee.call_with(1, command));
   const bool is_held = result == -EAGAIN || (result == -EACCES && tracee.number() == SYS_fcntl);
   if (!is_held) return finish(thread, result);
+  if (machine.is_in_shared_volume(tracee.path_of(tracee.int_arg(0)))) {
+    thread.retry_at = machine.now + volume_lock_retry_interval;
+    return machine.hold(thread, Wait::change);
+  }
   if (!locks_own_file(machine, tracee)) {
     return await_change(machine, thread, {}, -EAGAIN, "a file lock");
   }

@@ -1,0 +1,95 @@
+#include "bruit/workbench/nodes/applications/start_order.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/log_quote.h"
+#include "bruit/workbench/basics/typed_text.h"
+#include "bruit/workbench/nodes/applications/command_output.h"
+
+namespace bruit::workbench {
+
+StartOrder::StartOrder(const Application& application)
+    : application_(application), hosts_(application.hosts.size()) {
+  for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
+    const ServiceHost& each = application.hosts[host];
+    if (!each.is_job && each.health_check.empty() && each.dependencies.empty()) {
+      hosts_[host].ready_at = {};
+    }
+  }
+  update_starts();
+}
+
+void StartOrder::update_starts() {
+  for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
+    const std::vector<std::string>& awaited = application_.hosts[host].dependencies;
+    core::Time start{};
+    for (std::uint32_t other = step_host + 1; other < hosts_.size(); ++other) {
+      if (host != step_host && std::ranges::count(awaited, application_.hosts[other].service) == 0)
+        continue;
+      start = std::max(
+          start, is_ready(other) ? hosts_[other].ready_at + usual_start_time : core::Time::max());
+    }
+    hosts_[host].earliest_start = start;
+  }
+}
+
+std::vector<std::uint32_t> StartOrder::obstacles() const {
+  std::vector<std::uint32_t> found;
+  for (std::uint32_t host = 0; host < hosts_.size(); ++host) {
+    if (!is_ready(host) && earliest_start(host) != core::Time::max()) found.push_back(host);
+  }
+  return found;
+}
+
+void StartOrder::on_start(std::uint32_t host, core::Time now) {
+  const ServiceHost& service = application_.hosts[host];
+  if (is_ready(host) || service.is_job) return;
+  if (service.health_check.empty()) return set_ready(host, now);
+  hosts_[host].health_due = now + usual_start_time;
+}
+
+void StartOrder::on_end(std::uint32_t host) {
+  hosts_[host].health_due = core::Time::max();
+  hosts_[host].is_checking = false;
+}
+
+void StartOrder::set_ready(std::uint32_t host, core::Time now) {
+  hosts_[host].ready_at = now;
+  update_starts();
+}
+
+void StartOrder::on_check_start(std::uint32_t host, core::Time now) {
+  hosts_[host].health_due = now + health_check_timeout;
+  hosts_[host].is_checking = true;
+  hosts_[host].check_output.clear();
+}
+
+void StartOrder::on_check_output(std::uint32_t host, std::string_view bytes) {
+  constexpr std::size_t kept_bytes_max = 4096;
+  std::string& output = hosts_[host].check_output.append(bytes);
+  output.erase(0, output.size() - std::min(output.size(), kept_bytes_max));
+}
+
+void StartOrder::on_check_end(std::uint32_t host, const std::optional<std::string>& failure,
+                              core::Time now) {
+  on_end(host);
+  if (!failure) return set_ready(host, now);
+  CommandOutput output;
+  for (std::string_view rest = hosts_[host].check_output; !rest.empty();) {
+    output.add_line(take_line(rest));
+  }
+  hosts_[host].last_failure = fmt::format("{}. {}", *failure, describe_output(output.quote()));
+  hosts_[host].health_due = now + health_check_interval;
+}
+
+std::string StartOrder::describe_health(std::uint32_t host) const {
+  const std::string& failure = hosts_[host].last_failure;
+  return fmt::format("Its health check `{}` {}",
+                     fit_to_show(trim(application_.hosts[host].health_check)),
+                     failure.empty() ? "has not ended." : failure);
+}
+
+}  // namespace bruit::workbench
