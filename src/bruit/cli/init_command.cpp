@@ -79,10 +79,8 @@ std::string describe_draft(const ApplicationDraft& draft, const std::string& sou
     }
   }
   if (!ports.empty()) text += fmt::format("On localhost: {}.\n", workbench::enumerate(ports, 10));
-  if (!draft.first_steps.empty()) {
-    text += fmt::format("`setup` runs {} that must end first.\n",
-                        workbench::count_of(draft.first_steps.size(), "command"));
-  }
+  if (!draft.guesses.empty())
+    text += fmt::format("\nCheck these guesses:\n  {}\n", fmt::join(draft.guesses, "\n  "));
   if (!draft.left_out.empty())
     text += fmt::format("\nLeft out:\n  {}\n", fmt::join(draft.left_out, "\n  "));
   if (!draft.missing_programs.empty()) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <stdexcept>
 #include <vector>
@@ -92,6 +93,9 @@ void resolve_directories(workbench::Application& application) {
       std::vector<std::string> taken = application.shared_directories;
       for (workbench::VolumeMount& volume : host.volumes) {
         given = volume.path;
+        if (std::ranges::count(host.volumes, volume.name, &workbench::VolumeMount::name) > 1) {
+          throw std::invalid_argument("is one of two paths of its volume. Remove one");
+        }
         volume.path = resolve_volume_path(given, application.directory, taken);
         taken.push_back(volume.path);
       }

@@ -6,14 +6,18 @@
 #include <charconv>
 #include <cstdlib>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 
 #include "bruit/cli/application/application_values.h"
+#include "bruit/cli/application/dependencies.h"
+#include "bruit/cli/init/compose_keys.h"
 #include "bruit/cli/init/container.h"
 #include "bruit/cli/init/databases.h"
 #include "bruit/cli/init/project_files.h"
 #include "bruit/cli/init/shell_text.h"
 #include "bruit/cli/init/sources.h"
+#include "bruit/cli/init/volume_plan.h"
 #include "bruit/cli/init/yaml_tree.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
@@ -23,12 +27,6 @@ namespace bruit::cli {
 namespace {
 
 using workbench::excerpt;
-
-// Those that the draft follows. `setup` takes the place of `depends_on`.
-constexpr std::array followed_keys{
-    "image",    "build",          "command",     "entrypoint", "environment", "env_file", "ports",
-    "expose",   "volumes",        "working_dir", "restart",    "scale",       "deploy",   "links",
-    "hostname", "container_name", "networks",    "depends_on", "profiles"};
 
 constexpr std::string_view remedy_of_compose =
     "To include it, run `bruit init` on the output of `docker compose config`";
@@ -71,9 +69,11 @@ std::vector<workbench::PortMapping> port_mappings_in(const std::string& text) {
 
 class ComposeReader {
  public:
-  explicit ComposeReader(ApplicationDraft& draft) : draft_(draft), variables_(draft) {}
+  explicit ComposeReader(ApplicationDraft& draft)
+      : draft_(draft), variables_(draft), volumes_(draft) {}
 
-  void read(const Yaml& file) {
+  // `is_whole` is false if another file may add services.
+  void read(const Yaml& file, bool is_whole) {
     const Yaml& services = file["services"];
     if (services.entries.empty()) {
       fail_at_line(std::max<std::size_t>(services.line, 1),
@@ -90,9 +90,26 @@ class ComposeReader {
           key == "include" ? fmt::format("All that `include` names. {}.", remedy_of_compose)
                            : fmt::format("The key `{}` of the file.", excerpt(key)));
     }
-    for (const auto& [name, service] : services.entries) read_relations(*service);
-    for (const auto& [name, service] : services.entries) read_service(name, *service);
-    list_shared_volumes();
+    if (variables_.find("COMPOSE_FILE")) {
+      draft_.left_out.push_back(
+          fmt::format("Any other file that COMPOSE_FILE names. {}.", remedy_of_compose));
+    }
+    may_lack_services_ = !is_whole || !file["include"].is_null() || variables_.find("COMPOSE_FILE");
+    for (const auto& [name, service] : services.entries) {
+      if (service->kind != Yaml::Kind::map) {
+        fail_at_line(
+            service->line,
+            fmt::format("the service {} has no keys. Check their indentation", excerpt(name)));
+      }
+      if (check_.empty() && (name == "test" || name == "tests")) check_ = name;
+      if (name == check_ || has_active_profile(*service)) enable(name, services);
+    }
+    if (const auto wrong = find_wrong_dependency(dependencies_)) {
+      fail_at_line(services[wrong->service].line,
+                   fmt::format("`depends_on` of {} {}", excerpt(wrong->service), wrong->why));
+    }
+    for (const auto& [name, service] : services.entries) read_service(name, *service, file);
+    for (const auto& [name, index] : places_) add_dependencies(name, draft_.services[index]);
   }
 
  private:
@@ -131,40 +148,88 @@ class ComposeReader {
     draft_.left_out.push_back(fmt::format("{}: {}.", excerpt(service), what));
   }
 
-  void read_relations(const Yaml& service) {
-    for (const auto& [name, dependency] : service["depends_on"].entries) {
-      if ((*dependency)["condition"].text == "service_completed_successfully")
-        one_shots_.insert(name);
+  bool has_active_profile(const Yaml& service) {
+    const std::vector<const Yaml*> profiles = items_of(service["profiles"]);
+    std::istringstream active(variables_.find("COMPOSE_PROFILES").value_or(""));
+    for (std::string word; std::getline(active, word, ',');) {
+      const std::string_view name = workbench::trim(word);
+      const auto is_named = [&](const Yaml* each) { return name == "*" || text_of(*each) == name; };
+      if (std::ranges::any_of(profiles, is_named)) return true;
+    }
+    return profiles.empty();
+  }
+
+  // Compose starts the service, and so those that it needs. A link implies a dependency.
+  void enable(const std::string& name, const Yaml& services) {
+    if (!dependencies_.try_emplace(name).second) return;
+    const Yaml& service = services[name];
+    volumes_.add_users(mounts_of(service), replicas_of(service));
+    const auto await = [&](const std::string& other, bool is_optional = false) {
+      const bool exists = !services[other].is_null();
+      if (is_optional && (!exists || !has_active_profile(services[other]))) return;
+      if (std::ranges::count(dependencies_[name], other) == 0) dependencies_[name].push_back(other);
+      if (exists || may_lack_services_) enable(other, services);
+    };
+    for (const auto& [other, dependency] : service["depends_on"].entries) {
+      const std::string condition = text_of((*dependency)["condition"]);
+      if (condition == "service_completed_successfully") one_shots_.insert(other);
+      if (condition == "service_healthy") awaited_health_.insert(other);
+      await(other, text_of((*dependency)["required"]) == "false");
+    }
+    if (service["depends_on"].kind != Yaml::Kind::map) {
+      for (const Yaml* const other : items_of(service["depends_on"])) await(text_of(*other));
     }
     for (const Yaml* const link : items_of(service["links"])) {
       const std::string text = text_of(*link);
       const std::size_t colon = text.find(':');
+      await(text.substr(0, colon));
       if (colon != std::string::npos)
         linked_names_.emplace(text.substr(0, colon), text.substr(colon + 1));
     }
   }
 
-  void read_build(const std::string& name, const Yaml& build, Container& container) {
+  // Under Compose, a service that needs a slow one restarts until that is up. Here it waits.
+  void add_dependencies(const std::string& name, ServiceDraft& service) {
+    for (const std::string& other : dependencies_.at(name)) {
+      if (!places_.contains(other)) {
+        leave_out(name,
+                  fmt::format("`depends_on` {}, which is not a service here", excerpt(other)));
+        continue;
+      }
+      ServiceDraft& awaited = draft_.services[places_.at(other)];
+      service.dependencies.push_back(awaited.name);
+      if (!awaited.health_check.empty() || !awaited.awaited_port) continue;
+      awaited.health_check = probe_of_port(*awaited.awaited_port);
+      draft_.guesses.push_back(fmt::format("{} is ready when its port {} accepts connections.",
+                                           awaited.name, *awaited.awaited_port));
+    }
+  }
+
+  // Returns the context.
+  std::filesystem::path read_build(const std::string& name, const Yaml& build,
+                                   Container& container) {
     const bool is_long = build.kind == Yaml::Kind::map;
-    const std::filesystem::path context =
+    std::filesystem::path context =
         is_long && build["context"].is_null() ? "." : text_of(is_long ? build["context"] : build);
     const std::filesystem::path file =
         context / (build["dockerfile"].is_null() ? "Dockerfile" : text_of(build["dockerfile"]));
     try {
-      container.read_dockerfile(read_project_file(draft_.directory / file, draft_), context,
-                                text_of(build["target"]));
+      container.read_dockerfile(read_project_file(draft_.directory / file, draft_),
+                                draft_.directory, context, text_of(build["target"]));
       leave_out(name, fmt::format("the build in {}. Install its dependencies on this machine",
                                   excerpt(file.lexically_normal().string())));
     } catch (const std::invalid_argument& error) {
       leave_out(name, fmt::format("its Dockerfile, because {}", error.what()));
       container = {};
-      container.add_source("/", context);
     }
+    return context;
   }
 
-  void read_volume(const std::string& name, const Yaml& volume, Container& container) {
+  ComposeMount mount_of(const Yaml& volume) {
     std::string source = text_of(volume.kind == Yaml::Kind::map ? volume["source"] : volume);
     std::string target = text_of(volume["target"]);
+    const bool is_read_only = volume["read_only"].text == "true" || source.ends_with(":ro") ||
+                              source.ends_with(",ro") || source.find(":ro,") < source.size();
     if (volume.kind != Yaml::Kind::map) {
       const std::size_t colon = source.find(':');
       target = source.substr(colon + 1, source.find(':', colon + 1) - (colon + 1));
@@ -178,23 +243,37 @@ class ComposeReader {
           std::filesystem::absolute(draft_.directory).lexically_normal());
       if (!relative.empty() && *relative.begin() != "..") source = "./" + relative.string();
     }
-    if (source.starts_with('.') || source.starts_with('/') || volume["type"].text == "bind") {
-      container.add_source(target, source);
-      mounts_.emplace_back(source, target);
-    } else if (!target.ends_with("node_modules")) {  // That one only keeps the image's packages.
-      container.volumes.push_back(target);
-      if (!source.empty()) users_of_volumes_[source].insert(excerpt(name));
-    }
+    const bool is_bind =
+        source.starts_with('.') || source.starts_with('/') || volume["type"].text == "bind";
+    if (source.size() > 1 && source.ends_with('/')) source.pop_back();
+    return {source, target, is_bind, is_read_only};
   }
 
-  void list_shared_volumes() {
-    for (const auto& [volume, users] : users_of_volumes_) {
-      if (users.size() < 2) continue;
-      draft_.left_out.push_back(fmt::format(
-          "The sharing of the volume {} by {}. Each has a copy of its own. To share it, point them "
-          "to a directory of the project, and name that in `shared`.",
-          excerpt(volume), workbench::enumerate(std::vector(users.begin(), users.end()))));
+  // A mount comes before those within it. A volume at node_modules only keeps the image's packages.
+  std::vector<ComposeMount> mounts_of(const Yaml& service) {
+    std::vector<ComposeMount> mounts;
+    for (const Yaml* const volume : items_of(service["volumes"])) {
+      ComposeMount mount = mount_of(*volume);
+      if (mount.is_bind || !mount.target.ends_with("node_modules"))
+        mounts.push_back(std::move(mount));
     }
+    std::ranges::sort(mounts, {}, &ComposeMount::target);
+    return mounts;
+  }
+
+  void list_misplaced_copies(const std::string& name, const Container& container) {
+    std::vector<std::string> copies = container.misplaced_copies();
+    std::erase_if(copies, [&](const std::string& copy) {
+      return std::ranges::any_of(mounts_, [&](const ComposeMount& each) {
+        return each.is_bind && container.source_of(each.target) == copy;
+      });
+    });
+    if (copies.empty()) return;
+    leave_out(
+        name,
+        fmt::format(
+            "the COPY of {}. The command runs in {}/, which lacks those files at the image's paths",
+            excerpt(workbench::enumerate(copies)), excerpt(container.local_directory().string())));
   }
 
   // The others are the working directory, or paths that the command or a variable has named.
@@ -206,7 +285,9 @@ class ComposeReader {
               std::filesystem::path(target).lexically_relative(container.working_directory)) /
              "";
     };
-    for (const auto& [source, target] : mounts_) {
+    for (const auto& [source, target, is_bind, is_read_only] : mounts_) {
+      if (is_read_only) leave_out(name, fmt::format("`read_only` of {}", excerpt(target)));
+      if (!is_bind) continue;
       const bool is_in_place = local_path(target).lexically_normal() ==
                                (std::filesystem::path(source) / "").lexically_normal();
       if (is_in_place || named.find(container.with_local_paths(target)) < named.size()) continue;
@@ -243,19 +324,44 @@ class ComposeReader {
     }
   }
 
+  // Without `test`, that of the Dockerfile holds.
+  void read_health_check(const Yaml& check, std::vector<std::string>& words) {
+    const Yaml& test = check["test"];
+    if (test.kind == Yaml::Kind::scalar) words = {"sh", "-c", text_of(test)};
+    if (!test.items.empty()) {
+      words = words_of(test);
+      const std::string form = words.front();
+      words.erase(words.begin());
+      if (form == "CMD-SHELL") words.insert(words.begin(), {"sh", "-c"});
+      if (form != "CMD" && form != "CMD-SHELL" && form != "NONE") {
+        fail_at_line(test.line,
+                     "the list of a health check must begin with CMD, CMD-SHELL or NONE");
+      }
+    }
+    if (text_of(check["disable"]) == "true") words.clear();
+  }
+
   Container read_container(const std::string& name, const Yaml& service) {
     Container container;
-    mounts_.clear();
-    if (!service["build"].is_null()) read_build(name, service["build"], container);
+    mounts_ = mounts_of(service);
+    std::optional<std::filesystem::path> context;
+    if (!service["build"].is_null()) context = read_build(name, service["build"], container);
     if (!service["entrypoint"].is_null()) {
       container.entrypoint = words_of(service["entrypoint"]);
       container.command.clear();
     }
     if (!service["command"].is_null()) container.command = words_of(service["command"]);
+    if (context) container.choose_local_directory(draft_.directory, *context);
+    read_health_check(service["healthcheck"], container.health_check);
     if (!service["working_dir"].is_null())
       container.working_directory = text_of(service["working_dir"]);
-    for (const Yaml* const volume : items_of(service["volumes"]))
-      read_volume(name, *volume, container);
+    for (const ComposeMount& mount : mounts_) {
+      const bool is_workplace = !mount.source.empty() &&
+                                mount.target == container.working_directory &&
+                                container.with_local_paths(mount.target) == mount.target;
+      if (mount.is_bind || is_workplace)
+        container.mount(mount.target, mount.is_bind ? mount.source : mount.target);
+    }
     read_environment(name, service, container.environment);
     for (auto& [variable, value] : container.environment) {
       if (value.starts_with('/')) value = container.with_local_paths(value);
@@ -335,41 +441,123 @@ class ComposeReader {
     return count;
   }
 
-  void list_other_keys(const std::string& name, const Yaml& service) {
-    std::vector<std::string> keys;
-    for (const auto& [key, value] : service.entries) {
-      if (std::ranges::count(followed_keys, key) == 0 && !key.starts_with("x-"))
-        keys.push_back("`" + excerpt(key) + "`");
-    }
-    for (const auto& [key, value] : service["deploy"].entries) {
-      if (key != "replicas") keys.push_back("`deploy." + excerpt(key) + "`");
-    }
-    if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
+  // Returns why the service is taken for a job, or an empty text.
+  std::string_view why_job(const std::string& name, const Yaml& service) {
+    if (one_shots_.contains(name)) return "another service waits for its completion";
+    const bool serves = !items_of(service["ports"]).empty() ||
+                        !items_of(service["expose"]).empty() ||
+                        !service["healthcheck"]["test"].is_null() || awaited_health_.contains(name);
+    if (serves || text_of(service["restart"]) != "no") return {};
+    return "it has `restart: \"no\"`, and no port or health check";
   }
 
-  void add_service(const std::string& name, const Yaml& service, ServiceDraft result,
-                   bool is_database) {
-    if (!is_database && draft_.environment_of_check.empty())
-      draft_.environment_of_check = result.environment;
-    const std::string restart = text_of(service["restart"]);
-    result.restarts = !is_database && (restart == "always" || restart == "unless-stopped" ||
-                                       restart.starts_with("on-failure"));
-    read_ports(service, result);
-    read_awaited_port(service, result);
+  // The check of a database names the sockets and passwords of its image. One that no service
+  // awaits must not prevent a test for lack of a program.
+  void add_health_check(const std::string& name, Container container, bool is_database,
+                        ServiceDraft& result) {
+    if (container.health_check.empty()) return;
+    if (result.is_job) return leave_out(name, "`healthcheck`, because a job is ready when it ends");
+    if (is_database && result.awaited_port) {
+      return leave_out(
+          name, "`healthcheck`, which is written for the image. The test waits for its port");
+    }
+    container.command = container.health_check;
+    container.entrypoint.clear();
+    container.volumes.clear();
+    ApplicationDraft trial{.directory = draft_.directory};
+    trial.expect_programs_of(join_words(container.local_words()), container.local_directory());
+    if (!trial.missing_programs.empty() && !awaited_health_.contains(name)) {
+      return leave_out(
+          name, "`healthcheck`, because this machine lacks " + *trial.missing_programs.begin());
+    }
+    draft_.missing_programs.merge(trial.missing_programs);
+    result.health_check = container.local_command();
+  }
+
+  void add_service(const std::string& name, const Yaml& service, const Container& container,
+                   ServiceDraft result, bool is_database) {
+    const std::string_view why = is_database ? "" : why_job(name, service);
+    result.is_job = !why.empty();
+    if (result.is_job) {
+      draft_.guesses.push_back(
+          fmt::format("{} is a job with `once = true`, because {}.", result.name, why));
+      if (!service["ports"].is_null()) leave_out(name, "`ports`, because it is a job");
+    } else {
+      if (!is_database && draft_.environment_of_check.empty())
+        draft_.environment_of_check = result.environment;
+      const std::string restart = text_of(service["restart"]);
+      result.restarts = !is_database && (restart == "always" || restart == "unless-stopped" ||
+                                         restart.starts_with("on-failure"));
+      if (restart == "no") leave_out(name, "`restart: \"no\"`. A test restarts it after a crash");
+      read_ports(service, result);
+      read_awaited_port(service, result);
+    }
+    add_health_check(name, container, is_database, result);
     read_names(name, service, result);
+    places_[name] = draft_.services.size();
     draft_.services.push_back(std::move(result));
   }
 
-  // A service that ends becomes a step, and a service with the name of bruit's own host the check.
-  void read_service(const std::string& name, const Yaml& service) {
-    if (service.kind != Yaml::Kind::map) {
-      fail_at_line(service.line, fmt::format("the service {} has no keys. Check their indentation",
-                                             excerpt(name)));
+  void set_check(const std::string& name, Container container) {
+    volumes_.leave_out(mounts_, name);
+    for (const ComposeMount& mount : mounts_) {
+      if (!mount.is_bind) container.volumes.push_back(mount.target);
     }
-    const bool is_check = (name == "test" || name == "tests") && draft_.check.empty();
+    const std::string command = container.local_command();
+    draft_.check = container.environment.empty() ? join_words({"sh", "-c", command})
+                                                 : with_variables(container.environment, command);
+    draft_.guesses.push_back(fmt::format(
+        "{} is the `check`. That command has your real files{}, and can change or delete them.",
+        name,
+        container.volumes.empty()
+            ? ""
+            : ", also at " + excerpt(workbench::enumerate(container.volumes))));
+  }
+
+  // Returns false if the service has no program that this machine could run.
+  bool read_program(const std::string& name, const Yaml& service, const Container& container) {
+    const std::string image = excerpt(text_of(service["image"]));
+    const std::vector<std::string> words = container.local_words();
+    if (words.empty() || words.front().starts_with('-')) {
+      const std::string whose = image.empty() ? "its image" : image;
+      leave_out(name,
+                fmt::format("the whole service, because bruit runs no images and {}. Install its "
+                            "program, and add a service for it",
+                            words.empty()
+                                ? whose + " names no command"
+                                : "its command has only options for the entry point of " + whose));
+      return false;
+    }
+    list_unused_mounts(name, container);
+    list_misplaced_copies(name, container);
+    draft_.expect_programs_of(join_words(words), container.local_directory());
+    if (!image.empty() && service["build"].is_null()) {
+      leave_out(
+          name,
+          fmt::format("the image {}. Its command runs with the programs of this machine{}", image,
+                      container.entrypoint.empty() ? ", and without the image's entry point" : ""));
+    }
+    return true;
+  }
+
+  void list_mounts_of_database(const std::string& name, const ServiceDraft& result) {
+    volumes_.leave_out(mounts_, name);
+    for (const ComposeMount& mount : mounts_) {
+      if (!mount.is_bind || mount.target.starts_with(first_scripts_directory) ||
+          result.command.find(mount.source) != std::string::npos)
+        continue;
+      leave_out(name, fmt::format("the mount at {}. The database does not read {}",
+                                  excerpt(mount.target), excerpt(mount.source)));
+    }
+  }
+
+  // A service with the name of bruit's own host becomes the check.
+  void read_service(const std::string& name, const Yaml& service, const Yaml& file) {
     const std::uint32_t replicas = replicas_of(service);
-    if (replicas == 0 || (!service["profiles"].is_null() && !is_check)) {
-      return leave_out(name, "the whole service, which Compose does not start by default");
+    if (replicas == 0) return leave_out(name, "the whole service, which has no replicas");
+    if (!dependencies_.contains(name)) {
+      return leave_out(name,
+                       "the whole service, because COMPOSE_PROFILES names none of its `profiles`");
     }
     if (!service["extends"].is_null()) {
       return leave_out(
@@ -377,46 +565,38 @@ class ComposeReader {
     }
     Container container = read_container(name, service);
     draft_.drop_refused(container.environment, excerpt(name));
-    const std::string image = text_of(service["image"]);
-    const bool is_step = is_check || one_shots_.contains(name);
-    ServiceDraft result{.name = is_step ? name : draft_.name_for(name),
+    ServiceDraft result{.name = name == check_ ? name : draft_.name_for(name),
                         .environment = container.environment,
                         .replicas = replicas};
-    const bool is_database = !is_step && service["build"].is_null() &&
-                             replace_database_image(image, container, result, draft_);
-    if (!is_database && container.local_words().empty()) {
-      return leave_out(name,
-                       fmt::format("the whole service, because bruit runs no images and {} names "
-                                   "no command. Install its program, and add a service for it",
-                                   image.empty() ? "it" : excerpt(image)));
-    }
-    list_other_keys(name, service);
-    if (!is_database) {
+    const bool is_database =
+        name != check_ && !one_shots_.contains(name) && service["build"].is_null() &&
+        replace_database_image(text_of(service["image"]), container, result, draft_);
+    if (!is_database && !read_program(name, service, container)) return;
+    const std::vector<std::string> keys = unfollowed_keys_of(service, file);
+    if (!keys.empty()) leave_out(name, workbench::enumerate(keys, keys.size()));
+    if (name == check_) return set_check(name, std::move(container));
+    if (is_database) {
+      list_mounts_of_database(name, result);
+    } else {
+      volumes_.place(mounts_, container, result);
       result.command = container.local_command();
-      list_unused_mounts(name, container);
-      draft_.expect_programs_of(join_words(container.local_words()), container.local_directory());
-      if (!image.empty() && service["build"].is_null()) {
-        leave_out(name,
-                  fmt::format("the image {}. Its command runs with the programs of this machine",
-                              excerpt(image)));
-      }
     }
-    if (is_step) {
-      const std::string command = container.environment.empty()
-                                      ? join_words({"sh", "-c", result.command})
-                                      : with_variables(container.environment, result.command);
-      return is_check ? void(draft_.check = command) : draft_.first_steps.push_back(command);
-    }
-    add_service(name, service, std::move(result), is_database);
+    add_service(name, service, container, std::move(result), is_database);
   }
 
   ApplicationDraft& draft_;
   Interpolation variables_;
+  VolumePlan volumes_;
+  // The services have their names in the Compose file here.
+  std::string check_;
+  Dependencies dependencies_;  // of those that Compose starts
+  bool may_lack_services_ = false;
+  std::map<std::string, std::size_t> places_;             // in the draft
   std::set<std::string> one_shots_;                       // Another service waits for their end.
+  std::set<std::string> awaited_health_;
   std::multimap<std::string, std::string> linked_names_;  // by service
   std::set<std::uint16_t> published_;
-  std::map<std::string, std::set<std::string>> users_of_volumes_;
-  std::vector<std::pair<std::string, std::string>> mounts_;  // of this service: source and target
+  std::vector<ComposeMount> mounts_;  // of the service that is being read
 };
 
 }  // namespace
@@ -424,18 +604,20 @@ class ComposeReader {
 ApplicationDraft read_compose_file(const std::filesystem::path& file) {
   ApplicationDraft draft{.directory = file.parent_path()};
   const std::string text = read_project_file(file, draft);
-  ComposeReader reader(draft);
-  try {
-    reader.read(*parse_yaml(text));
-  } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(
-        fmt::format("{}: {}", file.lexically_normal().string(), error.what()));
-  }
+  bool is_whole = true;
   for (const char* const extension : {".override.yaml", ".override.yml"}) {
     const std::filesystem::path other = std::filesystem::path(file).replace_extension(extension);
     if (std::error_code ignored; !std::filesystem::exists(other, ignored)) continue;
+    is_whole = false;
     draft.left_out.push_back(
         fmt::format("{}. {}.", excerpt(other.filename().string()), remedy_of_compose));
+  }
+  ComposeReader reader(draft);
+  try {
+    reader.read(*parse_yaml(text), is_whole);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(
+        fmt::format("{}: {}", file.lexically_normal().string(), error.what()));
   }
   return draft;
 }

@@ -1,8 +1,13 @@
 #include "bruit/cli/init/container.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
+#include <set>
+#include <sstream>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 #include "bruit/cli/init/shell_text.h"
 #include "bruit/cli/init/yaml_tree.h"
@@ -79,25 +84,78 @@ void read_variables(const std::vector<std::string>& words, Variables& variables)
   }
 }
 
-// A source is taken for a file if it has an extension, because the project may not have it yet.
-void read_copy(std::vector<std::string> words, const fs::path& context, Container& container) {
-  if (std::ranges::any_of(words,
-                          [](const std::string& word) { return word.starts_with("--from"); }))
-    return;
-  std::erase_if(words, [](const std::string& word) { return word.starts_with("--"); });
-  if (words.size() != 2 || (words[0] + words[1]).find_first_of("*$[") != std::string::npos) return;
-  fs::path target = fs::path(container.working_directory) / words[1];
-  if (fs::path(words[0]).has_extension() && (words[1].ends_with('/') || words[1].ends_with('.'))) {
-    target /= fs::path(words[0]).filename();
-  }
-  container.add_source(target, context / fs::path(words[0]).relative_path());
+// Nothing unless `path` is `directory` or lies below it.
+std::optional<fs::path> path_within(const fs::path& path, const fs::path& directory) {
+  fs::path rest = path.lexically_relative(directory);
+  return rest.empty() || *rest.begin() == ".." ? std::nullopt : std::optional(std::move(rest));
 }
 
-// `known` has the variables of the earlier ARG and ENV.
-void follow_instruction(const std::string& name, const std::string& arguments,
-                        const fs::path& context, Variables& known, Container& container) {
+struct ImageBuild {
+  fs::path project;
+  fs::path context;
+  Variables known{};                          // of the earlier ARG and ENV
+  std::map<std::string, Container> stages{};  // the earlier ones, by name
+
+  // Of another stage, only what that stage has copied from the project is known.
+  std::optional<fs::path> source_of(const std::string& word, const std::string& stage) const {
+    if (stage.empty()) return context / fs::path(word).relative_path();
+    if (!stages.contains(stage)) return std::nullopt;
+    const auto source = stages.at(stage).source_of(plain_path("/" / fs::path(word)));
+    std::error_code ignored;
+    return source && fs::exists(project / *source, ignored) ? source : std::nullopt;
+  }
+
+  // The project may not have the source yet, and its name then decides.
+  bool is_file(const fs::path& source) const {
+    std::error_code ignored;
+    if (fs::exists(project / source, ignored)) return !fs::is_directory(project / source, ignored);
+    return source.has_extension() || source.string().find('*') != std::string::npos;
+  }
+};
+
+void read_copy(std::vector<std::string> words, const ImageBuild& build, Container& container) {
+  std::string stage;
+  for (; !words.empty() && words.front().starts_with("--"); words.erase(words.begin())) {
+    if (words.front().starts_with("--from="))
+      stage = words.front().substr(words.front().find('=') + 1);
+  }
+  if (words.size() < 2) return;
+  const fs::path target = fs::path(container.working_directory) / words.back();
+  const bool is_directory = words.back().ends_with('/') || words.back().ends_with('.') ||
+                            plain_path(target) == container.working_directory;
+  words.pop_back();
+  for (const std::string& word : words) {
+    const auto source = build.source_of(word, workbench::ascii_lower(stage));
+    if (!source || (word + target.string()).find_first_of("$:<") != std::string::npos) continue;
+    container.add_source(
+        is_directory && build.is_file(*source) ? target / source->filename() : target, *source);
+  }
+}
+
+// The options of COPY may precede a list in JSON.
+std::vector<std::string> words_of_copy(const std::string& arguments) {
+  const std::size_t list = (" " + arguments).find(" [");
+  if (list == std::string::npos || !arguments.ends_with(']')) return split_words(arguments);
+  std::vector<std::string> words = split_words(arguments.substr(0, list));
+  std::ranges::move(words_of_instruction(arguments.substr(list)), std::back_inserter(words));
+  return words;
+}
+
+// It is empty for HEALTHCHECK NONE.
+std::vector<std::string> words_of_health_check(const std::string& arguments) {
+  constexpr std::string_view keyword = "cmd ";
+  const std::size_t at = workbench::ascii_lower(arguments).find(keyword);
+  if (at == std::string::npos) return {};
+  return words_of_instruction(
+      std::string(workbench::trim(std::string_view(arguments).substr(at + keyword.size()))));
+}
+
+void follow_instruction(const std::string& name, const std::string& arguments, ImageBuild& build,
+                        Container& container) {
+  Variables& known = build.known;
+  const bool is_copy = name == "copy" || name == "add";
   const auto expanded_words = [&] {
-    std::vector<std::string> words = split_words(arguments);
+    std::vector<std::string> words = is_copy ? words_of_copy(arguments) : split_words(arguments);
     for (std::string& word : words) word = with_known_variables(word, known);
     return words;
   };
@@ -111,22 +169,34 @@ void follow_instruction(const std::string& name, const std::string& arguments,
     const std::vector<std::string> words = expanded_words();
     read_variables(words, known);
     if (name == "env") read_variables(words, container.environment);
-  } else if (name == "copy" || name == "add") {
-    read_copy(expanded_words(), context, container);
+  } else if (name == "healthcheck") {
+    container.health_check = words_of_health_check(arguments);
+  } else if (is_copy) {
+    read_copy(expanded_words(), build, container);
   }
 }
 
 }  // namespace
 
 void Container::add_source(const std::string& path, const fs::path& source) {
-  if (sources.size() < sources_max) sources[plain_path(path)] = plain_path(source);
+  if (sources.size() + merged_sources.size() >= sources_max) return;
+  const fs::path earlier = std::exchange(sources[plain_path(path)], plain_path(source));
+  if (!earlier.empty() && plain_path(path) == working_directory) merged_sources.push_back(earlier);
 }
 
-void Container::read_dockerfile(const std::string& text, const fs::path& context,
-                                const std::string& target) {
-  std::map<std::string, Container> stages;
+void Container::mount(const std::string& path, const fs::path& source) {
+  std::erase_if(sources, [&](const auto& each) {
+    return path_within(each.first, plain_path(path)).has_value();
+  });
+  if (path_within(working_directory, plain_path(path))) merged_sources.clear();
+  add_source(path, source);
+}
+
+void Container::read_dockerfile(const std::string& text, const fs::path& project,
+                                const fs::path& context, const std::string& target) {
+  ImageBuild build{project, context};
+  std::map<std::string, Container>& stages = build.stages;
   std::string stage;
-  Variables known;
   for (std::string_view rest = text; !rest.empty();) {
     const std::string instruction = take_instruction(rest);
     const std::size_t blank = std::min(instruction.find_first_of(" \t"), instruction.size());
@@ -141,21 +211,57 @@ void Container::read_dockerfile(const std::string& text, const fs::path& context
           !words.empty() && stages.contains(words.front()) ? stages.at(words.front()) : Container();
       stage = words.size() == 3 ? words.back() : "";
     } else {
-      follow_instruction(name, arguments, context, known, *this);
+      follow_instruction(name, arguments, build, *this);
     }
   }
-  sources.try_emplace(working_directory, plain_path(context));
 }
 
-// The longest path that contains the working directory comes last.
-fs::path Container::local_directory() const {
-  fs::path directory = ".";
+void Container::choose_local_directory(const fs::path& project, const fs::path& context) {
+  std::map<fs::path, std::size_t> scores;
+  for (const fs::path& source : merged_sources) ++scores[source];
+  const std::optional<fs::path> copied = source_of(working_directory);
+  if (copied) scores[*copied] += sources_max;
   for (const auto& [path, source] : sources) {
-    const fs::path rest = fs::path(working_directory).lexically_relative(path);
-    if (!rest.empty() && *rest.begin() != "..") directory = source / rest;
+    const std::string end = "/" + path_within(path, working_directory).value_or(".").string();
+    const std::string whole = "./" + source.string();
+    if (end != "/." && whole.ends_with(end))
+      ++scores[plain_path(whole.substr(0, whole.size() - end.size()))];
   }
-  return plain_path(directory);
+  for (auto& [directory, score] : scores) {
+    std::istringstream words(
+        fmt::format("{} {}", fmt::join(entrypoint, " "), fmt::join(command, " ")));
+    for (std::string word; words >> word;) {
+      std::error_code ignored;
+      if (!word.starts_with('/') && fs::is_regular_file(project / directory / word, ignored))
+        score += 2 * sources_max;
+    }
+  }
+  const auto best =
+      std::ranges::max_element(scores, {}, [](const auto& each) { return each.second; });
+  add_source(working_directory, best == scores.end() ? context : best->first);
 }
+
+std::vector<std::string> Container::misplaced_copies() const {
+  const fs::path directory = local_directory();
+  std::set<std::string> misplaced(merged_sources.begin(), merged_sources.end());
+  misplaced.erase(directory);
+  for (const auto& [path, source] : sources) {
+    const auto rest = path_within(path, working_directory);
+    if (rest && plain_path(directory / *rest) != source) misplaced.insert(source);
+  }
+  return {misplaced.begin(), misplaced.end()};
+}
+
+// The longest path that contains the wanted one comes last.
+std::optional<fs::path> Container::source_of(const std::string& path) const {
+  std::optional<fs::path> found;
+  for (const auto& [place, source] : sources) {
+    if (const auto rest = path_within(path, place)) found = plain_path(source / *rest);
+  }
+  return found;
+}
+
+fs::path Container::local_directory() const { return source_of(working_directory).value_or("."); }
 
 // The text may be a script of the shell, in which only a path without special characters is safe.
 std::string Container::with_local_paths(std::string text) const {

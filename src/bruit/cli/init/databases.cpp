@@ -63,8 +63,6 @@ constexpr std::string_view mysql_start =
     R"sh(exec mysqld "$@" --socket="$BRUIT_DIR/mysql.sock" --pid-file="$BRUIT_DIR/mysql.pid" \
   --init-file="$BRUIT_DIR/init.sql" --bind-address=0.0.0.0 --skip-name-resolve --loose-mysqlx=off)sh";
 
-constexpr std::string_view first_scripts_directory = "/docker-entrypoint-initdb.d";
-
 struct ImageUse {
   std::string image;  // without its registry and its tag
   std::vector<std::string> options;
@@ -75,8 +73,9 @@ struct ImageUse {
   std::string option_text() const { return options.empty() ? "" : " " + join_words(options); }
   void leave_out_scripts() const {
     for (const std::string& script : first_scripts) {
-      draft.left_out.push_back(fmt::format("{}: the script {}. Run it in `setup`.", service.name,
-                                           workbench::excerpt(script)));
+      draft.left_out.push_back(
+          fmt::format("{}: the script {}. Run it in a job, which is a service with once = true.",
+                      service.name, workbench::excerpt(script)));
     }
   }
 };
@@ -103,6 +102,12 @@ void replace_postgresql(ImageUse& use) {
                   files.empty() ? "" : fmt::format(postgresql_scripts, join_words(files)));
   use.service.command =
       fmt::format("{}{}{}\n", postgresql_user, postgresql_start, use.option_text());
+  // The server accepts connections a moment before it serves them.
+  if (use.service.awaited_port && has_postgresql_program("pg_isready")) {
+    use.service.health_check =
+        fmt::format("{}\npg_isready -h localhost -U \"${{POSTGRES_USER:-postgres}}\" -d postgres\n",
+                    postgresql_user.substr(0, postgresql_user.find('\n')));
+  }
   for (const std::string program : {"initdb", "postgres", files.empty() ? "postgres" : "psql"}) {
     if (!has_postgresql_program(program)) use.draft.missing_programs.insert(program);
   }
@@ -201,7 +206,6 @@ bool replace_database_image(const std::string& image, const Container& container
   });
   if (!may_move_port && !service.environment.contains("PGPORT"))
     service.awaited_port = database->port;
-  service.is_database = true;
   database->replace(use);
   use.leave_out_scripts();
   return true;

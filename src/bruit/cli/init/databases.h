@@ -3,11 +3,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "bruit/cli/init/container.h"
 #include "bruit/cli/init/draft.h"
 
 namespace bruit::cli {
+
+inline constexpr std::string_view first_scripts_directory = "/docker-entrypoint-initdb.d";
 
 // Returns false unless `image` is such an image. Otherwise it sets the command of `service` and the
 // port that `setup` waits for, and notes the programs that are missing.

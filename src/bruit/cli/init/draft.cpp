@@ -55,12 +55,27 @@ std::string toml_variables(std::string_view table, const Variables& variables) {
   return text;
 }
 
+std::string toml_list(std::string_view key, std::vector<std::string> items) {
+  for (std::string& item : items) item = toml_string(item);
+  return items.empty() ? "" : fmt::format("{} = [{}]\n", key, fmt::join(items, ", "));
+}
+
 std::string toml_service(const ServiceDraft& service) {
   std::string text = service.comment.empty() ? "\n" : fmt::format("\n# {}\n", service.comment);
   text += fmt::format("[services.{}]\n", service.name);
   if (!service.prepare.empty())
     text += fmt::format("prepare = {}\n", toml_command(service.prepare));
   text += fmt::format("command = {}\n", toml_command(service.command));
+  if (service.is_job) text += "once = true\n";
+  text += toml_list("depends-on", service.dependencies);
+  if (!service.health_check.empty()) {
+    text += fmt::format("healthcheck = {}\n", toml_command(service.health_check));
+  }
+  std::vector<std::string> volumes;
+  volumes.reserve(service.volumes.size());
+  for (const auto& [name, path] : service.volumes)
+    volumes.push_back(fmt::format("{}:{}", name, path));
+  text += toml_list("volumes", std::move(volumes));
   std::vector<std::string> ports;
   ports.reserve(service.ports.size());
   for (const auto& [published, target] : service.ports) {
@@ -68,9 +83,7 @@ std::string toml_service(const ServiceDraft& service) {
                                         : fmt::format("\"{}:{}\"", published, target));
   }
   if (!ports.empty()) text += fmt::format("ports = [{}]\n", fmt::join(ports, ", "));
-  if (!service.aliases.empty()) {
-    text += fmt::format("aliases = [\"{}\"]\n", fmt::join(service.aliases, "\", \""));
-  }
+  text += toml_list("aliases", service.aliases);
   if (service.replicas > 1) text += fmt::format("replicas = {}\n", service.replicas);
   if (service.restarts) {
     text += "restart = true  # Remove this line to make an unexpected exit a finding.\n";
@@ -81,23 +94,15 @@ std::string toml_service(const ServiceDraft& service) {
 
 // Of the programs that every machine has, only bash can open a connection.
 std::string setup_of(const ApplicationDraft& draft) {
-  std::vector<std::string> steps;
-  const auto add_waits = [&](bool of_databases) {
-    std::vector<std::string> waits;
-    for (const ServiceDraft& service : draft.services) {
-      if (!service.awaited_port || service.is_database != of_databases) continue;
-      for (std::uint32_t replica = 0; replica < service.replicas; ++replica) {
-        waits.push_back(fmt::format(": < /dev/tcp/{}{}/{}", service.name,
-                                    service.replicas > 1 ? std::to_string(replica) : "",
-                                    *service.awaited_port));
-      }
+  std::vector<std::string> waits;
+  for (const ServiceDraft& service : draft.services) {
+    for (std::uint32_t replica = 0; service.awaited_port && replica < service.replicas; ++replica) {
+      waits.push_back(fmt::format(": < /dev/tcp/{}{}/{}", service.name,
+                                  service.replicas > 1 ? std::to_string(replica) : "",
+                                  *service.awaited_port));
     }
-    if (!waits.empty()) steps.push_back(fmt::format("bash -c '{}'", fmt::join(waits, " && ")));
-  };
-  add_waits(/*of_databases=*/true);
-  steps.insert(steps.end(), draft.first_steps.begin(), draft.first_steps.end());
-  add_waits(/*of_databases=*/false);
-  return steps.empty() ? "sleep 1" : fmt::to_string(fmt::join(steps, " && "));
+  }
+  return waits.empty() ? "sleep 1" : fmt::format("bash -c '{}'", fmt::join(waits, " && "));
 }
 
 constexpr std::string_view example_services = R"toml(
@@ -107,14 +112,20 @@ command = "echo 'Name the command of your service in bruit.toml.'; exit 1"
 # prepare = "./create-data.sh"     # runs once, and every test starts from the files that it leaves
 # ports = [8000]                   # leads this port on the localhost of the other hosts to the service
 # replicas = 2                     # gives the hosts api0 and api1
+# depends-on = ["redis"]           # delays the first start until that service is ready
 # environment = { MODE = "test" }
 
 # [services.redis]
 # command = "redis-server --protected-mode no --appendonly yes"
+# healthcheck = "redis-cli -e ping"
 # ports = [6379]
 )toml";
 
 }  // namespace
+
+std::string probe_of_port(std::uint16_t port) {
+  return fmt::format("bash -c ': < /dev/tcp/$BRUIT_NODE/{}'", port);
+}
 
 bool is_installed(const std::string& program) {
   const char* const path = std::getenv("PATH");
@@ -211,8 +222,8 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# This file describes the application for bruit: see docs/workbench/applications.md.\n"
       "# `bruit init` has {}. Edit it as you need.\n"
       "version = 2\n\n"
-      "# This command is repeated until it passes, so it waits for the services. It may create a "
-      "schema too.\n"
+      "# Unlike the services, `setup`, `load` and `check` can change your real files.\n"
+      "# This command is repeated until it passes, so it waits for the services.\n"
       "setup = {}\n"
       "# This is your test. It runs while a fault strikes, and again when all faults have ended.\n"
       "check = {}\n"

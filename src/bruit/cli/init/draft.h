@@ -26,17 +26,20 @@ struct ServiceDraft {
   std::uint32_t replicas = 1;
   bool restarts = false;
   std::optional<std::uint16_t> awaited_port{};  // `setup` waits until it accepts connections.
-  bool is_database = false;                     // The first steps of `setup` may need it.
+  bool is_job = false;
+  std::string health_check{};
+  std::vector<std::string> dependencies{};  // by their names in the draft
+  std::vector<workbench::VolumeMount> volumes{};
 };
 
 struct ApplicationDraft {
   std::filesystem::path directory;  // of the project
   std::vector<ServiceDraft> services{};
   Variables environment{};
-  std::vector<std::string> first_steps{};  // commands that `setup` runs once the databases are up
   std::string check{};                     // empty if the source has none
   Variables environment_of_check{};        // for a check that is only a guess
   std::vector<std::string> left_out{};     // Each is a sentence.
+  std::vector<std::string> guesses{};      // likewise
   std::set<std::string> missing_programs{};
 
   // Returns a free and valid name for a service, which is `wanted` if that is possible.
@@ -49,6 +52,8 @@ struct ApplicationDraft {
                           const std::filesystem::path& working_directory = ".");
 };
 
+// The health check of a service that is ready when it accepts connections.
+std::string probe_of_port(std::uint16_t port);
 bool is_installed(const std::string& program);
 // The shell command with these variables set for it alone.
 std::string with_variables(const Variables& variables, const std::string& command);

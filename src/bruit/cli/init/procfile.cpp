@@ -61,8 +61,9 @@ void list_unreachable_servers(ApplicationDraft& draft) {
 // port that the command names.
 void add_process(const std::string& name, const std::string& command, ApplicationDraft& draft) {
   draft.expect_programs_of(command);
-  if (name == "release") return draft.first_steps.push_back(join_words({"sh", "-c", command}));
   ServiceDraft service{.name = draft.name_for(name), .command = command};
+  service.is_job = name == "release";
+  if (service.is_job) return draft.services.push_back(std::move(service));
   const bool names_port =
       command.find("$PORT") < command.size() || command.find("${PORT") < command.size();
   const auto fixed = names_port ? std::nullopt : port_in_command(command, name == "web");
@@ -80,6 +81,18 @@ void add_process(const std::string& name, const std::string& command, Applicatio
     if (names_port) service.awaited_port = port;
   }
   draft.services.push_back(std::move(service));
+}
+
+// `release` may itself need a database of the Procfile, which must then not wait for it.
+void await_release(ApplicationDraft& draft) {
+  const auto job = std::ranges::find_if(draft.services, &ServiceDraft::is_job);
+  if (job == draft.services.end()) return;
+  const auto web = std::ranges::find(draft.services, "web", &ServiceDraft::name);
+  if (web != draft.services.end()) web->dependencies = {job->name};
+  draft.guesses.push_back(fmt::format(
+      "{} is a job that runs once{}, as on Heroku. It has private files, so name a directory in "
+      "`volumes` if it writes files for other processes.",
+      job->name, web != draft.services.end() ? " before web starts" : ""));
 }
 
 }  // namespace
@@ -112,6 +125,7 @@ ApplicationDraft read_procfile(const std::filesystem::path& file) {
     }
     add_process(name, command, draft);
   }
+  await_release(draft);
   list_unreachable_servers(draft);
   return draft;
 }

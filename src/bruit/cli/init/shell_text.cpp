@@ -135,6 +135,7 @@ std::vector<std::string> programs_of(std::string_view command) {
     if (first == words.end()) continue;
     has_moved = has_moved || *first == "cd";
     if (std::ranges::count(built_in, *first) > 0 || first->find_first_of("$`#*") < first->size() ||
+        first->starts_with('-') ||
         (has_moved && first->find('/') < first->size() && !first->starts_with('/'))) {
       continue;
     }

@@ -1,0 +1,14 @@
+// The keys of a Compose file that affect a service, and that `bruit init` does not follow.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "bruit/cli/init/yaml_tree.h"
+
+namespace bruit::cli {
+
+// Each is fit to be shown, as in "`deploy.resources`". `file` has the service.
+std::vector<std::string> unfollowed_keys_of(const Yaml& service, const Yaml& file);
+
+}  // namespace bruit::cli

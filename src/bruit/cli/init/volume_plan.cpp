@@ -1,0 +1,108 @@
+#include "bruit/cli/init/volume_plan.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <stdexcept>
+
+#include "bruit/cli/application/application_directories.h"
+#include "bruit/workbench/basics/excerpt.h"
+
+namespace bruit::cli {
+namespace {
+
+// A path within a URL, as in sqlite:////app/data/db, was not replaced by that in the project.
+std::string local_path_of(const ComposeMount& mount, const Container& container) {
+  const bool is_still_named = std::ranges::any_of(container.environment, [&](const auto& each) {
+    return each.second.find(":" + mount.target) != std::string::npos ||
+           each.second.find("//" + mount.target) != std::string::npos;
+  });
+  if (is_still_named) return mount.target;
+  return (container.local_directory() / container.with_local_paths(mount.target))
+      .lexically_normal();
+}
+
+}  // namespace
+
+void VolumePlan::add_users(const std::vector<ComposeMount>& mounts, std::uint32_t replicas) {
+  for (const ComposeMount& mount : mounts) users_[mount.source] += replicas;
+}
+
+bool VolumePlan::is_shared(const ComposeMount& mount) const {
+  return !mount.source.empty() && users_.contains(mount.source) && users_.at(mount.source) > 1;
+}
+
+bool VolumePlan::has_contents(const std::string& path) const {
+  std::error_code error;
+  const std::filesystem::directory_iterator entries(draft_.directory / path, error);
+  if (error) return std::filesystem::exists(draft_.directory / path, error);
+  return std::any_of(begin(entries), end(entries), [](const auto& entry) {
+    const std::string name = entry.path().filename();
+    return name != ".keep" && name != ".gitkeep" && name != ".gitignore";
+  });
+}
+
+// Docker fills a new volume from the image. An empty one would hide the sources or the packages
+// that take the place of that image here.
+std::string VolumePlan::name_for(const ComposeMount& mount, const std::string& path) {
+  if (!mount.is_bind) {
+    const bool is_of_system = path.starts_with("/usr/") || path.starts_with("/etc/");
+    if ((path.starts_with('/') && !is_of_system) || !has_contents(path)) return mount.source;
+    if (!is_shared(mount)) return {};
+    if (is_of_system) throw std::invalid_argument("has files of this machine");
+    if (names_.emplace(mount.source, mount.source).second) {
+      draft_.guesses.push_back(
+          fmt::format("The volume {} begins empty, and so hides the files in {}.",
+                      workbench::excerpt(mount.source), workbench::excerpt(path)));
+    }
+    return mount.source;
+  }
+  const bool may_be_file = std::filesystem::path(mount.source).has_extension();
+  if (!is_shared(mount) || may_be_file || has_contents(mount.source)) return {};
+  const auto [known, is_new] =
+      names_.emplace(mount.source, fmt::format("mount-{}", names_.size() + 1));
+  if (is_new) {
+    draft_.guesses.push_back(
+        fmt::format("{} is the volume {}, because several services mount it and it is empty.",
+                    workbench::excerpt(mount.source), known->second));
+  }
+  return known->second;
+}
+
+void VolumePlan::place(const std::vector<ComposeMount>& mounts, Container& container,
+                       ServiceDraft& service) {
+  std::vector<std::string> taken;
+  for (const ComposeMount& mount : mounts) {
+    const std::string path = local_path_of(mount, container);
+    try {
+      if (const std::string name = name_for(mount, path); !name.empty()) {
+        if (std::ranges::count(service.volumes, name, &workbench::VolumeMount::name) > 0) {
+          throw std::invalid_argument("is its second path");
+        }
+        taken.push_back(
+            resolve_volume_path(path, std::filesystem::canonical(draft_.directory), taken));
+        service.volumes.push_back(parse_volume(fmt::format("{}:{}", name, path)));
+        continue;
+      }
+    } catch (const std::invalid_argument& error) {
+      const std::string_view why = error.what();
+      draft_.left_out.push_back(fmt::format(
+          "{}: the volume {} at {}, which {}. The service has a directory of its own there.",
+          service.name, workbench::excerpt(mount.source), workbench::excerpt(mount.target),
+          why.substr(0, why.find(". "))));
+    }
+    if (!mount.is_bind) container.volumes.push_back(mount.target);
+  }
+}
+
+void VolumePlan::leave_out(const std::vector<ComposeMount>& mounts, const std::string& service) {
+  for (const ComposeMount& mount : mounts) {
+    if (mount.is_bind || !is_shared(mount)) continue;
+    draft_.left_out.push_back(
+        fmt::format("{}: the volume {}. It does not share that with other services.",
+                    workbench::excerpt(service), workbench::excerpt(mount.source)));
+  }
+}
+
+}  // namespace bruit::cli

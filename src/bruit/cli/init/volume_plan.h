@@ -1,0 +1,44 @@
+// VolumePlan: which volumes and mounts of a Compose file become `volumes` of the application.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "bruit/cli/init/container.h"
+#include "bruit/cli/init/draft.h"
+
+namespace bruit::cli {
+
+struct ComposeMount {
+  std::string source;  // the name of a volume, which may be empty, or the path of a bind mount
+  std::string target;
+  bool is_bind = false;
+  bool is_read_only = false;
+};
+
+class VolumePlan {
+ public:
+  // `draft` outlives the object.
+  explicit VolumePlan(ApplicationDraft& draft) : draft_(draft) {}
+
+  // Call this for all services before the first place().
+  void add_users(const std::vector<ComposeMount>& mounts, std::uint32_t replicas);
+  // Adds each volume to the service, or else to those that the command of `container` creates.
+  void place(const std::vector<ComposeMount>& mounts, Container& container, ServiceDraft& service);
+  // Lists those that others use too, for a service that cannot have volumes.
+  void leave_out(const std::vector<ComposeMount>& mounts, const std::string& service);
+
+ private:
+  bool is_shared(const ComposeMount& mount) const;
+  bool has_contents(const std::string& path) const;
+  // Empty if the mount is better served by the private files of its service.
+  std::string name_for(const ComposeMount& mount, const std::string& path);
+
+  ApplicationDraft& draft_;
+  std::map<std::string, std::uint32_t> users_;  // the hosts, by source
+  std::map<std::string, std::string> names_;    // of the volumes, by source
+};
+
+}  // namespace bruit::cli
