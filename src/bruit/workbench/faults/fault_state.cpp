@@ -56,11 +56,12 @@ bool FaultState::apply(const Fault& fault, Time now) {
       [&](const Kill& kill) {
         Node& node = nodes_[kill.node];
         node.frozen = node.leaving = node.join_waits = false;
-        happens = !std::exchange(node.dead, true);
+        happens = !std::exchange(node.dead, true) || (node.may_be_stopping && !kill.is_stop);
+        if (happens) node.may_be_stopping = kill.is_stop;
       },
       [&](const Restart& restart) {
         happens = !nodes_[restart.node].has_left && std::exchange(nodes_[restart.node].dead, false);
-        if (happens) nodes_[restart.node].wiped = false;
+        if (happens) nodes_[restart.node].wiped = nodes_[restart.node].may_be_stopping = false;
       },
       [&](const Pause& pause) {
         happens = !nodes_[pause.node].dead && !std::exchange(nodes_[pause.node].frozen, true);

@@ -27,6 +27,8 @@ class FaultState {
     bool join_waits = false;  // for the leaving member to stop
     bool has_left = false;    // and is dead
     bool has_snapshot = false;
+    bool may_be_stopping =
+        false;  // It counts as dead since a stop, but may still be shutting down.
   };
 
   explicit FaultState(const TestOptions& options);
@@ -34,7 +36,7 @@ class FaultState {
   FaultState(std::uint32_t node_count, const LatencyModel& usual_latency);
 
   // The fault happens now; times do not descend. False if its node is not as it would have to be:
-  // the dead can be neither killed nor frozen, and only they restart.
+  // the dead can be neither killed nor frozen, and only they restart. A kill does end a stop.
   bool apply(const Fault& fault, Time now);
   // Ends a stall whose time is over, and returns it. Nothing if there is none.
   std::optional<StallLinks> end_stall(Time now);
