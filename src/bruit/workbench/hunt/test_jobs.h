@@ -16,6 +16,7 @@
 #include "bruit/workbench/basics/application_records.h"
 #include "bruit/workbench/basics/disk_records.h"
 #include "bruit/workbench/basics/log_quote.h"
+#include "bruit/workbench/basics/text_shapes.h"
 #include "bruit/workbench/faults/message_fates.h"
 #include "bruit/workbench/hunt/hunt_case.h"
 #include "bruit/workbench/hunt/summary/leaked_state.h"
@@ -96,6 +97,7 @@ struct TestOutcome {
   Duration load_length{};
   // The highest rate of each link, by the Remark::message that a storm on it has.
   std::map<std::string, double> rates{};
+  std::set<std::string> failed_links{};  // those whose storm is among `mistakes`
   bool has_shortened_outage = false;  // by ApplicationFlags::ends_outages_early
   FileUses files{};
   bool has_spared_real_file = false;  // It was ended before it changed one, as `why` explains.
@@ -115,6 +117,11 @@ struct TestOutcome {
            });
   }
 };
+
+// An entry of TestOutcome::mistakes.
+inline std::string mistake_of(const std::string& kind, std::string_view message) {
+  return message.empty() ? kind : kind + ": " + without_numbers(message);
+}
 
 // TestOutcome::why of a test that TestJobs::interrupt() has ended.
 inline constexpr std::string_view still_running =

@@ -224,9 +224,8 @@ void add_violations(const Verdict& verdict, std::span<const std::string> ignored
     if (finding.severity != Severity::violation || std::ranges::count(ignored, finding.kind) > 0) {
       continue;
     }
-    outcome.mistakes.insert(
-        family_of(finding.kind) +
-        (finding.message.empty() ? "" : ": " + without_numbers(finding.message)));
+    outcome.mistakes.insert(mistake_of(family_of(finding.kind), finding.message));
+    if (finding.kind == finding_kinds::storm) outcome.failed_links.insert(finding.message);
     outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
     outcome.lacks_recovery = outcome.lacks_recovery || finding.kind == finding_kinds::no_recovery;
     std::optional<Duration> end = finding.time;

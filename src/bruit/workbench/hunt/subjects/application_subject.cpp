@@ -156,16 +156,21 @@ std::unique_ptr<SearchSubject> make_application_subject(const HuntPlan& plan) {
   return std::make_unique<ApplicationSubject>(plan);
 }
 
+// The links of replicas share one mistake, which must stay as long as any of them has a storm.
 void drop_usual_storms(TestOutcome& outcome, const std::map<std::string, double>& pilot_rates) {
+  const bool had_storm = !outcome.failed_links.empty();
+  for (const std::string& link : outcome.failed_links)
+    outcome.mistakes.erase(mistake_of("storm", link));
   for (const auto& [link, rate] : outcome.rates) {
     const auto usual = pilot_rates.find(link);
     if (usual == pilot_rates.end() || rate >= storm_factor * usual->second) continue;
     std::erase_if(outcome.remarks,
                   [&](const Remark& remark) { return remark.message == usual->first; });
-    if (outcome.mistakes.erase("storm: " + without_numbers(link)) > 0 && outcome.mistakes.empty()) {
-      outcome.kind = TestOutcome::Kind::passed;
-    }
+    outcome.failed_links.erase(link);
   }
+  for (const std::string& link : outcome.failed_links)
+    outcome.mistakes.insert(mistake_of("storm", link));
+  if (had_storm && outcome.mistakes.empty()) outcome.kind = TestOutcome::Kind::passed;
 }
 
 std::string describe_fragile(const TestOutcome& pilot) {
