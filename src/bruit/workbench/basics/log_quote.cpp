@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
+#include <utility>
 
 #include "bruit/core/fnv.h"
 #include "bruit/workbench/basics/excerpt.h"
@@ -16,28 +18,85 @@ constexpr std::string_view quote_indentation = "\n    ";
 constexpr std::string_view end_of_time = " s  ";
 constexpr std::string_view end_of_host = ": ";
 
+constexpr std::size_t shown_log_size_max = 200;
+// A word with more values than this is a measurement, even if each looks like a status.
+constexpr std::size_t statuses_of_word_max = 5;
+constexpr std::size_t status_digits = 3;
+
 std::string shown_log_text(std::string_view line) {
-  constexpr std::size_t size_max = 200;
-  return excerpt(line.substr(0, size_max)) + (line.size() > size_max ? "..." : "");
+  return excerpt(line.substr(0, shown_log_size_max)) +
+         (line.size() > shown_log_size_max ? "..." : "");
 }
 
 // Only the beginning counts, so a line has the same kind when it is quoted.
-std::uint64_t kind_of_line(std::string_view host, std::string_view line) {
-  constexpr std::size_t size_max = 150;
-  return core::fnv1a(
-      without_numbers(fmt::format("{} {}", host, excerpt(line.substr(0, size_max)))));
+std::string compared_log_text(std::string_view line) {
+  return shown_log_text(line).substr(0, shown_log_size_max);
+}
+
+std::uint64_t shape_of_line(std::string_view host, std::string_view text) {
+  return core::fnv1a(without_numbers(fmt::format("{} {}", host, text)));
+}
+
+// By the place of the word. A part of a time, an address or a fraction is no such number.
+std::map<std::size_t, std::string> plain_numbers_in(std::string_view text) {
+  const auto is_digit = [&](std::size_t at) {
+    return at < text.size() && text[at] >= '0' && text[at] <= '9';
+  };
+  const auto joins = [&](std::size_t sign, std::size_t beyond) {
+    return is_digit(beyond) && std::string_view(".,:-/").find(text[sign]) != std::string_view::npos;
+  };
+  std::map<std::size_t, std::string> numbers;
+  for (std::size_t begin = 0, end = 0, place = 0; begin < text.size(); begin = ++end, ++place) {
+    bool is_number = is_digit(begin);
+    for (; end < text.size() && std::isalnum(static_cast<unsigned char>(text[end])) != 0; ++end) {
+      is_number = is_number && is_digit(end);
+    }
+    if (is_number && !joins(begin - 1, begin - 2) && !joins(end, end + 1)) {
+      numbers.emplace(place, text.substr(begin, end - begin));
+    }
+  }
+  return numbers;
+}
+
+bool is_like_status(const std::string& number) {
+  return number.size() == status_digits && number >= "100" && number < "600";
 }
 
 }  // namespace
 
+// A long number that was logged only once, as in the banner of a start, is taken for an identifier.
+bool LineKinds::has_new_number(const Shape& shape, std::string_view text) {
+  return std::ranges::any_of(plain_numbers_in(text), [&](const auto& each) {
+    const auto& [place, number] = each;
+    const auto known = shape.numbers.find(place);
+    if (known == shape.numbers.end() || known->second.contains(number)) return false;
+    const std::set<std::string>& values = known->second;
+    if (values.size() == 1) return shape.has_repeated || number.size() <= status_digits;
+    return values.size() <= statuses_of_word_max && is_like_status(number) &&
+           std::ranges::all_of(values, is_like_status);
+  });
+}
+
 bool LineKinds::add(std::string_view host, std::string_view line) {
-  constexpr std::size_t kinds_max = 100'000;
-  if (hashes_.size() >= kinds_max) return !contains(host, line);
-  return hashes_.insert(kind_of_line(host, line)).second;
+  constexpr std::size_t shapes_max = 20'000;
+  const std::string text = compared_log_text(line);
+  const std::uint64_t hash = shape_of_line(host, text);
+  const bool is_known = shapes_.contains(hash);
+  if (!is_known && shapes_.size() >= shapes_max) return true;
+  Shape& shape = shapes_[hash];
+  const bool is_new = !is_known || has_new_number(shape, text);
+  shape.has_repeated = is_known;
+  for (auto& [place, number] : plain_numbers_in(text)) {
+    std::set<std::string>& values = shape.numbers[place];
+    if (values.size() <= statuses_of_word_max) values.insert(std::move(number));
+  }
+  return is_new;
 }
 
 bool LineKinds::contains(std::string_view host, std::string_view line) const {
-  return hashes_.contains(kind_of_line(host, line));
+  const std::string text = compared_log_text(line);
+  const auto shape = shapes_.find(shape_of_line(host, text));
+  return shape != shapes_.end() && !has_new_number(shape->second, text);
 }
 
 std::string describe_output(std::string_view quote) {

@@ -2,14 +2,16 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
-#include <unordered_set>
+#include <unordered_map>
 
 namespace bruit::workbench {
 
-// The kinds of line that hosts have logged. Two lines are of one kind if they differ only in their
-// numbers, including those of the replicas that wrote them.
+// The kinds of line that hosts have logged. Two lines are of one kind if they differ only in
+// numbers that say nothing: times, identifiers, those of replicas, and those that keep changing.
 class LineKinds {
  public:
   // Returns whether the kind is new. Beyond a bound, a new kind is not remembered.
@@ -17,7 +19,15 @@ class LineKinds {
   bool contains(std::string_view host, std::string_view line) const;
 
  private:
-  std::unordered_set<std::uint64_t> hashes_;
+  // The lines that are equal apart from all their numbers.
+  struct Shape {
+    bool has_repeated = false;
+    std::map<std::size_t, std::set<std::string>>
+        numbers;  // the first few, by the place of the word
+  };
+  static bool has_new_number(const Shape& shape, std::string_view text);
+
+  std::unordered_map<std::uint64_t, Shape> shapes_;
 };
 
 // The sentence that introduces a CommandRun::quote, with that quote.
