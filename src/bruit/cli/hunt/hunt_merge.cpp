@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -45,6 +46,8 @@ struct MergedFinding {
   const HuntPart* part = nullptr;
   workbench::SavedFinding finding;
   std::string file;
+  workbench::PartFailure failure;
+  std::string late_check;
 };
 
 // A shard that has neither a finding nor a conclusive search.
@@ -94,18 +97,19 @@ class MergedSearch {
           fmt::format("Found {} of failure in {}.\n", count_of(groups().size(), "kind"), shards);
     }
     return headline + (status() == exit_invalid ? "" : describe_coverage()) +
-           describe_remarks(remarks_) + describe_findings() + describe_open_shards();
+           describe_ignored_tests(parts_) + describe_remarks(remarks_) + describe_findings() +
+           describe_open_shards();
   }
 
   boost::json::object json() const {
     boost::json::array found;
-    for (const auto& [part, finding, file] : findings_) {
+    for (const auto& [part, finding, file, failure, late] : findings_) {
       found.push_back(boost::json::object{{"file", file},
                                           {"shard", part->shard.index},
                                           {"violation", kind_of(finding)},
                                           {"why", finding.verdict},
                                           {"doubtful", part->status != exit_invalid}});
-      if (const std::string late = late_check_of(*part); !late.empty()) {
+      if (!late.empty()) {
         found.back().as_object()["late_check"] = late;
       }
     }
@@ -114,7 +118,8 @@ class MergedSearch {
       open.push_back(
           boost::json::object{{"shard", shard.index}, {"state", shard.state}, {"why", shard.why}});
     }
-    const std::map<std::string, std::uint64_t> faults = sum_of_faults();
+    const auto faults = sums_by_name(parts_, "with_fault");
+    const auto ignored = sums_by_name(parts_, "ignored");
     boost::json::object whole{{"shards", count()},
                               {"seed", parts_.front().seed},
                               {"found", status() == exit_invalid},
@@ -130,6 +135,7 @@ class MergedSearch {
     add_remarks(remarks_, whole);
     whole["findings"] = std::move(found);
     whole["open_shards"] = std::move(open);
+    whole["ignored"] = boost::json::object(ignored.begin(), ignored.end());
     return whole;
   }
 
@@ -139,17 +145,19 @@ class MergedSearch {
       const boost::json::value* const seconds = part.result.if_contains("seconds");
       cases[part.shard.index].seconds =
           seconds != nullptr && seconds->is_double() ? seconds->get_double() : 0;
-      cases[part.shard.index].output = describe_remarks(remarks_in(part.result));
+      cases[part.shard.index].output =
+          describe_ignored_tests({&part, 1}) + describe_remarks(remarks_in(part.result));
     }
     for (const OpenShard& shard : open_) {
       cases[shard.index].outcome = JunitCase::Outcome::unknown;
       cases[shard.index].why = describe_open_shard(shard);
     }
-    for (const auto& [part, finding, file] : findings_) {
-      if (part->status != exit_invalid) continue;
-      cases[part->shard.index].outcome = JunitCase::Outcome::failed;
-      cases[part->shard.index].why =
-          describe_verdict(finding, *part) + "\n" + replay_command_for(file, part->subject);
+    for (const MergedFinding& each : findings_) {
+      if (each.part->status != exit_invalid) continue;
+      JunitCase& shard = cases[each.part->shard.index];
+      shard.outcome = JunitCase::Outcome::failed;
+      shard.why += fmt::format("{}{}\n{}", shard.why.empty() ? "" : "\n\n", describe_verdict(each),
+                               replay_command_for(each.file, each.part->subject));
     }
     std::vector<JunitCase> list;
     for (auto& [index, each] : cases) {
@@ -171,10 +179,15 @@ class MergedSearch {
     return late != nullptr && late->is_string() ? workbench::fit_to_show(late->get_string()) : "";
   }
 
-  static std::string describe_verdict(const workbench::SavedFinding& finding,
-                                      const HuntPart& part) {
-    const std::string late = late_check_of(part);
-    return late.empty() ? finding.verdict : finding.verdict + "\n" + late;
+  static std::string describe_verdict(const MergedFinding& each) {
+    return each.finding.verdict + (each.late_check.empty() ? "" : "\n" + each.late_check);
+  }
+
+  static std::string describe_ignored_tests(std::span<const HuntPart> parts) {
+    workbench::HuntProgress total;
+    for (const auto& [kind, tests] : sums_by_name(parts, "ignored"))
+      total.ignored[workbench::fit_to_show(kind)] = tests;
+    return describe_ignored(total);
   }
 
   // Those that no shard has tried.
@@ -189,7 +202,6 @@ class MergedSearch {
     return kinds.value_or(std::vector<std::string>());
   }
 
-  // The name of a finding has a hash of its text, so that no merge overwrites another finding.
   void add(const HuntPart& part, const std::filesystem::path& folder) {
     remarks_.add(remarks_in(part.result));
     if (!part.status) {
@@ -202,12 +214,21 @@ class MergedSearch {
                        workbench::fit_to_show(part.doubt.substr(0, part.doubt.find('\n')))});
     }
     if (part.finding.empty()) return;
+    add_failure(part, {part.finding, part.identity}, folder);
+    findings_.back().late_check = late_check_of(part);
+    for (const workbench::PartFailure& other : part.other_failures)
+      add_failure(part, other, folder);
+  }
+
+  // The name of a finding has a hash of its text, so that no merge overwrites another finding.
+  void add_failure(const HuntPart& part, const workbench::PartFailure& failure,
+                   const std::filesystem::path& folder) {
     constexpr std::size_t kind_size_max = 60;
-    workbench::SavedFinding finding = workbench::parse_finding(part.finding);
+    workbench::SavedFinding finding = workbench::parse_finding(failure.finding);
     const std::string name =
         fmt::format("{}-{:08x}.txt", finding.violations.begin()->substr(0, kind_size_max),
-                    static_cast<std::uint32_t>(core::fnv1a(std::string_view(part.finding))));
-    findings_.push_back({&part, std::move(finding), (folder / name).string()});
+                    static_cast<std::uint32_t>(core::fnv1a(std::string_view(failure.finding))));
+    findings_.push_back({&part, std::move(finding), (folder / name).string(), failure, {}});
   }
 
   std::uint64_t sum(std::string_view key) const {
@@ -216,12 +237,13 @@ class MergedSearch {
     return total;
   }
 
-  std::map<std::string, std::uint64_t> sum_of_faults() const {
+  static std::map<std::string, std::uint64_t> sums_by_name(std::span<const HuntPart> parts,
+                                                           std::string_view key) {
     std::map<std::string, std::uint64_t> sums;
-    for (const HuntPart& part : parts_) {
-      const boost::json::value* const faults = part.result.if_contains("with_fault");
-      if (faults == nullptr || !faults->is_object()) continue;
-      for (const auto& entry : faults->get_object())
+    for (const HuntPart& part : parts) {
+      const boost::json::value* const counts = part.result.if_contains(key);
+      if (counts == nullptr || !counts->is_object()) continue;
+      for (const auto& entry : counts->get_object())
         sums[entry.key()] += counted_in(&entry.value());
     }
     return sums;
@@ -242,7 +264,7 @@ class MergedSearch {
     workbench::HuntProgress total;
     total.runs = sum("runs");
     total.without_faults = sum("without_faults");
-    std::map<std::string, std::uint64_t> faults = sum_of_faults();
+    std::map<std::string, std::uint64_t> faults = sums_by_name(parts_, "with_fault");
     for (const workbench::FaultKind kind : workbench::hunted_kinds()) {
       total.with_fault[static_cast<std::size_t>(kind)] =
           faults[std::string(row_of(kind).hunted.key)];
@@ -264,7 +286,8 @@ class MergedSearch {
     std::map<std::string, std::size_t> group_of_kind;
     for (const MergedFinding& each : findings_) {
       const std::size_t place =
-          group_of_kind.emplace(kind_of(each.finding), groups.size()).first->second;
+          group_of_kind.emplace(kind_of(each.finding) + each.failure.identity, groups.size())
+              .first->second;
       if (place == groups.size()) groups.emplace_back();
       groups[place].push_back(&each);
     }
@@ -277,8 +300,7 @@ class MergedSearch {
     for (const std::vector<const MergedFinding*>& group : groups()) {
       const workbench::SavedFinding& smallest = group.front()->finding;
       text += fmt::format("\n{}, in {}. The smallest: {}\n", kind_of(smallest),
-                          count_of(group.size(), "shard"),
-                          describe_verdict(smallest, *group.front()->part));
+                          count_of(group.size(), "shard"), describe_verdict(*group.front()));
       for (const MergedFinding* each : group) {
         text += fmt::format("  {}  shard {}: {}{}\n", each->file, each->part->shard.index,
                             in_words(size_of(each->finding.test)),
@@ -356,7 +378,7 @@ struct HuntMergeCommand {
     const MergedSearch search(read_parts(), folder);
     if (!search.findings().empty()) make_output_folder("--findings", folder);
     for (const MergedFinding& each : search.findings()) {
-      write_text("--findings", each.file, each.part->finding);
+      write_text("--findings", each.file, each.failure.finding);
     }
     workbench::say_to(out, "{}", search.text());
     if (!json_file.empty()) {

@@ -64,12 +64,16 @@ void HuntShard::begin(const HuntSetup& setup) {
 }
 
 void HuntShard::finish(int status, std::string doubt, boost::json::object result,
-                       std::string finding, workbench::FileHashes files) {
+                       std::vector<workbench::PartFailure> failures, workbench::FileHashes files) {
   if (!is_wanted()) return;
   part_.status = status;
   part_.doubt = std::move(doubt);
   part_.result = std::move(result);
-  part_.finding = std::move(finding);
+  if (!failures.empty()) {
+    part_.finding = std::move(failures.front().finding);
+    part_.identity = std::move(failures.front().identity);
+    part_.other_failures.assign(failures.begin() + 1, failures.end());
+  }
   part_.files = std::move(files);
   workbench::say("Part: {}\n", write());
 }

@@ -11,6 +11,11 @@
 
 namespace bruit::cli {
 
+workbench::PartFailure failure_for_part(const workbench::SavedFinding& finding,
+                                        const workbench::HuntFind& find) {
+  return {to_text(finding), fmt::to_string(fmt::join(find.outcome.mistakes, "\n"))};
+}
+
 OtherFindings save_other_findings(const HuntSetup& setup, const workbench::HuntPlan& plan,
                                   const workbench::HuntResult& result,
                                   const std::filesystem::path& folder) {
@@ -29,7 +34,8 @@ OtherFindings save_other_findings(const HuntSetup& setup, const workbench::HuntP
     const workbench::SavedFinding finding = setup.finding_of(find, plan, result.progress);
     const std::filesystem::path file =
         folder / fmt::format("finding-{}.txt", saved.json.size() + 2);
-    workbench::write_whole_file(file, to_text(finding));
+    saved.failures.push_back(failure_for_part(finding, find));
+    workbench::write_whole_file(file, saved.failures.back().finding);
     saved.text += fmt::format("\n{}\n\n  {}\n", find.outcome.why,
                               replay_command_for(short_path(file), setup.subject_words()));
     saved.json.push_back(boost::json::object{

@@ -15,11 +15,17 @@
 
 namespace bruit::workbench {
 
-inline constexpr std::uint64_t hunt_part_format = 2;  // Version 1 has no `files`.
+// Version 1 has no `files`, and version 2 neither `identity` nor `other_failures`.
+inline constexpr std::uint64_t hunt_part_format = 3;
 
 // A shard is an ordinary search with this seed. Shard 0 keeps `seed`. The others get a hash, since
 // a sum would repeat the shards of the neighbouring seeds.
 std::uint64_t seed_of_shard(std::uint64_t seed, std::uint64_t index);
+
+struct PartFailure {
+  std::string finding{};   // the text of its file
+  std::string identity{};  // the same for failures that a search counts as one
+};
 
 struct HuntPart {
   Shard shard;
@@ -40,6 +46,8 @@ struct HuntPart {
   std::string doubt{};           // why the status is 2
   boost::json::object result{};  // what --json writes
   std::string finding{};         // the text of finding.txt; never empty with status 1
+  std::string identity{};        // as in PartFailure
+  std::vector<PartFailure> other_failures{};  // of --keep-going; none without `finding`
 };
 
 std::string file_name_of(const HuntPart& part);
