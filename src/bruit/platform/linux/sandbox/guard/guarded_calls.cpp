@@ -10,6 +10,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "bruit/platform/linux/sandbox/call_classes.h"
 #include "bruit/platform/linux/sandbox/call_names.h"
 #include "bruit/platform/linux/sandbox/handlers/guest_paths.h"
 #include "bruit/platform/linux/sandbox/open_files.h"
@@ -249,26 +250,6 @@ const GuardTable& guard_table() {
   return rules;
 }
 
-bool protects_real_files(const Machine& machine) {
-  const std::optional<FileGuard>& guard = machine.host->file_guard;
-  return guard && !guard->only_records;
-}
-
-// The guard cannot follow such a path. Programs fall back to openat(), as before Linux 5.6.
-std::optional<Next> on_open_in_own_root(Machine& machine, Thread& thread) {
-  const OpenCall open(thread.tracee);
-  if (!protects_real_files(machine) || !open.has_own_root || !GuardedCall::may_write(open.flags)) {
-    return std::nullopt;
-  }
-  return finish(thread, -ENOSYS);
-}
-
-// A handle leads past the guard, and past the overlays too. A container lacks that capability.
-std::optional<Next> on_open_by_handle(Machine& machine, Thread& thread) {
-  if (machine.view == nullptr && !protects_real_files(machine)) return std::nullopt;
-  return finish(thread, -EPERM);
-}
-
 }  // namespace
 
 std::vector<long> guarded_calls() {
@@ -277,8 +258,20 @@ std::vector<long> guarded_calls() {
   return numbers;
 }
 
-std::vector<HostRule> guard_rules() {
-  return {{openat2_number, on_open_in_own_root}, {SYS_open_by_handle_at, on_open_by_handle}};
+// A handle leads past the overlays too. A container lacks that capability. For the other calls,
+// programs do what they do on an older kernel.
+std::optional<Next> refuse_unguarded_call(const Machine& machine, Thread& thread) {
+  const std::optional<FileGuard>& guard = machine.host->file_guard;
+  const bool protects = guard && !guard->only_records;
+  const long number = thread.tracee.number();
+  if (number == SYS_open_by_handle_at && (protects || machine.view != nullptr))
+    return finish(thread, -EPERM);
+  if (!protects) return std::nullopt;
+  if (number > classified_calls().back().number) return finish(thread, -ENOSYS);
+  if (number != openat2_number) return std::nullopt;
+  const OpenCall open(thread.tracee);
+  if (open.has_own_root && GuardedCall::may_write(open.flags)) return finish(thread, -ENOSYS);
+  return std::nullopt;
 }
 
 AfterCall guard_real_files(Machine& machine, Thread& thread) {
