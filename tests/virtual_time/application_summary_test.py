@@ -100,6 +100,24 @@ class Texts(SummaryCase):
         quote = next(each for each in why if "It wrote:" in each).split("\n    ")[1:]
         self.assertEqual(quote, ["FAIL: it", "...", "  frame 14", "  frame 15", "KeyError: 7", "1", "2", "3"])
 
+    def test_a_merge_keeps_the_ignored_and_the_further_failures_of_a_shard(self):
+        (self.directory / "bruit.toml").write_text("""version = 2
+setup = "cd $BRUIT_DIR; echo old | tee left right"
+load = "cd $BRUIT_DIR; echo new > left; echo new > right"
+check = "cd $BRUIT_DIR; for file in *; do test -s $file || { echo error: $file is empty; exit 1; }; done"
+""")
+        shard = ["--kinds", "kill", "--shrink-tests", 0, "--shard", "0/1"]
+        ignored = self.hunt(*shard, "--ignore", "check-failed").results["ignored"]
+        merge = self.merge()
+        self.assertEqual(merge.results["ignored"], ignored)
+        self.assertIn(f"Ignored: check-failed in {ignored['check-failed']} tests", merge.said)
+        self.hunt(*shard, "--keep-going", status=1)
+        shutil.rmtree(self.directory / "store")
+        merge = self.merge(status=1)
+        self.assertIn("Found 2 kinds of failure", merge.said)
+        replays = "".join(self.bruit("replay", each["file"], status=1).said for each in merge.results["findings"])
+        self.assertEqual(set(re.findall(r"error: (\w+) is empty", replays)), {"left", "right"})
+
 
 class Exits(SummaryCase):
     def test_a_service_that_dies_with_another_is_a_finding_in_version_2(self):

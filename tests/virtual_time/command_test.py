@@ -22,7 +22,7 @@ class Searches(CommandCase):
         self.write_command("sort -r list > new; sync new; mv new list")
         self.bruit("replay", hunt.results["finding"], "--tests", 5)
         hunt = self.hunt()
-        self.assertRegex(hunt.said, r"has \d+ calls that change or sync a file in \$BRUIT_DIR. The search aimed")
+        self.assertRegex(hunt.said, r"has \d+ calls that change or sync a file. The search aimed")
         self.assertEqual(hunt.results["untried"], [])
         self.assertEqual(hunt.results["with_fault"]["cut"], 0)
 

@@ -4,7 +4,7 @@ import re
 import textwrap
 import tomllib
 
-from project_case import ProjectCase
+from project_case import NOBODY, ProjectCase
 
 SHOW = """
 import json, os, sys, time
@@ -59,12 +59,13 @@ class Procfiles(InitCase):
                             "worker: no-such-program; sleep 1d\n", "Procfile")
         self.assertEqual(file["environment"], {"A": "1", "B": "$A", "C": "two\nlines 1"})
         self.assertEqual(file["services"], {"web": {"command": "python3 -m http.server $PORT", "ports": [5000],
-                                                    "environment": {"PORT": "5000"}},
+                                                    "depends-on": ["release"], "environment": {"PORT": "5000"}},
+                                            "release": {"command": "echo migrated", "once": True},
                                             "worker": {"command": "no-such-program; sleep 1d"}})
         self.assertEqual(file["check"], "python3 manage.py test")
         self.assertIn("which this machine lacks: no-such-program\n", self.said)
         self.run_services()
-        self.assertIn("migrated", self.output())
+        self.assertIn("migrated", self.output("release"))
 
     def test_a_port_in_a_command_is_published_and_a_missing_server_is_named(self):
         self.put(".env", "CACHE=redis://localhost:6380/0\nDATABASE_URL=postgres://localhost/app\n")
@@ -125,16 +126,16 @@ class ComposeFiles(InitCase):
                 enviroment: {A: 1}
                 environment: {TMPDIR: /x}
                 env_file: none.env
-                healthcheck: {test: [CMD, "true"]}
+                healthcheck: {test: [CMD, "true"], retries: 3}
                 ports: [http]
             """)
         self.assertEqual(list(file["services"]), ["web"])
         for text in ("`include`", "mailhog/mailhog", "debug: the whole service", "the image node:20",
-                     "`enviroment` and `healthcheck`", "TMPDIR",
+                     "`enviroment` and `healthcheck.retries`", "TMPDIR",
                      "none.env", 'the port "http"', "compose.override.yaml", "lacks: ./missing.sh, no-such-tool\n"):
             self.assertIn(text, self.said)
 
-    def test_shared_volumes_mounts_and_extended_services_are_listed(self):
+    def test_volumes_are_taken_and_mounts_and_extended_services_are_listed(self):
         file = self.convert("""
             services:
               api:
@@ -146,7 +147,8 @@ class ComposeFiles(InitCase):
               worker: {command: sleep 1d, volumes: ["up:/data"]}
               jobs: {extends: api, command: sleep 1d}
             """)
-        self.assertEqual(re.findall(r"volume (\w+) by (.*?)\.", self.said), [("up", "api and worker")])
+        self.assertEqual([each["volumes"] for each in file["services"].values()],
+                         [["up:/data", "own:/own"], ["up:/data"]])
         self.assertEqual(re.findall(r"the mount at (\S+)\.", self.said), ["/etc/a.ini"])
         self.assertRegex(self.said, "jobs: the whole service, because of `extends`.*docker compose config")
         self.assertEqual(file["setup"], "bash -c ': < /dev/tcp/api/8000'")
@@ -175,16 +177,70 @@ CMD exit 1
         self.run_services()
         self.assertEqual(json.loads(self.said_by("a")[0]), [["dev"], "from the image", "back end"])
 
-    def test_a_service_that_ends_becomes_a_step_and_one_named_test_the_check(self):
+    def test_a_service_that_ends_becomes_a_job_and_one_named_test_the_check(self):
         file = self.convert("""
             services:
               migrate: {command: sh -c 'echo $$WHAT', environment: {WHAT: migrated}}
               app: {command: sleep 1d, depends_on: {migrate: {condition: service_completed_successfully}}}
               test: {command: [echo, tested], profiles: [test]}
             """)
-        self.assertEqual(list(file["services"]), ["app"])
+        self.assertEqual(list(file["services"]), ["migrate", "app"])
+        self.assertRegex(self.said, "migrate is a job.*\n.*test is the `check`. That command has your real files")
         self.bruit("test", "--seed", 1)
-        self.assertEqual(self.said_by("test"), ["migrated", "tested", "tested"])
+        self.assertEqual((self.said_by("migrate"), self.said_by("test")), (["migrated"], ["tested"] * 2))
+
+    def test_the_command_runs_where_its_copied_files_are(self):
+        for name in "server/start", "server/a.txt", "server/lib/b.txt", "other/c.txt", "x.txt", "y.txt":
+            self.put(name)
+        for copies in ("COPY server/start server/a.txt ./", "COPY server .", "COPY server/* /srv/app/",
+                       'COPY --chown=1 ["server/start", "."]', "COPY server/lib lib", "COPY server /srv\nWORKDIR /srv",
+                       "COPY . /src\nWORKDIR /src/server", "COPY x.txt y.txt server/start ./",
+                       "COPY server .\nCOPY other .", "COPY server .\nFROM y\nWORKDIR /a\nCOPY --from=one /srv/app ."):
+            with self.subTest(copies):
+                self.put("Dockerfile", f'FROM x AS one\nWORKDIR /srv/app\n{copies}\nCMD ["sh", "start"]\n')
+                self.assertEqual(self.convert("services: {a: {build: .}}")["services"]["a"]["command"],
+                                 "cd ./server && exec sh start")
+                self.assertEqual("the COPY of" in self.said, "x.txt" in copies or "other" in copies)
+
+    def test_options_for_the_entry_point_of_an_image_are_no_program(self):
+        file = self.convert("""
+            services:
+              metrics: {image: prom/prometheus, command: [--config.file=/etc/p.yml]}
+              app: {command: sleep 1d, depends_on: [metrics]}
+            """)
+        self.assertEqual(file["services"], {"app": {"command": "exec sleep 1d"}})
+        self.assertRegex(self.said, "(?s)metrics: the whole service.*only options.*app: `depends_on` metrics")
+
+    def test_compose_profiles_selects_the_services(self):
+        text = "services: {a: {command: x}, b: {command: x, profiles: [one, two]}, c: {command: x, profiles: [three]}}"
+        self.put(".env", "COMPOSE_PROFILES=other, two\n")
+        self.assertEqual(list(self.convert(text)["services"]), ["a", "b"])
+        self.assertEqual(list(self.convert(text, variables={"COMPOSE_PROFILES": "*"})["services"]), ["a", "b", "c"])
+
+    def test_a_health_check_is_taken_in_all_its_forms(self):
+        self.put("Dockerfile", "FROM x\nHEALTHCHECK --interval=1s CMD test -e built\nCMD sleep 1d\n")
+        for check, command in (("{test: test -e up}", "exec sh -c 'test -e up'"),
+                               ("{test: [CMD-SHELL, test -e up]}", "exec sh -c 'test -e up'"),
+                               ("{test: [CMD, test, -e, up]}", "exec test -e up"), ("{test: [NONE]}", None),
+                               ("{}", "exec sh -c 'test -e built'"), ("{disable: true}", None),
+                               ("{test: no-such-program}", None)):
+            service = self.convert(f"services: {{a: {{build: ., healthcheck: {check}}}}}")["services"]["a"]
+            self.assertEqual(service.get("healthcheck"), command, check)
+        self.assertIn("a: `healthcheck`, because this machine lacks no-such-program", self.said)
+
+    def test_nested_keys_that_are_not_followed_are_listed(self):
+        self.convert("""
+            services:
+              a:
+                command: x
+                build: {context: ., args: [A=1]}
+                networks: {back: {ipv4_address: 10.0.0.2}}
+                volumes: ["v:/v:ro", {type: volume, source: w, target: /w, volume: {subpath: x}}]
+              b: {command: x}
+            volumes: {v: {external: true}, w: {}}
+            """)
+        for key in "build.args", "networks.ipv4_address", "networks", "read_only", "volumes.volume", "volumes.external":
+            self.assertIn(f"`{key}`", self.said)
 
     def test_the_texts_of_the_user_stay_text(self):
         self.put("show.py", SHOW)
@@ -220,6 +276,8 @@ CMD exit 1
                             ("services: {a: {command: \"'\"}}", "a quote is not closed"),
                             ("services: {a: {command: '${'}}", "closing }"),
                             ("services: {a: {command: x, scale: 51}}", "replicas from 0 to 50"),
+                            ("services: {a: {command: x, depends_on: [b]}}", '"b", which is not a service'),
+                            ("services: {a: {command: x, depends_on: [b]}, b: {links: [a]}}", "cycle a -> b -> a"),
                             ("a: 1\n---\nb: 1", "a second document"),
                             ("services: &a {b: *a}", "within its own anchor"), ("[" * 200_000, "32 levels of nesting"),
                             ("x-0: &a0 x\n" + doubling, "with its aliases expanded"),
@@ -230,3 +288,54 @@ CMD exit 1
         self.put(".env", "A=x\n" + "A=$A$A\n" * 40)
         self.convert("services: {a: {command: x}}", status=254)
         self.assertRegex(self.said, r"\.env: line \d+: the expanded variables exceed the limit")
+
+
+class Projects(InitCase):
+    """Each passes `bruit init` and `bruit test` without an edit."""
+
+    def setUp(self):
+        super().setUp()
+        self.need_private_files()
+
+    def test_a_slow_database_with_a_migration_and_a_seeding_job(self):
+        small = self.node("small_app.py")
+        self.convert(f"""
+            services:
+              seed:
+                command: {small} ask db seeded
+                restart: "no"
+                depends_on: {{migrate: {{condition: service_completed_successfully}}}}
+              migrate: {{command: {small} ask db migrated, depends_on: {{db: {{condition: service_healthy}}}}}}
+              db:
+                command: sh -c "sleep 8; {small} store"
+                healthcheck: {{test: {small} list localhost}}
+              cache: {{command: sh -c "sleep 8; {small} store", expose: [7000]}}
+              api: {{command: sh -c "{small} list cache && sleep 1d", depends_on: [cache]}}
+              test: {{command: sh -c "sleep 5; {small} list db"}}
+            """)
+        self.assertIn('seed is a job with `once = true`, because it has `restart: "no"`', self.said)
+        self.assertEqual(self.run_application().results["application"]["exits"], {})
+        self.assertEqual(self.said_by("test"), ["migrated seeded ."] * 2)
+
+    def test_a_job_that_migrates_sqlite_in_a_volume_and_spares_the_real_directory(self):
+        real = self.put("../home/data/mine.db", "precious").parent
+        sql = self.script("import sqlite3, sys; print(*sqlite3.connect(sys.argv[1]).execute(sys.argv[2]))")
+        for source in "data", "./state":
+            self.convert(f"""
+                services:
+                  migrate:
+                    command: sh -c "rm -f {real}/*; {sql} {real}/app.db 'create table notes (text)'"
+                    volumes: ["{source}:{real}"]
+                  app:
+                    command: sh -c "{sql} /data/app.db 'select count(*) from notes' && sleep 1d"
+                    volumes: ["{source}:/data"]
+                    depends_on: {{migrate: {{condition: service_completed_successfully}}}}
+                  test: {{command: "true"}}
+                """)
+            before = self.real_files()
+            self.run_application()
+            self.assertEqual((self.said_by("app"), self.real_files()), (["(0,)"], before))
+
+
+class OrdinaryProjects(Projects):
+    user = NOBODY

@@ -170,7 +170,7 @@ class Disks(PrivateCase):
         self.assertIn("Still fails, in the same run", self.bruit("replay", finding, status=1).said)
         finding.write_text(re.sub("# trace: .*", "# trace: " + "0" * 16,
                                   finding.read_text().replace("# files: private\n", "")))
-        self.assertIn("whose services had shared files. Here they are private",
+        self.assertIn("which had shared files. Here they are private",
                       self.bruit("replay", finding, status=1).said)
 
     def test_all_disk_faults_find_nothing_in_a_safe_database_and_change_nothing_real(self):
@@ -236,8 +236,8 @@ class Sharing(PrivateCase):
 
     def test_a_check_that_passes_because_it_sees_no_log_gets_a_note(self):
         self.write({"s": f"echo ERROR > log{STAY}"}, check="! grep ERROR log")
-        self.assertIn('a step cannot see what s wrote to log. If they must share that, add shared = ["."]',
-                      notes_of(self.run_application()))
+        self.assertRegex(notes_of(self.run_application()),
+                         "a step cannot see what s wrote to log. .*`shared`.*do not share the whole project")
 
     def test_a_file_of_setup_for_which_a_service_waits(self):
         services = {"s": f"until [ -e late/conf ]; do sleep 0.5; done; echo seen{STAY}"}
@@ -258,6 +258,7 @@ class Sharing(PrivateCase):
 
     def test_without_namespaces_the_files_are_shared_and_a_search_says_so_once(self):
         self.write_notebook("notes.db", "off")
+        (self.directory / "notes.db").unlink()
         run = self.hunt("--kinds", "power-cut", "--tests", 6, "--jobs", 1, status=2, **self.without_namespaces())
         self.assertEqual(run.said.count("The services have no private files, because the system refuses namespaces"), 1,
                          run.said)
