@@ -81,7 +81,6 @@ nav:
           - agent/alerts.md
           - agent/backup.md
           - agent/upgrading.md
-          - agent/upgrading-from-0.4.md
       - Reference:
           - agent/commands.md
           - agent/redis.md
