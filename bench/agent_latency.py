@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures latency and packets under an open-loop load, for each system in turn. Needs root. See docs/benchmarks.md.
+"""Measures latency and packets under an open-loop load, for each system in turn. Needs root. See bench/README.md.
 
 Values of 128 bytes are due at random times (a Poisson process), whatever the system does, and the nodes publish in
 turn. A latency runs from the time at which a value was due until the subscribers on all nodes have it. Above 1,000

@@ -2,7 +2,7 @@
 """Starts a cluster of agents several times, and prints its packets per second in each of the first seconds.
 
 The load of agent_latency.py begins two seconds after the start, so the figures show whether the traffic of joining
-leaves the cluster in a more expensive plan. Needs root. BRUIT_AGENT names the program. See docs/benchmarks.md.
+leaves the cluster in a more expensive plan. Needs root. BRUIT_AGENT names the program. See bench/README.md.
 """
 import argparse
 import time

@@ -359,7 +359,7 @@ def values_from(system: System, node: int) -> Iterator[bytes]:
 def running(name: str, count: int = len(NODES)) -> Iterator[System]:
     kind, durable = (SYSTEMS | WAITING_SYSTEMS)[name]
     if not shutil.which(kind.program):
-        sys.exit(f"{kind.program} is missing. docs/benchmarks.md says how to install each system.")
+        sys.exit(f"{kind.program} is missing. bench/README.md says how to install each system.")
     with tempfile.TemporaryDirectory(prefix="bruit-bench-", dir="/var/tmp") as directory:
         system = kind(Network(count), Path(directory), durable)
         try:

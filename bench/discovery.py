@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How many tests `bruit hunt` needs for each known bug, and how small it makes it: see docs/benchmarks.md.
+"""How many tests `bruit hunt` needs for each known bug, and how small it makes it: see bench/README.md.
 
     bench/discovery.py measure BUILD [GROUP...] > TABLE
     bench/discovery.py compare OLD NEW

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What `bruit hunt` finds, and how fast: see docs/benchmarks.md.
+"""What `bruit hunt` finds, and how fast: see bench/README.md.
 
     bench/hunts.py BIN                  hunt each faulty node --tries times, and test it --tests times for 20 s
     bench/hunts.py BIN --right 10min    hunt each correct node for this long; any finding is a false alarm

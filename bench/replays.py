@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Whether `bruit replay` sees a bug of the Raft through harmless edits, and not after its fix: see docs/benchmarks.md.
+"""Whether `bruit replay` sees a bug of the Raft through harmless edits, and not after its fix: see bench/README.md.
 
     bench/replays.py BIN [BUG...]
 

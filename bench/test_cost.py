@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The CPU time of a test, beside that of the same programs without bruit: see docs/benchmarks.md.
+"""The CPU time of a test, beside that of the same programs without bruit: see bench/README.md.
 
     scripts/check-applications --unpack && scripts/check-servers --unpack
     . build/applications/activate && PATH=$PATH:$PWD/build/servers bench/test_cost.py build/release/bin/bruit

@@ -330,8 +330,8 @@ SECTIONS: dict[str, Callable[[Bench], list[str]]] = {
     "batch-timeout": batch_timeout, "fidelity": fidelity, "hunt": hunt, "speed": speed, "overload": overload,
     "usual-solutions": usual_solutions, "batch-timeouts": batch_timeouts, "replay": replay,
 }
-# All other sections are in docs/benchmarks.md.
-PAGES = {"delays": "bench/README.md", "batch-timeout": "bench/README.md",
+# All other sections are in bench/README.md.
+PAGES = {"messages": "docs/benchmarks.md",
          "usual-solutions": "docs/workbench/usual-solutions.md", "batch-timeouts": "docs/workbench/usual-solutions.md"}
 
 
@@ -369,7 +369,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bruit-measure-") as scratch:
         bench = Bench(Path(scratch), options.bin.resolve(), options.seeds)
         for name in SECTIONS if "all" in options.sections else options.sections:
-            page = DOCS.parent / PAGES.get(name, "docs/benchmarks.md")
+            page = DOCS.parent / PAGES.get(name, "bench/README.md")
             try:
                 update(page, name, bench)
             except (MeasurementError, OSError) as error:
