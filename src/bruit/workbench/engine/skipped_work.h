@@ -1,5 +1,5 @@
 // SkippedWork: the work that node programs can omit and still get a valid verdict from Maelstrom.
-// docs/workbench/cpp/challenges.md lists it by challenge.
+// docs/workbench/compatibility.md lists the warnings.
 #pragma once
 
 #include <vector>

@@ -23,7 +23,7 @@ enum class Severity : std::uint8_t {
 };
 
 // The kinds of findings that code refers to. Anomalies of transactions and logs, and the kinds of
-// warnings (conduct.h), keep their own names. docs/workbench/results.md lists all of them.
+// warnings (conduct.h), keep their own names. docs/workbench/results.md lists the violations.
 namespace finding_kinds {
 inline constexpr std::string_view lost_value = "lost-value";
 inline constexpr std::string_view wrong_echo = "wrong-echo";

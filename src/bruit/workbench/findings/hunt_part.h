@@ -1,5 +1,5 @@
 // HuntPart: what one shard of a search has done, as the file hunt-K-of-N.json has it. The format is
-// described in docs/internals/findings.md.
+// described in this module's README.md.
 #pragma once
 
 #include <boost/json/object.hpp>

@@ -1,5 +1,5 @@
 // SavedFinding: a failure that a search has found, as the file finding.txt has it. The format is
-// described in docs/internals/findings.md. It is a schedule whose comments hold the rest, so
+// described in this module's README.md. It is a schedule whose comments hold the rest, so
 // --schedule reads it too. It holds no command, absolute path or environment variable.
 #pragma once
 

@@ -5,7 +5,7 @@
 // it twice, by values that come and go, by acknowledgements that are held back until the value is
 // everywhere. Such breaches are warnings, and failures with --strict. Remarks never fail a test:
 // what they tell is in Maelstrom's verdict already, or has another cause than the node. The exact
-// definition of each is in docs/workbench/results.md.
+// definition of each warning is in docs/workbench/results.md.
 //
 // Here is what the history shows; conduct_log.h sees what only the messages show.
 #pragma once

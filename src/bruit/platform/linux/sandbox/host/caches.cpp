@@ -9,7 +9,7 @@
 namespace bruit::platform::sandbox {
 namespace {
 
-// docs/workbench/virtual-time-model.md has these lists too. A directory is named by the end of its
+// Tests may share these caches without being inconclusive. A directory is named by the end of its
 // path. pytest's has a tag as well, but another test may not have written it yet.
 constexpr std::array<std::string_view, 10> cache_directories{
     "/__pycache__",        "/.pytest_cache", "/.hypothesis",    "/node_modules/.cache",
