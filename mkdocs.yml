@@ -1,6 +1,6 @@
 # The manual as a site: `mkdocs build --strict` writes it to build/site, and `mkdocs serve` previews it.
 site_name: bruit
-site_description: A workbench for distributed programs, and a broadcast without a broker
+site_description: A fault-tolerant broadcast, and a workbench for fault injection
 site_dir: build/site
 # The pages then also open from a disk, where only the search needs a server.
 use_directory_urls: false
@@ -30,6 +30,12 @@ markdown_extensions:
 # scripts/manual/site_hooks.py adds the pages that lie outside docs/, and the list of decisions.
 nav:
   - Overview: index.md
+  - The broadcast:
+      - Start here: broadcast.md
+      - workbench/usual-solutions.md
+      - internals/pictures.md
+      - The protocol in detail: internals/protocol.md
+      - workbench/simulator.md
   - Installation: install.md
   - choosing.md
   - The workbench:
@@ -48,9 +54,7 @@ nav:
       - Maelstrom and the challenges:
           - workbench/first-node.md
           - workbench/from-maelstrom.md
-          - workbench/usual-solutions.md
           - workbench/raft.md
-          - workbench/simulator.md
           - workbench/cpp/challenges.md
           - workbench/cpp/node-library.md
           - workbench/cpp/from-go.md
@@ -62,9 +66,9 @@ nav:
           - workbench/faults.md
           - workbench/checkers.md
           - workbench/results.md
-          - workbench/hunt-reference.md
-          - workbench/replay.md
-          - workbench/applications-reference.md
+          - hunt reference: workbench/hunt-reference.md
+          - replay reference: workbench/replay.md
+          - bruit.toml reference: workbench/applications-reference.md
           - workbench/histories.md
           - workbench/transactions.md
           - workbench/compatibility.md
@@ -88,22 +92,16 @@ nav:
       - agent/guarantees.md
   - The libraries:
       - Start here: library/README.md
-      - library/mesh.md
+      - The mesh: library/mesh.md
       - library/embedding.md
       - library/journal.md
+  - troubleshooting.md
   - Internals:
       - Start here: internals/README.md
-      - internals/pictures.md
-      - internals/protocol.md
       - internals/tour.md
       - internals/building.md
-      - internals/simulator.md
-      - internals/invariants.md
       - internals/cluster-faults.md
       - internals/explorer.md
-      - internals/strategies.md
-      - internals/search.md
-      - internals/findings.md
       - internals/glossary.md
       - Decisions: internals/decisions/README.md
   - Benchmarks:

@@ -12,7 +12,7 @@ from pathlib import Path
 from scenarios import SCENARIOS
 
 HERE = Path(__file__).resolve().parent
-PAGE = HERE.parents[1] / "docs/workbench/virtual-time-model.md"
+PAGE = HERE / "README.md"
 FILE_SYSTEMS = {"ext4": "ext4", "xfs": "XFS", "btrfs": "btrfs"}
 PROGRAM = f"python3 -BS {shlex.quote(str(HERE / 'scenarios.py'))}"
 
@@ -46,7 +46,7 @@ class FileSystems(LoopDeviceCase):
             return ended.returncode == 0
 
     def test_each_row_of_the_table(self):
-        section = PAGE.read_text().partition("\n### Syncs\n")[2].partition("\n#")[0]
+        section = PAGE.read_text().partition("\n## Syncs\n")[2].partition("\n#")[0]
         table = dict(re.findall(r"(?m)^\| (A .*?) \| (.*?) \|$", section.replace("`", "")))
         self.assertEqual(sorted(table), sorted(name.replace("a", "A", 1) for name in SCENARIOS))
         for name in SCENARIOS:

@@ -1,4 +1,4 @@
-"""The table of syncs in docs/workbench/virtual-time-model.md, as a program that acts in its working directory.
+"""The table of syncs in README.md, as a program that acts in its working directory.
 
     scenarios.py prepare | run NAME | inspect NAME
 

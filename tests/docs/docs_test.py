@@ -371,7 +371,7 @@ def main():
     arguments = [argument for argument in sys.argv[1:] if not argument.startswith("--")]
     source, binaries = (Path(argument).resolve() for argument in arguments[:2])
     slow = "only" if "--slow" in sys.argv else "all" if "--all" in sys.argv else "no"
-    pages = arguments[2:] or ["README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
+    pages = arguments[2:] or ["README.md", "examples/README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
     tester = Tester(source, binaries, slow)
 
     def run(name):

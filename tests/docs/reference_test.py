@@ -141,7 +141,8 @@ def checker_table(bruit: Path) -> str:
     rows = ["| `-w` | operations (`:f`) | `test` and `hunt` can run it |", "|---|---|---|"]
     for name, operations in checkers_of(bruit).items():
         names = ", ".join(f"`{operation}`" for operation in operations)
-        rows.append(f"| [`{name}`](#{name}) | {names} | {'Yes' if name in listed[1].split(', ') else 'No'} |")
+        runs = "Yes" if name in listed[1].split(", ") else "With `--app`" if name == "application" else "No"
+        rows.append(f"| [`{name}`](#{name}) | {names} | {runs} |")
     return "\n".join(rows)
 
 
