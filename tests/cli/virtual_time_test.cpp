@@ -20,7 +20,7 @@ TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
                              "--strategy", "tree", "--seed", "7"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
-  EXPECT_THAT(finished.err, HasSubstr("no --bin: tree in virtual time, seed 7"));
+  EXPECT_THAT(finished.err, HasSubstr("no --bin: simulating tree, seed 7"));
   EXPECT_LT(finished.took, std::chrono::seconds(10));  // of the thirty that the test lasts
   for (const auto* file : {"results.edn", "results.json", "history.edn", "history.txt"}) {
     EXPECT_TRUE(std::filesystem::exists(test.run_folder() / file)) << file;

@@ -50,7 +50,8 @@ void SocketFlags::add_to(CLI::App& app, std::initializer_list<const char*> real_
             ->check(check_command, ""),
         app.add_option("--subnet", subnet_,
                        "Take the addresses of the virtual network from this subnet instead of "
-                       "127.1.0.0/16. Implies --sockets")
+                       "127.1.0.0/16, or of 10.77.0.0/24 for an application of version 2. Implies "
+                       "--sockets")
             ->type_name("ADDRESS/LENGTH")
             ->check(check_subnet, ""),
         app.add_flag("--check-repeat", check_repeat_,

@@ -122,7 +122,7 @@ HuntSetup::HuntSetup(CLI::App& command)
   command
       .add_option("--fail-on", fails_on_,
                   "Treat warnings of these kinds as failures, separated by commas, such as "
-                  "load-failed. --strict does so for all kinds")
+                  "load-failed. --strict does so for all kinds but check-repeated")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember(workbench::warning_kind_names()), "")
@@ -159,8 +159,7 @@ HuntSetup::HuntSetup(CLI::App& command)
                    "Search for the whole time, then shrink the smallest failing test, and save a "
                    "finding for each other kind or message of failure");
   add_warm_start_flag(command, starts_cold_);
-  strategy_flags_ =
-      command.add_option_group("Instead of --bin", "Test a built-in strategy in virtual time");
+  strategy_flags_ = command.add_option_group("Instead of --bin", "Simulate a built-in strategy");
   strategy_.add_to(*strategy_flags_);
   command.add_option("arguments", arguments_,
                      "Pass these arguments to the node program. {node} becomes a new directory "
