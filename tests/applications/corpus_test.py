@@ -68,4 +68,4 @@ class Corpus(unittest.TestCase):
 
     def test_gearman(self):
         self.bruit("hunt", "gearman", "--seed", 1, "--tests", OPENING_TESTS_MAX, status=0)
-        self.assertRegex(self.output, r"A storm: worker sent \d+ connection attempts per second")
+        self.assertRegex(self.output, r"A retry storm: worker sent \d+ connection attempts per second")

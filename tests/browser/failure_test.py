@@ -80,7 +80,7 @@ class FailureTest(unittest.TestCase):
         self.open_application("bruit.toml", "0s sync", "2500.7ms power-cut store undo all", "2.6s restart store")
         self.assertIn(["2.500 s", "fault"], [row[:2] for row in self.rows("fault")])
         self.assertRegex(self.value("document.querySelector('#reasons .bad').textContent"),
-                         r"lost its power at 2\.500 s(?s:.*)On store at 2\.500 s, .* words was lost")
+                         r"lost power at 2\.500 s(?s:.*)On store at 2\.500 s, .* words was lost")
         self.assertNotIn("On store at", self.value("document.querySelector('#notices').textContent"))
         self.assertNotIn("Operations", self.value("document.querySelector('#figures').textContent"))
 

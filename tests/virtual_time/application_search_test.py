@@ -69,7 +69,7 @@ class Kinds(ApplicationCase):
                          (default["application"]["round_size"], 1))
         hunt = self.hunt("--kinds", "power-cut", status=1)
         self.assertRegex(hunt.results["why"],
-                         r"(?s)store lost its power.*words are missing.*On store .*words was not synced")
+                         r"(?s)store lost power.*words are missing.*On store .*words was not synced")
         self.write_store("synced")
         self.bruit("replay", hunt.results["finding"], "--tests", 8)
 
@@ -149,7 +149,7 @@ class Results(ApplicationCase):
         finding = self.hunt("--kinds", "power-cut", status=1).results["finding"]
         steps = {"load": f"{SMALL} ask store ant", "check": f"{SMALL} audit store"}
         self.write({"cache": "sleep 1d", "store": f"{SMALL} store"}, **steps)
-        self.assertIn("store lost its power", self.bruit("replay", finding, "--app", "bruit.toml", status=1).said)
+        self.assertIn("store lost power", self.bruit("replay", finding, "--app", "bruit.toml", status=1).said)
         self.write({"db": f"{SMALL} store"}, **steps)
         self.assertIn("does not have", self.bruit("replay", finding, status=254).said)
         (self.directory / "bruit.toml").unlink()

@@ -117,7 +117,8 @@ class Summary(StageCase):
     def test_a_clean_search_names_its_stages_and_the_other_kinds(self):
         self.write_store("synced")
         self.assertRegex(self.hunt("--tests", 10).said,
-                         r"\nFinished: the opening \(\d tests\)\.\nNot finished: the aimed faults \(\d of \d+\), "
+                         r"\nFinished: the long outages \(\d tests\)\.\n"
+                         r"Not finished: the targeted faults \(\d of \d+\), "
                          r".*second faults \(0 of up to \d+\)\.\nNot selected by --kinds: loss, .*power-cut")
         hunt = self.hunt()
         stages = hunt.results["application"]["stages"].values()

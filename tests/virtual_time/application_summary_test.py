@@ -86,7 +86,7 @@ class Texts(SummaryCase):
         self.write_store(load=f"{SMALL} ask store ant 2> /dev/null || {{ sleep 5; if {SMALL} list store 2> /dev/null; "
                               "then echo Error: refused; else echo 'E   assert 2 == 1'; fi; exit 1; }")
         said = self.hunt("--kinds", "kill", "--tests", 12, status=(0, 2)).said
-        (rare, first), (frequent, _) = re.findall(r"  (\d+) x like: (.*)", said)
+        (rare, first), (frequent, _) = re.findall(r"  (\d+) times?: (.*)", said)
         self.assertIn("assert 2 == 1", first)
         self.assertLess(int(rare), int(frequent))
         self.assertIn("let the check verify it", said)

@@ -22,7 +22,7 @@ class Searches(CommandCase):
         self.write_command("sort -r list > new; sync new; mv new list")
         self.bruit("replay", hunt.results["finding"], "--tests", 5)
         hunt = self.hunt()
-        self.assertRegex(hunt.said, r"has \d+ calls that change or sync a file in \$BRUIT_DIR. The search aimed")
+        self.assertRegex(hunt.said, r"has \d+ calls that change or sync a file in \$BRUIT_DIR. The search injected")
         self.assertEqual(hunt.results["untried"], [])
         self.assertEqual(hunt.results["with_fault"]["cut"], 0)
 
@@ -41,7 +41,7 @@ class Searches(CommandCase):
         self.write_command("echo more > other")
         self.assertIn("No test had disk-error or disk-slow", self.hunt("--kinds", "disk").said)
         self.write_command("true", check="test -d $BRUIT_DIR", setup="true")
-        self.assertIn("It strikes only the files in $BRUIT_DIR", self.hunt(status=2).said)
+        self.assertIn("It affects only the files in $BRUIT_DIR", self.hunt(status=2).said)
 
     def test_a_load_that_changes_no_file_is_inconclusive(self):
         self.write_command("sort -r list > /dev/null")

@@ -61,7 +61,7 @@ constexpr std::array<CommandGuide, 19> command_guides{{
      "# Search for ten minutes, with chosen faults\n"
      "bruit hunt -w lin-kv --bin ./node --for 10min --kinds cut,pause\n"},
     {"bruit hunt merge", "",
-     "# Merge the parts that eight shards wrote\n"
+     "# Merge the results that eight shards wrote\n"
      "bruit hunt merge parts/hunt-*-of-8.json\n"
      "# Write their findings to a directory of the project\n"
      "bruit hunt merge parts/hunt-*-of-8.json --findings findings\n"},

@@ -312,7 +312,7 @@ void TestFlags::add_to(CLI::App& app) {
 CLI::Option* TestFlags::add_virtual_time_to(CLI::App& app) {
   return app.add_flag("--virtual-time", virtual_time_,
                       "Run the node programs on a simulated clock, one thread at a time: fast and "
-                      "repeatable. Needs Linux; see docs/workbench/virtual-time.md");
+                      "deterministic. Needs Linux; see docs/workbench/virtual-time.md");
 }
 
 // Jepsen's flags for machines that are reached by ssh, which Maelstrom takes as well.

@@ -372,7 +372,8 @@ struct HuntMergeCommand {
 }  // namespace
 
 CLI::App* add_hunt_merge_command(CLI::App& hunt, int& exit_code) {
-  auto* command = hunt.add_subcommand("merge", "Merge the parts that the shards of a search wrote");
+  auto* command =
+      hunt.add_subcommand("merge", "Merge the results that the shards of a search wrote");
   const auto state = std::make_shared<HuntMergeCommand>();
   command->add_option("PART", state->files, "Merge these files, one from each shard")
       ->required()

@@ -22,13 +22,13 @@ namespace bruit::cli {
 HuntShard::HuntShard(CLI::App& command) : command_(command) {
   command
       .add_option("--shard", shard_,
-                  "Run shard K of N, counted from 0: a search with a seed of its own, whose part "
+                  "Run shard K of N, counted from 0: a search with a seed of its own, whose result "
                   "`bruit hunt merge` reads. Under GNU parallel, give \"/N\"")
       ->type_name("K/N")
       ->needs("--seed");
   command
       .add_option("--parts", folder_,
-                  "Write the shard's part to this directory instead of the current one. Under "
+                  "Write the shard's result to this directory instead of the current one. Under "
                   "Slurm and mpirun, this flag suffices, because the shard is detected")
       ->type_name("DIR")
       ->needs("--seed");

@@ -98,8 +98,8 @@ std::string describe_step(const ReplayResult& result, const ReplayResult::Failur
   } else if (found.step == ReplayStep::original) {
     where = fmt::format("the test from which it was shrunk fails with seed {}", found.test.seed);
   } else if (found.step == ReplayStep::aimed) {
-    where = found.test.is_of_application() ? "a new fault with the same aim fails"
-                                           : "a new crash with the same aim fails";
+    where = found.test.is_of_application() ? "a new fault with the same target fails"
+                                           : "a new crash with the same target fails";
   }
   return fmt::format("The finding's own test {}, but {}. That took {}.\n",
                      result.tests.own_test.verdicts > 0 ? "passes" : "has no verdict", where,
@@ -154,13 +154,13 @@ std::string describe_replayed_tests(const ReplayResult& result) {
   };
   add(tests.own_test.runs, "run", " of the finding's test");
   add(tests.other_seeds.runs, "other seed", " of it");
-  add(tests.pilots.runs, "pilot", "");
+  add(tests.pilots.runs, "baseline run", "");
   if (result.finding.original.aims.empty()) {
     add(tests.original.runs, "seed", " of the test from which it was shrunk");
   } else if (result.finding.test.is_of_application()) {
-    add(tests.original.runs, "aimed fault", "");
+    add(tests.original.runs, "targeted fault", "");
   } else {
-    add(tests.original.runs, "aimed crash", "", "aimed crashes");
+    add(tests.original.runs, "targeted crash", "", "targeted crashes");
   }
   if (result.search) add(result.search->runs, "test", " of a search");
   add(result.interrupted_search_runs, "test", " of an unfinished search");

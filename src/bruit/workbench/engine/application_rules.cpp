@@ -116,7 +116,7 @@ class ApplicationJudge {
     if (run.lacks_program) {
       text +=
           " The shell could not find or execute a program. bruit runs the programs of this "
-          "machine, and no images, so install it or correct the command.";
+          "machine, not images, so install it or correct the command.";
     }
     if (run.has_timed_out) {
       text += fmt::format(" If it needs more time, raise {}-timeout.",
@@ -217,22 +217,24 @@ class ApplicationJudge {
     for (const LinkRate& rate : record_.rates) {
       if (!rate.storm) continue;
       const Duration time = *rate.storm - evidence_.load_began;
-      Verdict::Finding& finding = add(
-          finding_kinds::storm, severity_of(finding_kinds::storm),
-          {fmt::format("A storm: {} sent {:.0f} {} per second to {} for at least {} {}. Check "
-                       "that it waits before each retry.",
-                       hosts_[rate.from], rate.highest,
-                       rate.counts_requests ? "requests" : "connection attempts", hosts_[rate.to],
-                       core::format_duration(storm_length), cause_at(*rate.storm))});
+      Verdict::Finding& finding =
+          add(finding_kinds::storm, severity_of(finding_kinds::storm),
+              {fmt::format(
+                  "A retry storm: {} sent {:.0f} {} per second to {} for at least {} {}. Check "
+                  "that it waits before each retry.",
+                  hosts_[rate.from], rate.highest,
+                  rate.counts_requests ? "requests" : "connection attempts", hosts_[rate.to],
+                  core::format_duration(storm_length), cause_at(*rate.storm))});
       finding.node = hosts_[rate.from];
       finding.time = time;
       finding.message = name_of_rate(rate, hosts_);
     }
     if (!record_.outage_ended) return;
     add(finding_kinds::outage_ended, Severity::note,
-        {fmt::format("The fault was ended early, {}, because it had caused a storm or a loop of "
-                     "crashes.",
-                     at_time(*record_.outage_ended - evidence_.load_began))});
+        {fmt::format(
+            "The fault was ended early, {}, because it had caused a retry storm or a loop of "
+            "crashes.",
+            at_time(*record_.outage_ended - evidence_.load_began))});
   }
 
   void note_missed_changes() {

@@ -173,7 +173,7 @@ std::string FaultStory::describe_effect(const Fault& fault) const {
   return std::visit(
       Match{[&](const Kill& kill) {
               if (kill.is_stop) return host + " was stopped with SIGTERM";
-              return host + (kill.cuts_power ? " lost its power" : " was killed");
+              return host + (kill.cuts_power ? " lost power" : " was killed");
             },
             [&](const Pause&) { return host + " was paused"; },
             [&](const CutLinks& cut) {

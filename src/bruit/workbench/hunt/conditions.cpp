@@ -29,7 +29,7 @@ ConditionScope scope_among_challenges(Workload workload, const Predicate& has) {
 constexpr std::string_view plain_power_cut = "a power cut";
 
 std::string describe_crash(const Kill& kill) {
-  if (kill.is_stop) return "an orderly restart";
+  if (kill.is_stop) return "a graceful restart";
   if (!kill.cuts_power) return "a node that crashes and restarts";
   std::vector<std::string> effects;
   if (kill.loss.tear) effects.emplace_back("tears writes");

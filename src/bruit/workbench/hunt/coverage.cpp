@@ -163,7 +163,7 @@ std::vector<std::string> SearchCoverage::gaps(const HuntPlan& plan,
   std::erase(gaps, std::string());
   const bool is_command = plan.application && plan.application->is_command();
   if (is_command && progress.rounds.size > 0 && progress.rounds.disk_calls == 0) {
-    gaps.emplace_back("The load changed no file in $BRUIT_DIR, and faults strike only those.");
+    gaps.emplace_back("The load changed no file in $BRUIT_DIR, and faults affect only those.");
   }
   if (progress.runaways > 0) {
     gaps.push_back(fmt::format("{} ran away.", count_of(progress.runaways, "test")));
@@ -222,8 +222,8 @@ std::string SearchCoverage::describe_gap(FaultKind kind, const HuntPlan& plan,
   if (progress.with_idle_fault[index] > 0 && is_disk_kind(kind)) {
     if (count == 0) {
       remedy = plan.application
-                   ? "It strikes only the files in $BRUIT_DIR, and the private files of a service"
-                   : "It strikes only the files in a node's own directory";
+                   ? "It affects only the files in $BRUIT_DIR, and the private files of a service"
+                   : "It affects only the files in a node's own directory";
     }
     return fmt::format("The fault {} met a file in {} with a verdict. {}.", hunted_name(kind),
                        count == 0 ? "no test" : "only " + count_of(count, "test"), remedy);

@@ -87,11 +87,11 @@ StageNames names_of(SearchStage stage) {
        {"random", "a short test"},
        {"long", "a long test"},
        {"crossing", "a test of crossing transactions"},
-       {"pilot", "the pilot of aimed crashes"},
-       {"aged_pilot", "the pilot of aimed crashes"},
+       {"pilot", "a baseline run"},
+       {"aged_pilot", "a baseline run"},
        {"blind", "the check without services"},
-       {"opening", "the opening"},
-       {"aimed", "the aimed faults"},
+       {"opening", "the long outages"},
+       {"aimed", "the targeted faults"},
        {"setup", "the faults during setup"},
        {"again", "the second faults"}}};
   return names.at(static_cast<std::size_t>(stage));

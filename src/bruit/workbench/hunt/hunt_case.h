@@ -43,7 +43,7 @@ inline bool is_pilot(SearchStage stage) {
 }
 struct StageNames {
   std::string_view key;   // in JSON
-  std::string_view text;  // "the opening"
+  std::string_view text;  // "the long outages"
 };
 StageNames names_of(SearchStage stage);
 

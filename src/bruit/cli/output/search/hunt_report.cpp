@@ -117,7 +117,7 @@ std::string describe_aims(const HuntProgress& progress) {
   for (const auto& [count, what] :
        {std::pair(progress.checked_recovery, "checked that the cluster recovers from its faults"),
         std::pair(progress.aimed_crashes, "had a crash just after a reply"),
-        std::pair(progress.aimed_at_syncs, "had a fault aimed at a sync or a write"),
+        std::pair(progress.aimed_at_syncs, "had a targeted fault at a sync or a write"),
         std::pair(progress.aged_pilots, "had a crash after hundreds or thousands of changes"),
         std::pair(progress.crossing_tests, "had rounds of crossing transactions")}) {
     if (count > 0) text += fmt::format("{} {}.\n", workbench::count_of(count, "test"), what);

@@ -74,7 +74,7 @@ std::string describe_failed_loads(const Remarks::Kind& loads, bool had_repeated_
              count_of(loads.runs, "test"),
              had_repeated_checks ? ", though not always at its first attempt" : "") +
          describe_examples(loads, shown_max,
-                           [](std::uint64_t runs) { return fmt::format("{} x like", runs); }) +
+                           [](std::uint64_t runs) { return count_of(runs, "time"); }) +
          (has_assertion
               ? "If such an assertion must hold under faults too, let the check verify it "
                 "for the data that the load has left.\n"

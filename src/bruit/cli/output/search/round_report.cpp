@@ -77,9 +77,9 @@ std::string describe_load_of_command(const RoundProgress& rounds, bool is_finish
       count_of(rounds.disk_calls, "call that changes or syncs", "calls that change or sync"));
   if (!is_finished) return text;
   return text + (rounds.disk_calls > workbench::single_calls_max
-                     ? fmt::format("The search aimed each fault at about {} of them.\n",
+                     ? fmt::format("The search injected each fault at about {} of them.\n",
                                    workbench::single_calls_max)
-                     : "The search aimed its faults at each.\n");
+                     : "The search injected its faults at each.\n");
 }
 
 std::string describe_load_of_services(const RoundProgress& rounds, bool is_finished) {
@@ -145,11 +145,12 @@ std::string describe_rounds(const workbench::HuntProgress& progress,
   if (plan.application->has_empty_check() && progress.remarks.never_held.empty()) {
     text +=
         "The check is `true`, and no test has reported an assertion. So the search has looked only "
-        "for crashes, exits and storms, and not for wrong data.\n";
+        "for crashes, exits and retry storms, and not for wrong data.\n";
   }
   if (!rounds.why_not_repeatable.empty()) {
-    text += fmt::format("The runs may differ, because {}. So faults may have missed their aim.\n",
-                        rounds.why_not_repeatable);
+    text +=
+        fmt::format("The runs may differ, because {}. So faults may have missed their targets.\n",
+                    rounds.why_not_repeatable);
   }
   return text;
 }
