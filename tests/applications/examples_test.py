@@ -12,6 +12,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "virtual_time"))
+from harness import SYS_UNSHARE, refusing  # noqa: E402
+
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples/applications"
 DATE = "2027-03-01"
 JOBS = len(os.sched_getaffinity(0))
@@ -40,14 +43,15 @@ class Example:
                         ignore=shutil.ignore_patterns("store", "__pycache__", ".pytest_cache"))
         cls.searches = {}  # by seed
 
-    def bruit(self, *arguments, bug, statuses):
+    def bruit(self, *arguments, bug, statuses, **options):
         """Returns the results, and keeps the text for people in `self.output`. The bug None leaves BUG unset."""
         environment = {name: os.environ[name] for name in INHERITED_VARIABLES if name in os.environ}
         if bug:
             environment["BUG"] = bug
         cpu_before = cpu_seconds()
         ended = subprocess.run([os.environ["BRUIT"], *map(str, arguments), "--date", DATE, "--json", "-"],
-                               cwd=self.directory / self.name, env=environment, capture_output=True, text=True)
+                               cwd=self.directory / self.name, env=environment, capture_output=True, text=True,
+                               **options)
         self.output = ended.stderr
         self.figures(f"{arguments[0]}: status {ended.returncode}, {cpu_seconds() - cpu_before:.1f} s of CPU time")
         self.assertIn(ended.returncode, statuses, self.output)
@@ -119,10 +123,19 @@ class Application(Example):
         self.assertGreaterEqual(results["runs"], max(results["application"]["round_size"], CORRECTED_TESTS_MIN))
         self.assertEqual(results["undecided"], 0, self.output)
 
+    def test_it_passes_twice_without_namespaces(self):
+        for _ in range(2):
+            results = self.bruit("test", "--seed", 1, bug=None, statuses=[0], preexec_fn=refusing(SYS_UNSHARE))
+            self.assertFalse(results["application"]["private-files"])
+
 
 class Shop(Application, Bug, unittest.TestCase):
     name = "shop"
     symptom = "Lists differ"
+
+    def test_the_bug_is_found_without_namespaces(self):
+        self.hunt(1, SEARCH_TESTS_MAX, "--shrink-tests", 0, bug=None, statuses=[1], preexec_fn=refusing(SYS_UNSHARE))
+        self.assertIn("the warehouse did not take order", self.output)
 
 
 class Jobs(Application, Bug, unittest.TestCase):
