@@ -4,6 +4,7 @@ import fcntl
 import functools
 import os
 import shutil
+import sqlite3
 import subprocess
 import tempfile
 import unittest
@@ -164,18 +165,43 @@ class Fallback(RealCase):
             self.put(name, "old")
         job = ("set -e; mkdir -p new; echo a >> new/file; chmod 600 new/file; mv of-prepare new; cat <> fixture; "
                "echo a > $BRUIT_DIR/own; ln $BRUIT_DIR/own $BRUIT_DIR/link; echo b >> $BRUIT_DIR/link; "
-               "echo a > out/log; rm -f __pycache__/old; echo > /dev/null; echo > /dev/stderr")
+               "echo a > out/log; rm -f __pycache__/old; echo > /dev/null; echo > /dev/stderr; chmod u+r fixture")
         self.write_file(shared=["out"], setup="echo a > of-setup", load="sleep 1", check="test ! -e of-setup",
                         services={"job": {"prepare": "touch of-prepare $BRUIT_DIR/own", "command": job, "once": True},
                                   "s": "until rm of-setup; do sleep 0.3; done; sleep 1d"})
-        self.run_unprotected("--test-count", 2)
-        self.assertEqual((self.directory / "new/file").read_text(), "a\na\n")
-        self.assertIn("real file new/file with write()", self.run_unprotected(status=2).said)
+        before = self.real_files()
+        for _ in range(2):
+            self.run_unprotected("--test-count", 2)
+        del before[self.directory / "__pycache__/old"]
+        self.assertEqual(self.real_files(), {**before, self.directory / "out/log": b"a\n"})
 
     def test_the_tests_of_a_search_may_change_what_another_has_created(self):
         self.write_file(services={"s": "echo up >> log; sleep 1d"}, load="sleep 1")
-        self.hunt("--kinds", "kill", "--tests", 5, **self.without_namespaces())
-        self.assertGreater(len((self.directory / "log").read_text().split()), 5)
+        hunt = self.hunt("--kinds", "kill", "--tests", 5, **self.without_namespaces())
+        self.assertEqual((hunt.results["undecided"], (self.directory / "log").exists()), (0, False))
+
+    def test_new_files_are_removed_unless_they_are_shared_or_a_step_has_used_their_path(self):
+        for name in "edited", "moved", "linked":
+            self.put(name, "mine")
+        self.write_file(shared=["out"], setup="sed -i s/m/M/ edited; mv moved $BRUIT_DIR", check="touch reports/own",
+                        load="sed -i s/e/E/ edited; mv $BRUIT_DIR/moved back; mkdir -p a/b reports; ln -s ../linked a; "
+                             "touch a/b/c index.lock reports/log out/new; mv a renamed")
+        self.run_unprotected()
+        self.assertEqual({str(path.relative_to(self.directory)) for path in self.real_files()},
+                         {"bruit.toml", "edited", "back", "linked", "reports", "reports/own", "out", "out/new"})
+
+    def test_a_real_database_can_be_read_but_is_not_changed_through_a_new_log(self):
+        sql = self.script("import sqlite3, sys, time\ndatabase = sqlite3.connect(sys.argv[1])\n"
+                          "print(*database.execute(sys.argv[2]), flush=True); time.sleep(999)")
+        for mode in "wal", "delete":
+            with contextlib.closing(sqlite3.connect(self.directory / mode)) as database:
+                database.executescript(f"pragma journal_mode = {mode}; create table t as select 7")
+            for statement, status in ("drop table t", 2), ("select * from t", 0):
+                self.write_file(services={"s": f"{sql} {mode} '{statement}'"})
+                before = self.real_files()
+                self.assertEqual(f"real file {mode} with" in self.run_unprotected(status=status).said, status == 2)
+                self.assertEqual(self.real_files(), before)
+            self.assertEqual(self.said_by("s"), ["(7,)"])
 
     def test_a_change_that_only_a_fault_causes_makes_a_search_inconclusive(self):
         notes = self.put("notes", "mine")

@@ -131,6 +131,7 @@ class Volumes(StartCase):
         run = self.bruit("test", **self.without_namespaces())
         self.assertEqual(self.said_by("s"), ["job"])
         self.assertIn("the volume v is the real directory data", notes_of(run))
+        self.assertFalse((self.directory / "data").exists())
 
 
 class OrdinaryVolumes(Volumes):

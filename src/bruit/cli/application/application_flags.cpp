@@ -100,8 +100,8 @@ void note_missing_private_files(const workbench::Application& application) {
   const std::optional<std::string> obstacle = workbench::obstacle_to_private_files(application);
   if (!obstacle) return;
   workbench::say(
-      "note: private files are unavailable, because {}. New files are real, and a test ends before "
-      "{} changes an existing one\n",
+      "note: private files are unavailable, because {}. A test ends before {} changes an existing "
+      "file\n",
       *obstacle, application.is_command() ? "the load" : "a service");
 }
 

@@ -44,8 +44,8 @@ std::string LeakedState::describe() const {
   if (text.empty()) return text;
   return text +
          "Keep all state in $BRUIT_DIR, or accept the risk by adding files = \"shared\" to the "
-         "application's file. A service may keep its state anywhere if it has private files, which "
-         "version = 2 selects.";
+         "application's file, which lets services change any real file. A service may keep its "
+         "state anywhere if it has private files, which need version = 2 and mount namespaces.";
 }
 
 }  // namespace bruit::workbench

@@ -68,7 +68,7 @@ std::string describe_risk(const platform::RealFileAtRisk& risk, const Applicatio
   const std::string remedy =
       risk.is_hard_link
           ? "That name is a hard link to a file that existed before. Copy the file instead"
-          : "If an earlier run has left the file, delete it, or keep such data in $BRUIT_DIR.\n  "
+          : "To do without them, let the program work on a copy in $BRUIT_DIR.\n  "
             "If the real file may change, " +
                 advice_on_sharing(risk.path, application);
   return fmt::format(
@@ -119,12 +119,13 @@ void ServiceFiles::give_files(platform::Sandbox::Host& host, Step step) const {
 PrivateFilesRecord ServiceFiles::record(const platform::Tracer& tracer) const {
   if (!application_.rules.wants_private_files) return {};
   if (obstacle_) {
-    return {.why_shared = fmt::format(
-                "The {} no private files, because {}. New files outside $BRUIT_DIR are real, and "
-                "no disk fault reaches them. {}.",
-                application_.is_command() ? "command has" : "services have", *obstacle_,
-                how_to_allow_private_files),
-            .volumes = describe_volumes()};
+    return {
+        .why_shared = fmt::format("The {} no private files, because {}. All tests see new files "
+                                  "outside $BRUIT_DIR until bruit removes them at its exit, and "
+                                  "no disk fault reaches them. {}.",
+                                  application_.is_command() ? "command has" : "services have",
+                                  *obstacle_, how_to_allow_private_files),
+        .volumes = describe_volumes()};
   }
   return {.are_private = true,
           .unshared = describe_unshared(tracer),
@@ -137,10 +138,10 @@ std::vector<std::string> ServiceFiles::describe_volumes() const {
   for (const auto& [name, paths] : paths_by_volume(application_)) {
     const std::vector<std::string> users = application_.users_of_volume(name);
     if (obstacle_) {
-      sentences.push_back(fmt::format(
-          "Without private files, the volume {} is the real directory {}. It is not emptied for "
-          "each test, and no disk fault reaches it.",
-          name, path_for_user(*paths.begin(), application_)));
+      sentences.push_back(
+          fmt::format("Without private files, the volume {} is the real directory {}. The tests of "
+                      "a search share it, and no disk fault reaches it.",
+                      name, path_for_user(*paths.begin(), application_)));
     } else if (users.size() > 1) {
       sentences.push_back(
           fmt::format("No disk fault or power cut reaches the volume {}, because {} share it.",

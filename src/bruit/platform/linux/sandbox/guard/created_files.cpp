@@ -8,6 +8,9 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
 #include <utility>
 
 #include "bruit/platform/linux/proc_file.h"
@@ -17,10 +20,21 @@
 
 namespace bruit::platform {
 
+// A file that stayed would be protected in the next invocation, and a lock such as git's would stop
+// the user's own programs.
 std::string ledger_of_created_files() {
-  static const Descriptor ledger(
-      static_cast<int>(::syscall(SYS_memfd_create, "created files", MFD_CLOEXEC)));
-  return proc_directory(::getpid()) + "/fd/" + std::to_string(ledger.get());
+  static const struct Ledger {
+    ~Ledger() {
+      try {
+        if (owner == ::getpid()) sandbox::CreatedFiles(path).discard();
+      } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): The files then stay.
+      }
+    }
+    pid_t owner = ::getpid();
+    Descriptor file{static_cast<int>(::syscall(SYS_memfd_create, "created files", MFD_CLOEXEC))};
+    std::string path = proc_directory(owner) + "/fd/" + std::to_string(file.get());
+  } ledger;
+  return ledger.path;
 }
 
 namespace sandbox {
@@ -48,23 +62,68 @@ Descriptor CreatedFiles::lock() const {
   return locked;
 }
 
-void CreatedFiles::add(const Descriptor& file, bool is_visible_to_others) {
-  const Identity identity = identity_of(file);
-  known_.insert(identity);
-  if (is_visible_to_others && ::write(ledger_.get(), &identity, sizeof identity) < 0) {
+void CreatedFiles::append(Entry entry, const std::string& path) {
+  entry.path_size = static_cast<std::uint32_t>(path.size());
+  std::string bytes(sizeof entry, '\0');
+  std::memcpy(bytes.data(), &entry, sizeof entry);
+  bytes += path;
+  if (::write(ledger_.get(), bytes.data(), bytes.size()) != std::ssize(bytes)) {
     throw_error("cannot extend the list of created files");
   }
 }
 
-bool CreatedFiles::contain(const Descriptor& file) {
-  const Identity wanted = identity_of(file);
-  if (known_.contains(wanted)) return true;
+void CreatedFiles::read_ledger() {
   const Descriptor locked = lock();
-  for (Identity next{}; ::pread(ledger_.get(), &next, sizeof next, read_bytes_) == sizeof next;
-       read_bytes_ += sizeof next) {
-    known_.insert(next);
+  constexpr off_t header = sizeof(Entry);
+  for (Entry entry; ::pread(ledger_.get(), &entry, header, read_bytes_) == header;) {
+    std::string path(entry.path_size, '\0');
+    if (::pread(ledger_.get(), path.data(), path.size(), read_bytes_ + header) != std::ssize(path))
+      return;
+    read_bytes_ += header + std::ssize(path);
+    fates_[entry.identity] = entry.fate;
+    (entry.fate == Fate::kept ? kept_paths_ : discarded_paths_).insert(std::move(path));
   }
-  return known_.contains(wanted);
+}
+
+void CreatedFiles::add(const Descriptor& file, Fate fate, const std::string& path) {
+  const Identity identity = identity_of(file);
+  fates_[identity] = fate;
+  if (!path.empty()) append({identity, fate}, path);
+}
+
+std::optional<CreatedFiles::Fate> CreatedFiles::fate_of(const Descriptor& file) {
+  const Identity wanted = identity_of(file);
+  if (!fates_.contains(wanted)) read_ledger();
+  const auto found = fates_.find(wanted);
+  return found == fates_.end() ? std::nullopt : std::optional(found->second);
+}
+
+void CreatedFiles::keep(const std::string& path) {
+  if (kept_paths_.insert(path).second) append({}, path);
+}
+
+void CreatedFiles::discard() {
+  read_ledger();
+  for (const std::string& path : discarded_paths_) discard_tree(path);
+}
+
+// A directory stays if it has any other file. Linux refuses the lease of a file that is open
+// elsewhere, and would signal its holder at the next open(), so the signal is a harmless one.
+void CreatedFiles::discard_tree(const std::string& path) const {
+  const Descriptor file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  struct stat status {};
+  if (::fstat(file.get(), &status) != 0 || kept_paths_.contains(path)) return;
+  const auto found = fates_.find(identity_of(file));
+  const Fate fate = found == fates_.end() ? Fate::kept : found->second;
+  if (fate == Fate::kept || (fate == Fate::discarded_if_empty && status.st_size > 0)) return;
+  if (S_ISDIR(status.st_mode)) {
+    for (const std::filesystem::path& entry : entries_of(path)) discard_tree(entry);
+  } else if (S_ISREG(status.st_mode)) {
+    const Descriptor leased(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+    ::fcntl(leased.get(), F_SETSIG, SIGURG);
+    if (::fcntl(leased.get(), F_SETLEASE, F_WRLCK) != 0 && errno == EAGAIN) return;
+  }
+  std::remove(path.c_str());
 }
 
 void CreatedFiles::make_directories(const std::filesystem::path& path) {
@@ -73,7 +132,7 @@ void CreatedFiles::make_directories(const std::filesystem::path& path) {
   for (const std::filesystem::path& name : path) {
     if (std::error_code ignored; !std::filesystem::create_directory(directory /= name, ignored))
       continue;
-    add(Descriptor(::open(directory.c_str(), O_PATH | O_CLOEXEC)), /*is_visible_to_others=*/true);
+    add(Descriptor(::open(directory.c_str(), O_PATH | O_CLOEXEC)), Fate::discarded, directory);
   }
 }
 

@@ -27,6 +27,8 @@ struct GuardedFile {
 };
 
 class GuardedCall {
+  using Fate = CreatedFiles::Fate;
+
  public:
   GuardedCall(Machine& machine, Thread& thread)
       : machine_(machine),
@@ -41,9 +43,19 @@ class GuardedCall {
     return {};
   }
 
+  // Entry points often make a script executable that already is.
+  template <Naming Name, int Mode>
+  AfterCall sets_mode() {
+    const auto file = find(Name(tracee_));
+    const bool is_same = file && ((file->status.st_mode ^ tracee_.arg(Mode)) & ALLPERMS) == 0;
+    return is_same ? AfterCall() : changes<Name>();
+  }
+
   template <Naming Name>
   AfterCall removes() {
-    if (const auto file = find(Name(tracee_)); file && !may_remove(*file)) refuse(*file);
+    const auto file = find(Name(tracee_));
+    if (file && !may_remove(*file)) refuse(*file);
+    if (file) note_change_by_step(file->path);
     return {};
   }
 
@@ -54,24 +66,25 @@ class GuardedCall {
   }
 
   // The place of a file may be all that shows it to be the host's own, and the call changes that.
-  template <Naming Old>
+  template <Naming Old, Naming New>
   AfterCall links() {
     const auto file = find(Old(tracee_));
-    if (file && machine_.is_private(file->path) && is_only_name(*file)) {
-      created_.add(file->handle, /*is_visible_to_others=*/true);
-    }
+    if (!file) return {};
+    const std::string target = resolved_path(machine_, tracee_, New(tracee_));
+    note_change_by_step(target);
+    std::optional<Fate> fate = created_.fate_of(file->handle);
+    if (!fate && machine_.is_private(file->path) && is_only_name(*file)) fate = Fate::kept;
+    if (fate) add(*file, *fate, target);
     return {};
   }
 
   template <Naming Old, Naming New, bool HasFlags = false>
   AfterCall renames() {
-    const auto source = find(Old(tracee_));
-    const auto target = find(New(tracee_));
-    if (!source || (target && HasFlags && (tracee_.arg(4) & RENAME_NOREPLACE) != 0)) return {};
-    if (!may_remove(*source)) refuse(*source);
-    if (target && !may_remove(*target)) refuse(*target);
-    return machine_.is_private(resolved_path(machine_, tracee_, New(tracee_))) ? AfterCall()
-                                                                               : links<Old>();
+    if (!find(Old(tracee_))) return {};
+    if (HasFlags && (tracee_.arg(4) & RENAME_NOREPLACE) != 0 && find(New(tracee_))) return {};
+    removes<Old>();
+    removes<New>();
+    return links<Old, New>();
   }
 
   // SQLite opens a database for writing even if it only reads, so only a write is refused.
@@ -85,7 +98,9 @@ class GuardedCall {
       return (open.flags & O_CREAT) != 0 ? record_creation(path, /*is_opened=*/true) : AfterCall();
     }
     const bool will_fail = (open.flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
-    if (will_fail || !S_ISREG(file->status.st_mode) || may_change(*file)) return {};
+    if (will_fail || !S_ISREG(file->status.st_mode)) return {};
+    note_change_by_step(file->path);
+    if (may_change(*file) && !real_database_of(file->path)) return {};
     if ((open.flags & O_TRUNC) != 0) refuse(*file);
     machine_.opened_real_files.insert(id_of(file->status));
     return {};
@@ -162,29 +177,58 @@ class GuardedCall {
         file.status.st_nlink > 0 && (file.path.empty() || file.path.starts_with('/'));
     return guard_.only_records || !has_name || S_ISCHR(file.status.st_mode) ||
            lies_in(file.path, "/proc") || (is_exempt(file.path) && is_only_name(file)) ||
-           created_.contain(file.handle);
+           created_.fate_of(file.handle).has_value();
   }
 
   bool may_remove(const GuardedFile& file) const {
-    return guard_.only_records || is_exempt(file.path) || created_.contain(file.handle);
+    return guard_.only_records || is_exempt(file.path) || created_.fate_of(file.handle).has_value();
+  }
+
+  // An embedded database applies the log next to its file when it is next opened. A write to a new
+  // log therefore changes the data of the real file.
+  std::optional<GuardedFile> real_database_of(const std::string& path) const {
+    for (const std::string_view suffix : {"-wal", ".wal", "-journal"}) {
+      if (!path.ends_with(suffix)) continue;
+      auto file = find({.text = path.substr(0, path.size() - suffix.size())});
+      if (file && S_ISREG(file->status.st_mode) && !may_change(*file)) return file;
+    }
+    return std::nullopt;
   }
 
   void expect_own_contents(int descriptor) const {
     if (machine_.opened_real_files.empty()) return;
     const auto file = find({.directory = descriptor});
-    if (file && machine_.opened_real_files.contains(id_of(file->status)) &&
-        (tracee_.flags_of(descriptor) & O_ACCMODE) != O_RDONLY) {
-      refuse(*file);
+    if (!file || !machine_.opened_real_files.contains(id_of(file->status)) ||
+        (tracee_.flags_of(descriptor) & O_ACCMODE) == O_RDONLY) {
+      return;
     }
+    if (const auto database = real_database_of(file->path)) refuse(*database);
+    if (!may_change(*file)) refuse(*file);
   }
 
-  // If `is_opened`, the result of the call is a descriptor of the new file.
-  AfterCall record_creation(const GuestPath& path, bool is_opened = false) const {
-    const bool is_visible = !machine_.is_private(resolved_path(machine_, tracee_, path));
-    auto lock = std::make_shared<Descriptor>(is_visible ? created_.lock() : Descriptor());
-    return [call = *this, path, is_opened, is_visible, lock = std::move(lock)](long result) {
-      const auto file = call.find(is_opened ? GuestPath{static_cast<int>(result)} : path);
-      if (file) call.created_.add(file->handle, is_visible);
+  void note_change_by_step(const std::string& path) const {
+    if (guard_.only_records && !is_exempt(path)) created_.keep(path);
+  }
+
+  // The file has this path, or is about to get it.
+  void add(const GuardedFile& file, Fate fate, const std::string& path) const {
+    const bool is_hidden = machine_.is_private(path);
+    if (guard_.only_records || (!is_hidden && is_exempt(path))) fate = Fate::kept;
+    created_.add(file.handle, fate, is_hidden ? std::string() : path);
+  }
+
+  // If `is_opened`, the result of the call is a descriptor of the new file. Only another program
+  // can fill the log of a real database, which must then stay.
+  AfterCall record_creation(const GuestPath& given, bool is_opened = false) const {
+    const std::string path = resolved_path(machine_, tracee_, given);
+    const bool is_log = is_opened && real_database_of(path).has_value();
+    auto lock =
+        std::make_shared<Descriptor>(machine_.is_private(path) ? Descriptor() : created_.lock());
+    return [call = *this, given, is_opened, is_log, lock = std::move(lock)](long result) {
+      const auto file = call.find(is_opened ? GuestPath{static_cast<int>(result)} : given);
+      if (!file) return;
+      call.add(*file, is_log ? Fate::discarded_if_empty : Fate::discarded, file->path);
+      if (is_log) call.machine_.opened_real_files.insert(id_of(file->status));
     };
   }
 
@@ -221,21 +265,24 @@ const GuardTable& guard_table() {
         {"mmap", &Call::maps},
         {"io_submit", &Call::submits},
         {"ioctl", &Call::controls},
-        {"truncate chmod chown setxattr removexattr utime utimes acct swapon",
-         &Call::changes<by_path>},
+        {"chmod", &Call::sets_mode<by_path, 1>},
+        {"fchmod", &Call::sets_mode<by_descriptor, 1>},
+        {"fchmodat", &Call::sets_mode<by_path_at, 2>},
+        {"fchmodat2", &Call::sets_mode<by_path_with_flags<3>, 2>},
+        {"truncate chown setxattr removexattr utime utimes acct swapon", &Call::changes<by_path>},
         {"lchown lsetxattr lremovexattr", &Call::changes<by_name<0>>},
-        {"fchmod fchown fsetxattr fremovexattr", &Call::changes<by_descriptor>},
-        {"fchmodat futimesat", &Call::changes<by_path_at>},
+        {"fchown fsetxattr fremovexattr", &Call::changes<by_descriptor>},
+        {"futimesat", &Call::changes<by_path_at>},
         {"setxattrat removexattrat", &Call::changes<by_path_with_flags<2>>},
-        {"fchmodat2 utimensat", &Call::changes<by_path_with_flags<3>>},
+        {"utimensat", &Call::changes<by_path_with_flags<3>>},
         {"fchownat file_setattr", &Call::changes<by_path_with_flags<4>>},
         {"mkdir mknod", &Call::creates<by_name<0>>},
         {"mkdirat mknodat", &Call::creates<by_name<1, true>>},
         {"symlink", &Call::creates<by_name<1>>},
         {"symlinkat", &Call::creates<by_name<2, true>>},
         {"bind", &Call::creates<by_socket_address>},
-        {"link", &Call::links<by_name<0>>},
-        {"linkat", &Call::links<by_link_source>},
+        {"link", &Call::links<by_name<0>, by_name<1>>},
+        {"linkat", &Call::links<by_link_source, by_name<3, true>>},
         {"unlink rmdir", &Call::removes<by_name<0>>},
         {"unlinkat", &Call::removes<by_name<1, true>>},
         {"rename", &Call::renames<by_name<0>, by_name<1>>},
