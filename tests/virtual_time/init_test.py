@@ -61,7 +61,8 @@ class Procfiles(InitCase):
         self.assertEqual(file["services"], {"web": {"command": "python3 -m http.server $PORT", "ports": [5000],
                                                     "depends-on": ["release"], "environment": {"PORT": "5000"}},
                                             "release": {"command": "echo migrated", "once": True},
-                                            "worker": {"command": "no-such-program; sleep 1d"}})
+                                            "worker": {"command": "no-such-program; sleep 1d",
+                                                       "depends-on": ["release"]}})
         self.assertEqual(file["check"], "python3 manage.py test")
         self.assertIn("which this machine lacks: no-such-program\n", self.said)
         self.run_services()
@@ -227,6 +228,21 @@ CMD exit 1
             service = self.convert(f"services: {{a: {{build: ., healthcheck: {check}}}}}")["services"]["a"]
             self.assertEqual(service.get("healthcheck"), command, check)
         self.assertIn("a: `healthcheck`, because this machine lacks no-such-program", self.said)
+
+    def test_a_path_in_a_url_follows_its_volume_and_a_mount_that_is_not_shared_is_listed(self):
+        services = self.convert("""
+            services:
+              a: &a
+                command: x
+                working_dir: /app
+                volumes: [".:/app", "v:/app/data", "./empty:/state"]
+                environment: {A: /app/data/x, B: "sqlite:////app/data/x", C: "file:/state/x", D: "http://app/data"}
+              b: *a
+            """)["services"]
+        self.assertEqual(services["a"]["volumes"], ["v:data", "mount-1:/state"])
+        self.assertEqual(list(services["a"]["environment"].values()),
+                         ["./data/x", "sqlite:///./data/x", "file:/state/x", "http://app/data"])
+        self.assertEqual(self.said.count("The sharing of the mount ."), 1)
 
     def test_nested_keys_that_are_not_followed_are_listed(self):
         self.convert("""

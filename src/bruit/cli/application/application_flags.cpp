@@ -149,7 +149,7 @@ void finish_application_test(workbench::TestOptions& test) {
     if (node_of(timed.fault) != workbench::step_host) continue;
     if (const std::string_view why = why_steps_are_spared(*test.application, timed); !why.empty()) {
       throw CLI::ValidationError(
-          "--schedule", fmt::format("`{}` strikes the host on which the load and the check run. {}",
+          "--schedule", fmt::format("`{}` targets the host on which the load and the check run. {}",
                                     to_text(timed.fault, test.nodes), why));
     }
   }

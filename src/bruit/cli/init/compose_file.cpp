@@ -67,6 +67,16 @@ std::vector<workbench::PortMapping> port_mappings_in(const std::string& text) {
   return ports;
 }
 
+// Of an absolute path, which may be that of a URL without a host, as in file:/data/db or
+// sqlite:////data/db. It is npos if the value has neither form.
+std::size_t start_of_path_in(std::string_view value) {
+  const std::size_t slash = value.find('/');
+  if (slash == 0 || slash == std::string_view::npos) return slash;
+  if (value.substr(slash - 1).starts_with(":////")) return slash + 3;
+  return value[slash - 1] == ':' && !value.substr(slash).starts_with("//") ? slash
+                                                                           : std::string_view::npos;
+}
+
 class ComposeReader {
  public:
   explicit ComposeReader(ApplicationDraft& draft)
@@ -173,7 +183,7 @@ class ComposeReader {
     for (const auto& [other, dependency] : service["depends_on"].entries) {
       const std::string condition = text_of((*dependency)["condition"]);
       if (condition == "service_completed_successfully") one_shots_.insert(other);
-      if (condition == "service_healthy") awaited_health_.insert(other);
+      if (condition == "service_healthy") awaited_health_.emplace(other, name);
       await(other, text_of((*dependency)["required"]) == "false");
     }
     if (service["depends_on"].kind != Yaml::Kind::map) {
@@ -198,6 +208,13 @@ class ComposeReader {
       }
       ServiceDraft& awaited = draft_.services[places_.at(other)];
       service.dependencies.push_back(awaited.name);
+      if (service.is_job && own_health_.contains(other) &&
+          !awaited_health_.contains({other, name})) {
+        draft_.guesses.push_back(
+            fmt::format("{} waits until {} is healthy, unlike under Compose. If that needs this "
+                        "job, remove the job's `depends-on`.",
+                        service.name, awaited.name));
+      }
       if (!awaited.health_check.empty() || !awaited.awaited_port) continue;
       awaited.health_check = probe_of_port(*awaited.awaited_port);
       draft_.guesses.push_back(fmt::format("{} is ready when its port {} accepts connections.",
@@ -287,7 +304,7 @@ class ComposeReader {
     };
     for (const auto& [source, target, is_bind, is_read_only] : mounts_) {
       if (is_read_only) leave_out(name, fmt::format("`read_only` of {}", excerpt(target)));
-      if (!is_bind) continue;
+      if (!is_bind || volumes_.replaces({source, target, is_bind})) continue;
       const bool is_in_place = local_path(target).lexically_normal() ==
                                (std::filesystem::path(source) / "").lexically_normal();
       if (is_in_place || named.find(container.with_local_paths(target)) < named.size()) continue;
@@ -338,6 +355,8 @@ class ComposeReader {
                      "the list of a health check must begin with CMD, CMD-SHELL or NONE");
       }
     }
+    if (!check["start_period"].is_null() || !check["retries"].is_null())
+      draft_.may_start_slowly = true;
     if (text_of(check["disable"]) == "true") words.clear();
   }
 
@@ -359,12 +378,15 @@ class ComposeReader {
       const bool is_workplace = !mount.source.empty() &&
                                 mount.target == container.working_directory &&
                                 container.with_local_paths(mount.target) == mount.target;
-      if (mount.is_bind || is_workplace)
-        container.mount(mount.target, mount.is_bind ? mount.source : mount.target);
+      const bool is_bind = mount.is_bind && (name == check_ || !volumes_.replaces(mount));
+      if (is_bind || is_workplace)
+        container.mount(mount.target, is_bind ? mount.source : mount.target);
     }
     read_environment(name, service, container.environment);
     for (auto& [variable, value] : container.environment) {
-      if (value.starts_with('/')) value = container.with_local_paths(value);
+      const std::size_t path = start_of_path_in(value);
+      if (path < value.size())
+        value.replace(path, value.size(), container.with_local_paths(value.substr(path)));
     }
     return container;
   }
@@ -441,12 +463,17 @@ class ComposeReader {
     return count;
   }
 
+  bool is_health_awaited(const std::string& name) const {
+    return std::ranges::any_of(awaited_health_,
+                               [&](const auto& each) { return each.first == name; });
+  }
+
   // Returns why the service is taken for a job, or an empty text.
   std::string_view why_job(const std::string& name, const Yaml& service) {
     if (one_shots_.contains(name)) return "another service waits for its completion";
     const bool serves = !items_of(service["ports"]).empty() ||
                         !items_of(service["expose"]).empty() ||
-                        !service["healthcheck"]["test"].is_null() || awaited_health_.contains(name);
+                        !service["healthcheck"]["test"].is_null() || is_health_awaited(name);
     if (serves || text_of(service["restart"]) != "no") return {};
     return "it has `restart: \"no\"`, and no port or health check";
   }
@@ -466,12 +493,13 @@ class ComposeReader {
     container.volumes.clear();
     ApplicationDraft trial{.directory = draft_.directory};
     trial.expect_programs_of(join_words(container.local_words()), container.local_directory());
-    if (!trial.missing_programs.empty() && !awaited_health_.contains(name)) {
+    if (!trial.missing_programs.empty() && !is_health_awaited(name)) {
       return leave_out(
           name, "`healthcheck`, because this machine lacks " + *trial.missing_programs.begin());
     }
     draft_.missing_programs.merge(trial.missing_programs);
     result.health_check = container.local_command();
+    own_health_.insert(name);
   }
 
   void add_service(const std::string& name, const Yaml& service, const Container& container,
@@ -491,6 +519,10 @@ class ComposeReader {
       if (restart == "no") leave_out(name, "`restart: \"no\"`. A test restarts it after a crash");
       read_ports(service, result);
       read_awaited_port(service, result);
+      if (restart.starts_with("on-failure") && !result.awaited_port) {
+        draft_.guesses.push_back(result.name +
+                                 " keeps running. If it is meant to end, give it `once = true`.");
+      }
     }
     add_health_check(name, container, is_database, result);
     read_names(name, service, result);
@@ -501,7 +533,7 @@ class ComposeReader {
   void set_check(const std::string& name, Container container) {
     volumes_.leave_out(mounts_, name);
     for (const ComposeMount& mount : mounts_) {
-      if (!mount.is_bind) container.volumes.push_back(mount.target);
+      if (!mount.is_bind) container.volumes.push_back(container.with_local_paths(mount.target));
     }
     const std::string command = container.local_command();
     draft_.check = container.environment.empty() ? join_words({"sh", "-c", command})
@@ -536,6 +568,13 @@ class ComposeReader {
           name,
           fmt::format("the image {}. Its command runs with the programs of this machine{}", image,
                       container.entrypoint.empty() ? ", and without the image's entry point" : ""));
+    }
+    if (!image.empty() && service["build"].is_null() && container.entrypoint.empty() &&
+        draft_.missing_programs.contains(words.front())) {
+      draft_.guesses.push_back(
+          fmt::format("{} runs the program `{}`. If that is an argument for the entry point of {}, "
+                      "put the real program before it.",
+                      excerpt(name), words.front(), image));
     }
     return true;
   }
@@ -593,7 +632,8 @@ class ComposeReader {
   bool may_lack_services_ = false;
   std::map<std::string, std::size_t> places_;             // in the draft
   std::set<std::string> one_shots_;                       // Another service waits for their end.
-  std::set<std::string> awaited_health_;
+  std::set<std::pair<std::string, std::string>> awaited_health_;  // each with a service that waits
+  std::set<std::string> own_health_;                      // The draft has their health checks.
   std::multimap<std::string, std::string> linked_names_;  // by service
   std::set<std::uint16_t> published_;
   std::vector<ComposeMount> mounts_;  // of the service that is being read

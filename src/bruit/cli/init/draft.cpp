@@ -110,7 +110,7 @@ constexpr std::string_view example_services = R"toml(
 [services.api]
 command = "echo 'Name the command of your service in bruit.toml.'; exit 1"
 # prepare = "./create-data.sh"     # runs once, and every test starts from the files that it leaves
-# ports = [8000]                   # leads this port on the localhost of the other hosts to the service
+# ports = [8000]                   # forwards this port on the localhost of the other hosts to the service
 # replicas = 2                     # gives the hosts api0 and api1
 # depends-on = ["redis"]           # delays the first start until that service is ready
 # environment = { MODE = "test" }
@@ -225,12 +225,13 @@ std::string to_toml(const ApplicationDraft& draft, const std::string& source) {
       "# Unlike the services, `setup`, `load` and `check` can change your real files.\n"
       "# This command is repeated until it passes, so it waits for the services.\n"
       "setup = {}\n"
-      "# This is your test. It runs while a fault strikes, and again when all faults have ended.\n"
+      "# This is your test. It runs during a fault, and again when all faults have ended.\n"
       "check = {}\n"
       "# With a separate load, the check can state what must hold whichever requests have failed.\n"
       "# load = \"./place-orders\"\n",
       source.empty() ? "written it as a template" : "made it from " + toml_string(source),
       toml_string(setup_of(draft)), toml_string(check));
+  if (draft.may_start_slowly) text += "setup-timeout = \"5min\"\n";
   text += toml_variables("environment", draft.environment);
   if (draft.services.empty()) return text + std::string(example_services);
   for (const ServiceDraft& service : draft.services) text += toml_service(service);

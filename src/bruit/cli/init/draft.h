@@ -41,6 +41,7 @@ struct ApplicationDraft {
   std::vector<std::string> left_out{};     // Each is a sentence.
   std::vector<std::string> guesses{};      // likewise
   std::set<std::string> missing_programs{};
+  bool may_start_slowly = false;  // A health check allows more time than usual.
 
   // Returns a free and valid name for a service, which is `wanted` if that is possible.
   std::string name_for(const std::string& wanted);

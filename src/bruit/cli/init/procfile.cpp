@@ -14,6 +14,7 @@
 #include "bruit/cli/init/shell_text.h"
 #include "bruit/cli/init/sources.h"
 #include "bruit/workbench/basics/excerpt.h"
+#include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/plain_text.h"
 #include "bruit/workbench/basics/typed_text.h"
 
@@ -87,12 +88,23 @@ void add_process(const std::string& name, const std::string& command, Applicatio
 void await_release(ApplicationDraft& draft) {
   const auto job = std::ranges::find_if(draft.services, &ServiceDraft::is_job);
   if (job == draft.services.end()) return;
-  const auto web = std::ranges::find(draft.services, "web", &ServiceDraft::name);
-  if (web != draft.services.end()) web->dependencies = {job->name};
+  constexpr std::array databases{"postgres", "mysqld",       "mariadbd",
+                                 "mongod",   "redis-server", "valkey-server"};
+  std::vector<std::string> waiting;
+  for (ServiceDraft& each : draft.services) {
+    const auto is_database = [&](const std::string& program) {
+      return std::ranges::count(databases, std::filesystem::path(program).filename().string()) > 0;
+    };
+    if (each.is_job || (each.name != "web" && !each.ports.empty()) ||
+        std::ranges::any_of(programs_of(each.command), is_database))
+      continue;
+    each.dependencies = {job->name};
+    waiting.push_back(each.name);
+  }
   draft.guesses.push_back(fmt::format(
-      "{} is a job that runs once{}, as on Heroku. It has private files, so name a directory in "
+      "{} is a job that runs once{}. It has private files, so name a directory in "
       "`volumes` if it writes files for other processes.",
-      job->name, web != draft.services.end() ? " before web starts" : ""));
+      job->name, waiting.empty() ? "" : ", before the start of " + workbench::enumerate(waiting)));
 }
 
 }  // namespace

@@ -10,20 +10,6 @@
 #include "bruit/workbench/basics/excerpt.h"
 
 namespace bruit::cli {
-namespace {
-
-// A path within a URL, as in sqlite:////app/data/db, was not replaced by that in the project.
-std::string local_path_of(const ComposeMount& mount, const Container& container) {
-  const bool is_still_named = std::ranges::any_of(container.environment, [&](const auto& each) {
-    return each.second.find(":" + mount.target) != std::string::npos ||
-           each.second.find("//" + mount.target) != std::string::npos;
-  });
-  if (is_still_named) return mount.target;
-  return (container.local_directory() / container.with_local_paths(mount.target))
-      .lexically_normal();
-}
-
-}  // namespace
 
 void VolumePlan::add_users(const std::vector<ComposeMount>& mounts, std::uint32_t replicas) {
   for (const ComposeMount& mount : mounts) users_[mount.source] += replicas;
@@ -43,6 +29,19 @@ bool VolumePlan::has_contents(const std::string& path) const {
   });
 }
 
+bool VolumePlan::replaces(const ComposeMount& mount) const {
+  const bool may_be_file = std::filesystem::path(mount.source).has_extension();
+  return mount.is_bind && is_shared(mount) && !may_be_file && !has_contents(mount.source);
+}
+
+void VolumePlan::list_unshared(const ComposeMount& mount) {
+  if (!is_shared(mount) || mount.is_read_only || !listed_.insert(mount.source).second) return;
+  draft_.left_out.push_back(fmt::format(
+      "The sharing of the mount {}, in which each service sees only its own changes. If one writes "
+      "files for another, name their directory in the `volumes` of both.",
+      workbench::excerpt(mount.source)));
+}
+
 // Docker fills a new volume from the image. An empty one would hide the sources or the packages
 // that take the place of that image here.
 std::string VolumePlan::name_for(const ComposeMount& mount, const std::string& path) {
@@ -51,15 +50,18 @@ std::string VolumePlan::name_for(const ComposeMount& mount, const std::string& p
     if ((path.starts_with('/') && !is_of_system) || !has_contents(path)) return mount.source;
     if (!is_shared(mount)) return {};
     if (is_of_system) throw std::invalid_argument("has files of this machine");
-    if (names_.emplace(mount.source, mount.source).second) {
+    if (listed_.insert(mount.source).second) {
       draft_.guesses.push_back(
-          fmt::format("The volume {} begins empty, and so hides the files in {}.",
+          fmt::format("The volume {} begins empty, and so hides the files in {}. If the services "
+                      "need those, move the volume's data to another directory.",
                       workbench::excerpt(mount.source), workbench::excerpt(path)));
     }
     return mount.source;
   }
-  const bool may_be_file = std::filesystem::path(mount.source).has_extension();
-  if (!is_shared(mount) || may_be_file || has_contents(mount.source)) return {};
+  if (!replaces(mount)) {
+    list_unshared(mount);
+    return {};
+  }
   const auto [known, is_new] =
       names_.emplace(mount.source, fmt::format("mount-{}", names_.size() + 1));
   if (is_new) {
@@ -74,7 +76,8 @@ void VolumePlan::place(const std::vector<ComposeMount>& mounts, Container& conta
                        ServiceDraft& service) {
   std::vector<std::string> taken;
   for (const ComposeMount& mount : mounts) {
-    const std::string path = local_path_of(mount, container);
+    const std::string path =
+        (container.local_directory() / container.with_local_paths(mount.target)).lexically_normal();
     try {
       if (const std::string name = name_for(mount, path); !name.empty()) {
         if (std::ranges::count(service.volumes, name, &workbench::VolumeMount::name) > 0) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,8 @@ class VolumePlan {
 
   // Call this for all services before the first place().
   void add_users(const std::vector<ComposeMount>& mounts, std::uint32_t replicas);
+  // Whether a bind mount becomes a volume.
+  bool replaces(const ComposeMount& mount) const;
   // Adds each volume to the service, or else to those that the command of `container` creates.
   void place(const std::vector<ComposeMount>& mounts, Container& container, ServiceDraft& service);
   // Lists those that others use too, for a service that cannot have volumes.
@@ -33,12 +36,14 @@ class VolumePlan {
  private:
   bool is_shared(const ComposeMount& mount) const;
   bool has_contents(const std::string& path) const;
+  void list_unshared(const ComposeMount& mount);
   // Empty if the mount is better served by the private files of its service.
   std::string name_for(const ComposeMount& mount, const std::string& path);
 
   ApplicationDraft& draft_;
   std::map<std::string, std::uint32_t> users_;  // the hosts, by source
   std::map<std::string, std::string> names_;    // of the volumes, by source
+  std::set<std::string> listed_;                // the sources on which the draft has a sentence
 };
 
 }  // namespace bruit::cli

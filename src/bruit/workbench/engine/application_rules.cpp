@@ -438,6 +438,12 @@ class ApplicationJudge {
                      "keeps failing.",
                      enumerate(parts), service_restart_delay.count(),
                      service_restart_delay_max.count())});
+    const auto keeps_ending = [](const ServiceExits& each) {
+      return each.count > 1 && each.last.has_passed;
+    };
+    if (std::ranges::any_of(record_.exits, keeps_ending)) {
+      findings_.back().text.front() += " If one is meant to end, give it once = true.";
+    }
   }
 
   // A check may also pass because it cannot see a file, as one that looks for errors in a log does.
