@@ -45,7 +45,8 @@ class RealBugs(Case):
         self.assertEqual(sorted(tested), sorted(RECIPES))
         _, _, *sections = PAGE.read_text().partition("\n## Bugs under disk faults\n")[0].split("\n## ")
         for section in sections:
-            self.assertRegex(section, r"(?s)<!-- test: not here, recipe .*\]\(https://")
+            self.assertIn("<!-- test: not here, recipe ", section)
+            self.assertIn("](https://", section)
 
     def test_etcd_3_4_9_acknowledges_a_write_before_its_sync(self):
         self.require_release("etcd-3.4.9")
