@@ -129,7 +129,7 @@ bool is_remark(const Verdict::Finding& finding, const Verdict& verdict, const Hu
   }
   if (finding.kind == kinds::load_failed) return verdict.validity() == Validity::valid;
   return finding.kind != kinds::never_held && finding.kind != kinds::disk_event &&
-         finding.kind != kinds::interrupted;
+         finding.kind != kinds::interrupted && finding.kind != kinds::real_file;
 }
 
 // A search expects the load to fail, so it notes only the message of that failure.
@@ -224,9 +224,8 @@ void add_violations(const Verdict& verdict, std::span<const std::string> ignored
     if (finding.severity != Severity::violation || std::ranges::count(ignored, finding.kind) > 0) {
       continue;
     }
-    outcome.mistakes.insert(
-        family_of(finding.kind) +
-        (finding.message.empty() ? "" : ": " + without_numbers(finding.message)));
+    outcome.mistakes.insert(mistake_of(family_of(finding.kind), finding.message));
+    if (finding.kind == finding_kinds::storm) outcome.failed_links.insert(finding.message);
     outcome.rules_out_slowness = outcome.rules_out_slowness || !finding.may_be_slowness;
     outcome.lacks_recovery = outcome.lacks_recovery || finding.kind == finding_kinds::no_recovery;
     std::optional<Duration> end = finding.time;
@@ -258,6 +257,7 @@ void describe_application(const Verdict& verdict, const fs::path& run, const Hun
   outcome.why = fmt::to_string(
       fmt::join(verdict.texts(is_invalid ? Severity::violation : Severity::doubt), "\n"));
   outcome.files = read_file_uses(run);
+  outcome.has_spared_real_file = verdict.find(finding_kinds::real_file) != nullptr;
   outcome.has_shortened_outage = verdict.find(finding_kinds::outage_ended) != nullptr;
   if (const Verdict::Finding* const blind = verdict.find(finding_kinds::blind_check)) {
     outcome.is_blind = blind->severity == Severity::doubt;
