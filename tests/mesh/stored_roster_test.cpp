@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "bruit/core/roster/node.h"
+
 namespace bruit::mesh::stored_roster_test {
 namespace {
 
@@ -29,6 +31,13 @@ TEST(StoredRoster, AMemberOfAnOlderFormatCountsAsHavingAJournal) {
   }
   bytes[0] = '\4';
   EXPECT_EQ(detail::decode_roster(bytes, {}), std::nullopt);
+}
+
+TEST(StoredRoster, LacksTheOwnAvoidanceOfTheHub) {
+  const core::roster::Node node({.self = {1}, .joined = 7, .avoids_hub = true}, {.incarnation = 1},
+                                {});
+  EXPECT_EQ(node.records({}).at(0).joined, 7 | core::roster::avoids_hub_bit);
+  EXPECT_EQ(node.records_to_store({}).at(0).joined, 7U);
 }
 
 }  // namespace

@@ -267,15 +267,16 @@ std::string drawn_options_text(workbench::SimulationOptions options, std::uint64
   const auto time = [](workbench::Duration limit) {
     return limit == core::Retention::forever ? "-" : core::format_duration(limit);
   };
-  Table table({"node", "sync", "retain for", "retain bytes", "horizon", "allowance"});
+  Table table({"node", "sync", "retain for", "retain bytes", "horizon", "allowance", "avoids hub"});
   for (std::size_t node = 0; node < cluster.machines.size(); ++node) {
-    const auto& [rounds, sync] = cluster.machines[node];
+    const auto& [rounds, sync, avoids_hub] = cluster.machines[node];
     const std::size_t bytes_max = rounds.retention.bytes_max;
     table.add({options.test.nodes[node], sync ? core::format_duration(*sync) : "no journal",
                time(rounds.retention.age_max),
                bytes_max == core::Retention().bytes_max ? "-" : std::to_string(bytes_max),
                time(rounds.retention.horizon),
-               rounds.message_allowance == 0 ? "-" : std::to_string(rounds.message_allowance)});
+               rounds.message_allowance == 0 ? "-" : std::to_string(rounds.message_allowance),
+               avoids_hub ? "yes" : "-"});
   }
   const core::RoundsOptions& rounds = cluster.machines.front().rounds;
   return fmt::format(

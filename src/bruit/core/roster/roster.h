@@ -3,7 +3,8 @@
 // V1 Merge   Of two records of a member the higher version wins, and at equal versions the later
 //            state. Only the member itself raises its version. An address is never an identity.
 // V2 Rank    Members rank by join time, oldest first, so a newcomer does not take over the hub.
-//            Those with `impaired_bit` come last.
+//            Those with `avoids_hub_bit` follow the others, and those with `impaired_bit`
+//            come last.
 // V6 Expire  A record older than `remove_after` is marked as removed at its version, so a member
 //            that was wrongly removed returns by renewing. The age travels with a record, so no
 //            stale copy can bring back a member that others have forgotten.

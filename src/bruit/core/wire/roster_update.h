@@ -28,6 +28,10 @@ inline constexpr std::size_t text_size_max = 300;  // bytes of a name or an addr
 // Set in Record::joined while a member's journal does not work. Every release then ranks that
 // member below all others.
 inline constexpr std::uint64_t impaired_bit = std::uint64_t{1} << 62;
+// Set in Record::joined by a member that avoids being the hub. Every release then ranks that member
+// below those without a flag, and above the impaired ones.
+inline constexpr std::uint64_t avoids_hub_bit = std::uint64_t{1} << 61;
+inline constexpr std::uint64_t rank_bits = impaired_bit | avoids_hub_bit;
 
 struct Record {
   NodeId member;

@@ -58,6 +58,17 @@ ClusterOptions draw_cluster_options(const TestOptions& test, core::RoundsOptions
   return cluster;
 }
 
+// No machine avoids the hub in half of the clusters, some do in most others, and all in the rest.
+void draw_hub_avoidance(const TestOptions& test, ClusterOptions& cluster) {
+  constexpr std::uint64_t hub_stream = 127;
+  Random random(test.seed, hub_stream);
+  if (random.chance(0.5)) return;
+  const double share = random.chance(0.25) ? 1 : 0.5;
+  for (ClusterOptions::Machine& machine : cluster.machines) {
+    machine.avoids_hub = random.chance(share);
+  }
+}
+
 core::keys::Options draw_key_options(const TestOptions& test) {
   constexpr std::uint64_t keys_stream = 50;
   Random random(test.seed, keys_stream);
@@ -83,6 +94,7 @@ core::keys::Options draw_key_options(const TestOptions& test) {
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds) {
   if (test.random_options) {
     ClusterOptions cluster = draw_cluster_options(test, rounds);
+    draw_hub_avoidance(test, cluster);
     if (test.keys) cluster.keys = draw_key_options(test);
     constexpr std::uint64_t seeds_stream = 59;
     cluster.shares_one_name = test.keys && Random(test.seed, seeds_stream).chance(0.4);

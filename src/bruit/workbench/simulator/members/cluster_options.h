@@ -16,6 +16,7 @@ struct ClusterOptions {
   struct Machine {
     core::RoundsOptions rounds;
     std::optional<Duration> journal_sync{};  // how long a write takes; no journal without it
+    bool avoids_hub = false;                 // the same in each of its runs
   };
 
   std::vector<Machine> machines;
@@ -30,9 +31,9 @@ struct ClusterOptions {
 
 // Returns the options that `test` and `rounds` give. With TestOptions::random_options the seed
 // determines the retention, the journals, `remove_after`, the sizes of values and messages, and the
-// number of origins that an exchange lists, the limits of the keys' messages, the seeds, and how
-// long a member waits for keys and for its journal. A machine's options do not depend on later
-// machines.
+// number of origins that an exchange lists, the limits of the keys' messages, the seeds, how
+// long a member waits for keys and for its journal, and which members avoid the hub. A machine's
+// options do not depend on later machines.
 ClusterOptions cluster_options(const TestOptions& test, const core::RoundsOptions& rounds);
 
 }  // namespace bruit::workbench

@@ -70,7 +70,8 @@ Member::Options MemberHost::member_options(std::uint32_t node, Time now) {
       .address = connections_.address_of(node),
       .joined = unix_milliseconds(wall(node, now)),
       .seeds = {Connections::host_name(0), Connections::host_name(std::max(node, 1U) - 1)},
-      .remove_after = options_.remove_after};
+      .remove_after = options_.remove_after,
+      .avoids_hub = options_.machines[node].avoids_hub};
   if (options_.shares_one_name) roster.seeds = {std::string(Connections::shared_name)};
   roster.forget_after = std::max(roster.forget_after, roster.remove_after);
   Member::Options options{.roster = std::move(roster),
