@@ -121,6 +121,20 @@ TEST_F(RestartTest, AWatchWithoutTheStateBeginsWithTheChangesThatNoWatchWasSent)
   EXPECT_THAT(recent_events(), IsEmpty());
 }
 
+TEST_F(RestartTest, AWatchBeginsWithTheStateAfterACrash) {
+  start();
+  const std::filesystem::path record = directory / "a/member.restart";
+  std::filesystem::create_hard_link(record, directory / "while-running");
+  ASSERT_TRUE(member->set("unreported", "1"));
+  member.reset();
+  std::filesystem::rename(directory / "while-running", record);
+  start();
+  Lines lines;
+  const Subscription subscription = watch(lines);
+  ASSERT_TRUE(eventually([&] { return lines.count("+unreported") > 0; }));
+  EXPECT_EQ(lines.all().front(), "reset");
+}
+
 TEST_F(RestartTest, AWatchBeginsWithTheStateIfTooManyKeysHaveChanged) {
   Options settings = options();
   settings.restart_window = std::chrono::hours(1);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "bruit/mesh/limits.h"
+#include "bruit/mesh/send_queue.h"
 
 namespace bruit::mesh::detail {
 namespace {
@@ -191,6 +192,7 @@ void Connection::flush() {
 }
 
 void Connection::on_written(const boost::system::error_code& error) {
+  written_ += outgoing_.size();
   outgoing_.clear();
   if (error) fail(Failure::broken, error.message());
   flush();
@@ -198,6 +200,15 @@ void Connection::on_written(const boost::system::error_code& error) {
 
 core::Time Connection::advanced_at() const {
   return dialer_ && dialer_->is_resolving() ? clock_now() : advanced_at_;
+}
+
+bool Connection::has_long_queue(core::Time now) {
+  std::uint64_t entered = written_ + outgoing_.size();
+  for (const Queue& queue : queues_) entered += queue.bytes;
+  const std::uint64_t in_socket = send_queue_size(socket_.native_handle());
+  const Duration delay =
+      queue_delay_.sample(entered, written_ - std::min(written_, in_socket), now);
+  return delay >= LongQueues::delay_min + round_trip_;
 }
 
 void Connection::excuse(Duration pause, core::Time now) {

@@ -16,6 +16,7 @@
 #include "bruit/core/time.h"
 #include "bruit/mesh/dialer.h"
 #include "bruit/mesh/frames.h"
+#include "bruit/mesh/long_queues.h"
 #include "bruit/mesh/tls.h"
 
 namespace bruit::mesh::detail {
@@ -53,6 +54,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   enum class Health { quiet, busy, stalled, idle };
   // Sends an acknowledgement if one is due. Must be called regularly while it returns `busy`.
   Health watch(core::Time now);
+  // Samples the delay of the lanes and of the socket's own queue. See LongQueues::delay_min.
+  bool has_long_queue(core::Time now);
   // Does not count `pause`, during which this process did not run, against the peer.
   void excuse(Duration pause, core::Time now);
   // When the connection was last created, resolved, connected or secured. During the lookup of a
@@ -95,6 +98,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t handshake_bytes_ = 0;
   std::array<Queue, 2> queues_;  // by lane
   std::string outgoing_;         // being written, if not empty
+  std::uint64_t written_ = 0;    // all bytes before `outgoing_`; the socket has taken them
+  QueueDelay queue_delay_;       // counts bytes as `written_` does
 
   core::Time active_at_, advanced_at_;
   std::optional<core::Time> first_written_at_, unanswered_since_, unacknowledged_since_;

@@ -52,6 +52,8 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void publish(std::string_view topic, std::string_view bytes, OnPublished done);
   void commit(const Batch& batch, OnPublished done) { submit(batch, true, std::move(done)); }
   void await_pending_keys(OnPublished done);
+  void await_first_sync(std::function<void()> done);
+  bool has_delayed_calls() const { return !delayed_.empty(); }
   void set_subscriber_count(Space space, std::string_view topic, std::uint32_t count);
   void count_subscribers(Space space, const std::vector<std::string>& topics, OnCounted done);
   void await_copies(const CopyOptions& options, OnCopies done);
@@ -87,6 +89,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void on_receiving(core::NodeId peer) override;
   void on_new_address() override;
   void on_lost_address() override;
+  void on_long_queues() override;
 
   journal::DataDirectory::Restored restore(core::Time now);
   core::Member::Options member_options(const journal::DataDirectory::Restored& restored) const;
@@ -100,6 +103,7 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
 
   PublishResult check(const Batch& batch) const;
   void submit(const Batch& batch, bool lists_cursors, OnPublished done);
+  void submit_now(const Batch& batch, bool lists_cursors, OnPublished done);
   PublishCalls& calls_of(const Batch& batch) {
     return batch.has_keys() && batch.values() == 0 ? key_calls_ : publishes_;
   }
@@ -109,6 +113,11 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   void submit_keys(const Batch& batch, OnPublished done);
   void submit_overtaken_values(core::Time now);
   void pace_expiry(core::Time now);
+  // engine_first_sync.cpp
+  bool must_delay(const Batch& batch) const;
+  void delay(const Batch& batch, bool lists_cursors, OnPublished done);
+  void submit_delayed();
+  void end_first_sync();
 
   void settle();
   void settle_member(Duration write_wait);
@@ -143,6 +152,12 @@ class Engine final : public std::enable_shared_from_this<Engine>, private Transp
   std::uint64_t pumped_end_ = 0;
   core::Time expiry_ran_at_{};  // the latest turn in which it was not paused
   std::vector<Leaver> leavers_;
+
+  // The calls that wait for the first sync (M12), in their order. No later call reaches the member
+  // before them.
+  std::vector<std::function<void()>> delayed_;
+  std::size_t delayed_bytes_ = 0;  // of their batches; at most Options::publish_queue_bytes_max
+  std::vector<std::function<void()>> awaiting_sync_;  // callbacks; none is empty
 
   Clocks clocks_{};              // as last reported to the member
   Duration suspended_before_{};  // the member's start

@@ -70,7 +70,8 @@ struct KeyEvent {
 // What a watch that skips the state gets of the changes that precede it, if it begins while
 // Options::restart_window lasts. Each changed key has one event, for its present state.
 enum class RecentChanges : std::uint8_t {
-  // It begins with them. If the member could not remember all, it begins with `reset` instead.
+  // It begins with them. If the member could not remember all, because they were too many or the
+  // previous process has crashed, it begins with `reset` instead.
   first,
   // The next two are for a caller that passes events on, and uses Mesh::note_key_delivery().
   none,

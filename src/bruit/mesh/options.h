@@ -112,6 +112,10 @@ struct Options {
   // that were published up to this long before the member started, also if it has had them before.
   // Up to half of `retain_for`; zero turns it off.
   Duration restart_window{};
+  // Ranks this member below those without the option, so that it is the hub only if none of them
+  // is reachable and working. The hub sends every value to every member, so set this on a host
+  // with a slow uplink.
+  bool avoid_hub = false;
 };
 
 // Throws the Error that the constructor of Mesh would for a number, name or address that is

@@ -524,8 +524,18 @@ void Transport::watch() {
   bool is_busy = false;
   for (const auto& link : std::vector(links_.begin(), links_.end())) is_busy |= watch(*link, now);
   watch_within(is_busy ? limits::watch_interval : limits::watch_interval_idle);
+  watch_queues(now);
   check_address(now);
   if (learned_address_) watch_within(check_address_at_ - now);
+}
+
+void Transport::watch_queues(core::Time now) {
+  std::size_t count = 0;
+  for (const auto& [peer, link] : routes_) {
+    if (link->is_greeted && link->connection->has_long_queue(now)) ++count;
+  }
+  if (count > 0) watch_within(limits::watch_interval);
+  if (long_queues_.sample(count, routes_.size(), now)) observer_->on_long_queues();
 }
 
 // Returns whether one of the link's short timers is running.

@@ -41,6 +41,8 @@ class Transport : public std::enable_shared_from_this<Transport> {
     // The host no longer has the learned address. The next connection with a peer shows the new
     // one.
     virtual void on_lost_address() = 0;
+    // The send queues to many peers have stayed long. It recurs while that lasts.
+    virtual void on_long_queues() = 0;
   };
 
   // Listens at once. `options` are checked; all references stay valid until stop(). Throws Error.
@@ -113,6 +115,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
   void log_once(const std::string& subject, const std::string& line);
   void watch_within(Duration delay);
   void watch();
+  void watch_queues(core::Time now);
   bool watch(Link& link, core::Time now);
 
   boost::asio::io_context& context_;
@@ -139,6 +142,7 @@ class Transport : public std::enable_shared_from_this<Transport> {
   std::string silent_address_;
   core::Time logged_since_;
   std::string encoded_;
+  LongQueues long_queues_;  // has one sample of `routes_` for each watch()
   boost::asio::steady_timer timer_;
   core::Time watch_at_ = core::Time::max();
 };

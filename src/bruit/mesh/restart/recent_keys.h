@@ -40,7 +40,7 @@ class RecentKeys {
   void note_sent(Space space, std::string_view key);
   void note_owed(Space space, std::string_view key, bool is_expiry);
 
-  // A gap means that changes are missing, because they did not fit or a watch has lost them.
+  // A gap means that changes may be missing: they did not fit, or a watch or a crash lost them.
   bool has_gap() const { return has_gap_; }
   void note_gap();
   void note_gap_sent() { is_gap_due_ = false; }

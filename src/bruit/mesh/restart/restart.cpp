@@ -24,9 +24,14 @@ Restart::Restart(const Options& options, const core::Member& member, const Topic
       keys_(options.restart_window > Duration::zero()) {
   if (options.data_dir.empty()) return;
   file_ = std::filesystem::absolute(options.data_dir / RestartRecord::file_name);
-  if (!keys_.is_open()) return;
+  if (!keys_.is_open()) {
+    // The record of an earlier, orderly stop would hide a crash of this process from the next one.
+    std::error_code ignored;
+    std::filesystem::remove(file_, ignored);
+    return;
+  }
   inherit_keys(inherited);
-  end_write(store_restart_record(file_, encode_record(window_.after_crash(), member_now())));
+  end_write(store_restart_record(file_, encode_crash_record(member_now())));
 }
 
 // A key that has expired during the downtime is restored as hidden, which the member does not
@@ -34,8 +39,9 @@ Restart::Restart(const Options& options, const core::Member& member, const Topic
 void Restart::inherit_keys(const std::optional<RestartRecord>& inherited) {
   if (inherited) {
     for (const auto& key : inherited->keys) keys_.note_change(key.space, key.name, key.has_expired);
-    if (inherited->lacks_keys) keys_.note_gap();
   }
+  const bool has_had_keys = !member_.keys().state().counts().all().empty();
+  if (has_had_keys && (!inherited || inherited->lacks_keys)) keys_.note_gap();
   const Duration reported_until =
       inherited ? inherited->expired_until : wall_clock_now() - options_.restart_window;
   const core::keys::Table& table = member_.keys().state().table();
@@ -114,12 +120,25 @@ void Restart::note_owed(const EndedReader& reader) {
 
 // --- The record ---
 
-std::string Restart::encode_record(core::DueItems items, core::Time now) const {
+// Without a new record, a crash would repeat the events of all expiries since the last one.
+void Restart::note_expiry(core::Time now) {
+  stale_at_ = std::min(stale_at_, now + options_.restart_window / 2);
+}
+
+RestartRecord Restart::make_record(core::DueItems items, core::Time now) const {
   const core::keys::Lives& lives = member_.keys().state().table().lives();
   RestartRecord record{
       .items = std::move(items),
       .expired_until = lives.wall(std::min(member_.running_clock(now), lives.next_change()))};
   keys_.add_due_to(record);
+  return record;
+}
+
+// The journal stores a change before any watch is sent it, and does not store that it was sent. A
+// process that crashes can therefore have owed changes that this record does not list.
+std::string Restart::encode_crash_record(core::Time now) const {
+  RestartRecord record = make_record(window_.after_crash(), now);
+  record.lacks_keys = true;
   return encode_restart_record(record);
 }
 
@@ -128,7 +147,11 @@ core::Time Restart::advance(core::Time now) {
   if (window_.advance(feed_.feed(), now)) is_stale_ = true;
   if (keys_.is_open() && !window_.is_open(now)) keys_.close();
   if (keys_.take_is_modified()) is_stale_ = true;
-  const core::Time next = window_.next_advance(feed_.feed());
+  if (now >= stale_at_) {
+    stale_at_ = core::Time::max();
+    is_stale_ = true;
+  }
+  const core::Time next = std::min(window_.next_advance(feed_.feed()), stale_at_);
   if (file_.empty() || (!is_stale_ && !writing_.valid())) return next;
   if (now >= write_at_) continue_writing(now);
   return std::min(next, write_at_);
@@ -144,10 +167,9 @@ void Restart::continue_writing(core::Time now) {
   if (!std::exchange(is_stale_, false)) return;
   write_at_ += static_cast<Duration::rep>(keys_.bytes()) * record_pause_per_key_byte;
   try {
-    writing_ = std::async(std::launch::async,
-                          [file = file_, bytes = encode_record(window_.after_crash(), now)] {
-                            return store_restart_record(file, bytes);
-                          });
+    writing_ = std::async(std::launch::async, [file = file_, bytes = encode_crash_record(now)] {
+      return store_restart_record(file, bytes);
+    });
   } catch (const std::system_error& no_thread) {
     end_write(no_thread.code());
   }
@@ -170,7 +192,7 @@ void Restart::stop(std::uint64_t unread, core::Time now) {
   for (const auto& [selection, reader] : ended_) note_owed(reader);
   if (writing_.valid()) end_write(writing_.get());
   const core::DueItems items = window_.after_stop(feed_.feed(), unread, now);
-  end_write(store_restart_record(file_, encode_record(items, now)));
+  end_write(store_restart_record(file_, encode_restart_record(make_record(items, now))));
 }
 
 }  // namespace bruit::mesh::detail

@@ -32,6 +32,8 @@ class Restart {
   RecentKeys& keys() { return keys_; }
 
   void note(Cursor cursor, core::Sending sending);
+  // The member has reported the expiry of a key.
+  void note_expiry(core::Time now);
   // A read() has returned `next`.
   void note_read(std::string_view topic, const ReadOptions& options, Cursor next);
   void begin_subscription(const TopicFeed::Place& place);
@@ -61,7 +63,8 @@ class Restart {
   void note_passed(TopicFeed::Place place, std::uint64_t end);
   void note_owed(const EndedReader& reader);
   void forget_old_readers(core::Time now);
-  std::string encode_record(core::DueItems items, core::Time now) const;
+  RestartRecord make_record(core::DueItems items, core::Time now) const;
+  std::string encode_crash_record(core::Time now) const;
   void continue_writing(core::Time now);
   void end_write(std::error_code error);
 
@@ -79,6 +82,8 @@ class Restart {
   core::Time write_at_{};                 // No write begins before this.
   bool is_stale_ = false;                 // The file and `writing_` lack a change of the record.
   bool has_write_failed_ = false;         // the latest one
+  // When the record becomes stale because of an expiry: at most half a window after that.
+  core::Time stale_at_ = core::Time::max();
 };
 
 }  // namespace bruit::mesh::detail

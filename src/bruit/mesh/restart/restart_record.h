@@ -28,7 +28,7 @@ struct RestartRecord {
 
   core::DueItems items{};
   std::vector<Key> keys{};   // whose latest change is due
-  bool lacks_keys = false;   // further changes are due, whose keys did not fit
+  bool lacks_keys = false;   // further changes may be due, whose keys are not listed
   Duration expired_until{};  // since 1970; the expiries before this time were reported as changes
 };
 
