@@ -18,7 +18,10 @@ from harness import AgentTest, Client, wait_for
 from restart_window_test import WINDOW, Clock
 from slow_link import SlowLink
 
-SUBSCRIPTIONS = {"plain": ("SUBSCRIBE", "plain"), "pattern": ("PSUBSCRIBE", "pat*")}  # by topic
+SUBSCRIPTIONS = {"plain": ("SUBSCRIBE", "plain"), "pattern": ("PSUBSCRIBE", "pat*"),
+                 "slow": ("SUBSCRIBE", "slow")}  # by topic
+PADDING = {"slow": " " * 4000}  # STALLED_MESSAGES of these exceed the receive buffer of a SlowSubscriber.
+STALLED_MESSAGES = 60
 STEPS = 20
 
 
@@ -59,8 +62,18 @@ class Subscriber:
         self.repeats = []  # Those without a kill in between.
         self.connect()
 
+    def open(self):
+        return self.agent.client()
+
+    def pause(self):
+        pass
+
+    def end(self):
+        """The agent has ended."""
+        self.thread.join()
+
     def connect(self):
-        self.client, self.has_answered = self.agent.client(), threading.Event()
+        self.client, self.has_answered = self.open(), threading.Event()
         self.agent.test.addCleanup(shut_down, self.client.socket)  # close() would wait for the thread.
         self.client.call(*SUBSCRIPTIONS[self.topic])
         self.thread = threading.Thread(target=self.listen, daemon=True)
@@ -70,16 +83,52 @@ class Subscriber:
         with contextlib.suppress(OSError, ValueError):
             while reply := self.client.read():
                 if reply[0] == "pong":
-                    self.has_answered.set()
+                    if reply[1] == "caught up":
+                        self.has_answered.set()
                     continue
-                if self.received.get(reply[-1]) == self.kills:
-                    self.repeats.append(reply[-1])
-                self.received[reply[-1]] = self.kills
+                if not reply[-1].endswith("."):  # The end of the connection has cut the message off.
+                    return
+                number = reply[-1].rstrip(" .")
+                if self.received.get(number) == self.kills:
+                    self.repeats.append(number)
+                self.received[number] = self.kills
+                self.pause()
 
     def catch_up(self):
         self.has_answered.clear()
-        self.client.send("PING")
+        self.client.send("PING", "caught up")
         assert self.has_answered.wait(harness.PATIENCE)
+
+
+class TcpSubscriber(Subscriber):
+    def open(self):
+        return self.agent.test.connect(("127.0.0.1", self.agent.port_of("TCP clients")))
+
+
+class SlowSubscriber(TcpSubscriber):
+    """Sends a PING after each message. After stall(), it reads on only when its agent has ended."""
+
+    def open(self):
+        self.may_read = threading.Event()
+        self.may_read.set()
+        client = super().open()
+        client.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
+        return client
+
+    def stall(self):
+        self.may_read.clear()
+
+    def pause(self):
+        self.may_read.wait(harness.PATIENCE)
+        with contextlib.suppress(OSError):
+            self.client.send("PING")
+
+    def end(self):
+        self.may_read.set()
+        super().end()
+
+
+SUBSCRIBERS = {"plain": Subscriber, "pattern": TcpSubscriber, "slow": SlowSubscriber}
 
 
 class Publisher(threading.Thread):
@@ -94,14 +143,15 @@ class Publisher(threading.Thread):
         for number, agent in enumerate(itertools.cycle(self.agents)):
             if self.is_done.wait(0.005):
                 return
-            commands = [("SET", number, 1), *(("PUBLISH", topic, number) for topic in SUBSCRIPTIONS)]
+            commands = [("SET", number, 1),
+                        *(("PUBLISH", topic, f"{number}{PADDING.get(topic, '')}.") for topic in SUBSCRIPTIONS)]
             with contextlib.suppress(OSError), contextlib.closing(Client(agent.socket)) as client:
                 if not any(str(reply).startswith("-") for reply in client.pipeline(commands)):
                     self.acknowledged.append(str(number))
 
-    def await_progress(self):
+    def await_progress(self, messages=3):
         count = len(self.acknowledged)
-        wait_for(lambda: len(self.acknowledged) > count + 3, "further messages")
+        wait_for(lambda: len(self.acknowledged) > count + messages, "further messages")
 
 
 class RestartChaos(AgentTest):
@@ -109,11 +159,12 @@ class RestartChaos(AgentTest):
         self.links = [Link(self) for _ in "abc"]
         self.agents = []
         for name, link in zip("abc", self.links):
-            flags = ["--advertise", link.address, "--join", self.links[0].address, "--remove-after", "30d", *WINDOW]
+            flags = ["--advertise", link.address, "--join", self.links[0].address, "--remove-after", "30d", *WINDOW,
+                     "--client-listen", "127.0.0.1:0"]
             self.agents.append(self.agent(name, *flags, environment=environment))
             link.forward_to(self.agents[-1].port)
         self.wait_for_roster(*self.agents)
-        self.subscribers = [Subscriber(agent, topic) for agent in self.agents for topic in SUBSCRIPTIONS]
+        self.subscribers = [SUBSCRIBERS[topic](agent, topic) for agent in self.agents for topic in SUBSCRIPTIONS]
         self.publisher = Publisher(self.agents)
         self.addCleanup(self.publisher.is_done.set)
 
@@ -122,11 +173,16 @@ class RestartChaos(AgentTest):
         agent.kill() if is_kill else agent.stop()
         subscribers = [subscriber for subscriber in self.subscribers if subscriber.agent is agent]
         for subscriber in subscribers:
-            subscriber.thread.join()
+            subscriber.end()
             subscriber.kills += is_kill
         self.publisher.await_progress()
         agent.start()
         return subscribers
+
+    def fall_behind(self, agent):
+        [slow] = [each for each in self.subscribers if each.agent is agent and each.topic == "slow"]
+        slow.stall()
+        self.publisher.await_progress(STALLED_MESSAGES)
 
     def assert_nothing_is_lost(self):
         self.publisher.is_done.set()
@@ -136,7 +192,7 @@ class RestartChaos(AgentTest):
         expected = set(self.publisher.acknowledged)
         for agent in self.agents:
             wait_for(lambda: all(
-                expected <= {fields[1] for _, fields in agent.call("XRANGE", topic, "-", "+")}
+                expected <= {fields[1].rstrip(" .") for _, fields in agent.call("XRANGE", topic, "-", "+")}
                 for topic in SUBSCRIPTIONS), f"the messages on agent {agent.name}")
             wait_for(lambda: expected <= set(agent.call("KEYS", "*")), f"the keys on agent {agent.name}")
         for subscriber in self.subscribers:
@@ -156,17 +212,23 @@ class RestartChaos(AgentTest):
                 clock.let_minutes_pass(11)
                 self.publisher.await_progress()
             agent = chance.choice(self.agents)
+            if chance.random() < 0.25:
+                self.fall_behind(agent)
             for restarts_left in reversed(range(chance.choice([1, 1, 2, 3]))):
                 for subscriber in self.restart(agent, is_kill=chance.random() < 0.4):
                     if restarts_left == 0 or chance.random() < 0.5:
                         subscriber.connect()
         self.assert_nothing_is_lost()
-        self.assertEqual([subscriber.repeats for subscriber in self.subscribers], [[]] * len(self.subscribers))
+        self.assertEqual([each.repeats for each in self.subscribers if each.repeats and each.topic != "slow"], [])
 
     @unittest.skipUnless("BRUIT_OLD_AGENT" in os.environ, "BRUIT_OLD_AGENT is not set")
     def test_a_rolling_upgrade_loses_nothing(self):
         with mock.patch.object(harness, "AGENT", os.environ["BRUIT_OLD_AGENT"]):
             self.start_cluster()
+        # Release 0.8 can lose messages of a subscriber that sends a PING at the stop.
+        self.subscribers = [each for each in self.subscribers if each.topic != "slow"]
+        for agent in self.agents[:2]:
+            agent.flags.append("--avoid-hub")
         for agent in self.agents:
             self.publisher.await_progress()
             for subscriber in self.restart(agent, is_kill=False):

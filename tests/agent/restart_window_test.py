@@ -1,5 +1,4 @@
 """--restart-window: subscriptions that begin soon after a start get the messages of the downtime."""
-import re
 import signal
 
 from harness import Agent, AgentTest, Client, numbered, request, wait_for
@@ -193,17 +192,15 @@ class DueMessages(WindowTest):
         agent.start()
         self.assertEqual(self.subscribe(agent), ["recent"])
 
-    def test_a_stalled_subscriber_gets_each_message_once_across_a_stop(self) -> None:
+    def test_a_stalled_subscriber_gets_each_unread_message_once_after_a_stop(self) -> None:
         clock = Clock(self)
         agent = self.agent_past_its_window(clock)
         stalled = agent.client()
         stalled.call("SUBSCRIBE", "t")
         agent.publish([f"{number} {'x' * 5000}" for number in range(400)])
         self.restart(agent)
-        before = re.findall(r"(\d+) x{5000}\r\n", stalled.rest().decode())
         after = [message.split()[0] for message in self.subscribe(agent)]
-        self.assertTrue(before and after)
-        self.assertEqual(before + after, [str(number) for number in range(400)])
+        self.assertEqual(after, [str(number) for number in range(400)])
 
     def test_a_reader_of_a_stream_from_now_gets_what_arrived_after_its_last_read(self) -> None:
         clock = Clock(self)
@@ -307,7 +304,7 @@ class DueKeyEvents(WindowTest):
         agent.publish(["The agent notices the time."])
         self.assertEqual(self.events(agent.client(), ("PSUBSCRIBE", "__keyspace@0__:*")), [])
 
-    def test_a_stalled_subscriber_gets_each_event_once_across_a_stop(self) -> None:
+    def test_a_stalled_subscriber_gets_each_unread_event_once_after_a_stop(self) -> None:
         clock = Clock(self)
         agent = self.agent_past_its_window(clock)
         agent.publish(["The agent notices the time."])
@@ -316,10 +313,59 @@ class DueKeyEvents(WindowTest):
         keys = numbered("k" * 500, 3000)
         agent.client().pipeline([("SET", key, 1) for key in keys])
         self.restart(agent)
-        before = re.findall(r"(k{500}-\d+)\r\n", stalled.rest().decode())
         after = [event.split()[1] for event in self.events(agent.client(), ("SUBSCRIBE", "__keyevent@0__:set"))]
-        self.assertTrue(before and after)
-        self.assertTrue(sorted(before + after) == sorted(keys))
+        self.assertTrue(sorted(after) == sorted(keys))
+
+    def gaps_of_a_subscriber(self, agent: Agent) -> int:
+        self.events(agent.client(), ("PSUBSCRIBE", "__keyspace@*"), ("SUBSCRIBE", "__keyevent@0__:del"))
+        return agent.status()["reader_gaps_total"]
+
+    def test_a_crash_is_a_gap_until_a_subscriber_has_met_it(self) -> None:
+        agent = self.agent("a", *WINDOW)
+        agent.kill()
+        agent.start()
+        self.assertEqual(self.gaps_of_a_subscriber(agent), 0)  # No key was ever written.
+        agent.client().pipeline([("SET", "k", 1), ("DEL", "k")])
+        agent.kill()
+        agent.start()
+        self.messages(agent.client(), ("SUBSCRIBE", "t"))
+        self.assertEqual(agent.status()["reader_gaps_total"], 0)
+        self.restart(agent)
+        self.assertEqual(self.gaps_of_a_subscriber(agent), 1)
+        self.assertIn("misses keyspace events: the agent has crashed", agent.log.read_text())
+        self.restart(agent)
+        self.assertEqual(self.gaps_of_a_subscriber(agent), 0)
+
+    def test_the_crash_of_a_process_without_a_window_is_a_gap_too(self) -> None:
+        agent = self.agent()
+        self.restart(agent)
+        agent.call("SET", "k", 1)
+        agent.kill()
+        agent.flags += WINDOW
+        agent.start()
+        self.assertEqual(self.gaps_of_a_subscriber(agent), 1)
+
+    def test_a_crash_repeats_no_expiry_of_an_earlier_window(self) -> None:
+        clock = Clock(self)
+        agent = self.agent("a", *WINDOW, environment=clock.environment)
+        record = self.directory / "a/member.restart"
+
+        def await_record_after_a_window() -> None:
+            before = record.read_bytes()
+            clock.let_minutes_pass(11)
+            wait_for(lambda: agent.call("DEL", "The agent notices the time.") == 0 and record.read_bytes() != before)
+
+        await_record_after_a_window()
+        subscription, subscriber = ("SUBSCRIBE", "__keyevent@0__:expired"), agent.client()
+        subscriber.call(*subscription)
+        agent.call("SET", "k", 1, "EX", 60)
+        clock.let_minutes_pass(2)
+        agent.call("GET", "k")
+        self.assertEqual(subscriber.read()[2], "k")
+        await_record_after_a_window()
+        agent.kill()
+        agent.start()
+        self.assertEqual(self.events(agent.client(), subscription), [])
 
     def test_too_many_keys_are_a_gap(self) -> None:
         agent = self.agent("a", *WINDOW, durable=False)

@@ -116,6 +116,9 @@ constexpr auto settings = std::to_array<Setting>({
     {"message-allowance", "Cluster", "N", "4000",
      "Spend up to N messages per second on beating --max-latency; 0 sends the fewest",
      set_message_allowance},
+    {"avoid-hub", "Cluster", "", "",
+     "Be the hub only if no agent without this flag can; for a host with a slow uplink",
+     [](Config& config, Text text) { config.mesh.avoid_hub = switch_value(text); }},
     {"remove-after", "Cluster", "DURATION", "1h",
      "Remove an agent that has been unreachable for this long",
      [](Config& config, Text text) { config.mesh.remove_after = duration_value(text); }},
@@ -162,8 +165,8 @@ constexpr auto settings = std::to_array<Setting>({
     {"client-timeout", "Clients", "DURATION", "30s",
      "Close a connection that stalls in a request or a reply for this long", set_client_timeout},
     {"restart-window", "Clients", "DURATION", "",
-     "For this long after a start, begin new subscriptions with the messages and keyspace events "
-     "that the restart has held up (default: 0)",
+     "For this long after a start, begin a client's first subscriptions with the messages and "
+     "keyspace events that the restart has held up (default: 0)",
      [](Config& config, Text text) { config.mesh.restart_window = duration_value(text); }},
     {"refuse-flush", "Clients", "", "", "Refuse FLUSHDB and FLUSHALL, which empty every agent",
      [](Config& config, Text text) { config.refuses_flushes = switch_value(text); }},

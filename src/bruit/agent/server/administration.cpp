@@ -166,7 +166,7 @@ void run_bruit(Server& server, Session& session, Arguments arguments) {
   if (is_word(action, "members")) {
     session.reply().verbatim(members_report(mesh.members(), format_argument(rest)));
   } else if (is_word(action, "status")) {
-    session.reply().verbatim(status_report(mesh.status(), server.counters(),
+    session.reply().verbatim(status_report(mesh.status(), server.measure_clients(),
                                            server.command_counts(), format_argument(rest)));
   } else if (is_word(action, "cursor")) {
     session.reply().bulk(id_text(named_cursor(mesh, rest)).view());
@@ -197,7 +197,7 @@ void run_info(Server& server, Session& session, Arguments arguments) {
       {"replication", "# Replication\r\nrole:master\r\n"},
       {"cluster", "# Cluster\r\ncluster_enabled:0\r\n"},
       {"keyspace", "# Keyspace\r\n" + keyspace_lines(server.mesh())},
-      {"bruit", "# Bruit\r\n" + status_report(server.mesh().status(), server.counters(),
+      {"bruit", "# Bruit\r\n" + status_report(server.mesh().status(), server.measure_clients(),
                                               server.command_counts(), Format::info)},
   }};
   const auto is_named = [&](std::string_view name) {

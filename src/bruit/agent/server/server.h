@@ -15,6 +15,7 @@
 #include "bruit/agent/server/command_counts.h"
 #include "bruit/agent/server/config.h"
 #include "bruit/agent/server/input_budget.h"
+#include "bruit/agent/server/keys/first_sync_gate.h"
 #include "bruit/agent/server/keys/keyspace_events.h"
 #include "bruit/agent/server/listener.h"
 #include "bruit/agent/server/publishes.h"
@@ -32,6 +33,9 @@ struct ClientCounters {
   std::uint64_t clients_dropped = 0;
   std::uint64_t wrong_passwords = 0;
   std::uint64_t reader_gaps = 0;
+  // These two are zero except in the result of Server::measure_clients().
+  std::size_t lagging_subscribers = 0;
+  TurnClock::duration subscriber_lag{};  // the longest Session::measure_lag()
 };
 
 // All calls are made on the thread of `context`. The Mesh may be destroyed first if the context has
@@ -70,8 +74,11 @@ class Server {
   KeyspaceEvents& keyspace_events() { return keyspace_events_; }
   InputBudget& input_budget() { return input_budget_; }
   Publishes& publishes() { return publishes_; }
+  FirstSyncGate& first_sync() { return first_sync_; }
   Turns& turns() { return turns_; }
   ClientCounters& counters() { return counters_; }
+  // The counters with the present lag. It takes a system call for each active subscriber.
+  ClientCounters measure_clients();
   CommandCounts& command_counts() { return command_counts_; }
 
  private:
@@ -92,6 +99,7 @@ class Server {
   Streams streams_;
   Publishes publishes_;
   Turns turns_;
+  FirstSyncGate first_sync_{*this};
   asio::steady_timer stall_timer_;
   bool is_stall_check_scheduled_ = false;
   mesh::Subscription arrivals_;

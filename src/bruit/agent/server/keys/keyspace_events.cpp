@@ -79,12 +79,12 @@ void notify(Session& session, mesh::Space database, std::string_view key, std::s
 
 // A disconnection would recur at each attempt within the window, so the gap is only counted.
 void count_replay_gap(Server& server, Session& session) {
-  if (std::exchange(session.state().keyspace_replay.has_gap, true)) return;
+  if (std::exchange(session.state().has_keyspace_gap, true)) return;
   ++server.counters().reader_gaps;
-  log_client_event(
-      fmt::format("client {} misses keyspace events: more keys have changed around the restart "
-                  "than --restart-window can remember. Make the client read its keys again",
-                  session.state().id));
+  log_client_event(fmt::format(
+      "client {} possibly misses keyspace events: the agent has crashed, or more keys "
+      "have changed than --restart-window can remember. Make the client read its keys again",
+      session.state().id));
 }
 
 void end_replay_watch(Session& session) {
@@ -122,13 +122,14 @@ KeyspaceEvents::KeyspaceEvents(Server& server) : server_(server) {
   }
 }
 
-void KeyspaceEvents::on_subscribed(Session& session, std::string_view name, bool is_pattern) {
+void KeyspaceEvents::on_subscribed(Session& session, std::string_view name, bool is_pattern,
+                                   bool resumes) {
   if (!is_keyspace_subscription(name)) return;
   for (mesh::Space number = 0; number < database_count; ++number) {
     Database& database = databases_[number];
     if (!database.may_match(name)) continue;
     if (database.subscriptions++ == 0) start_watch(number);
-    if (server_.mesh().is_in_restart_window()) start_replay(session, number, name, is_pattern);
+    if (resumes) start_replay(session, number, name, is_pattern);
   }
 }
 

@@ -4,7 +4,7 @@
 // members, and those of one key may coalesce. An event finds its subscribers as a value does
 // (channels.h). Only a channel or pattern that literally begins with __key gets events.
 //
-// A subscription that begins within --restart-window first gets the changes that precede it, from
+// A subscription that resumes within --restart-window first gets the changes that precede it, from
 // watches of its own.
 #pragma once
 
@@ -27,7 +27,6 @@ class Session;
 struct KeyspaceReplay {
   std::vector<mesh::Subscription> watches{};
   std::size_t unfinished = 0;  // of `watches`
-  bool has_gap = false;        // It is counted once for all of them.
 
   bool is_running() const { return unfinished > 0; }
 };
@@ -37,7 +36,7 @@ class KeyspaceEvents {
   explicit KeyspaceEvents(Server& server);
 
   // A subscription to a channel or a pattern has begun or ended.
-  void on_subscribed(Session& session, std::string_view name, bool is_pattern);
+  void on_subscribed(Session& session, std::string_view name, bool is_pattern, bool resumes);
   void on_unsubscribed(std::string_view name);
 
  private:

@@ -63,7 +63,7 @@ std::string MetricsEndpoint::respond(std::string_view request) {
   const std::string_view rest = request.substr(method.size() + 1);
   const std::string_view path = rest.substr(0, rest.find_first_of(" ?\r"));
   if (path == "/metrics") {
-    return response("200 OK", metrics_report(server_.mesh().status(), server_.counters(),
+    return response("200 OK", metrics_report(server_.mesh().status(), server_.measure_clients(),
                                              server_.command_counts(), server_.config()));
   }
   if (path != "/ready") return response("404 Not Found", "The paths are /metrics and /ready.\n");

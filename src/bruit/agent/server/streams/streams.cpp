@@ -51,10 +51,12 @@ Arguments parse_xread_options(Arguments rest, ReadRequest& request) {
   throw CommandError(syntax_error);
 }
 
-// "$" stands for `start` until the client has read entries of the topic from there, and then for
-// `end`. A client that always sends "$" would otherwise spin on the messages of --restart-window.
-ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::Cursor start,
+// "$" stands for `start` while the client resumes and has not read entries of the topic from there,
+// and else for `end`. A client that always sends "$" would otherwise spin on the messages of
+// --restart-window. `start` is empty after the window.
+ReadRequest parse_xread(Arguments arguments, ClientState& state, std::optional<mesh::Cursor> start,
                         mesh::Cursor end) {
+  const StreamReader& reader = state.reader;
   ReadRequest request;
   const Arguments rest = parse_xread_options(arguments.subspan(1), request);
   if (rest.size() % 2 != 0) {
@@ -66,12 +68,15 @@ ReadRequest parse_xread(Arguments arguments, const StreamReader& reader, mesh::C
     const std::string_view topic = topic_argument(rest[index]);
     const std::string_view id = rest[rest.size() / 2 + index];
     const auto last = reader.from_now.find(topic);
-    const mesh::Cursor now = last == reader.from_now.end() ? start : end;
+    const bool resumes = id == "$" && start && last == reader.from_now.end() &&
+                         state.resumption.admit(Resumption::Kind::stream, topic);
+    const mesh::Cursor now = resumes ? start.value_or(end) : end;
     const mesh::Cursor after = id == "$" ? now : after_argument(id);
     const bool is_from_now = id == "$" || (last != reader.from_now.end() && last->second == after);
     request.streams.push_back({.topic = std::string(topic),
                                .after = after,
-                               .skip_history = is_from_now || request.skip_history});
+                               .skip_history = is_from_now || request.skip_history,
+                               .lacks_id = id == "$"});
   }
   return request;
 }
@@ -102,10 +107,13 @@ void wake(Session& session, mesh::Cursor quiet_until) {
 }  // namespace
 
 void Streams::xread(Session& session, Arguments arguments) {
-  const ClientState& state = session.state();
+  ClientState& state = session.state();
   const mesh::Cursor end = std::min(server_.mesh().end(), state.visible_end);
-  const mesh::Cursor start = std::min(server_.mesh().subscription_start(), end);
-  ReadRequest request = parse_xread(arguments, state.reader, start, end);
+  std::optional<mesh::Cursor> start;
+  if (server_.mesh().is_in_restart_window()) {
+    start = std::min(server_.mesh().subscription_start(), end);
+  }
+  ReadRequest request = parse_xread(arguments, state, start, end);
   const bool may_block = request.block && !state.is_executing;
   if (!try_reply(session, request, !may_block)) block(session, std::move(request));
 }
@@ -116,11 +124,11 @@ bool Streams::try_reply(Session& session, ReadRequest& request, bool is_final) {
   FoundStreams found;
   bool has_entries = false;
   for (ReadRequest::Stream& stream : request.streams) {
-    const mesh::ReadOptions range{.after = stream.after,
-                                  .limit = request.count,
-                                  .skip_history = stream.skip_history,
-                                  .space = state.database,
-                                  .until = state.visible_end};
+    mesh::ReadOptions range{.after = stream.after,
+                            .limit = request.count,
+                            .skip_history = stream.skip_history,
+                            .space = state.database,
+                            .until = state.visible_end};
     EntryArray entries(server_.mesh(), stream.topic, range, request.is_extended);
     stream.after = entries.extent().next;
     has_entries = has_entries || entries.size() > 0;
@@ -128,6 +136,10 @@ bool Streams::try_reply(Session& session, ReadRequest& request, bool is_final) {
     if (stream.skip_history && !request.is_extended) {
       if (state.reader.from_now.size() >= from_now_topics_max) state.reader.from_now.clear();
       state.reader.from_now[stream.topic] = entries.extent().last;
+    }
+    if (stream.lacks_id && entries.size() > 0) {
+      range.until = entries.extent().last;
+      state.pushes.add_read(stream.topic, range);
     }
     found.emplace_back(&stream, std::move(entries));
   }
@@ -170,7 +182,7 @@ void Streams::resume(Session& session) {
 void Streams::note_blocked_read(Session& session) {
   const ClientState& state = session.state();
   if (!state.reader.blocked) return;
-  for (const auto& [topic, after, skip_history] : state.reader.blocked->request.streams) {
+  for (const auto& [topic, after, skip_history, lacks_id] : state.reader.blocked->request.streams) {
     server_.mesh().read(
         topic, {.after = after, .limit = 0, .skip_history = skip_history, .space = state.database},
         {}, {});

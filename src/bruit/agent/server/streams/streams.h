@@ -26,6 +26,7 @@ struct ReadRequest {
     std::string topic;
     mesh::Cursor after;
     bool skip_history = false;
+    bool lacks_id = false;  // The client has sent "$". It implies `skip_history`.
   };
   std::vector<Stream> streams;
   std::size_t count = std::numeric_limits<std::size_t>::max();

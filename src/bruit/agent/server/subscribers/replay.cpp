@@ -1,4 +1,4 @@
-#include "bruit/agent/server/replay.h"
+#include "bruit/agent/server/subscribers/replay.h"
 
 namespace bruit::agent {
 

@@ -1,5 +1,5 @@
-// Replay: the messages that new subscriptions of one client get from the log, because they have
-// begun within --restart-window.
+// Replay: the messages that new subscriptions of one client get from the log, because they resume
+// within --restart-window (resumption.h).
 //
 // The client reads them as a subscriber that has fallen behind does. Its older subscriptions have
 // already received that part of the log, and must not get it again.
@@ -17,7 +17,7 @@ namespace bruit::agent {
 
 class Replay {
  public:
-  // Follows each new subscription. `behind` is the client's place in the log, and is empty if the
+  // Follows each such subscription. `behind` is the client's place in the log, and is empty if the
   // client has received everything up to `delivered`. This call moves it back if necessary.
   void add(const mesh::Mesh& mesh, mesh::Space space, std::string_view name, bool is_pattern,
            mesh::Cursor delivered, std::optional<mesh::Cursor>& behind);
