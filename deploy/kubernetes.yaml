@@ -27,6 +27,45 @@ spec:
     - name: redis
       port: 6379
 ---
+# Subscribers use one of these services, of which each replica needs one. The service above moves a client to another
+# agent during a restart, and neither a restart window nor a cursor can follow it there. These also lead to a pod that
+# is not ready, because its window is already running.
+apiVersion: v1
+kind: Service
+metadata:
+  name: bruit-agent-0
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: bruit-agent-0
+  ports:
+    - name: redis
+      port: 6379
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: bruit-agent-1
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: bruit-agent-1
+  ports:
+    - name: redis
+      port: 6379
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: bruit-agent-2
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: bruit-agent-2
+  ports:
+    - name: redis
+      port: 6379
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -88,6 +127,7 @@ spec:
             - --socket=/run/bruit-agent/agent.sock
             - --client-listen=0.0.0.0:6379
             - --password-file=/etc/bruit-agent/password
+            - --restart-window=60s
             - --metrics-listen=0.0.0.0:7411
           ports:
             - name: peers

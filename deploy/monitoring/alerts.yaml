@@ -153,3 +153,13 @@ groups:
           description: >-
             A subscriber may have read an old value. Purge the caches on this host.
           runbook_url: docs/agent/alerts.md#bruitkeywaitsabandoned
+      - alert: BruitSubscriberLagging
+        expr: bruit_lagging_subscribers > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }}: A subscriber of the agent does not keep up"
+          description: >-
+            It will get a gap, and a restart repeats its messages for other subscribers. Speed it up, or disconnect it.
+          runbook_url: docs/agent/alerts.md#bruitsubscriberlagging

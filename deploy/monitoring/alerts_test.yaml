@@ -458,3 +458,16 @@ tests:
             value: 1
           - labels: '{alertname="BruitAgentDown", instance="renamed"}'
             value: 1
+  - name: a subscriber that stays behind, and one that works through a burst
+    interval: 1m
+    input_series:
+      - series: bruit_lagging_subscribers{instance="stalled"}
+        values: 0 1x10
+      - series: bruit_lagging_subscribers{instance="burst"}
+        values: 0x4 1 1 1 0x3
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - labels: '{alertname="BruitSubscriberLagging", instance="stalled"}'
+            value: 1

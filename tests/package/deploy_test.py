@@ -18,6 +18,13 @@ class Deployment(unittest.TestCase):
             name = pattern.strip("/")
             self.assertTrue({name, f"**/{name}", f"**/*{Path(name).suffix}"} & set(ignored), pattern)
 
+    def test_a_subscriber_can_stay_with_each_agent_of_the_manifest(self):
+        manifest = (ROOT / "deploy/kubernetes.yaml").read_text()
+        pods = [f"bruit-agent-{number}" for number in range(int(re.search(r"replicas: (\d+)", manifest)[1]))]
+        service = r"name: (\S+)\nspec:\s+publishNotReadyAddresses: true\s+selector:\s+\S+/pod-name: \1\n"
+        self.assertEqual(re.findall(service, manifest), pods)
+        self.assertIn("- --restart-window=", manifest)
+
     def test_the_unit_keeps_the_socket_and_waits_as_long_as_the_manifest(self):
         unit = (ROOT / "src/bruit/agent/package/bruit-agent.service").read_text()
         self.assertIn("\nRuntimeDirectoryPreserve=yes\n", unit)
