@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Upgrades three agents one after the other, while all three publish and write keys.
 
-    bench/agent_upgrade.py OLD_AGENT NEW_AGENT [--in-memory]
+    bench/agent_upgrade.py OLD_AGENT NEW_AGENT [--in-memory] [--avoid-hub HOST...]
 
 Each host runs `bruit-agent subscribe --cursor`, which is upgraded with its agent. The script exits with status 1 unless
 every subscriber prints every acknowledged value, in the order of its publisher, and meets no gap. All agents must also
@@ -300,6 +300,7 @@ def upgrade(hosts: list[Host], arguments: argparse.Namespace) -> bool:
     for host, publisher, writer in zip(hosts, publishers, writers):
         host.stop(arguments.kill)
         before, writes_before = len(publisher.acknowledged), writer.acknowledged
+        host.flags += ["--avoid-hub"] if host.name in arguments.avoid_hub else []
         host.start(arguments.new_agent)
         if not wait_for(host.is_ready):
             raise RuntimeError(f"Agent {host.name} did not become ready:\n{host.log()}")
@@ -335,6 +336,8 @@ def main() -> int:
     parser.add_argument("--key-rate", type=int, default=200, help="the same for changes of keys (default: 200)")
     parser.add_argument("--kill", action="store_true", help="stop the old agents with SIGKILL; values may then repeat")
     parser.add_argument("--in-memory", action="store_true", help="run the agents without data directories")
+    parser.add_argument("--avoid-hub", nargs="+", choices=list("abc"), default=[],
+                        help="give that flag to the new agents of these hosts; a is the oldest")
     parser.add_argument("--partitioned", action="store_true", help="the releases have no common wire version")
     arguments = parser.parse_args()
     if arguments.in_memory and (arguments.kill or arguments.partitioned):
