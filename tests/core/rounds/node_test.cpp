@@ -228,6 +228,33 @@ TEST_F(RoundsNode, ServesAFollowerAgainAfterSeveralOfItsMessagesWereOvertaken) {
   EXPECT_EQ(std::get<rounds::Scatter>(outbox.sends[0].message).entries->size(), 1U);
 }
 
+TEST_F(RoundsNode, AFollowerAllowsForJitterUntilItsRoundTripIsConfirmed) {
+  constexpr NodeId hub{0};
+  constexpr Duration round_trip = 180ms;
+  constexpr Duration period = 400ms;
+  options.rounds.budget = {.worst = 2s, .median = 1s};
+  // Returns how long before its round a gather reaches the hub, after this many RTT samples.
+  const auto lead_after = [&](int samples) {
+    node = make_strategy(options, Members(peer, 25), start);
+    Time now = start;
+    for (int sample = 0; sample < samples; ++sample) {
+      now += period;
+      const rounds::Scatter scatter{
+          .header = {.hub = hub, .sent_at = now, .echo = now - round_trip},
+          .schedule = {.collect_in = period, .period = period, .rounds = 2}};
+      node->receive(hub, scatter, now, outbox);
+    }
+    outbox.clear();
+    const Time last_departure = now + period - round_trip;
+    node->publish(Value("a"), now, outbox);
+    while (outbox.sends.empty() && now < last_departure) node->tick(now += 1ms, outbox);
+    return last_departure - now;
+  };
+  constexpr Duration for_timers = 2ms;
+  EXPECT_EQ(lead_after(2), round_trip * 30 / 100 + for_timers);
+  EXPECT_EQ(lead_after(3), round_trip / 6 + for_timers);
+}
+
 TEST_F(RoundsNode, IgnoresAndCountsInvalidMessages) {
   create();
   const auto refusal = [&](const Message& message, NodeId from = peer) {
