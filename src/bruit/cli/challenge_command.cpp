@@ -16,6 +16,7 @@
 
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/every_option.h"
+#include "bruit/cli/flags/fault_flags.h"
 #include "bruit/cli/flags/idle_test_flags.h"
 #include "bruit/cli/flags/recording_flags.h"
 #include "bruit/cli/flags/simulated_strategy.h"
@@ -34,6 +35,8 @@
 #include "bruit/platform/files.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/faults/fault_kinds.h"
+#include "bruit/workbench/faults/scenario.h"
 #include "bruit/workbench/history/results_text.h"
 #include "bruit/workbench/options/challenge.h"
 #include "bruit/workbench/report/report.h"
@@ -47,8 +50,16 @@ using workbench::Limits;
 using workbench::TestRun;
 using workbench::with_limit;
 
+bool adds_faults(const workbench::TestOptions& options, const Challenge& challenge) {
+  return std::ranges::any_of(workbench::fault_rows(), [&](const workbench::FaultRow& row) {
+    return is_selected_by_either_flag(row, options) &&
+           !is_selected_by_either_flag(row, challenge.options);
+  });
+}
+
 struct Outcome {
   const Challenge* challenge;
+  bool has_added_faults;  // If so, `run` was checked without the challenge's limits.
   TestRun run;
 
   bool passed() const { return run.verdict.missed.empty() && exit_code_of(run) == exit_valid; }
@@ -79,7 +90,7 @@ void print_table(const std::vector<Outcome>& outcomes, std::FILE* out) {
                "median stable", "max stable", "verdict"});
   for (const auto& outcome : outcomes) {
     const auto& headline = outcome.run.headline;
-    const Limits& limits = outcome.challenge->limits;
+    const Limits limits = outcome.has_added_faults ? Limits{} : outcome.challenge->limits;
     const bool has_values = outcome.challenge->options.workload == workbench::Workload::broadcast;
     table.add({std::string(outcome.challenge->name),
                fmt::format("{}", outcome.challenge->options.nodes.size()),
@@ -91,6 +102,9 @@ void print_table(const std::vector<Outcome>& outcomes, std::FILE* out) {
                outcome.verdict()});
   }
   workbench::say_to(out, "\n{}\n", table.text());
+  if (std::ranges::any_of(outcomes, &Outcome::has_added_faults)) {
+    workbench::say_to(out, "The limits do not apply under added faults. Only validity counts.\n");
+  }
   for (const auto& outcome : outcomes) {
     const auto& run = outcome.run;
     workbench::say_to(out, "{}: {}\n", outcome.challenge->name,
@@ -126,6 +140,7 @@ void write_json(const std::vector<Outcome>& outcomes, std::span<const Challenge*
     list.push_back(json::object{{"build", build_name()},
                                 {"challenge", outcome.challenge->name},
                                 {"passed", outcome.passed()},
+                                {"added-faults", outcome.has_added_faults},
                                 {"folder", outcome.run.folder.string()},
                                 {"timing", to_json(outcome.run.timing)},
                                 {"results", json_of(outcome.run.results)}});
@@ -142,6 +157,7 @@ void write_json(const std::vector<Outcome>& outcomes, std::span<const Challenge*
 struct ChallengeCommand {
   const CLI::App* command = nullptr;
   TestFlags flags;
+  FaultFlags faults;
   std::string name = "all";
   std::string program;
   std::string strategy;
@@ -168,19 +184,39 @@ struct ChallengeCommand {
     return nodes.simulation(options, workbench::find_challenge(challenge.name)->budget);
   }
 
-  TestRun run_one(const Challenge& challenge, const workbench::TestOptions& options) const {
+  // For a program, only `test` is set.
+  workbench::SimulationOptions options_of(const Challenge& challenge) const {
+    workbench::SimulationOptions options{.test = flags.options(challenge.options), .strategy = {}};
+    // Otherwise `--nemesis none` would let a node pass 3c without a partition.
+    if (challenge.options.partition) options.test.partition = true;
+    if (simulate) options = simulation_of(challenge, options.test);
+    const auto nodes = simulate ? FaultFlags::Nodes::strategies : FaultFlags::Nodes::programs;
+    faults.apply_to(options.test, nodes);
+    if (simulate && workbench::is_open_cluster(options.test)) check_open_cluster(options);
+    if (options.test.virtual_time && command->count("--virtual-time") == 0) {
+      require_virtual_time("--nemesis");
+    }
+    for (const IdleFlag& flag : idle_test_flags(*command, options.test, nodes)) {
+      note_or_refuse_idle_flag(flag);
+    }
+    return options;
+  }
+
+  TestRun run_one(const Challenge& challenge, const workbench::SimulationOptions& options) const {
+    // The verdict and the report look up the limits by this name, and find none for the longer one.
+    const std::string recorded_name = fmt::format(
+        "{}{}", challenge.name, adds_faults(options.test, challenge) ? " with added faults" : "");
     workbench::Recording with_name = recording;
-    with_name.challenge = challenge.name;
+    with_name.challenge = recorded_name;
     if (simulate) {
       ProgressLine progress(std::string(challenge.name), StatusLine::First::after_an_interval);
       return workbench::run_simulated_test(
-          simulation_of(challenge, options), store,
-          [&](const workbench::Progress& now) { progress.show(now); }, &heed_interrupts(),
-          with_name);
+          options, store, [&](const workbench::Progress& now) { progress.show(now); },
+          &heed_interrupts(), with_name);
     }
     ProgressLine progress(std::string(challenge.name));
     return workbench::run_test(
-        options, program_for(challenge), store,
+        options.test, program_for(challenge), store,
         [&](const workbench::Progress& now) { progress.show(now); }, &heed_interrupts(), with_name);
   }
 
@@ -246,14 +282,11 @@ struct ChallengeCommand {
     // While it judges and writes, a test goes on to its end.
     const std::atomic<bool>& interrupted = heed_interrupts();
     for (const auto* challenge : chosen) {
-      const auto options = flags.options(challenge->options);
-      const auto idle =
-          idle_test_flags(*command, options,
-                          simulate ? FaultFlags::Nodes::strategies : FaultFlags::Nodes::programs);
-      for (const IdleFlag& flag : idle) note_or_refuse_idle_flag(flag);
+      const workbench::SimulationOptions setup = options_of(*challenge);
+      const workbench::TestOptions& options = setup.test;
       workbench::say("{} ({}): {}, {} operations/s, seed {}\n", challenge->name, challenge->title,
                      workbench::count_of(options.nodes.size(), "node"), options.rate, options.seed);
-      outcomes.push_back({challenge, run_one(*challenge, options)});
+      outcomes.push_back({challenge, adds_faults(options, *challenge), run_one(*challenge, setup)});
       if (const auto& report = outcomes.back().run.timing.virtual_time) {
         workbench::say("{}\n", report->describe());
       }
@@ -313,6 +346,11 @@ void add_challenge_command(CLI::App& app, int& exit_code) {
   command->add_option("--json", state->json_file, "Write all results as JSON (- for stdout)");
   command->add_option("--junit", state->junit_file, "Write a JUnit XML report (- for stdout)")
       ->type_name("FILE");
+  state->flags.add_topology_to(*command);
+  state->flags.add_nemesis_to(*command)->description(
+      "Add these faults to the challenge's own. The limits then do not apply, and a valid run "
+      "passes");
+  state->faults.use_nemesis_of(*command);
   add_store_option(*command, state->store);
   state->flags.add_presentation_to(*command);
   add_recording_flags(*command, state->recording);

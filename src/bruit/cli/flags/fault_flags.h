@@ -26,6 +26,8 @@ class FaultFlags {
   void add_to(CLI::App& app);
   // Only those that make sense for programs too.
   void add_network_to(CLI::App& app);
+  // Adds no flag, so apply_to() selects only the faults of `app`'s --nemesis.
+  void use_nemesis_of(const CLI::App& app) { app_ = &app; }
 
   // Programs have clocks that can be changed only in virtual time, and no such disks. Strategies
   // have disks with --journal.

@@ -190,6 +190,23 @@ void TestFlags::add_chance_to(CLI::App& app) {
       ->capture_default_str();
 }
 
+CLI::Option* TestFlags::add_nemesis_to(CLI::App& app) {
+  return app
+      .add_option(
+          "--nemesis", nemesis_,
+          "Inject these faults, or those of --faults. A killed node restarts without its memory")
+      ->delimiter(',')
+      ->check(CLI::Validator(nemesis_choices()))
+      ->transform(with_standard_fault_name, "")
+      ->default_str("none");
+}
+
+void TestFlags::add_topology_to(CLI::App& app) {
+  app.add_option("--topology", topology_, "Send this topology to broadcast nodes")
+      ->check(CLI::IsMember({"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}))
+      ->default_str("grid");
+}
+
 void TestFlags::add_presentation_to(CLI::App& app) {
   add_chance_to(app);
   add_conduct_to(app);
@@ -235,13 +252,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
   app.add_option("--latency-dist", latency_distribution_, "Sample latencies from this distribution")
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}))
       ->default_str("constant");
-  app.add_option(
-         "--nemesis", nemesis_,
-         "Inject these faults, or those of --faults. A killed node restarts without its memory")
-      ->delimiter(',')
-      ->check(CLI::Validator(nemesis_choices()))
-      ->transform(with_standard_fault_name, "")
-      ->default_str("none");
+  add_nemesis_to(app);
   app.add_option("--nemesis-shape", nemesis_shape_,
                  "Use only this partition shape. Implies --nemesis partition unless --nemesis is "
                  "given. Default: a random shape each time")
@@ -272,9 +283,7 @@ void TestFlags::add_broadcast_to(CLI::App& app) {
       ->transform(trimmed, "");
   app.add_option("--nodes-file", nodes_file_, "Read the node names from this file, one per line")
       ->check(CLI::ExistingFile);
-  app.add_option("--topology", topology_, "Send this topology to broadcast nodes")
-      ->check(CLI::IsMember({"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}))
-      ->default_str("grid");
+  add_topology_to(app);
   add_presentation_to(app);
 }
 

@@ -27,7 +27,9 @@ class TestFlags {
   // Only those that make sense on top of a challenge's preset.
   void add_presentation_to(CLI::App& app);
 
-  // --virtual-time, which add_to() includes.
+  // Single flags, which add_to() includes.
+  CLI::Option* add_nemesis_to(CLI::App& app);
+  void add_topology_to(CLI::App& app);
   CLI::Option* add_virtual_time_to(CLI::App& app);
 
   // Those of Maelstrom's that do nothing here.
