@@ -29,56 +29,9 @@ using Values = boost::json::array;
 using Names = std::vector<std::string>;
 using std::chrono::milliseconds;
 
-// --- The tree. Every node computes the same one from the list of nodes in `init`. ---
+// --- The node ---
 
-struct Tree {
-  std::size_t root = 0;
-  std::size_t depth = 0;
-  std::vector<std::vector<std::size_t>> children{};  // of each node
-};
-
-// Maelstrom puts the nodes row by row into the smallest square that holds them.
-std::vector<std::size_t> grid_neighbours(std::size_t node, std::size_t count) {
-  std::size_t width = 1;
-  while (width * width < count) ++width;
-  std::vector<std::size_t> neighbours;
-  if (node >= width) neighbours.push_back(node - width);
-  if (node % width > 0) neighbours.push_back(node - 1);
-  if ((node + 1) % width > 0 && node + 1 < count) neighbours.push_back(node + 1);
-  if (node + width < count) neighbours.push_back(node + width);
-  return neighbours;
-}
-
-// A breadth-first search reaches each node on a shortest path.
-Tree shortest_paths_from(std::size_t root, std::size_t count) {
-  Tree tree{.root = root};
-  tree.children.resize(count);
-  std::map<std::size_t, std::size_t> depths{{root, 0}};
-  std::vector<std::size_t> queue{root};
-  for (std::size_t next = 0; next < queue.size(); ++next) {
-    const std::size_t node = queue[next];
-    tree.depth = depths[node];
-    for (const std::size_t neighbour : grid_neighbours(node, count)) {
-      if (!depths.emplace(neighbour, tree.depth + 1).second) continue;
-      tree.children[node].push_back(neighbour);
-      queue.push_back(neighbour);
-    }
-  }
-  return tree;
-}
-
-// The central node is the one whose tree is the shallowest.
-Tree central_tree(std::size_t count) {
-  Tree best = shortest_paths_from(0, count);
-  for (std::size_t root = 1; root < count; ++root) {
-    Tree tree = shortest_paths_from(root, count);
-    if (tree.depth < best.depth) best = std::move(tree);
-  }
-  return best;
-}
-
-// --- The roles. A leaf has no children to forward to, and the root has no root to send to. ---
-
+// A leaf has no children to forward to, and the root has no root to send to.
 struct Root {
   Names children;
 };
@@ -91,17 +44,8 @@ struct Leaf {
 };
 using Role = std::variant<Root, Relay, Leaf>;
 
-Role role_of(const std::string& id, const Names& nodes) {
-  const Tree tree = central_tree(nodes.size());
-  const auto self = static_cast<std::size_t>(std::ranges::find(nodes, id) - nodes.begin());
-  Names children;
-  for (const std::size_t child : tree.children.at(self)) children.push_back(nodes[child]);
-  if (self == tree.root) return Root{children};
-  if (children.empty()) return Leaf{nodes[tree.root]};
-  return Relay{nodes[tree.root], children};
-}
-
-// --- The node ---
+// Computes the node's place in the tree. It is defined below the node.
+Role role_of(const std::string& id, const Names& nodes);
 
 class ClassicBroadcast {
  public:
@@ -152,9 +96,15 @@ class ClassicBroadcast {
     }
   }
 
-  // Retransmits the batch, with a growing pause, until the peer acknowledges it.
+  // Challenge 3c: a partition drops messages silently, so the node retransmits the batch until the
+  // peer acknowledges it. If only the acknowledgement was lost, the peer ignores the duplicates.
   maelstrom::Task<> send(std::string peer, Body batch) {
-    co_await node_.call_until_answered(std::move(peer), std::move(batch));
+    constexpr milliseconds timeout_min{500};  // longer than the round trip of 3d
+    constexpr milliseconds timeout_max{2000};
+    for (milliseconds timeout = timeout_min;; timeout = std::min(2 * timeout, timeout_max)) {
+      const maelstrom::CallResult reply = co_await node_.call(peer, batch, timeout).result();
+      if (reply.ok()) co_return;
+    }
   }
 
   maelstrom::Node& node_;
@@ -163,6 +113,75 @@ class ClassicBroadcast {
   std::set<std::int64_t> seen_;
   std::map<std::string, Values> waiting_;  // the next batch of each peer
 };
+
+// --- The tree. Every node computes the same one from the list of nodes in `init`. ---
+//
+//     n0    n1    n2    n3    n4
+//      |     |     |     |     |
+//     n5    n6    n7    n8    n9
+//      |     |     |     |     |
+//     n10 - n11 - n12 - n13 - n14
+//      |     |     |     |     |
+//     n15   n16   n17   n18   n19
+//      |     |     |     |     |
+//     n20   n21   n22   n23   n24
+
+struct Tree {
+  std::size_t root = 0;
+  std::size_t depth = 0;
+  std::vector<std::vector<std::size_t>> children{};  // of each node
+};
+
+// Maelstrom puts the nodes row by row into the smallest square that holds them. The neighbours in
+// the row come first, so the search below follows the root's row and then each column.
+std::vector<std::size_t> grid_neighbours(std::size_t node, std::size_t count) {
+  std::size_t width = 1;
+  while (width * width < count) ++width;
+  std::vector<std::size_t> neighbours;
+  if (node % width > 0) neighbours.push_back(node - 1);
+  if ((node + 1) % width > 0 && node + 1 < count) neighbours.push_back(node + 1);
+  if (node >= width) neighbours.push_back(node - width);
+  if (node + width < count) neighbours.push_back(node + width);
+  return neighbours;
+}
+
+// A breadth-first search reaches each node on a shortest path.
+Tree shortest_paths_from(std::size_t root, std::size_t count) {
+  Tree tree{.root = root};
+  tree.children.resize(count);
+  std::map<std::size_t, std::size_t> depths{{root, 0}};
+  std::vector<std::size_t> queue{root};
+  for (std::size_t next = 0; next < queue.size(); ++next) {
+    const std::size_t node = queue[next];
+    tree.depth = depths[node];
+    for (const std::size_t neighbour : grid_neighbours(node, count)) {
+      if (!depths.emplace(neighbour, tree.depth + 1).second) continue;
+      tree.children[node].push_back(neighbour);
+      queue.push_back(neighbour);
+    }
+  }
+  return tree;
+}
+
+// The central node is the one whose tree is the shallowest.
+Tree central_tree(std::size_t count) {
+  Tree best = shortest_paths_from(0, count);
+  for (std::size_t root = 1; root < count; ++root) {
+    Tree tree = shortest_paths_from(root, count);
+    if (tree.depth < best.depth) best = std::move(tree);
+  }
+  return best;
+}
+
+Role role_of(const std::string& id, const Names& nodes) {
+  const Tree tree = central_tree(nodes.size());
+  const auto self = static_cast<std::size_t>(std::ranges::find(nodes, id) - nodes.begin());
+  Names children;
+  for (const std::size_t child : tree.children.at(self)) children.push_back(nodes[child]);
+  if (self == tree.root) return Root{children};
+  if (children.empty()) return Leaf{nodes[tree.root]};
+  return Relay{nodes[tree.root], children};
+}
 
 }  // namespace
 
