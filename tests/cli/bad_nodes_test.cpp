@@ -12,16 +12,12 @@
 namespace bruit::cli::bad_nodes_test {
 namespace {
 
-using std::chrono::seconds;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
 constexpr int bad_arguments = 254;
 constexpr int broke_off = 255;
-
-// A whole test would take more than ten seconds, its recovery period alone.
-constexpr auto at_once = seconds(8);
 
 struct BadNode {
   std::string script;
@@ -33,11 +29,13 @@ void PrintTo(const BadNode& node, std::ostream* out) { *out << node.script; }
 struct EachBadNode : testing::TestWithParam<BadNode> {};
 
 TEST_P(EachBadNode, EndsTheTestAtOnceWithAReason) {
+  // The command waits neither for the load, nor for the recovery, nor for a client's timeout.
   BruitCommand command(
-      "test", {"--bin", bad_node(GetParam().script), "--node-count", "2", "--time-limit", "5"});
+      "test", {"--bin", bad_node(GetParam().script), "--node-count", "2", "--time-limit", "1h",
+               "--recovery", "1h", "--client-timeout", "1h"});
   const Finished finished = command.finish();
   EXPECT_EQ(finished.code, broke_off);
-  EXPECT_LT(finished.took, at_once);
+  EXPECT_THAT(finished.err, Not(HasSubstr("did not reply to `init` within")));
   for (const auto& text : GetParam().said) EXPECT_THAT(finished.err, HasSubstr(text));
   EXPECT_THAT(finished.err, Not(HasSubstr("Everything looks good")));
   // The reason is in the results as well, and they are whole.

@@ -7,6 +7,7 @@
 
 #include "bruit/workbench/options/challenge.h"
 #include "cli/bruit_command.h"
+#include "verdicts/virtual_time.h"
 
 namespace bruit::cli::reference_nodes_test {
 namespace {
@@ -28,9 +29,9 @@ TEST_P(ReferenceNode, PassesTheWorkloadOfItsChallenge) {
   if (options.workload == workbench::Workload::broadcast) {
     flags.insert(flags.end(), {"--recovery", "3"});
   }
-  flags.insert(flags.end(), {"--skip-waiting", "--no-report", "--bin", program("bruit"), "--",
-                             "node", "--challenge", GetParam()});
-  const Finished finished = BruitCommand("test", flags).finish();
+  flags.insert(flags.end(),
+               {"--no-report", "--bin", program("bruit"), "--", "node", "--challenge", GetParam()});
+  const Finished finished = BruitCommand("test", in_virtual_time(flags)).finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
 }
 
@@ -42,6 +43,31 @@ TEST(ReferenceNodeFlags, OfBroadcastAreRefusedForOtherChallenges) {
   const Finished finished = run_bruit({"node", "--challenge", "4", "--fan-out", "2"});
   EXPECT_EQ(finished.code, 254);
   EXPECT_THAT(finished.err, HasSubstr("--fan-out: only the broadcast nodes"));
+}
+
+TEST(ReferenceNodeFlags, ThatAreInvalidAreExplained) {
+  const struct {
+    std::vector<std::string> arguments;
+    std::string expected;
+  } cases[] = {
+      {{"node", "--strategy", "carrier-pigeon"}, "expected one of flood, reliable-flood, tree"},
+      {{"node", "--flush-interval", "200x"}, "is not a duration"},
+      {{"node", "--flush-interval", "0ms"}, "too short"},
+      {{"node", "--strategy", "tree", "--retry-first", "3s", "--retry-longest", "1s"},
+       "--retry-longest"},
+      {{"node", "--strategy", "tree", "--retry-longest", "25h"},
+       "--retry-longest: 25h is too long; expected at most 24h"},
+      {{"node", "--max-latency", "25h"}, "--max-latency: 25h is too long"},
+      {{"node", "--queue-limit", "0"}, "--queue-limit"},
+      {{"node", "--log-level", "loud"}, "expected trace, debug, info"},
+      {{"node", "--colour", "red"}, "--colour"},
+  };
+  for (const auto& bad : cases) {
+    maelstrom::Child node("bruit", bad.arguments);
+    EXPECT_EQ(node.wait(), 254) << bad.expected;
+    EXPECT_THAT(node.errors(), HasSubstr(bad.expected));
+    EXPECT_EQ(node.rest(), "");
+  }
 }
 
 }  // namespace

@@ -16,12 +16,12 @@ namespace {
 using testing::HasSubstr;
 
 TEST(VirtualTest, WithoutAProgramTestsAStrategyAtOnceAndStoresTheSameFiles) {
-  BruitCommand test("test", {"--node-count", "5", "--time-limit", "20", "--rate", "50",
+  // In real time, an hour of load would exceed the deadline of finish().
+  BruitCommand test("test", {"--node-count", "5", "--time-limit", "1h", "--rate", "0.25",
                              "--strategy", "tree", "--seed", "7"});
   const Finished finished = test.finish();
   EXPECT_EQ(finished.code, 0) << finished.err;
   EXPECT_THAT(finished.err, HasSubstr("no --bin: tree in virtual time, seed 7"));
-  EXPECT_LT(finished.took, std::chrono::seconds(10));  // of the thirty that the test lasts
   for (const auto* file : {"results.edn", "results.json", "history.edn", "history.txt"}) {
     EXPECT_TRUE(std::filesystem::exists(test.run_folder() / file)) << file;
   }

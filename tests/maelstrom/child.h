@@ -47,8 +47,9 @@ class Child {
  private:
   bool pump(bool write);
 
-  // Against programs that hang. A million exceptions take 20 s while six tests share two cores.
-  static constexpr auto deadline_ = std::chrono::seconds(60);
+  // It only ends a test whose program hangs. A working program can be silent for minutes on a busy
+  // machine, so no test may use it to assert a speed.
+  static constexpr auto deadline_ = std::chrono::minutes(5);
   pid_t pid_ = -1;
   int in_ = -1, out_pipe_ = -1, err_pipe_ = -1;
   std::string pending_, out_, err_;

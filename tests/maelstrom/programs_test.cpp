@@ -83,7 +83,7 @@ TEST_P(EachProgram, EndsWithCodeZeroOnSigterm) {
 }
 
 TEST(Program, TheLastLineNeedsNoLineBreakAndItsAnswerIsWrittenBeforeTheEnd) {
-  Child node("bruit", {"node", "--strategy", "tree"});
+  Child node("broadcast-3b", {"--strategy", "tree"});
   node.give(std::string(init) + "\n" + request(R"("type":"read","msg_id":6)"));
   node.close_input();
   EXPECT_EQ(node.wait(), 0);
@@ -155,31 +155,6 @@ TEST(Program, SigtermEndsItEvenIfNobodyTakesItsOutput) {
   EXPECT_EQ(node.wait_without_reading(), 0);
   node.wait();
   EXPECT_THAT(node.errors(), HasSubstr("timed out flushing stdout"));
-}
-
-TEST(Program, BadArgumentsAreExplained) {
-  const struct {
-    std::vector<std::string> arguments;
-    std::string expected;
-  } cases[] = {
-      {{"node", "--strategy", "carrier-pigeon"}, "expected one of flood, reliable-flood, tree"},
-      {{"node", "--flush-interval", "200x"}, "is not a duration"},
-      {{"node", "--flush-interval", "0ms"}, "too short"},
-      {{"node", "--strategy", "tree", "--retry-first", "3s", "--retry-longest", "1s"},
-       "--retry-longest"},
-      {{"node", "--strategy", "tree", "--retry-longest", "25h"},
-       "--retry-longest: 25h is too long; expected at most 24h"},
-      {{"node", "--max-latency", "25h"}, "--max-latency: 25h is too long"},
-      {{"node", "--queue-limit", "0"}, "--queue-limit"},
-      {{"node", "--log-level", "loud"}, "expected trace, debug, info"},
-      {{"node", "--colour", "red"}, "--colour"},
-  };
-  for (const auto& bad : cases) {
-    Child node("bruit", bad.arguments);
-    EXPECT_EQ(node.wait(), 254) << bad.expected;
-    EXPECT_THAT(node.errors(), HasSubstr(bad.expected));
-    EXPECT_EQ(node.rest(), "");
-  }
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ bool comes_true(Condition condition) {
   return true;
 }
 
-// A test of two real nodes, each started by a wrapper script, that has been running for a second.
+// A test of two real nodes, each started by a wrapper script, that has served some load.
+// With a schedule, the nodes have only started.
 struct WrappedRun {
   explicit WrappedRun(const std::string& schedule = {}) {
     const auto path = folder.path() / "processes";
@@ -49,12 +50,23 @@ struct WrappedRun {
       std::ofstream(file) << "scenario 1\n" << schedule;
       words.insert(words.end(), {"--schedule", file.string()});
     }
-    words.insert(words.end(), {"--", program("broadcast-3b")});
+    // Bash replaces itself with the node, and tee copies the node's requests into a file.
+    const auto requests = folder.path() / "requests";
+    words.insert(words.end(), {"--", "bash", "-c", R"(exec "$0" < <(exec tee -a "$1"))",
+                               program("broadcast-3b"), requests.string()});
     command = std::make_unique<BruitCommand>("test", words);
     EXPECT_TRUE(comes_true([&] { return read_processes(path).size() == 4; }));
     processes = read_processes(path);
-    std::this_thread::sleep_for(seconds(2));  // some load
+    EXPECT_TRUE(!schedule.empty() || comes_true([&] { return count_reads(requests) > 25; }));
     for (const auto process : processes) EXPECT_TRUE(runs(process));
+  }
+  static int count_reads(const std::filesystem::path& requests) {
+    int count = 0;
+    std::ifstream in(requests);
+    for (std::string line; std::getline(in, line);) {
+      if (line.find(R"("type":"read")") != std::string::npos) ++count;
+    }
+    return count;
   }
   static std::vector<pid_t> read_processes(const std::filesystem::path& path) {
     std::vector<pid_t> found;
@@ -128,7 +140,7 @@ TEST(Ending, ByAKillLeavesNoProcessThatIsFrozen) {
     }
     return false;
   };
-  EXPECT_TRUE(std::all_of(run.processes.begin(), run.processes.end(), frozen));
+  EXPECT_TRUE(comes_true([&] { return std::ranges::all_of(run.processes, frozen); }));
   run.command->signal(SIGKILL);
   EXPECT_EQ(run.command->finish().code, 256 + SIGKILL);
   EXPECT_TRUE(comes_true([&] { return run.all_have_ended(); }));

@@ -46,7 +46,7 @@ COMMANDS = [
     "test --node-count 3 --time-limit 4 --rate 20 --latency 300 --strategy tree --seed 1 --store late",
     "explain late/broadcast/latest --json > late+explain.json",
     "check -w broadcast store/broadcast/latest/history.edn --json > check.json",
-    "hunt --strategy flood --seed 1 --store hunts --json hunt.json",
+    "hunt --strategy flood --seed 1 --tests 1000 --store hunts --json hunt.json",
     "explore --strategy flood --json explore.json",
 ]
 WORKLOADS = {"g-set": "spreading set", "g-counter": "spreading", "lin-kv": "shared", "kafka": "shared",
@@ -120,8 +120,11 @@ def command_keys(directory):
 
 
 def workload_keys(directory, workload):
-    bruit("test", "-w", workload, "--node-count", "1", "--time-limit", "3", "--rate", "50", "--seed", "1",
-          "--no-report", "--store", "nodes", "--bin", NODE, "--", *WORKLOADS[workload].split(), cwd=directory)
+    """In real time, a busy machine would complete too few operations for the keys of the rare ones."""
+    flags = ["-w", workload, "--node-count", "1", "--time-limit", "3", "--rate", "50", "--seed", "1",
+             "--no-report", "--store", "nodes", "--bin", NODE, "--", *WORKLOADS[workload].split()]
+    if "virtual time is unavailable" in bruit("test", "--virtual-time", *flags, cwd=directory).stderr:
+        bruit("test", "--skip-waiting", *flags, cwd=directory)
     files = directory.glob(f"nodes/{workload}/2*/results.json")
     return [f"key {workload}/results.json {key}" for file in files for key in file_keys(file)]
 

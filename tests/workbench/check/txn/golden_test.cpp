@@ -202,10 +202,18 @@ TEST_P(GoldenTxn, HasTheSameEntriesWhereTheyAreDetermined) {
   }
 }
 
-TEST_P(GoldenTxn, IsJudgedAsByTheOriginalUnderEveryModel) {
+// Only these runs have Elle's verdicts under the other models.
+std::vector<std::string> runs_with_models() {
+  std::vector<std::string> names = runs();
+  std::erase_if(names, [](const auto& name) { return !fs::exists(folder(name) / "models.edn"); });
+  return names;
+}
+
+struct GoldenTxnModels : GoldenTxn {};
+
+TEST_P(GoldenTxnModels, IsJudgedAsByTheOriginalUnderEveryModel) {
   const Recording run(GetParam());
   const fs::path path = folder(run.name) / "models.edn";
-  if (!fs::exists(path)) GTEST_SKIP() << "no verdicts under other models were recorded";
   std::istringstream lines(unpacked(path));
   std::string line;
   std::size_t compared = 0;
@@ -225,11 +233,14 @@ TEST_P(GoldenTxn, IsJudgedAsByTheOriginalUnderEveryModel) {
   EXPECT_EQ(compared, 10);
 }
 
-INSTANTIATE_TEST_SUITE_P(Runs, GoldenTxn, testing::ValuesIn(runs()), [](const auto& run) {
+std::string case_name(const testing::TestParamInfo<std::string>& run) {
   std::string name = run.param;
   std::replace(name.begin(), name.end(), '-', '_');
   return name;
-});
+}
+
+INSTANTIATE_TEST_SUITE_P(Runs, GoldenTxn, testing::ValuesIn(runs()), case_name);
+INSTANTIATE_TEST_SUITE_P(Runs, GoldenTxnModels, testing::ValuesIn(runs_with_models()), case_name);
 
 }  // namespace
 }  // namespace bruit::workbench::txn::golden_test
