@@ -5,6 +5,8 @@
 #
 # Most of a compiler's time goes into headers and their templates, which a unit needs only once. In return a name in an
 # anonymous namespace must be the only one of its kind in its unit.
+#
+# The sources of BRUIT_EDITED stay outside their units, so that a further edit compiles only that source.
 function(bruit_unite target)
   if(ARGN)
     list(POP_FRONT ARGN unit)
@@ -16,6 +18,9 @@ function(bruit_unite target)
   endif()
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  foreach(edited IN LISTS BRUIT_EDITED)
+    set_source_files_properties("${PROJECT_SOURCE_DIR}/${edited}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  endforeach()
 endfunction()
 
 # bruit_hot(LIBRARY SOURCE...): in a release build only these sources of the library are fully optimised, as the object

@@ -3,7 +3,9 @@ looks for the functions that they name behind a link to a source, [clients.cpp](
 docs/workbench/faults.md and docs/internals/cluster-faults.md must have every fault that the program knows, and
 docs/internals/protocol.md every rule of `rounds`.
 
-    docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE...]
+    docs_test.py SOURCE BIN [--slow | --all] [--write] [PAGE... | --tables]
+
+The tables of faults and rules are checked if no page is given. --tables checks nothing else.
 
 --write puts what commands print today into the pages, where it differs or the block has a pattern.
 
@@ -40,6 +42,7 @@ The commands of a page run in a folder of its own, one after the other, with BIN
 examples/ and tests/. Some pages run at once: most of what takes long is waiting.
 """
 import difflib
+import functools
 import os
 import re
 import resource
@@ -178,12 +181,16 @@ class Tester:
         # A version manager's wrapper of python3 starts so slowly that `hunt` could stop shrinking early.
         path = f"{binaries}:{Path(sys.executable).parent}:{os.environ['PATH']}"
         self.environment = dict(os.environ, PATH=path, COLUMNS="120", TERM="dumb", SOURCE=str(source), BASH_ENV=".bashrc")
-        with tempfile.TemporaryDirectory() as store:
-            probe = subprocess.run([binaries / "bruit", "challenge", "1", "--virtual-time", "--store", store], capture_output=True, text=True, check=False)
-        self.has_virtual_time = "virtual time is unavailable" not in probe.stderr
         self.commands = self.outputs = self.followed = 0
         self.failures = []
         self.printed = {}  # page -> [(line of the command, lines that it shows, lines printed)]
+
+    @functools.cached_property
+    def has_virtual_time(self) -> bool:
+        with tempfile.TemporaryDirectory() as store:
+            probe = subprocess.run(["bruit", "challenge", "1", "--virtual-time", "--no-report", "--store", store],
+                                   env=self.environment, capture_output=True, text=True, check=False)
+        return "virtual time is unavailable" not in probe.stderr
 
     def fail(self, page, line, why):
         self.failures.append(f"{page}:{line}: {why}")
@@ -372,6 +379,8 @@ def main():
     source, binaries = (Path(argument).resolve() for argument in arguments[:2])
     slow = "only" if "--slow" in sys.argv else "all" if "--all" in sys.argv else "no"
     pages = arguments[2:] or ["README.md", *sorted(str(page.relative_to(source)) for page in (source / "docs").rglob("*.md"))]
+    if "--tables" in sys.argv:
+        pages = []
     tester = Tester(source, binaries, slow)
 
     def run(name):
@@ -388,6 +397,7 @@ def main():
     if slow != "only":
         for name in pages:
             tester.links(name)
+    if slow != "only" and not arguments[2:]:
         tester.faults()
         tester.rules()
     with ThreadPoolExecutor(PAGES_AT_ONCE) as pool:

@@ -1,34 +1,7 @@
-# Installs the libraries, and builds projects outside the tree against them: with CMake's package, with
-# pkg-config if that is there, and from source. The echo answers two lines, and passes `bruit test -w echo`. The
-# example of docs/library/embedding.md is built without a package but bruit's own. That of docs/workbench/cpp/testing-nodes.md passes its
-# tests in virtual time.
-#
-#     cmake -DBUILD=... -DSOURCE=... -DWORK=... -DCXX=... -DGENERATOR=... -P test.cmake
+# Installs the libraries, and builds projects against them with CMake's package and with pkg-config. The example of
+# docs/library/embedding.md needs no package but bruit's own.
 cmake_minimum_required(VERSION 3.25)
-
-function(run)
-  execute_process(COMMAND ${ARGN} RESULT_VARIABLE result OUTPUT_VARIABLE output ERROR_VARIABLE output)
-  if(NOT result EQUAL 0)
-    list(JOIN ARGN " " command)
-    message(FATAL_ERROR "${command}\nended with ${result}:\n${output}")
-  endif()
-endfunction()
-
-# Gives the program two lines and compares what it says.
-function(check_echo program)
-  file(WRITE "${WORK}/in" [[
-{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
-{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2,"echo":[1.0,"x"]}}
-]])
-  set(expected [[
-{"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}
-{"src":"n1","dest":"c1","body":{"type":"echo_ok","echo":[1.0,"x"],"in_reply_to":2}}
-]])
-  execute_process(COMMAND "${program}" INPUT_FILE "${WORK}/in" OUTPUT_VARIABLE output RESULT_VARIABLE result)
-  if(NOT result EQUAL 0 OR NOT output STREQUAL expected)
-    message(FATAL_ERROR "${program} ended with ${result} and said:\n${output}")
-  endif()
-endfunction()
+include("${CMAKE_CURRENT_LIST_DIR}/outside_project.cmake")
 
 # The workbench finds nothing wrong with the program.
 function(test_echo program)
@@ -36,11 +9,6 @@ function(test_echo program)
       --availability total --store "${WORK}/store")
 endfunction()
 
-# Nobody debugs these programs, and nobody waits for them to compute.
-set(plain -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG=-O0)
-
-file(REMOVE_RECURSE "${WORK}")
-set(prefix "${WORK}/prefix")
 set(consumer "${SOURCE}/tests/package/consumer")
 run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component library)
 
@@ -64,11 +32,6 @@ endif()
 # The installed command has its reference nodes with it.
 run("${CMAKE_COMMAND}" --install "${BUILD}" --prefix "${prefix}" --component programs)
 run("${CMAKE_COMMAND}" -E chdir "${WORK}" "${prefix}/bin/bruit" challenge 1)
-
-run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/examples/tested_node" -B "${WORK}/tested_node"
-    "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain} -DCMAKE_CXX_FLAGS_DEBUG=-Og)  # it runs 1,000 seeds
-run("${CMAKE_COMMAND}" --build "${WORK}/tested_node")
-run("${CMAKE_CTEST_COMMAND}" --test-dir "${WORK}/tested_node" --output-on-failure)
 
 run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/every_library" -B "${WORK}/every_library"
     "-DCMAKE_PREFIX_PATH=${prefix}" "-DCMAKE_CXX_COMPILER=${CXX}" ${plain})
@@ -110,29 +73,3 @@ if(PKG_CONFIG)
 else()
   message(STATUS "no pkg-config here: that way was not tested")
 endif()
-
-# From a git URL, bruit::core needs only a compiler. The repository holds the working tree, with uncommitted changes.
-find_program(GIT git)
-if(GIT)
-  set(repository "${WORK}/repository")
-  file(COPY "${SOURCE}/CMakeLists.txt" "${SOURCE}/cmake" "${SOURCE}/src" DESTINATION "${repository}")
-  run("${GIT}" init --quiet --initial-branch=main "${repository}")
-  run("${GIT}" -C "${repository}" add .)
-  run("${GIT}" -C "${repository}" -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false
-      commit --quiet --message=test)
-  set(origin "-DBRUIT_URL=file://${repository}")
-else()
-  message(STATUS "git was not found, so FetchContent from a URL was not tested")
-  set(origin "-DFETCHCONTENT_SOURCE_DIR_BRUIT=${SOURCE}" -DBRUIT_URL=unused)
-endif()
-set(disabled Boost fmt ZLIB SQLite3 OpenSSL CLI11 Threads)
-list(TRANSFORM disabled REPLACE "(.+)" "-DCMAKE_DISABLE_FIND_PACKAGE_\\1=ON")
-run("${CMAKE_COMMAND}" -G "${GENERATOR}" -S "${SOURCE}/tests/package/fetched_core" -B "${WORK}/fetched_core"
-    ${origin} "-DCMAKE_CXX_COMPILER=${CXX}" ${disabled})
-run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core")
-run("${WORK}/fetched_core/core-alone")
-
-# With Boost, the same project also gets bruit::maelstrom from the sources. The core is not compiled again.
-run("${CMAKE_COMMAND}" "-UCMAKE_DISABLE_FIND_PACKAGE_*" -DWITH_NODE=ON "${WORK}/fetched_core")
-run("${CMAKE_COMMAND}" --build "${WORK}/fetched_core" --target echo)
-check_echo("${WORK}/fetched_core/echo")

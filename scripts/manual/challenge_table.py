@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""Runs challenges 3a to 3e with the classic solution and with rounds, and prints the README's table.
+
+Exit status: 0 every run passed, 1 a run failed, 77 virtual time is unavailable.
+"""
+import argparse
+import json
+import re
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[2]
+SEEDS = range(1, 11)
+SKIPPED = 77
+HEAD = ["challenge", "limits", "classic", "`rounds`", "runs passed"]
+# The limits are those of fly.io/dist-sys. They are only displayed, and `bruit challenge` gives the verdicts.
+CHALLENGES = {"3a": ("one node", "none"), "3b": ("five nodes", "none"), "3c": ("partitions", "none"),
+              "3d": ("25 nodes", "30 / 400 / 600"), "3e": ("25 nodes", "20 / 1,000 / 2,000")}
+
+
+class Run(NamedTuple):
+    passed: bool
+    messages: float
+    median_ms: int
+    maximum_ms: int
+
+
+def run(binaries: Path, challenge: str, node: list[str], seed: int) -> Run:
+    with tempfile.TemporaryDirectory() as store:
+        ended = subprocess.run([binaries / "bruit", "challenge", challenge, "--virtual-time", "--seed", str(seed),
+                                "--no-report", "--no-trace", "--store", store, "--json", "-",
+                                "--bin", binaries / node[0], *node[1:]], capture_output=True, text=True, check=False)
+    if ended.returncode != 0:
+        print(f"{node[0]} did not pass {challenge} with seed {seed}:\n{ended.stderr}", file=sys.stderr)
+    if ended.returncode not in (0, 1):
+        sys.exit(SKIPPED if "virtual time is unavailable" in ended.stderr else 1)
+    (outcome,) = json.loads(ended.stdout)
+    latencies = outcome["results"]["workload"]["stable-latencies"]
+    return Run(outcome["passed"], outcome["results"]["net"]["servers"]["msgs-per-op"], latencies["0.5"], latencies["1"])
+
+
+def summary(runs: list[Run]) -> str:
+    """Returns the mean messages per operation, the mean median latency, and the worst run's maximum latency."""
+    return (f"{statistics.mean(each.messages for each in runs):.2f} / "
+            f"{statistics.mean(each.median_ms for each in runs):,.0f} / {max(each.maximum_ms for each in runs):,}")
+
+
+def aligned_table(rows: list[list[str]]) -> str:
+    widths = [max(map(len, column)) for column in zip(HEAD, *rows, strict=True)]
+    return "".join("| " + " | ".join(map(str.ljust, row, widths)) + " |\n"
+                   for row in [HEAD, ["-" * width for width in widths], *rows])
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=Path, default=ROOT / "build/release/bin", help="the directory of the programs")
+    parser.add_argument("--write", action="store_true", help="replace the table in README.md")
+    arguments = parser.parse_args()
+    rows, all_passed = [], True
+    for challenge, (title, limits) in CHALLENGES.items():
+        batches = ["--", "200"] if challenge == "3e" else []
+        classic = [run(arguments.bin, challenge, ["classic-broadcast", *batches], seed) for seed in SEEDS]
+        rounds = [run(arguments.bin, challenge, [f"broadcast-{challenge}"], seed) for seed in SEEDS]
+        passed = [each.passed for each in classic + rounds]
+        all_passed &= all(passed)
+        rows.append([f"{challenge} {title}", limits, summary(classic), summary(rounds),
+                     f"{sum(passed)} of {len(passed)}"])
+    table = aligned_table(rows)
+    print(table, end="")
+    if arguments.write:
+        readme = ROOT / "README.md"
+        text, count = re.subn(r"(?m)^\| challenge .*\n(\|.*\n)+", table, readme.read_text())
+        if count != 1:
+            sys.exit(f'README.md has {count} tables whose first column is "challenge"; expected one')
+        readme.write_text(text)
+    return 0 if all_passed else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
