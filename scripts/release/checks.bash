@@ -34,8 +34,7 @@ check disks scripts/check-disks "${bruit[@]}" scripts/check-disks tests/disks do
 check fuzz 'scripts/fuzz 60' "${programs[@]}" scripts/fuzz fuzz tests/core
 check packages 'scripts/try-in-chroot -- scripts/try-packages' "${programs[@]}" scripts/{try-in-chroot,try-packages} \
   conanfile.py deploy docs/agent LICENSE tests/package
-check arm64 scripts/check-arm64 "${static[@]}" "${nodes[@]}" scripts/{check-arm64,arm64} tests/{arm64,virtual_time} \
-  README.md
+check arm64 scripts/check-arm64 "${static[@]}" "${nodes[@]}" scripts/{check-arm64,arm64} tests/{arm64,virtual_time}
 check containers-release 'scripts/check-containers release' "${static[@]}" "${nodes[@]}" \
   scripts/{check-containers,build-images} Containerfile deploy tests/{containers,docs,virtual_time/nodes} \
   docs/workbench/mac-and-windows.md

@@ -389,21 +389,18 @@ class Others(AgentTest):
 
 
 class Readme(AgentTest):
-    def test_two_agents_share_a_key_and_a_topic(self):
+    def test_two_agents_share_a_key(self):
         script = recipe("../README.md", "two agents")
-        for port in "7401", "7402":
-            script = script.replace(f":{port} ", f":{self.reserve_port()} ")
+        for agent in self.cluster("ab"):
+            script = script.replace(f" {agent.name}.sock ", f" {shlex.quote(str(agent.socket))} ")
         log, promised = self.directory / "output", []
         for line in script.splitlines():
             command, _, comment = line.partition("# prints:")
-            program, *words = shlex.split(command)
+            _, *words = shlex.split(command)
             promised += [comment.split()] if comment else []
-            if program == "sleep":  # A busy machine may need longer.
-                wait_for(lambda: self.cli("status", "--socket", "a.sock", check=False).returncode == 0)
-                wait_for(lambda: self.cli("status", "--socket", "b.sock", check=False).returncode == 0)
-            elif words[-1] == "&":
+            if words[-1] == "&":
                 self.spawn(AGENT, *words[:-1], log=log)
             else:
                 self.cli(*words)
-        self.assertEqual(len(promised), 2)
+        self.assertEqual(len(promised), 1)
         wait_for(lambda: all(each in map(str.split, log.read_text().splitlines()) for each in promised), promised)

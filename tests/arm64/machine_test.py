@@ -3,8 +3,6 @@
 They are smaller than their counterparts there. Their nodes are compiled outside the machine, into BRUIT_NODES_BUILT.
 """
 import os
-import re
-import shlex
 from pathlib import Path
 
 from harness import COUNTER, HAS_REAL_COUNTER, NODES, Case, printed_command, python
@@ -49,9 +47,9 @@ class Languages(MachineCase):
 
 
 class Hunt(MachineCase):
-    def test_the_hunt_of_the_readme_finds_its_bug_and_prints_a_replay(self):
-        words = shlex.split(re.search(r"^\$ bruit (hunt -w .*)", (ROOT / "README.md").read_text(), re.MULTILINE)[1])
-        hunt = self.bruit(*(ROOT / word if "/" in word else word for word in words), status=1)
+    def test_a_hunt_finds_the_bug_of_a_counter_and_prints_a_replay(self):
+        hunt = self.bruit("hunt", "-w", "g-counter", "--bin", ROOT / "tests/wrong_nodes/counts-twice",
+                          "--kinds", "loss", "--seed", "1", "--tests", "100", status=1)
         self.assertIn("final reads is wrong", hunt.said)
         runs = 10 if HAS_REAL_COUNTER else 2  # A test that is known to repeat needs fewer.
         self.assertIn(f"2 nodes, 1 operation, 1 fault. It fails in {runs} of {runs} runs", hunt.said)
