@@ -50,7 +50,7 @@ def topics(depth: int) -> Measure:
                 for subscriber in subscribers:
                     receive(subscriber, pushes)
                 count += depth
-            return count / (time.monotonic() - start)
+        return count / (time.monotonic() - start)
     return measure
 
 

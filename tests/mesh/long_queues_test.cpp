@@ -1,5 +1,5 @@
 // When the send queues of a member count as long.
-#include "bruit/mesh/long_queues.h"
+#include "bruit/mesh/queues/long_queues.h"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "bruit/mesh/limits.h"
-#include "bruit/mesh/send_queue.h"
+#include "bruit/mesh/queues/send_queue.h"
 
 namespace bruit::mesh::detail {
 namespace {

@@ -16,7 +16,7 @@
 #include "bruit/core/time.h"
 #include "bruit/mesh/dialer.h"
 #include "bruit/mesh/frames.h"
-#include "bruit/mesh/long_queues.h"
+#include "bruit/mesh/queues/long_queues.h"
 #include "bruit/mesh/tls.h"
 
 namespace bruit::mesh::detail {

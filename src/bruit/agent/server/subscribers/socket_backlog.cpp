@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "bruit/mesh/send_queue.h"
+#include "bruit/mesh/queues/send_queue.h"
 
 namespace bruit::agent {
 namespace {
