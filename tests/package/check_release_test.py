@@ -142,7 +142,7 @@ class RealTable(Repository):
         paths = {path for _, _, *inputs in self.rows() for path in inputs if path[0] not in ":+"}
         self.assertEqual([path for path in paths if not (SOURCE / path).exists()], [])
         self.write({path if (SOURCE / path).is_file() else f"{path}/file": PAGE
-                    for path in paths if not path.startswith("scripts/")})
+                    for path in {*paths, "README.md"} if not path.startswith("scripts/")})
         self.commit({TABLE: "".join(f"check {name} true {shlex.join(inputs)}\n" for name, _, *inputs in self.rows())})
         self.release()
         self.commit({"README.md": PAGE + "More.\n", "docs/workbench/real-bugs.md": PAGE + "More.\n",
