@@ -243,9 +243,11 @@ class DailyLog final : public EventLog {
     if (message == nullptr) return;
     Day& day = days[packet.sent_at.time_since_epoch() / 24h];
     ++day.messages;
-    catch_up_bytes = std::max(catch_up_bytes, size_of(*message));
+    const std::size_t bytes = size_of(*message);
+    catch_up_bytes = std::max(catch_up_bytes, bytes);
     const auto* exchange = std::get_if<core::rounds::Exchange>(message);
-    if (exchange == nullptr || exchange->body.skips.empty()) {
+    // A message is smaller without its values, so few messages need a second encoding.
+    if (bytes > day.bytes && (exchange == nullptr || exchange->body.skips.empty())) {
       day.bytes = std::max(day.bytes, size_of(without_values(*message)));
     }
     const auto* update = std::get_if<core::roster::Update>(message);
