@@ -132,6 +132,14 @@ class Storms(ApplicationCase):
 
 
 class Stops(ApplicationCase):
+    def test_a_crash_ends_a_graceful_shutdown(self):
+        self.write({"s": "trap 'echo flushing; sleep 5; echo flushed; exit' TERM; echo up; sleep 1d & wait"})
+        for crash, said in ("kill", []), ("power-cut", []), ("stop", ["flushed"]):
+            with self.subTest(crash):
+                self.run_application(*self.faults("0s stop s", f"1s {crash} s", "8s restart s"))
+                self.assertEqual([line for line in self.output("s") if not line.startswith("[bruit")],
+                                 ["up", "flushing", *said, "up"])
+
     def seconds(self, host="api"):
         return [line for line in self.output(host) if line[:2].isdigit()]
 
@@ -211,13 +219,3 @@ class Times(ApplicationCase):
         self.assertIn("3 notes are lost", findings_of(self.run_application(), "note")["check-repeated"])
         run = self.run_application("--fail-on", "check-repeated", status=1)
         self.assertIn("3 notes are lost", findings_of(run, "violation")["check-repeated"])
-
-
-class Stops(ApplicationCase):
-    def test_a_crash_ends_a_graceful_shutdown(self):
-        self.write({"s": "trap 'echo flushing; sleep 5; echo flushed; exit' TERM; echo up; sleep 1d & wait"})
-        for crash, said in ("kill", []), ("power-cut", []), ("stop", ["flushed"]):
-            with self.subTest(crash):
-                self.run_application(*self.faults("0s stop s", f"1s {crash} s", "8s restart s"))
-                self.assertEqual([line for line in self.output("s") if not line.startswith("[bruit")],
-                                 ["up", "flushing", *said, "up"])

@@ -630,8 +630,8 @@ class ComposeReader {
   std::string check_;
   Dependencies dependencies_;  // of those that Compose starts
   bool may_lack_services_ = false;
-  std::map<std::string, std::size_t> places_;             // in the draft
-  std::set<std::string> one_shots_;                       // Another service waits for their end.
+  std::map<std::string, std::size_t> places_;  // in the draft
+  std::set<std::string> one_shots_;            // Another service waits for their end.
   std::set<std::pair<std::string, std::string>> awaited_health_;  // each with a service that waits
   std::set<std::string> own_health_;                      // The draft has their health checks.
   std::multimap<std::string, std::string> linked_names_;  // by service

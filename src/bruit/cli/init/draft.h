@@ -36,10 +36,10 @@ struct ApplicationDraft {
   std::filesystem::path directory;  // of the project
   std::vector<ServiceDraft> services{};
   Variables environment{};
-  std::string check{};                     // empty if the source has none
-  Variables environment_of_check{};        // for a check that is only a guess
-  std::vector<std::string> left_out{};     // Each is a sentence.
-  std::vector<std::string> guesses{};      // likewise
+  std::string check{};                  // empty if the source has none
+  Variables environment_of_check{};     // for a check that is only a guess
+  std::vector<std::string> left_out{};  // Each is a sentence.
+  std::vector<std::string> guesses{};   // likewise
   std::set<std::string> missing_programs{};
   bool may_start_slowly = false;  // A health check allows more time than usual.
 

@@ -43,10 +43,10 @@ struct HuntPart {
 
   // The exit status of the shard: 0, 1 or 2. Nothing while it runs, and so after it was killed.
   std::optional<int> status{};
-  std::string doubt{};           // why the status is 2
-  boost::json::object result{};  // what --json writes
-  std::string finding{};         // the text of finding.txt; never empty with status 1
-  std::string identity{};        // as in PartFailure
+  std::string doubt{};                        // why the status is 2
+  boost::json::object result{};               // what --json writes
+  std::string finding{};                      // the text of finding.txt; never empty with status 1
+  std::string identity{};                     // as in PartFailure
   std::vector<PartFailure> other_failures{};  // of --keep-going; none without `finding`
 };
 

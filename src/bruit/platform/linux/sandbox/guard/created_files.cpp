@@ -130,8 +130,8 @@ void CreatedFiles::make_directories(const std::filesystem::path& path) {
   const Descriptor locked = lock();
   std::filesystem::path directory;
   for (const std::filesystem::path& name : path) {
-    if (std::error_code ignored; !std::filesystem::create_directory(directory /= name, ignored))
-      continue;
+    directory /= name;
+    if (std::error_code ignored; !std::filesystem::create_directory(directory, ignored)) continue;
     add(Descriptor(::open(directory.c_str(), O_PATH | O_CLOEXEC)), Fate::discarded, directory);
   }
 }
