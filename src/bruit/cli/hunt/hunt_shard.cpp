@@ -22,13 +22,13 @@ namespace bruit::cli {
 HuntShard::HuntShard(CLI::App& command) : command_(command) {
   command
       .add_option("--shard", shard_,
-                  "Run shard K of N, counted from 0: a search with a seed of its own, whose part "
+                  "Run shard K of N, counted from 0: a search with a seed of its own, whose result "
                   "`bruit hunt merge` reads. Under GNU parallel, give \"/N\"")
       ->type_name("K/N")
       ->needs("--seed");
   command
       .add_option("--parts", folder_,
-                  "Write the shard's part to this directory instead of the current one. Under "
+                  "Write the shard's result to this directory instead of the current one. Under "
                   "Slurm and mpirun, this flag suffices, because the shard is detected")
       ->type_name("DIR")
       ->needs("--seed");
@@ -64,12 +64,16 @@ void HuntShard::begin(const HuntSetup& setup) {
 }
 
 void HuntShard::finish(int status, std::string doubt, boost::json::object result,
-                       std::string finding, workbench::FileHashes files) {
+                       std::vector<workbench::PartFailure> failures, workbench::FileHashes files) {
   if (!is_wanted()) return;
   part_.status = status;
   part_.doubt = std::move(doubt);
   part_.result = std::move(result);
-  part_.finding = std::move(finding);
+  if (!failures.empty()) {
+    part_.finding = std::move(failures.front().finding);
+    part_.identity = std::move(failures.front().identity);
+    part_.other_failures.assign(failures.begin() + 1, failures.end());
+  }
   part_.files = std::move(files);
   workbench::say("Part: {}\n", write());
 }

@@ -23,7 +23,7 @@ enum class Severity : std::uint8_t {
 };
 
 // The kinds of findings that code refers to. Anomalies of transactions and logs, and the kinds of
-// warnings (conduct.h), keep their own names. docs/workbench/results.md lists all of them.
+// warnings (conduct.h), keep their own names. docs/workbench/results.md lists the violations.
 namespace finding_kinds {
 inline constexpr std::string_view lost_value = "lost-value";
 inline constexpr std::string_view wrong_echo = "wrong-echo";
@@ -59,6 +59,7 @@ inline constexpr std::string_view late_check = "late-check";
 inline constexpr std::string_view outage_ended = "outage-ended";
 inline constexpr std::string_view missed_change = "missed-change";
 inline constexpr std::string_view private_files = "private-files";
+inline constexpr std::string_view real_file = "real-file";
 inline constexpr std::string_view virtual_time = "virtual-time";
 inline constexpr std::string_view never_held = "never-held";
 inline constexpr std::string_view unread_assertions = "unread-assertions";
