@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-SEEDS = range(1, 11)
 SKIPPED = 77
 HEAD = ["challenge", "limits", "classic", "`rounds`", "runs passed"]
 # The limits are those of fly.io/dist-sys. They are only displayed, and `bruit challenge` gives the verdicts.
@@ -58,13 +57,18 @@ def aligned_table(rows: list[list[str]]) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=Path, default=ROOT / "build/release/bin", help="the directory of the programs")
-    parser.add_argument("--write", action="store_true", help="replace the table in README.md")
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--seeds", type=int, default=10, help="the runs of each solution in each challenge")
+    choice.add_argument("--write", action="store_true", help="replace the table in README.md")
     arguments = parser.parse_args()
+    seeds = range(1, arguments.seeds + 1)
+    if not seeds:
+        parser.error("--seeds must be at least 1")
     rows, all_passed = [], True
     for challenge, (title, limits) in CHALLENGES.items():
         batches = ["--", "200"] if challenge == "3e" else []
-        classic = [run(arguments.bin, challenge, ["classic-broadcast", *batches], seed) for seed in SEEDS]
-        rounds = [run(arguments.bin, challenge, [f"broadcast-{challenge}"], seed) for seed in SEEDS]
+        classic = [run(arguments.bin, challenge, ["classic-broadcast", *batches], seed) for seed in seeds]
+        rounds = [run(arguments.bin, challenge, [f"broadcast-{challenge}"], seed) for seed in seeds]
         passed = [each.passed for each in classic + rounds]
         all_passed &= all(passed)
         rows.append([f"{challenge} {title}", limits, summary(classic), summary(rounds),

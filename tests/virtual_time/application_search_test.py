@@ -57,7 +57,7 @@ class Shop(ApplicationCase):
     def test_the_correction_passes(self):
         self.environment["BUG"] = "none"
         hunt = self.hunt("--tests", 20, env=self.environment)
-        self.assertRegex(hunt.said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ x ")
+        self.assertRegex(hunt.said, r"The load failed in \d+ tests, as it may under faults.*\n  \d+ times?: ")
         self.assertIn("ended within its first round", hunt.said)
 
 

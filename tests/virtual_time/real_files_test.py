@@ -2,6 +2,7 @@
 import contextlib
 import fcntl
 import functools
+import itertools
 import os
 import shutil
 import sqlite3
@@ -67,8 +68,6 @@ class Table(unittest.TestCase):
 
 
 class Calls(RealCase):
-    subjects = list(SUBJECTS)
-
     def setUp(self):
         super().setUp()
         self.rows = [row for row in ROWS if row.split()[0] in allowed_calls()]
@@ -111,7 +110,7 @@ class Calls(RealCase):
     def test_with_namespaces_each_call_changes_only_a_copy(self):
         self.need_private_files()
         self.has_namespaces = True
-        for subject in self.subjects:
+        for subject in SUBJECTS:
             attempts = {(row, route): self.attempt(row, route) for row in self.rows for route in ROUTES}
             self.put("all.sh", "\n".join([*(command for command, _ in attempts.values()), "echo all | tee tried"]))
             self.write_file(**SUBJECTS[subject]("sh all.sh"))
@@ -125,7 +124,9 @@ class Calls(RealCase):
         # The others depend on the kernel, the file system or the user.
         self.assertEqual([row for row in self.rows if row in CHANGES and (row, "direct") not in harmful and not any(
             part in row for part in ("attr", "ioctl", "chown", "fchmodat2", "madvise", "io_submit"))], [])
-        for subject, row, route in ((s, row, route) for s in self.subjects for row in self.rows for route in ROUTES):
+        # Each attempt needs a test of its own. The subjects take turns, so that each meets every row and every route.
+        for (index, row), (turn, route) in itertools.product(enumerate(self.rows), enumerate(ROUTES)):
+            subject = list(SUBJECTS)[(index + turn) % len(SUBJECTS)]
             with self.subTest(subject=subject, row=row, route=route):
                 command, states = self.attempt(row, route)
                 self.write_file(**SUBJECTS[subject](command))
@@ -137,7 +138,6 @@ class Calls(RealCase):
 
 class OrdinaryCalls(Calls):
     user = NOBODY
-    subjects = ["job"]
 
 
 class Fallback(RealCase):
