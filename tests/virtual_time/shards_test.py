@@ -102,7 +102,7 @@ class Shards(Case):
             self.merge(own, self.part(1, which[-1], "other"), status=254)
             self.assertIn(sign, self.said)
         text = own.read_text()
-        for damaged, sign in [(text[:-9], "not complete JSON"), (text.replace('part":2', 'part":3'), "format 3"),
+        for damaged, sign in [(text[:-9], "not complete JSON"), (text.replace('part":3', 'part":4'), "format 4"),
                               (text.replace('"found":false', '"found":true'), '"status"'), ("{}", "not a part")]:
             own.write_text(damaged)
             self.merge(own, status=254)
