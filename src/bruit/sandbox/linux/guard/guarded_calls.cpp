@@ -1,6 +1,5 @@
 #include "bruit/sandbox/linux/guard/guarded_calls.h"
 
-#include <linux/aio_abi.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 
@@ -12,6 +11,7 @@
 
 #include "bruit/sandbox/linux/filter/call_classes.h"
 #include "bruit/sandbox/linux/filter/call_names.h"
+#include "bruit/sandbox/linux/handlers/aio_abi.h"
 #include "bruit/sandbox/linux/handlers/guest_paths.h"
 #include "bruit/sandbox/linux/open_files.h"
 #include "bruit/sandbox/linux/throw_error.h"

@@ -1,9 +1,6 @@
 // Writes and syncs through io_submit(). The kernel completes them in real time, so the run is not
 // repeatable, but the model of the disk must see them, or it would accuse a correct program.
 #include <fcntl.h>
-#include <sys/mount.h>
-// Before glibc 2.36, the macros of this header break a <sys/mount.h> that follows in the same unit.
-#include <linux/aio_abi.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
@@ -12,6 +9,7 @@
 #include <utility>
 
 #include "bruit/sandbox/linux/calls.h"
+#include "bruit/sandbox/linux/handlers/aio_abi.h"
 #include "bruit/sandbox/linux/handlers/disk_paths.h"
 #include "bruit/sandbox/linux/open_files.h"
 #include "bruit/sandbox/linux/syncs.h"

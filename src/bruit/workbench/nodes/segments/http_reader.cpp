@@ -37,7 +37,7 @@ class MessageParser final : public http::basic_parser<IsRequest> {
   void on_field_impl(http::field name, Text, Text, Error&) override {
     message.has_retry_after = message.has_retry_after || name == http::field::retry_after;
   }
-  // Boost 1.87 has added this one, so it cannot say `override`.
+  // Older versions of Boost lack this one, so it cannot say `override`.
   // NOLINTNEXTLINE(modernize-use-override)
   void on_trailer_field_impl(http::field, Text, Text, Error&) {}
   void on_header_impl(Error&) override {}
