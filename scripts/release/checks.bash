@@ -12,7 +12,7 @@ previous_release=e5b3b143
 set_up=(scripts/setup.bash scripts/packages)
 build=("${set_up[@]}" CMakeLists.txt CMakePresets.json cmake)
 core=("${build[@]}" src/bruit/core)
-agent=("${core[@]}" src/bruit/{platform,journal,mesh,agent})
+agent=("${core[@]}" src/bruit/{platform,terminal,journal,mesh,agent})
 # The command `bruit` contains some of the examples, and every module but those of the agent.
 bruit=("${build[@]}" src nodes examples :!src/bruit/agent :!src/bruit/mesh)
 programs=("${build[@]}" src nodes examples)
