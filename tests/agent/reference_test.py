@@ -157,6 +157,11 @@ class Reference(AgentTest):
             self.assertEqual(ended.returncode, 254)
             self.assertIn(f"Did you mean {meant}?", ended.stderr)
 
+    def test_an_error_fits_the_terminal_and_blames_only_the_unknown_flag(self):
+        lines = self.on_terminal(60, "set", "--tll", "1h", "key", "value")
+        self.assertIn("was not expected: --tll.", " ".join(lines))
+        self.assertLessEqual(max(map(len, lines)), 60)
+
     def test_the_page_of_metrics_has_every_metric(self):
         agent = self.agent("a", "--metrics-listen", "127.0.0.1:0")
         agent.call("INCR", "k")  # The refusal gives commands_refused_total a series.

@@ -72,6 +72,15 @@ TEST(Suggestion, ForTheFlagOfAnotherCommandIsItsSynonymAndNoSimilarWord) {
                 {{"search"}, "Did you mean hunt?"}});
 }
 
+TEST(Suggestion, ForAMisspeltFaultIsItsName) {
+  expect_hints({{{"hunt", "--strategy", "flood", "--kinds", "races"}, "Did you mean race?"},
+                {{"sim", "--faults", "los=0.1"}, "Did you mean loss?"}});
+}
+
+TEST(Suggestion, BlamesAnUnknownFlagWithoutItsValue) {
+  expect_hints({{{"sim", "--tests", "3"}, "was not expected: --tests\n"}});
+}
+
 TEST(Suggestion, ForAnArgumentIsTheFlagOrTheCommandThatTakesIt) {
   const TemporaryFolder folder;
   const std::string project = folder.path().string();

@@ -45,7 +45,26 @@ class Terminal(Case):
                         "hunt --strategy rounds --seed 1 --tests 10", "", "--help", "hunt -h", "test --help"):
             for columns in (50,) if "3d" in command else (80, 50):
                 wide = [line for line in self.lines(columns, *command.split()) if len(line) > columns]
-                self.assertEqual([line for line in wide if not line.startswith("searching ")], [], command)
+                self.assertEqual(wide, [], command)
+
+    def test_notes_lists_and_explanations_fit_and_lose_no_word(self):
+        (self.directory / "Procfile").write_text("web: sleep 1d\nrelease: true\n")
+        self.piped(*"test --strategy flood --faults loss=0.5 --seed 1 --time-limit 2 --no-report".split())
+        for command, part in (("explain latest", "The test is INVALID"), ("init", "  bruit hunt --app bruit.toml"),
+                              ("hunt --strategy rounds --for 1 --tests 1 --seed 1", "note: --for without a unit")):
+            shown = self.lines(60, *command.split())
+            self.assertIn(part, "\n".join(shown))
+            self.assertEqual([line for line in shown if len(line) > 60], [], command)
+        self.assertEqual(" ".join(self.lines(60, "explain")).split(), self.piped("explain").stdout.split())
+        self.assertIn("\x1b[1;31mThe test is INVALID", self.on_terminal(80, "explain"))
+
+    def test_a_finding_in_place_of_a_run_leads_to_replay(self):
+        self.piped(*"hunt --strategy flood --seed 1 --tests 10 --kinds cut --shrink-tests 0".split())
+        shutil.copy(next(self.directory.glob("store/hunt/*/finding.txt")), self.directory)
+        for command in "explain", "report", "check":
+            ended = self.piped(command, "finding.txt")
+            self.assertEqual(ended.returncode, 254)
+            self.assertIn("`bruit replay finding.txt`", ended.stdout)
 
     def test_only_a_terminal_without_no_color_gets_colours(self):
         words = "challenge 3a --sim --seed 1 --no-report".split()

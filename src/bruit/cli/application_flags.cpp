@@ -11,7 +11,7 @@
 #include "bruit/application/file/application_file.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/core/duration.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/findings/case_flags.h"
 #include "bruit/workbench/nodes/applications/service_files.h"
@@ -117,7 +117,7 @@ void add_search_cache_flags(CLI::App& command, workbench::SearchCache& cache) {
 void note_missing_private_files(const workbench::Application& application) {
   const std::optional<std::string> obstacle = workbench::obstacle_to_private_files(application);
   if (!obstacle) return;
-  workbench::say(
+  terminal::warn(
       "note: private files are unavailable, because {}. A test ends before {} changes an existing "
       "file. Run `bruit doctor` for the remedy\n",
       *obstacle, application.is_command() ? "the load" : "a service");

@@ -17,6 +17,7 @@
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/stored/history_check.h"
 #include "bruit/cli/stored/latest.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/check/table.h"
@@ -49,7 +50,7 @@ struct CheckCommand {
   static void note_stored_failure(const workbench::Judgement& judgement) {
     const std::string note =
         workbench::report::describe_disagreement(judgement.stored_results, judgement.results);
-    if (!note.empty()) workbench::say("note: {}\n", note);
+    if (!note.empty()) terminal::warn("note: {}\n", note);
   }
 
   // A run of bruit was judged under the flags of its test, and by more than its history.
@@ -59,11 +60,11 @@ struct CheckCommand {
     const bool has_other_cause = own->validity() == workbench::Validity::invalid &&
                                  workbench::edn_is_true(judgement.results.at("workload", "valid?"));
     if (own->validity() == workbench::validity_of(judgement.results) && !has_other_cause) return;
-    workbench::say(
+    terminal::warn(
         "note: This check has only the history, and not the flags of the test. The run's own "
         "verdict is {}.\n",
         own->line());
-    for (const std::string& reason : own->reasons()) workbench::say("  {}\n", reason);
+    for (const std::string& reason : own->reasons()) terminal::warn("  {}\n", reason);
     workbench::say("{}", own->kinds_line());
   }
 
@@ -87,18 +88,11 @@ struct CheckCommand {
     } else {
       print_fitted(stderr, judgement.words);
     }
-    for (const std::string& note : judgement.notes) workbench::say("note: {}\n", note);
+    for (const std::string& note : judgement.notes) terminal::warn("note: {}\n", note);
     note_own_verdict(judgement);
-    switch (workbench::validity_of(results)) {
-      case workbench::Validity::valid:
-        note_stored_failure(judgement);
-        return exit_valid;
-      case workbench::Validity::invalid:
-        return exit_invalid;
-      case workbench::Validity::unknown:
-        break;
-    }
-    return exit_unknown;
+    const int status = exit_code_of(workbench::validity_of(results));
+    if (status == exit_valid) note_stored_failure(judgement);
+    return status;
   }
 };
 

@@ -72,10 +72,9 @@ std::string describe_extras(const CLI::ExtrasError& error, const CLI::App& app,
   const std::string flag = terminal::first_unknown_flag(command, words);
   const std::string hint =
       flag.empty() ? hint_for_extra_argument(command) : hint_for_unknown_flag(command, flag);
-  const bool has_end_of_flags = std::ranges::count(words, "--") > 0;
   return fmt::format(
       "{}\n{}{}Run with --help for more information.\n",
-      !flag.empty() && has_end_of_flags ? CLI::ExtrasError(std::vector{flag}).what() : error.what(),
+      flag.empty() ? error.what() : CLI::ExtrasError(std::vector{flag}).what(),
       hint, hint.empty() ? "" : "\n");
 }
 
@@ -126,11 +125,11 @@ std::string with_place_of_manual(const std::string& text) {
 }
 
 void print_error(const std::string& text) {
-  workbench::say("{}", terminal::fitted(with_place_of_manual(text), terminal::screen_of(stderr)));
+  terminal::warn("{}", with_place_of_manual(text));
 }
 
 int reject_arguments(const std::vector<std::string>& words) {
-  for (const std::string& note : describe_odd_characters(words)) workbench::say("note: {}\n", note);
+  for (const std::string& note : describe_odd_characters(words)) terminal::warn("note: {}\n", note);
   return exit_bad_arguments;
 }
 
@@ -185,7 +184,7 @@ int parse_and_run(int argc, char** argv) {
   try {
     check_command(app, words.front());
     for (const std::string& warning : check_arguments(app, words)) {
-      workbench::say("warning: {}\n", warning);
+      terminal::warn("warning: {}\n", warning);
     }
     std::vector<std::string> reversed = keep_end_of_flags(app, std::move(parsed_words));
     std::reverse(reversed.begin(), reversed.end());
@@ -209,7 +208,7 @@ int parse_and_run(int argc, char** argv) {
     print_error(fmt::format("bruit: {}\n", error.what()));
     return reject_arguments(words);
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "bruit: %s\n", error.what());
+    terminal::warn("bruit: {}\n", error.what());
     return exit_crash;
   }
   return exit_code;

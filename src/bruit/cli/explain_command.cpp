@@ -20,13 +20,14 @@
 #include "bruit/cli/commands.h"
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/stored/examined_run.h"
 #include "bruit/cli/stored/listing_flags.h"
 #include "bruit/cli/stored/run_folder.h"
 #include "bruit/maelstrom/json.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/check/recorded_history.h"
 #include "bruit/workbench/history/history_io.h"
@@ -160,16 +161,16 @@ struct ExplainCommand {
 
   static void note_missing_events(const report::RunRecord& record) {
     if (record.has_trace && !record.complete) {
-      workbench::say(
+      terminal::warn(
           "note: the trace has no last line: the run was interrupted, so later events are "
           "missing\n");
     }
     if (record.left_out > 0) {
-      workbench::say("note: the trace reached its limit; {} later events are not in it\n",
+      terminal::warn("note: the trace reached its limit; {} later events are not in it\n",
                      record.left_out);
     }
     if (record.messages.size() < record.message_count) {
-      workbench::say("note: only {} of {} messages are analysed\n", record.messages.size(),
+      terminal::warn("note: only {} of {} messages are analysed\n", record.messages.size(),
                      record.message_count);
     }
   }
@@ -185,8 +186,8 @@ struct ExplainCommand {
     const std::string list =
         report::whole_story_of(record, listing.selection(record), listing.echoes());
     note_missing_events(record);
-    if (list.empty()) workbench::say("note: the selected part of the run has no events\n");
-    fmt::print("{}", list);
+    if (list.empty()) terminal::warn("note: the selected part of the run has no events\n");
+    print_fitted(stdout, list);
     return exit_valid;
   }
 
@@ -210,17 +211,26 @@ struct ExplainCommand {
     }
     words += report::note_on_stale_replies(record);
     const std::string interval = interval_text(examined);
-    print(folder, verdict_text(examined),
+    print(folder, examined,
           words + (words.empty() || interval.empty() ? "" : "\n") + interval);
     return exit_valid;
   }
 
-  void print(const fs::path& folder, const std::string& verdict, const std::string& words) const {
+  // Only a verdict of bruit has a first line of its own, which gets the colour.
+  static void print_from_verdict(const report::RunRecord& record, const std::string& text) {
+    const auto verdict = workbench::stored_verdict(record.results);
+    if (!verdict) return print_fitted(stdout, text);
+    print_verdict_text(stdout, exit_code_of(verdict->validity()), text);
+  }
+
+  void print(const fs::path& folder, const ExaminedRun& examined, const std::string& words) const {
+    const std::string verdict = verdict_text(examined);
     if (as_json) {
       fmt::print("{}\n", boost::json::serialize(boost::json::object{
                              {"run", folder.string()}, {"verdict", verdict}, {"words", words}}));
     } else {
-      fmt::print("{}{}{}", verdict, verdict.empty() || words.empty() ? "" : "\n", words);
+      print_from_verdict(examined.record,
+                         verdict + (verdict.empty() || words.empty() ? "" : "\n") + words);
     }
   }
 
@@ -259,12 +269,11 @@ struct ExplainCommand {
                                 : record.workload == "broadcast";
     if (!is_broadcast) return explain_as_a_whole(examined, folder);
     if (record.history.ops.empty()) {
-      const std::string verdict = verdict_text(examined);
-      if (verdict.empty()) {
+      if (verdict_text(examined).empty()) {
         throw CLI::ValidationError(
             "RUN", "the run has no client operations, so there is nothing to explain");
       }
-      print(folder, verdict, interval_text(examined));
+      print(folder, examined, interval_text(examined));
       return exit_valid;
     }
     std::vector<ElementId> chosen;
@@ -280,9 +289,9 @@ struct ExplainCommand {
     }
     if (value.empty()) {
       const std::string verdict = verdict_text(examined) + check_text(examined.diagnosis);
-      for (const std::string& part : {verdict, interval_text(examined)}) {
-        fmt::print("{}{}", part, part.empty() ? "" : "\n");
-      }
+      if (!verdict.empty()) print_from_verdict(record, verdict + "\n");
+      const std::string interval = interval_text(examined);
+      if (!interval.empty()) print_fitted(stdout, interval + "\n");
     }
     if (values.empty()) {
       fmt::print("Nothing was broadcast in this run.\n");
@@ -291,13 +300,14 @@ struct ExplainCommand {
     if (chosen.empty() && record.has_trace && !record.complete) {
       fmt::print("The trace ends early. No read missed a known value until then.\n");
     } else if (chosen.empty()) {
-      fmt::print(
-          "{} was on time: every read that began after its acknowledgement returned it.\n",
-          values.size() == 1 ? "The only value" : fmt::format("Each of {} values", values.size()));
+      const std::string subject =
+          values.size() == 1 ? "The only value" : fmt::format("Each of {} values", values.size());
+      print_fitted(stdout, subject + " was on time: every read that began after its "
+                                     "acknowledgement returned it.\n");
     }
     for (std::size_t i = 0; i < chosen.size(); ++i) {
-      fmt::print("{}{}", i == 0 ? "" : "\n----\n\n",
-                 report::to_text(record, report::explain(record, chosen[i])));
+      if (i > 0) fmt::print("\n----\n\n");
+      print_fitted(stdout, report::to_text(record, report::explain(record, chosen[i])));
     }
     return exit_valid;
   }

@@ -23,6 +23,7 @@
 #include "bruit/cli/output/junit.h"
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/search/hunt_report.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/say.h"
 
 namespace bruit::cli {
@@ -48,7 +49,7 @@ struct HuntCommand {
     HuntFolder folder(store, shard.is_wanted());
     const std::unique_ptr<workbench::TestJobs> running = setup.make_jobs(plan, folder.path());
     shard.begin(setup);
-    workbench::say("{}\n", setup.describe_bounds(plan));
+    terminal::warn("{}\n", setup.describe_bounds(plan));
     if (const auto& date = setup.date()) workbench::say("date {}\n", workbench::format_date(*date));
     setup.print_notes(plan, obstacle);
     const auto began = std::chrono::steady_clock::now();

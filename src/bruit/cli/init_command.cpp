@@ -18,11 +18,11 @@
 #include "bruit/cli/commands.h"
 #include "bruit/cli/output/command_line.h"
 #include "bruit/cli/output/exit_codes.h"
+#include "bruit/cli/output/verdict_text.h"
 #include "bruit/platform/descriptor.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/input_file.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
@@ -124,7 +124,9 @@ std::string describe_draft(const application::ApplicationDraft& draft, const std
           ? "Name your test as `check` in the file, and then run"
           : fmt::format("`check` runs `{}`, which is a guess. Correct it if needed, and then run",
                         guess);
-  return text + fmt::format("\n{}:\n\n  {}\n", first, shell_line({"bruit", "test", "--app", file}));
+  return text + fmt::format("\n{}:\n\n  {}\n\nOnce that passes, search for bugs:\n\n  {}\n", first,
+                            shell_line({"bruit", "test", "--app", file}),
+                            shell_line({"bruit", "hunt", "--app", file}));
 }
 
 int init_application(const std::string& given, bool uses_images) {
@@ -164,7 +166,7 @@ int init_application(const std::string& given, bool uses_images) {
                     in_line != nullptr ? in_line->reason.what() : error.what()));
   }
   write_new_file(file, text);
-  workbench::say_to(stdout, "{}", describe_draft(draft, name, file));
+  print_fitted(stdout, describe_draft(draft, name, file));
   return exit_valid;
 }
 

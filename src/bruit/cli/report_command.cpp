@@ -12,7 +12,7 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/cli/stored/examined_run.h"
 #include "bruit/cli/stored/run_folder.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/history/store.h"
 #include "bruit/workbench/report/report.h"
 
@@ -44,7 +44,7 @@ struct ReportCommand {
                                              is_special ? "not a regular file" : "the input"));
     }
     ExaminedRun examined = examine_run(path, run);
-    for (const std::string& note : examined.diagnosis.notes) workbench::say("note: {}\n", note);
+    for (const std::string& note : examined.diagnosis.notes) terminal::warn("note: {}\n", note);
     if (!examined.was_checked() && examined.diagnosis.notes.empty()) {
       examined.diagnosis = report::diagnose(examined.record);
     }

@@ -17,7 +17,7 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/serve/server.h"
 #include "bruit/serve/site.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/terminal/screen.h"
 
 namespace bruit::cli {
 namespace {
@@ -48,11 +48,11 @@ struct ServeCommand {
         &serve::Site::takes_long);
     listening.stop_at_signals();
     if (!std::filesystem::is_directory(store)) {
-      workbench::say("note: {} does not exist yet. Runs will appear once `bruit test` creates it\n",
+      terminal::warn("note: {} does not exist yet. Runs will appear once `bruit test` creates it\n",
                      store);
     }
     if (!on_loopback) {
-      workbench::say("warning: {} is reachable from other machines, and there is no password\n",
+      terminal::warn("warning: {} is reachable from other machines, and there is no password\n",
                      server.address);
     }
     fmt::print("http://{}/  runs in {}\nhttp://{}/live  live simulation\nPress Ctrl-C to stop.\n",

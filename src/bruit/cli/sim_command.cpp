@@ -28,6 +28,7 @@
 #include "bruit/cli/output/verdict_text.h"
 #include "bruit/cli/single_run.h"
 #include "bruit/core/make_strategy.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/fault_generator.h"
@@ -181,7 +182,7 @@ struct SimCommand {
     if (!schedule_file.empty()) write_schedule(chosen, range);
     const bool logs_messages = chosen.test.log_net_send || chosen.test.log_net_recv;
     if (logs_messages && (range.count() > 1 || !trace_file.empty())) {
-      workbench::say("note: --log-net-send and --log-net-recv need --seed and no --trace\n");
+      terminal::warn("note: --log-net-send and --log-net-recv need --seed and no --trace\n");
     }
     const auto started = std::chrono::steady_clock::now();
     std::vector<SimulationResult> results;

@@ -28,6 +28,7 @@
 #include "bruit/cli/output/output_file.h"
 #include "bruit/cli/output/sweep_plot.h"
 #include "bruit/cli/output/sweep_report.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/input_file.h"
 #include "bruit/workbench/basics/phrases.h"
 #include "bruit/workbench/basics/plain_text.h"
@@ -159,7 +160,7 @@ struct MergeCommand {
     }
     report.check(grid);
     const std::string& build = parts.front().build;
-    if (build != build_name()) workbench::say("note: these runs were made by bruit {}\n", build);
+    if (build != build_name()) terminal::warn("note: these runs were made by bruit {}\n", build);
     report.report({std::move(grid), parts.front().seeds, runs, build});
     return exit_code_of_all(runs);
   }

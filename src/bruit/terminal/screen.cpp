@@ -12,6 +12,7 @@ namespace bruit::terminal {
 namespace {
 
 constexpr std::size_t no_position = std::string_view::npos;
+constexpr std::size_t hanging_indent = 2;
 
 std::string_view variable(const char* name) {
   const char* const value = std::getenv(name);
@@ -87,11 +88,16 @@ std::string fitted(std::string_view text, const Screen& screen, std::size_t inde
   std::string lines;
   while (!text.empty()) {
     const std::string_view line = take_line(text);
-    if (line.empty() || line.starts_with(' ') || !screen.is_terminal) {
-      lines.append(line.empty() ? 0 : indent, ' ').append(line).append("\n");
-    } else {
-      lines += wrapped(line, screen.columns, indent);
-    }
+    const std::size_t margin = std::min(line.find_first_not_of(' '), line.size());
+    const bool is_command = margin > 0 && (line.substr(margin).starts_with("bruit ") ||
+                                           line.substr(margin).starts_with("docker "));
+    const std::size_t rest_indent = indent + (margin > 0 ? margin + hanging_indent : 0);
+    const bool stays_whole = !screen.is_terminal || is_command || rest_indent > screen.columns / 2;
+    const std::string_view first =
+        stays_whole ? line : first_line_within(line, screen.columns - indent);
+    lines.append(line.empty() ? 0 : indent, ' ').append(first).append("\n");
+    const std::size_t rest = std::min(line.find_first_not_of(' ', first.size()), line.size());
+    lines += wrapped(line.substr(rest), screen.columns, rest_indent);
   }
   if (!ends_line) lines.pop_back();
   return lines;

@@ -2,11 +2,14 @@
 // gets the text as it is.
 #pragma once
 
+#include <fmt/format.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace bruit::terminal {
 
@@ -30,11 +33,19 @@ std::string painted(std::string_view text, Tone tone, const Screen& screen);
 // because a command must survive being copied.
 std::string wrapped(std::string_view text, std::size_t columns, std::size_t indent);
 
-// On a terminal, wraps the sentences of `text`. A line that begins with a space is a command, a
-// quote or a listing, and stays whole. Every line gains `indent` spaces, also in a file.
+// On a terminal, wraps the lines of `text`. An indented line is a quote or an item of a list, and
+// continues further in. An indented command of bruit or docker stays whole, so that it can be
+// copied. Every line gains `indent` spaces, also in a file.
 std::string fitted(std::string_view text, const Screen& screen, std::size_t indent = 0);
 
 // The same for a text whose first line is a verdict, which gets the tone.
 std::string with_verdict(std::string_view text, Tone tone, const Screen& screen);
+
+// Prints a note, a warning or an error on stderr, fitted to its screen.
+template <typename... Args>
+void warn(fmt::format_string<Args...> format, Args&&... args) {
+  const std::string text = fmt::format(format, std::forward<Args>(args)...);
+  std::fputs(fitted(text, screen_of(stderr)).c_str(), stderr);
+}
 
 }  // namespace bruit::terminal

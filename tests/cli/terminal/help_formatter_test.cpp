@@ -33,11 +33,16 @@ TEST(Wrapped, LeavesACommandInBackticksWhole) {
   EXPECT_EQ(wrapped("run `bruit test --app x` now", 12, 0), "run\n`bruit test --app x`\nnow\n");
 }
 
-TEST(Fitted, WrapsOnlyTheSentencesAndOnlyForATerminal) {
-  const std::string text = "one two three\n  a command that stays\n";
+TEST(Fitted, WrapsAllButCommandsAndOnlyForATerminal) {
+  const std::string text = "one two three\n  an item\n\n  bruit test --seed 1\n  docker pull a\n";
   EXPECT_EQ(terminal::fitted(text, {.columns = 8}), text);
   EXPECT_EQ(terminal::fitted(text, {.is_terminal = true, .columns = 8}),
-            "one two\nthree\n  a command that stays\n");
+            "one two\nthree\n  an\n    item\n\n  bruit test --seed 1\n  docker pull a\n");
+}
+
+TEST(Fitted, LeavesALineWholeWhoseMarginTakesMostOfTheScreen) {
+  const std::string text = "         ^^^ ^^^\n            \n";
+  EXPECT_EQ(terminal::fitted(text, {.is_terminal = true, .columns = 8}), text);
 }
 
 TEST(Help, ContinuesALongExampleAfterABackslashAndNeverInQuotes) {

@@ -11,6 +11,7 @@
 
 #include "bruit/agent/client/connection.h"
 #include "bruit/agent/protocol/text.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/terminal/table.h"
 
 namespace bruit::agent {
@@ -42,8 +43,7 @@ std::string folded_table(const std::string& aligned, const terminal::Screen& scr
 }  // namespace
 
 void report(std::string_view message, LogPriority priority) {
-  const std::string start(priority_prefix(priority));
-  std::fputs((start + "bruit-agent: " + one_line(message) + "\n").c_str(), stderr);
+  terminal::warn("{}bruit-agent: {}\n", priority_prefix(priority), one_line(message));
 }
 
 void print(std::string_view text) {

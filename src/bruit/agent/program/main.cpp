@@ -176,8 +176,12 @@ class CommandLine {
     const std::string flag = terminal::first_unknown_flag(command, words_);
     const std::string hint =
         flag.empty() ? "" : terminal::hint_for_flag(flag, command, help_guide()).text;
-    return fmt::format("{}{}{} (try: {} --help)", error.what(), hint.empty() ? "" : ". ", hint,
-                       terminal::command_path(command));
+    // CLI11 takes the value of an unknown flag for an argument, and then blames a correct one.
+    const bool blames_flag =
+        !flag.empty() && dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr;
+    return fmt::format("{}{}{} (try: {} --help)",
+                       blames_flag ? CLI::ExtrasError(std::vector{flag}).what() : error.what(),
+                       hint.empty() ? "" : ". ", hint, terminal::command_path(command));
   }
 
   void add_keygen() {

@@ -19,8 +19,8 @@
 #include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/number_check.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/scenario_text.h"
 #include "bruit/workbench/network/latency_matrix.h"
@@ -48,7 +48,7 @@ void note_replaced_delay(const workbench::FaultOptions& faults) {
   if (faults.start_noise) names.emplace_back("start-noise");
   static std::atomic_flag is_noted;
   if (names.size() < 2 || is_noted.test_and_set()) return;
-  workbench::say("note: {} replaces {}, because both set the extra delay of messages\n",
+  terminal::warn("note: {} replaces {}, because both set the extra delay of messages\n",
                  names.back(), names.front());
 }
 

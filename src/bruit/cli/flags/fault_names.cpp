@@ -12,8 +12,9 @@
 
 #include "bruit/cli/flags/read_number.h"
 #include "bruit/core/duration.h"
+#include "bruit/core/text/suggestion.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/faults/fault_generator.h"
@@ -62,6 +63,12 @@ std::vector<std::string> hunted_names(const std::vector<FaultKind>& kinds) {
   return names;
 }
 
+// Returns a further sentence for an error, or nothing.
+std::string suggest_fault(std::string_view written, const std::vector<std::string>& names) {
+  const std::string nearest = core::nearest_name(written, names);
+  return nearest.empty() ? "" : fmt::format(". Did you mean {}?", nearest);
+}
+
 workbench::FaultValue parse_fault_value(const std::string& flag, const std::string& text,
                                         const FaultRow& row) {
   const std::string_view value = std::string_view(text).substr(text.find('=') + 1);
@@ -92,9 +99,11 @@ NamedFault parse_random_fault(const std::string& flag, const std::string& text) 
     throw CLI::ValidationError(flag, text + ": a group of faults takes no value");
   }
   if (!kind) {
+    const auto names = describe_rows(is_random, [](const FaultRow& row) { return row.name; });
     throw CLI::ValidationError(
-        flag, fmt::format("\"{}\" is not a valid fault; expected {}, clock, chaos, all or none",
-                          text, fmt::join(describe_rows(is_random, form_of), ", ")));
+        flag, fmt::format("\"{}\" is not a valid fault; expected {}, clock, chaos, all or none{}",
+                          text, fmt::join(describe_rows(is_random, form_of), ", "),
+                          suggest_fault(text.substr(0, equals), names)));
   }
   const FaultRow& row = row_of(*kind);
   if (!is_random(row) && !row.random.as) {
@@ -131,10 +140,11 @@ FaultKind parse_hunted_fault(const std::string& word) {
   const std::size_t equals = word.find('=');
   const std::optional<FaultKind> kind = workbench::find_fault_kind(word.substr(0, equals));
   if (!kind) {
+    const std::vector<std::string> names = hunted_names(workbench::hunted_kinds());
     throw CLI::ValidationError(
         "--kinds",
-        fmt::format("{} is not a valid fault; expected {}, clock, disk, chaos, all or none", word,
-                    fmt::join(hunted_names(workbench::hunted_kinds()), ", ")));
+        fmt::format("{} is not a valid fault; expected {}, clock, disk, chaos, all or none{}", word,
+                    fmt::join(names, ", "), suggest_fault(word, names)));
   }
   const std::optional<FaultKind> hunted = hunted_as(*kind);
   if (!hunted) {
@@ -187,7 +197,7 @@ void note_absent_faults(const workbench::TestOptions& options) {
   };
   const auto names = describe_rows(is_absent, [](const FaultRow& row) { return row.name; });
   if (names.empty()) return;
-  workbench::say(
+  terminal::warn(
       "note: this test has no fault {}. Lower --nemesis-interval, or raise --time-limit\n",
       workbench::enumerate(names, names.size(), "or"));
 }
@@ -264,7 +274,7 @@ void note_substitute(FaultKind kind, std::string_view instead, std::string_view 
   static std::set<FaultKind> noted;
   const std::scoped_lock lock(mutex);
   if (!noted.insert(kind).second) return;
-  workbench::say("note: {} has no separate fault {}, and injects {} for it\n", command,
+  terminal::warn("note: {} has no separate fault {}, and injects {} for it\n", command,
                  row_of(kind).name, instead);
 }
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "bruit/workbench/basics/say.h"
+#include "bruit/terminal/screen.h"
 
 namespace bruit::cli {
 
@@ -39,7 +39,7 @@ inline void note_or_refuse_idle_flag(const IdleFlag& idle) {
   if (std::find(of_release_0_1.begin(), of_release_0_1.end(), idle.flag) == of_release_0_1.end()) {
     throw idle;
   }
-  workbench::say("note: {}\n", idle.what());
+  terminal::warn("note: {}\n", idle.what());
 }
 
 }  // namespace bruit::cli

@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "bruit/sandbox/subnet.h"
-#include "bruit/workbench/basics/say.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/has_fault.h"
 
@@ -118,7 +118,7 @@ void check_faults_of_servers(const workbench::TestOptions& options) {
 }
 
 void note_missing_directory() {
-  workbench::say(
+  terminal::warn(
       "note: a power cut undoes only writes to the node's own directory. To give it one, pass it "
       "an argument that contains {{node}}\n");
 }

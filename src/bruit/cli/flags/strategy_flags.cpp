@@ -19,8 +19,8 @@
 #include "bruit/core/duration.h"
 #include "bruit/core/make_strategy.h"
 #include "bruit/core/strategies/rounds/planner.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/figures.h"
-#include "bruit/workbench/basics/say.h"
 
 namespace bruit::cli {
 namespace {
@@ -153,7 +153,7 @@ void warn_of_budget(const core::StrategyOptions& options, const workbench::TestO
   const auto count = static_cast<std::uint32_t>(test.nodes.size());
   if (core::can_keep_budget(options.rounds, count, test.latency)) return;
   const core::Budget& budget = options.rounds.budget;
-  workbench::say(
+  terminal::warn(
       "warning: values may be late: {} nodes with hops of {:.0f} ms{} cannot meet --max-latency "
       "{:.0f}ms --median-latency {:.0f}ms. Raise the budget\n",
       count, workbench::milliseconds_of(test.latency),

@@ -16,9 +16,9 @@
 #include "bruit/cli/flags/fault_names.h"
 #include "bruit/cli/flags/number_check.h"
 #include "bruit/cli/flags/read_number.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/excerpt.h"
 #include "bruit/workbench/basics/input_file.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/check/txn/consistency_model.h"
 #include "bruit/workbench/options/node_list.h"
 
@@ -104,7 +104,7 @@ std::vector<std::string> names_in(const std::string& path) {
 void warn_of_unlikely_names(const std::vector<std::string>& names) {
   const std::string first = workbench::ascii_lower(names.front());
   if (names.size() == 1 && workbench::is_bare_number(first)) {
-    workbench::say(
+    terminal::warn(
         "warning: the cluster has one node, named \"{0}\". For {0} nodes, use "
         "--node-count {0}\n",
         first);
@@ -112,7 +112,7 @@ void warn_of_unlikely_names(const std::vector<std::string>& names) {
   const std::set<std::string_view> headings{"node", "nodes", "name",  "names",   "node_id",
                                             "id",   "host",  "hosts", "hostname"};
   if (names.size() > 1 && headings.contains(first)) {
-    workbench::say(
+    terminal::warn(
         "warning: the first node is named \"{}\". If that is a column heading, remove "
         "it from the list\n",
         names.front());

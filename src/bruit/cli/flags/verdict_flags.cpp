@@ -7,8 +7,8 @@
 
 #include "bruit/cli/flags/duration_option.h"
 #include "bruit/cli/flags/number_check.h"
+#include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/judge/judge.h"
 #include "bruit/workbench/options/node_list.h"
 
@@ -87,7 +87,7 @@ void VerdictFlags::apply_to(workbench::TestOptions& test) const {
   test.fails_on = fails_on_;
   test.event_limit = event_limit_;
   if (event_limit_ && !test.virtual_time) {
-    workbench::say("note: --event-limit has no effect without --bin and --virtual-time\n");
+    terminal::warn("note: --event-limit has no effect without --bin and --virtual-time\n");
   }
   if (recovery_seconds_) {
     expect_enough_nodes(test, "--expect-recovery", "--serving-nodes", serving_nodes_);

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
-#include <stdexcept>
 #include <string_view>
 #include <system_error>
 
@@ -25,16 +24,6 @@ struct ArgumentMeaning {
   std::string_view flag;       // that takes it; may be empty
   std::string_view elsewhere;  // the words before it, if the command lacks that flag
 };
-
-bool is_readable_finding(const std::string& path) {
-  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return false;
-  try {
-    read_finding(path);
-    return true;
-  } catch (const std::invalid_argument&) {
-    return false;
-  }
-}
 
 std::optional<ArgumentMeaning> meaning_of_name(const std::string& word) {
   if (workbench::parse_workload(word)) return {{"is a workload", "--workload", "bruit test -w"}};

@@ -30,6 +30,16 @@ workbench::SavedFinding read_finding(const std::string& path) {
   }
 }
 
+bool is_readable_finding(const std::string& path) {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return false;
+  try {
+    read_finding(path);
+    return true;
+  } catch (const std::invalid_argument&) {
+    return false;
+  }
+}
+
 std::string why_run_differs(const workbench::SavedFinding& finding, const std::string& program,
                             std::span<const std::string> changed_files) {
   if (!changed_files.empty()) {
@@ -53,14 +63,8 @@ std::string why_run_differs(const workbench::SavedFinding& finding, const std::s
 std::string describe_course_of_test(const std::string& schedule, const workbench::TestRun& run,
                                     const std::function<std::string()>& hash_of_subject,
                                     std::span<const std::string> subject) {
-  // A pipe cannot be read a second time.
-  if (std::error_code ignored; !std::filesystem::is_regular_file(schedule, ignored)) return {};
-  workbench::SavedFinding finding;
-  try {
-    finding = read_finding(schedule);
-  } catch (const std::invalid_argument&) {
-    return {};  // It is a plain schedule.
-  }
+  if (!is_readable_finding(schedule)) return {};
+  const workbench::SavedFinding finding = read_finding(schedule);
   const bool has_failed = run.headline.validity == workbench::Validity::invalid;
   const bool is_same = finding.trace.empty()
                            ? has_failed

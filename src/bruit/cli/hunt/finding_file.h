@@ -14,6 +14,9 @@ namespace bruit::cli {
 // Throws std::invalid_argument, which names the file.
 workbench::SavedFinding read_finding(const std::string& path);
 
+// It is false for a pipe, which could not be read a second time.
+bool is_readable_finding(const std::string& path);
+
 // One sentence on why a run has another trace than the finding. `program` is its hash.
 std::string why_run_differs(const workbench::SavedFinding& finding, const std::string& program,
                             std::span<const std::string> changed_files = {});

@@ -38,8 +38,11 @@ std::string text_of_row(const FindingLayout::Row& row, bool shows_label,
   for (std::string_view rest = row.text; !rest.empty();) {
     const std::string_view line = headline_in(rest);
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    if (row.is_verbatim || line.starts_with(' ')) {
-      lines += fmt::format("{:{}}{}\n", "", lines.empty() ? label_width : 0, line);
+    const std::size_t indent = lines.empty() ? label_width : 0;
+    if (row.is_verbatim) {
+      lines += fmt::format("{:{}}{}\n", "", indent, line);
+    } else if (line.starts_with(' ')) {
+      lines += terminal::fitted(line, screen, indent) + "\n";
     } else {
       lines += terminal::wrapped(line, screen.columns, label_width);
     }

@@ -30,7 +30,6 @@
 #include "bruit/platform/wait_state.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/phrases.h"
-#include "bruit/workbench/basics/say.h"
 #include "bruit/workbench/basics/typed_text.h"
 #include "bruit/workbench/faults/disk_faults.h"
 #include "bruit/workbench/findings/case_flags.h"
@@ -50,7 +49,6 @@ using workbench::FaultKind;
 using workbench::HuntProgress;
 using workbench::HuntResult;
 using workbench::SavedFinding;
-using workbench::say;
 
 // Tests wait for most of their time. Guess: so many a core leave programs in Python room.
 constexpr unsigned jobs_a_core = 10;
@@ -289,23 +287,26 @@ std::string HuntSetup::describe_bounds(const workbench::HuntPlan& plan) const {
 void HuntSetup::print_notes(const workbench::HuntPlan& plan,
                             const std::optional<std::string>& obstacle) const {
   if (!hunts_strategy() && !platform::can_observe_waiting()) {
-    say("note: tests run in real time, because skipping idle time needs Linux\n");
+    terminal::warn("note: tests run in real time, because skipping idle time needs Linux\n");
   } else if (obstacle) {
-    say("note: virtual time is unavailable here ({}). Tests skip only the time in which no node "
+    terminal::warn(
+        "note: virtual time is unavailable here ({}). Tests skip only the time in which no node "
         "has a timer, and a failure may not repeat. Run `bruit doctor` for the remedy\n",
         *obstacle);
   } else if (!hunts_strategy() && plan.virtual_time) {
     for (const auto& [cause, remedy] : workbench::system_obstacles()) {
-      say("note: a failure may not repeat: {}. {}\n", cause, remedy);
+      terminal::warn("note: a failure may not repeat: {}. {}\n", cause, remedy);
     }
   }
   if (application_) note_missing_private_files(*application_);
   if (app_->count("--for") > 0 &&
       workbench::is_bare_number(app_->get_option("--for")->results().back())) {
-    say("note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
+    terminal::warn(
+        "note: --for without a unit is in milliseconds. For a minute, write --for 60s\n");
   }
   if (const auto shim = application_ ? std::nullopt : workbench::shim_before(program_)) {
-    say("note: {} is a wrapper script, probably of a version manager, and starts slowly. Put the "
+    terminal::warn(
+        "note: {} is a wrapper script, probably of a version manager, and starts slowly. Put the "
         "interpreter's own directory first in PATH to run more tests\n",
         shim->string());
   }

@@ -42,15 +42,6 @@ std::string first_line(const workbench::TestRun& run) {
   return "The test is inconclusive:";
 }
 
-// The reasons are indented, and so would not be wrapped among the other details.
-std::string details_for(Verdict verdict, const terminal::Screen& screen) {
-  if (!screen.is_terminal) return verdict.details();
-  std::string text;
-  for (const std::string& reason : verdict.reasons()) text += terminal::fitted(reason + "\n", screen, 2);
-  std::erase_if(verdict.findings, [](const auto& each) { return each.severity <= Severity::doubt; });
-  return text + terminal::fitted(verdict.details(), screen);
-}
-
 void print_from_first_line(std::string_view start, const workbench::TestRun& run) {
   print_verdict_text(stderr, run.verdict.missed.empty() ? exit_code_of(run) : exit_invalid,
                      fmt::format("{}{}\n", start, first_line(run)));
@@ -59,9 +50,9 @@ void print_from_first_line(std::string_view start, const workbench::TestRun& run
     std::erase_if(below.findings, [](const Verdict::Finding& each) { return each.ended_test; });
     if (below.validity() == Validity::invalid) say("The test was INVALID before that:\n");
   }
-  say("{}", details_for(below, terminal::screen_of(stderr)));
+  print_fitted(stderr, below.details());
   if (run.verdict.validity() == Validity::invalid && !run.early_end && run.store_error.empty()) {
-    say("For details, run `bruit explain {}`.\n", run.folder.string());
+    terminal::warn("For details, run `bruit explain {}`.\n", run.folder.string());
   }
   if (!run.store_error.empty()) {
     say("bruit: {}; some files of this run are missing\n", run.store_error);
@@ -95,15 +86,7 @@ void print_findings(std::string_view name, const workbench::TestRun& run) {
 int exit_code_of(const workbench::TestRun& run) {
   if (!run.store_error.empty()) return exit_crash;
   if (run.early_end && run.early_end->kind == EarlyEnd::Kind::failure) return exit_crash;
-  switch (run.headline.validity) {
-    case Validity::valid:
-      return exit_valid;
-    case Validity::invalid:
-      return exit_invalid;
-    case Validity::unknown:
-      return exit_unknown;
-  }
-  return exit_unknown;
+  return exit_code_of(run.headline.validity);
 }
 
 }  // namespace bruit::cli

@@ -7,8 +7,14 @@
 #include "bruit/cli/output/exit_codes.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/record/verdict.h"
 
 namespace bruit::cli {
+
+constexpr int exit_code_of(workbench::Validity validity) {
+  if (validity == workbench::Validity::valid) return exit_valid;
+  return validity == workbench::Validity::invalid ? exit_invalid : exit_unknown;
+}
 
 constexpr terminal::Tone tone_of(int exit_code) {
   if (exit_code == exit_valid) return terminal::Tone::good;

@@ -11,8 +11,11 @@
 #include <vector>
 
 #include "bruit/cli/flags/test_flags.h"
+#include "bruit/cli/hunt/finding_file.h"
+#include "bruit/cli/hunt/kept_run.h"
 #include "bruit/workbench/check/stored_run.h"
 #include "bruit/workbench/check/table.h"
+#include "bruit/workbench/history/history_io.h"
 
 namespace bruit::cli {
 namespace {
@@ -114,7 +117,14 @@ workbench::Judgement check_history_or_run(const std::filesystem::path& path,
                                           const CheckFlags& flags) {
   workbench::JudgeOptions options = flags.options;
   if (!flags.availability.empty()) options.availability = parse_availability(flags.availability);
-  return workbench::judge_history_or_run(path, std::move(options));
+  try {
+    return workbench::judge_history_or_run(path, std::move(options));
+  } catch (const workbench::HistoryError&) {
+    if (!is_readable_finding(path)) throw;
+    throw CLI::ValidationError(
+        fmt::format("{} is a finding, and not a run. `{}` runs it, and names the run's directory.",
+                    path.string(), replay_command_for(path, {})));
+  }
 }
 
 }  // namespace bruit::cli
