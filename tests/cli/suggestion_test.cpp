@@ -72,6 +72,13 @@ TEST(Suggestion, ForTheFlagOfAnotherCommandIsItsSynonymAndNoSimilarWord) {
                 {{"search"}, "Did you mean hunt?"}});
 }
 
+TEST(Suggestion, ForAKeyOfTheApplicationFileIsThatFileUnlessItIsASynonym) {
+  expect_hints({{{"hunt", "--check", "pytest"}, "`check` is a key of bruit.toml"},
+                {{"test", "--load=pytest"}, "`load` is a key of bruit.toml"},
+                {{"test", "--kinds", "kill"}, "Did you mean --nemesis or --faults?"},
+                {{"hunt", "--", "pytest"}, "A test suite is the `check` of a bruit.toml"}});
+}
+
 TEST(Suggestion, ForAMisspeltFaultIsItsName) {
   expect_hints({{{"hunt", "--strategy", "flood", "--kinds", "races"}, "Did you mean race?"},
                 {{"sim", "--faults", "los=0.1"}, "Did you mean loss?"}});
@@ -93,6 +100,8 @@ TEST(Suggestion, ForAnArgumentIsTheFlagOrTheCommandThatTakesIt) {
                 {{"hunt", "3c"}, "did you mean --challenge 3c?"},
                 {{"test", "3c"}, "`bruit challenge 3c`"},
                 {{"test", "echo"}, "did you mean --workload echo?"},
+                {{"serve", "8080"}, "Did you mean --port 8080?"},
+                {{"serve", "my runs"}, "Did you mean --store 'my runs'?"},
                 {{"sim", "tree"}, "did you mean --strategy tree?"}});
 }
 

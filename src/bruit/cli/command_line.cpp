@@ -35,6 +35,7 @@
 #include "bruit/terminal/hints.h"
 #include "bruit/terminal/screen.h"
 #include "bruit/workbench/basics/say.h"
+#include "bruit/workbench/basics/typed_text.h"
 
 namespace bruit::cli {
 namespace {
@@ -49,6 +50,7 @@ void check_command(const CLI::App& app, const std::string& word) {
 
 std::string hint_for_unknown_flag(const CLI::App& command, const std::string& flag) {
   const terminal::FlagHint hint = terminal::hint_for_flag(flag, command, help_guide());
+  if (std::string key = hint_for_key(command, flag); hint.is_guess && !key.empty()) return key;
   const bool names_no_flag = hint.text.empty() || hint.names_other_commands;
   return names_no_flag && command.get_name() == "replay"
              ? "A finding has the flags of its search. Arguments for the node go after --"
@@ -59,7 +61,13 @@ std::string hint_for_extra_argument(const CLI::App& command) {
   const std::vector<std::string> extras = command.remaining();
   const bool knows_only_strategies = command.get_name() == "sim" || command.get_name() == "sweep" ||
                                      command.get_name() == "explore";
-  if (extras.empty() || !knows_only_strategies) return {};
+  if (extras.empty()) return {};
+  if (command.get_name() == "serve" && !extras.front().starts_with('-')) {
+    const bool is_port = workbench::is_bare_number(extras.front());
+    return fmt::format("Did you mean {}?",
+                       shell_line({is_port ? "--port" : "--store", extras.front()}));
+  }
+  if (!knows_only_strategies) return {};
   std::string hint = hint_for_argument(command, extras.front());
   if (!hint.empty() || extras.front().find('/') == std::string::npos) return hint;
   return "To test a program, run: bruit test --bin " + extras.front();

@@ -104,10 +104,12 @@ FlagHint hint_for_flag(const std::string& written, const CLI::App& command,
     std::ranges::copy(shown_flags(*other, guide, /*with_aliases=*/true), std::back_inserter(known));
   }
   const std::string name = spelled_name(written, known, guide);
-  if (std::ranges::count(own, name) > 0) return {did_you_mean({name})};
+  const bool is_guess = name != written;
   const Names meant =
-      synonyms_among(shown_flags(command, guide, /*with_aliases=*/false), name, guide);
-  if (!meant.empty()) return {did_you_mean(meant)};
+      std::ranges::count(own, name) > 0
+          ? Names{name}
+          : synonyms_among(shown_flags(command, guide, /*with_aliases=*/false), name, guide);
+  if (!meant.empty() || is_guess) return {.text = did_you_mean(meant), .is_guess = is_guess};
   Names owners;
   for (const CLI::App* other : commands) {
     if (std::ranges::count(shown_flags(*other, guide, /*with_aliases=*/true), written) == 0)

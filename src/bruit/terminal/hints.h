@@ -23,6 +23,7 @@ std::string first_unknown_flag(const CLI::App& command, std::span<const std::str
 struct FlagHint {
   std::string text{};  // one sentence; empty if the flag resembles nothing
   bool names_other_commands = false;
+  bool is_guess = false;  // No command has the flag, and it is no synonym.
 };
 
 // A name that exists elsewhere is no typo, however near it is to a flag of this command. So the

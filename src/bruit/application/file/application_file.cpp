@@ -232,6 +232,10 @@ class ApplicationParser {
 
 Application parse_application(std::string_view text) { return ApplicationParser(text).parse(); }
 
+bool is_key_of_application(std::string_view name) {
+  return std::ranges::count(keys_of_application(), name) > 0;
+}
+
 // An error in the rest of the file must not make it count as one of release 0.7.
 bool usual_application_names_version() {
   std::ifstream file(usual_application_file);

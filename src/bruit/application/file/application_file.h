@@ -20,6 +20,9 @@ struct LineError : std::invalid_argument {
   std::runtime_error reason;  // Its copy cannot throw.
 };
 
+// Whether the top of an application file can have this key.
+bool is_key_of_application(std::string_view name);
+
 // Whether `usual_application_file` exists, and has the key `version`.
 bool usual_application_names_version();
 

@@ -52,6 +52,10 @@ std::optional<ArgumentMeaning> meaning_of_argument(const std::string& word) {
   return std::filesystem::is_regular_file(path, ignored) ? std::nullopt : meaning_of_name(word);
 }
 
+bool has_flag(const CLI::App& command, std::string_view flag) {
+  return std::ranges::count(terminal::long_flags_of(command), flag) > 0;
+}
+
 }  // namespace
 
 bool names_application(const std::string& word) {
@@ -65,10 +69,10 @@ bool names_application(const std::string& word) {
 std::string hint_for_argument(const CLI::App& command, const std::string& word) {
   const std::string typed = workbench::word_for_shell(word);
   if (const std::optional<ArgumentMeaning> meaning = meaning_of_argument(word)) {
-    const bool has_flag = std::ranges::count(terminal::long_flags_of(command), meaning->flag) > 0;
     return fmt::format("{0} {1}; did you mean {2}?", typed, meaning->what,
-                       has_flag ? fmt::format("{} {}", meaning->flag, typed)
-                                : fmt::format("`{} {}`", meaning->elsewhere, typed));
+                       has_flag(command, meaning->flag)
+                           ? fmt::format("{} {}", meaning->flag, typed)
+                           : fmt::format("`{} {}`", meaning->elsewhere, typed));
   }
   if (std::error_code ignored; !std::filesystem::is_directory(word, ignored)) return {};
   return fmt::format("{} is a directory without a {}. Run `bruit init` in it to write one.", typed,
@@ -76,8 +80,18 @@ std::string hint_for_argument(const CLI::App& command, const std::string& word) 
 }
 
 std::string describe_stray_argument(const CLI::App& command, const std::string& word) {
-  const std::string hint = hint_for_argument(command, word);
-  return hint.empty() ? fmt::format("no program is given; did you mean --bin {}?", word) : hint;
+  if (std::string hint = hint_for_argument(command, word); !hint.empty()) return hint;
+  std::string text = fmt::format("no program is given; did you mean --bin {}?", word);
+  if (!has_flag(command, "--app")) return text;
+  return fmt::format("{} That flag takes a Maelstrom node. A test suite is the `check` of a {}.",
+                     text, application::usual_application_file);
+}
+
+std::string hint_for_key(const CLI::App& command, std::string_view flag) {
+  const std::string_view key = flag.substr(2);
+  if (!has_flag(command, "--app") || !application::is_key_of_application(key)) return {};
+  return fmt::format("`{}` is a key of {}, and has no flag.", key,
+                     application::usual_application_file);
 }
 
 void refuse_argument(const CLI::App& command, const std::string& word) {

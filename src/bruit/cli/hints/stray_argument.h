@@ -1,8 +1,9 @@
-// Names the flag or the command to which an argument belongs that was given without one.
+// Names the flag, the command or the file to which a misplaced word of the command line belongs.
 #pragma once
 
 #include <CLI/App.hpp>
 #include <string>
+#include <string_view>
 
 namespace bruit::cli {
 
@@ -17,6 +18,10 @@ std::string hint_for_argument(const CLI::App& command, const std::string& word);
 std::string describe_stray_argument(const CLI::App& command, const std::string& word);
 // Throws that text as CLI::ValidationError.
 [[noreturn]] void refuse_argument(const CLI::App& command, const std::string& word);
+
+// Returns a sentence if `command` takes an application file, and the unknown long `flag` is named
+// like one of its keys.
+std::string hint_for_key(const CLI::App& command, std::string_view flag);
 
 // The path of the bruit.toml in the current directory or the nearest one above it, as in
 // "../bruit.toml". It is empty if there is none.
