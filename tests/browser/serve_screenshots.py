@@ -8,7 +8,7 @@ import tempfile
 from browser import open_browser, screenshot, set_dark, wait_for
 
 bruit, folder = sys.argv[1:]
-names = ("playground-light", "playground-dark", "serve-runs")
+names = ("playground-light", "serve-runs")
 
 with tempfile.TemporaryDirectory() as store:
     for challenge, strategy in (("3d", "tree"), ("3e", "batched-tree"), ("3d", "rounds"), ("3e", "rounds")):
@@ -18,15 +18,13 @@ with tempfile.TemporaryDirectory() as store:
     address = server.stdout.readline().split("/  runs")[0]
     driver = open_browser(1280, 800)
     try:
-        for scheme in ("light", "dark"):
-            set_dark(driver, scheme == "dark")
-            driver.get(address + "/live")
-            wait_for(driver, "document.documentElement.dataset.frontier === 'complete'", 60)
-            # A moment at which a value is half way in both clusters.
-            driver.execute_script("""const t = document.getElementById('time');
-                t.value = 2.22e6; t.dispatchEvent(new Event('input'))""")
-            screenshot(driver, os.path.join(folder, f"playground-{scheme}.png"))
         set_dark(driver, False)
+        driver.get(address + "/live")
+        wait_for(driver, "document.documentElement.dataset.frontier === 'complete'", 60)
+        # A moment at which a value is half way in both clusters.
+        driver.execute_script("""const t = document.getElementById('time');
+            t.value = 2.22e6; t.dispatchEvent(new Event('input'))""")
+        screenshot(driver, os.path.join(folder, "playground-light.png"))
         driver.get(address + "/")
         wait_for(driver, "document.querySelectorAll('tbody tr').length === 4")
         driver.save_screenshot(os.path.join(folder, "serve-runs.png"))
