@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 import termios
+from unittest import mock
 from xml.etree import ElementTree
 
 from harness import BRUIT, SYS_PERSONALITY, SYS_PTRACE, SYS_UNSHARE, Case, refusing
@@ -148,6 +149,7 @@ class Doctor(Case):
         self.assertRegex(missing["private files"], r"Cause: .*\n  Consequence: .*\n  Remedy: .*namespaces")
         self.assertFalse(self.has_private_files(preexec_fn=refusing(SYS_UNSHARE)))
 
+    @mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0")  # LeakSanitizer needs ptrace.
     def test_without_ptrace_only_the_engine_remains(self):
         status, missing = self.doctor(preexec_fn=refusing(SYS_PTRACE))
         self.assertEqual((status, len(missing)), (1, 4))
