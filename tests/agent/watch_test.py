@@ -104,13 +104,19 @@ class Watch(AgentTest):
     def test_a_watcher_that_is_killed_at_random_ends_with_the_state_of_the_agent(self):
         generator, client = random.Random(1), self.a.client()
         end = time.monotonic() + int(os.environ.get("BRUIT_CRASH_SECONDS", 4))
-        values = itertools.count()
-        while time.monotonic() < end:
+        values, kills = itertools.count(), 0
+        while time.monotonic() < end or kills < 42:
+            applied = len(self.lines("events"))
             watcher = self.watch("*", "--state", "state", "--exec", APPLY)
+            kills += 1
+            if kills % 2:  # Every second watcher is killed at work. The others may still be starting.
+                client.call("SET", "kills", kills)
+                wait_for(lambda before=applied: len(self.lines("events")) > before)
             for _ in range(generator.randrange(100)):
                 key = f"k{generator.randrange(12)}"
                 client.call(*generator.choice([("SET", key, next(values) % 2), ("DEL", key)]))
             watcher.kill()
+            watcher.wait()
         self.assertGreater(len(self.lines("events")), 20)
         self.watch("*", "--state", "state", "--exec", APPLY)
         expected = {key: client.call("GET", key) for key in client.call("KEYS", "*")}
