@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <initializer_list>
 #include <string>
 
 namespace bruit::workbench::command_output_test {
@@ -61,6 +62,37 @@ TEST(CommandOutput, AnExceptionOfAnyNameIsTheMessage) {
     output.add_line(line);
   }
   EXPECT_EQ(output.message(), "shop.SoldOut: ant");
+}
+
+std::string message_of(std::initializer_list<const char*> lines) {
+  CommandOutput output;
+  for (const char* line : lines) output.add_line(line);
+  return output.message();
+}
+
+TEST(CommandOutput, TheNameOfAFailedTestGetsItsReason) {
+  EXPECT_EQ(message_of({"FAIL: test_a", "-----", "Traceback (most recent call last):", "  File a",
+                        "AssertionError: no mail", "FAIL: test_b", "AssertionError: other"}),
+            "FAIL: test_a - AssertionError: no mail");
+  EXPECT_EQ(message_of({"--- FAIL: TestA (0.00s)", "    --- FAIL: TestA/s (0.00s)",
+                        "        a_test.go:3: no mail", "FAIL"}),
+            "--- FAIL: TestA (0.00s) - a_test.go:3: no mail");
+  EXPECT_EQ(message_of({"=== RUN   TestA", "    a_test.go:3: no mail", "--- FAIL: TestA"}),
+            "--- FAIL: TestA - a_test.go:3: no mail");
+  EXPECT_EQ(message_of({"not ok 1 - a", "  ---", "  error: 'no mail'", "  code: 'ERR_ASSERTION'"}),
+            "not ok 1 - a - error: 'no mail'");
+  EXPECT_EQ(message_of({"not ok 1 - a", "  error: |-", "    no mail", "    + actual - expected"}),
+            "not ok 1 - a - no mail");
+  EXPECT_EQ(message_of({"FAIL ./a.test.js", "  \u25cf Console", "    started", "  \u25cf orders",
+                        "", "    expect(received).toBe(expected)", "    Expected: 2"}),
+            "FAIL ./a.test.js - orders - expect(received).toBe(expected)");
+}
+
+TEST(CommandOutput, AMessageGetsNoReasonOfAnotherTest) {
+  EXPECT_EQ(message_of({"E   assert 1 == 2", "KeyError: 7"}), "assert 1 == 2");
+  EXPECT_EQ(message_of({"TimeoutError: will retry", "FAIL: a"}), "FAIL: a");
+  EXPECT_EQ(message_of({"    a_test.go:3: started", "--- PASS: TestA", "--- FAIL: TestB"}),
+            "--- FAIL: TestB");
 }
 
 TEST(CommandOutput, TheLastWordsOfAServiceAreItsFatalErrorAndNoHandledOne) {

@@ -34,7 +34,36 @@ bool is_decoration(std::string_view line) {
 void CommandOutput::add_line(std::string_view line) {
   const bool is_exception = is_in_traceback_ && !line.starts_with(' ');
   is_in_traceback_ = is_in_traceback_ ? !is_exception : line.starts_with("Traceback (most recent");
-  add(line, std::max(rank_as_failure(trim(line)), is_exception ? 1 : 0), /*replaces_equal=*/false);
+  const std::string_view text = trim(line);
+  if (text.empty()) return;
+  const int rank = std::max(rank_as_failure(text), is_exception ? 1 : 0);
+  add(line, rank, /*replaces_equal=*/false);
+  look_for_reason(text, rank);
+}
+
+// It knows an exception, and the layouts of `go test`, of TAP and of Jest.
+void CommandOutput::look_for_reason(std::string_view text, int rank) {
+  const auto take = [&](std::string_view part, Reason next) {
+    reason_.append(" - ").append(excerpt(part));
+    reason_state_ = next;
+  };
+  const bool is_of_go = text.find("_test.go:") < text.find(' ');
+  if (failure_number_ == line_count_) {
+    const bool names_test = rank > 1 && !text.starts_with("E   ") && !text.starts_with("panic:");
+    reason_state_ = names_test ? Reason::sought : Reason::not_sought;
+    if (names_test && !line_of_go_.empty()) take(line_of_go_, Reason::not_sought);
+  } else if (reason_state_ == Reason::not_sought) {
+    if (is_of_go) line_of_go_ = text;
+    if (text.starts_with("--- PASS") || text.starts_with("--- SKIP")) line_of_go_.clear();
+  } else if (text.starts_with("error: |")) {
+    reason_state_ = Reason::in_next_line;
+  } else if (reason_state_ == Reason::in_next_line || rank == 1 || is_of_go ||
+             text.starts_with("error: ") || text.starts_with("panic:")) {
+    take(text, Reason::not_sought);
+  } else if (constexpr std::string_view bullet = "\u25cf ";
+             text.starts_with(bullet) && text.substr(bullet.size()) != "Console") {
+    take(text.substr(bullet.size()), Reason::in_next_line);
+  }
 }
 
 // Java and Node.js print the causes of an error after it, and Python before it.
@@ -79,7 +108,7 @@ std::string CommandOutput::message() const {
   std::string_view line =
       trim(failure_lines_.empty() ? last_lines_.back() : failure_lines_.front());
   if (line.starts_with("E   ")) line = trim(line.substr(1));
-  return std::string(line);
+  return std::string(line) + reason_;
 }
 
 std::string CommandOutput::quote() const {

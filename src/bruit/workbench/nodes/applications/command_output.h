@@ -27,7 +27,8 @@ class CommandOutput {
   std::string last_words(core::Time now) const;
 
   // The first line that names a failure, or else the last line. Test runners end with statistics,
-  // so the last line alone would rarely tell two failures apart. It is fit to be shown.
+  // so the last line alone would rarely tell two failures apart. A line that only names a failed
+  // test gets its reason appended, because one test can fail in many ways. It is fit to be shown.
   std::string message() const;
   // As CommandRun::quote. If the message precedes the last lines, the quote begins with it.
   std::string quote() const;
@@ -36,7 +37,10 @@ class CommandOutput {
   std::string short_quote() const;
 
  private:
+  enum class Reason : std::uint8_t { not_sought, sought, in_next_line };
+
   void add(std::string_view line, int rank, bool replaces_equal);
+  void look_for_reason(std::string_view text, int rank);
 
   std::deque<std::string> last_lines_;
   std::uint64_t line_count_ = 0;
@@ -44,6 +48,9 @@ class CommandOutput {
   int failure_rank_ = 0;                    // Only a line of a higher rank replaces them.
   std::uint64_t failure_number_ = 0;        // from 1
   bool is_in_traceback_ = false;
+  Reason reason_state_ = Reason::not_sought;
+  std::string reason_;         // as message() appends it
+  std::string line_of_go_;     // `go test -v` prints the reason before the name.
   core::Time failure_time_{};  // These two concern a service.
   core::Time last_time_{};
 };
