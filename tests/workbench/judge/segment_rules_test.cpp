@@ -55,6 +55,18 @@ TEST(LateSegment, TheRivalIsTheNearestRequestThatItCannotHaveCaused) {
   EXPECT_THAT(test.violations()["load-failed"], HasSubstr("\"SELECT 1\" from test to db overtook"));
 }
 
+TEST(LateSegment, ASeparateBodyHasTheNameOfItsRequest) {
+  Judged test = with_late_commit("12ms");
+  test.seen.packets = {segment(4, {api, db}, 1, 5ms, "PUT /ada"),
+                       segment(5, {api, db}, 1, 18ms, "")};
+  test.seen.packets.back().words = "new address";
+  EXPECT_THAT(test.violations()["load-failed"], HasSubstr("when \"PUT /ada\" from api to db"));
+  test.seen.packets.push_back(segment(6, {db, api}, 1, 30ms, "200 OK"));
+  test.seen.packets.back().is_reply = true;
+  test.seen.segments.struck = {6};
+  EXPECT_THAT(test.violations()["load-failed"], HasSubstr("when the reply to \"PUT /ada\""));
+}
+
 TEST(LateSegment, BeyondTheLongestDelayTheLoadMayFail) {
   EXPECT_THAT(with_late_commit("101ms").violations(), IsEmpty());
   Judged patient = with_late_commit("101ms");

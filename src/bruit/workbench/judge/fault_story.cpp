@@ -68,7 +68,7 @@ std::string describe_open_request(std::span<const PacketRecord> packets,
       answered.emplace(packet->to, packet->from);
     } else if (!packet->words.empty() && !answered.contains({packet->from, packet->to})) {
       return fmt::format(" By then, {} had not answered the request {} of {}.", hosts[packet->to],
-                         packet->quoted_name(), hosts[packet->from]);
+                         quoted_message_name(*packet, packets), hosts[packet->from]);
     }
   }
   return {};

@@ -64,8 +64,8 @@ std::string SegmentStory::name_of(const PacketRecord& packet) const {
       request = &each;
     }
   }
-  if (request == nullptr) return packet.quoted_name() + " " + link;
-  return fmt::format("the reply to {} {}", request->quoted_name(), link);
+  if (request == nullptr) return quoted_message_name(packet, seen_.packets) + " " + link;
+  return fmt::format("the reply to {} {}", quoted_message_name(*request, seen_.packets), link);
 }
 
 // With the least delay that fails, the packet that arrives nearest is the one that matters. Its
@@ -87,10 +87,11 @@ std::string SegmentStory::overtaking_of(const PacketRecord& late) const {
   }
   if (rival == nullptr) return {};
   const bool has_same_link = rival->from == late.from && rival->to == late.to && !rival->is_reply;
-  return fmt::format(
-      ", so that {} {} it",
-      has_same_link ? rival->quoted_name() + " on another connection" : name_of(*rival),
-      rival->at < late.at ? "overtook" : "caught up with");
+  return fmt::format(", so that {} {} it",
+                     has_same_link
+                         ? quoted_message_name(*rival, seen_.packets) + " on another connection"
+                         : name_of(*rival),
+                     rival->at < late.at ? "overtook" : "caught up with");
 }
 
 FaultStory::Entry SegmentStory::describe_late(const StrikeSegment& strike,
