@@ -16,6 +16,13 @@ TEST(LineKinds, AnotherStatusIsUnusualAndAnotherTimeOrIdentifierIsNot) {
   EXPECT_FALSE(usual.contains("api0", "10:00:01.5 POST /orders/17 503 in 12 ms"));
 }
 
+TEST(LineKinds, AnIdentifierMayHaveAPrefix) {
+  LineKinds usual;
+  usual.add("db", "PUT /u678c13", {});
+  EXPECT_TRUE(usual.contains("db", "PUT /u695cfa"));
+  EXPECT_FALSE(usual.contains("db", "PUT /order695cfa"));
+}
+
 TEST(LineKinds, ANumberThatWasConstantIsUnusualUntilItKeepsChanging) {
   LineKinds kinds;
   EXPECT_EQ(kinds.add("db", "lag=0", {}), Novelty::unknown);

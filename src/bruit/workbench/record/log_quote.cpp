@@ -24,8 +24,20 @@ std::string compared_log_text(std::string_view line) {
   return shown_log_text(line).substr(0, shown_log_size_max);
 }
 
+// A long hexadecimal identifier may follow its prefix without a sign between them.
 std::uint64_t shape_of_line(std::string_view host, std::string_view text) {
-  return core::fnv1a(without_numbers(fmt::format("{} {}", host, text)));
+  constexpr std::string_view digits = "0123456789";
+  constexpr std::string_view hexadecimal = "0123456789abcdef";
+  constexpr std::size_t identifier_size_min = 6;
+  std::string line = fmt::format("{} {}", host, text);
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    end = std::min(line.find_first_not_of(hexadecimal, begin), line.size());
+    const std::size_t size = end - begin;
+    if (size >= identifier_size_min && line.find_first_of(digits, begin) < end) {
+      line.replace(begin, size, size, '0');
+    }
+  }
+  return core::fnv1a(without_numbers(line));
 }
 
 // By the place of the word. A part of a time, an address or a fraction is no such number.
