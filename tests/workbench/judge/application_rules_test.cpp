@@ -43,6 +43,35 @@ TEST(ApplicationSteps, ACutIsToldByItsFirstLossRatherThanByARequestOnAnotherLink
                     Not(HasSubstr("COMMIT"))));
 }
 
+// A request from api to db, whose body has a segment of its own.
+std::string story_of_separate_body(const char* faults, Duration body_at, bool is_lost) {
+  Judged test{.faults = faults};
+  test.fail_check("error: no such order");
+  const PacketRecord head{
+      .at = 400ms, .from = api, .to = db, .size = 9, .connection = 1, .label = "PUT /ada"};
+  test.seen.packets = {head,
+                       {.at = body_at,
+                        .from = api,
+                        .to = db,
+                        .size = 9,
+                        .words = "new address",
+                        .connection = 1,
+                        .is_lost = is_lost,
+                        .order = 1}};
+  return test.violations()["check-failed"];
+}
+
+TEST(ApplicationSteps, ASeparateBodyHasTheNameOfItsRequest) {
+  EXPECT_THAT(story_of_separate_body(db_crashes, 450ms, false),
+              HasSubstr("db had not answered the request \"PUT /ada\" of api."));
+  EXPECT_THAT(story_of_separate_body(db_crashes, 500ms, false),
+              HasSubstr("The packet at that moment was a part of \"PUT /ada\"."));
+  EXPECT_THAT(story_of_separate_body(db_crashes, 600ms, false),
+              HasSubstr("The request \"PUT /ada\" of api to db came next."));
+  EXPECT_THAT(story_of_separate_body("0.5s cut api <-> db\n2s mend api <-> db\n", 600ms, true),
+              HasSubstr("The first loss was \"PUT /ada\" from api to db"));
+}
+
 TEST(ApplicationSteps, AFailedCheckNamesTheFaultItsCommandAndItsWords) {
   Judged test{.faults = db_crashes};
   test.fail_check("2 orders are lost");

@@ -68,22 +68,26 @@ std::string describe_open_request(std::span<const PacketRecord> packets,
       answered.emplace(packet->to, packet->from);
     } else if (!packet->words.empty() && !answered.contains({packet->from, packet->to})) {
       return fmt::format(" By then, {} had not answered the request {} of {}.", hosts[packet->to],
-                         quoted_message_name(*packet, packets), hosts[packet->from]);
+                         head_of_message(*packet, packets).quoted_name(), hosts[packet->from]);
     }
   }
   return {};
 }
 
-std::string describe_next_request(std::span<const PacketRecord> packets,
+std::string describe_next_request(std::span<const PacketRecord> later, const Observations& seen,
                                   const std::vector<std::string>& hosts) {
   const auto next = std::ranges::find_if(
-      packets, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
-  if (next == packets.end()) return {};
-  return fmt::format(" The request {} of {} to {} came next.", next->quoted_name(),
-                     hosts[next->from], hosts[next->to]);
+      later, [](const PacketRecord& each) { return !each.is_reply && !each.words.empty(); });
+  if (next == later.end()) return {};
+  return fmt::format(" The request {} of {} to {} came next.",
+                     head_of_message(*next, seen.packets).quoted_name(), hosts[next->from],
+                     hosts[next->to]);
 }
 
-std::string describe_words_of(const PacketRecord& packet) {
+std::string describe_words_of(const PacketRecord& packet, const Observations& seen) {
+  if (const PacketRecord& head = head_of_message(packet, seen.packets); &head != &packet) {
+    return fmt::format(" The packet at that moment was a part of {}.", head.quoted_name());
+  }
   if (packet.label.empty() && packet.words.empty()) return {};
   return fmt::format(" The packet at that moment {} {}.",
                      packet.label.empty() ? "began with" : "was", packet.quoted_name());
@@ -259,7 +263,8 @@ std::string FaultStory::describe_first_loss(const FaultStretch& cut,
   });
   if (lost == seen.packets.end()) return {};
   return fmt::format(" The first loss was {} from {} to {} {}.",
-                     lost->has_data() ? lost->quoted_name() : "a connection attempt",
+                     lost->has_data() ? head_of_message(*lost, seen.packets).quoted_name()
+                                      : "a connection attempt",
                      options_.nodes[lost->from], options_.nodes[lost->to], at_time(lost->at));
 }
 
@@ -288,7 +293,7 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
               .service = service_struck_by(fault)};
   const auto add_packet = [&](std::string_view when, const PacketRecord& packet) {
     entry.moment += fmt::format(" {} {}", when, name(packet));
-    entry.detail += describe_words_of(packet);
+    entry.detail += describe_words_of(packet, seen);
   };
   const auto is_own = [&](const PacketRecord& packet) { return node_of(fault) == packet.from; };
   const auto call =
@@ -318,7 +323,9 @@ FaultStory::Entry FaultStory::describe(std::size_t stretch, const ApplicationRec
     }
     std::string context = describe_first_loss(stretches_.so_far()[stretch], seen);
     if (context.empty()) context = describe_open_request({packets.begin(), split}, options_.nodes);
-    if (context.empty()) context = describe_next_request({split, packets.end()}, options_.nodes);
+    if (context.empty()) {
+      context = describe_next_request({split, packets.end()}, seen, options_.nodes);
+    }
     entry.detail += context;
   }
   return entry;

@@ -43,6 +43,23 @@ std::vector<const PacketRecord*> calls_during(const SegmentObservations::Race& r
 
 }  // namespace
 
+const PacketRecord& head_of_message(const PacketRecord& packet,
+                                    std::span<const PacketRecord> packets) {
+  if (!packet.label.empty()) return packet;
+  const PacketRecord* head = &packet;
+  for (const PacketRecord& each : packets) {
+    if (each.connection != packet.connection || each.order >= packet.order || !each.has_data()) {
+      continue;
+    }
+    if (each.is_reply != packet.is_reply) {
+      head = &packet;
+    } else if (!each.label.empty()) {
+      head = &each;
+    }
+  }
+  return *head;
+}
+
 const PacketRecord* SegmentStory::find_packet(std::uint64_t order) const {
   const auto found = std::ranges::find_if(seen_.packets, [order](const PacketRecord& each) {
     return each.order == order && !each.is_lost;
@@ -64,8 +81,9 @@ std::string SegmentStory::name_of(const PacketRecord& packet) const {
       request = &each;
     }
   }
-  if (request == nullptr) return quoted_message_name(packet, seen_.packets) + " " + link;
-  return fmt::format("the reply to {} {}", quoted_message_name(*request, seen_.packets), link);
+  const PacketRecord& head = head_of_message(request == nullptr ? packet : *request, seen_.packets);
+  return fmt::format("{}{} {}", request == nullptr ? "" : "the reply to ", head.quoted_name(),
+                     link);
 }
 
 // With the least delay that fails, the packet that arrives nearest is the one that matters. Its
@@ -88,9 +106,9 @@ std::string SegmentStory::overtaking_of(const PacketRecord& late) const {
   if (rival == nullptr) return {};
   const bool has_same_link = rival->from == late.from && rival->to == late.to && !rival->is_reply;
   return fmt::format(", so that {} {} it",
-                     has_same_link
-                         ? quoted_message_name(*rival, seen_.packets) + " on another connection"
-                         : name_of(*rival),
+                     has_same_link ? head_of_message(*rival, seen_.packets).quoted_name() +
+                                         " on another connection"
+                                   : name_of(*rival),
                      rival->at < late.at ? "overtook" : "caught up with");
 }
 

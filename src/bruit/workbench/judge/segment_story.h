@@ -3,11 +3,17 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "bruit/workbench/judge/fault_story.h"
 
 namespace bruit::workbench {
+
+// The segment whose label names the message that `packet` continues, as a separate body does.
+// Without such a segment, it is `packet` itself.
+const PacketRecord& head_of_message(const PacketRecord& packet,
+                                    std::span<const PacketRecord> packets);
 
 class SegmentStory {
  public:

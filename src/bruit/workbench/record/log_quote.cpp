@@ -25,6 +25,7 @@ std::string compared_log_text(std::string_view line) {
 }
 
 // A long hexadecimal identifier may follow its prefix without a sign between them.
+// without_numbers() keeps such words, because it also tells the paths of files apart.
 std::uint64_t shape_of_line(std::string_view host, std::string_view text) {
   constexpr std::string_view digits = "0123456789";
   constexpr std::string_view hexadecimal = "0123456789abcdef";

@@ -71,22 +71,6 @@ std::string PacketRecord::quoted_name() const {
   return fmt::format("\"{}\"", label.empty() ? words : label);
 }
 
-std::string quoted_message_name(const PacketRecord& packet, std::span<const PacketRecord> packets) {
-  if (!packet.label.empty()) return packet.quoted_name();
-  const PacketRecord* head = &packet;
-  for (const PacketRecord& each : packets) {
-    if (each.connection != packet.connection || each.order >= packet.order || !each.has_data()) {
-      continue;
-    }
-    if (each.is_reply != packet.is_reply) {
-      head = &packet;
-    } else if (!each.label.empty()) {
-      head = &each;
-    }
-  }
-  return head->quoted_name();
-}
-
 std::vector<NumberedSegment> numbered_segments(std::span<const PacketRecord> packets) {
   std::vector<NumberedSegment> segments;
   for (const PacketRecord& packet : packets) {

@@ -49,9 +49,6 @@ struct PacketRecord {
 
 std::vector<PacketRecord> with_data(std::span<const PacketRecord> packets);
 
-// As quoted_name(). A segment that continues a message, as a separate body does, has its label.
-std::string quoted_message_name(const PacketRecord& packet, std::span<const PacketRecord> packets);
-
 struct NumberedSegment {
   const PacketRecord* packet = nullptr;
   std::uint32_t number = 0;  // as StrikeSegment::number, for a fault at the start of the load

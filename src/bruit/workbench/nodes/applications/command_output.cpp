@@ -11,15 +11,17 @@
 namespace bruit::workbench {
 namespace {
 
+bool names_failed_test(std::string_view line) {
+  return line.starts_with("not ok") || line.starts_with("--- FAIL") || line.starts_with("FAIL");
+}
+
 // Only the wording of a verdict and the grouping of failures depend on this guess. The exit status
 // alone decides whether a command has failed.
 int rank_as_failure(std::string_view line) {
-  constexpr std::array starts{"E   ", "not ok", "--- FAIL", "FAIL", "panic:"};
   constexpr std::array parts{"Error: ", "Exception: ", "AssertionError ["};
-  const auto is_start = [&](const char* start) { return line.starts_with(start); };
   const auto is_part = [&](const char* part) { return line.find(part) < line.size(); };
   if (line.starts_with("FAILED (")) return 0;  // It only counts the failures.
-  if (std::ranges::any_of(starts, is_start)) return 2;
+  if (names_failed_test(line) || line.starts_with("E   ") || line.starts_with("panic:")) return 2;
   return std::ranges::any_of(parts, is_part) ? 1 : 0;
 }
 
@@ -49,7 +51,7 @@ void CommandOutput::look_for_reason(std::string_view text, int rank) {
   };
   const bool is_of_go = text.find("_test.go:") < text.find(' ');
   if (failure_number_ == line_count_) {
-    const bool names_test = rank > 1 && !text.starts_with("E   ") && !text.starts_with("panic:");
+    const bool names_test = names_failed_test(text);
     reason_state_ = names_test ? Reason::sought : Reason::not_sought;
     if (names_test && !line_of_go_.empty()) take(line_of_go_, Reason::not_sought);
   } else if (reason_state_ == Reason::not_sought) {
