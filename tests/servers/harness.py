@@ -78,13 +78,13 @@ class Case(unittest.TestCase):
         self.environment["POSTGRESQL_TEMPLATE"] = str(template)
 
     def bruit(self, command, *arguments, status=0):
-        """Returns the results, and keeps the text for people in `self.output`."""
+        """Returns the results, and keeps the text for people in `self.output`. `status` may be a tuple of choices."""
         ended = subprocess.run([*self.wrapper, os.environ["BRUIT"], command, "--json", "-", *map(str, arguments)],
                                cwd=self.directory, env=self.environment, capture_output=True, text=True, timeout=1800)
         self.output = ended.stderr
         if "virtual time is unavailable" in self.output:
             self.skip(self.output)
-        self.assertEqual(ended.returncode, status, self.output)
+        self.assertIn(ended.returncode, status if isinstance(status, tuple) else (status,), self.output)
         return json.loads(ended.stdout)
 
     def run_example(self, command, example, *flags, server_flags="", seed=1, status=0):

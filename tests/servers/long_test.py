@@ -90,12 +90,17 @@ class Findings(Case):
         self.assert_has_stale_reads(CONSUL, "stale")
 
     def assert_has_stale_reads(self, example, argument):
-        """A node that is cut off misses a write. Without the argument, it does not answer."""
-        schedule = self.schedule("0s client 0 write 0 1", "0.1s client 0 cas 0 1 2", "1s cut n0 <-> n1,n2",
-                                 "1.01s client 1 write 0 3", "1.3s client 0 read 0")
-        results = self.run_test(example, *schedule, "--", argument, seconds=3, status=1)
-        self.assertIs(results["workload"]["valid"], False)
-        self.run_test(example, *schedule, "--allow-failures", seconds=3)
+        """A follower that is cut off misses a write. Without the argument, it does not answer."""
+        verdicts = []
+        # The election depends on the machine, but n0 or n1 is a follower.
+        for cut_off, other in (0, 1), (1, 0):
+            schedule = self.schedule("0s client 0 write 0 1", "0.1s client 0 cas 0 1 2",
+                                     f"1s cut n{cut_off} <-> n{other},n2", f"1.01s client {other} write 0 3",
+                                     f"1.3s client {cut_off} read 0")
+            results = self.run_test(example, *schedule, "--", argument, seconds=3, status=(0, 1))
+            verdicts.append(results["workload"]["valid"])
+            self.run_test(example, *schedule, "--allow-failures", seconds=3)
+        self.assertIn(False, verdicts)
 
 
 class NoFalseAlarm(Case):
