@@ -4,9 +4,12 @@ import subprocess
 import unittest
 from pathlib import Path
 
-import redis
-
 from harness import PATIENCE, AgentTest, wait_for
+
+try:
+    import redis
+except ImportError:
+    redis = None
 
 
 class Clients(AgentTest):
@@ -36,6 +39,7 @@ class Clients(AgentTest):
         self.b.start()
         self.assertEqual(run(self.b, "XREAD", "BLOCK", "0", "STREAMS", "bans", cursor)[2:], ["ip", "203.0.113.8"])
 
+    @unittest.skipUnless(redis, "redis-py is missing")
     def test_redis_py(self):
         a, b = (redis.Redis(unix_socket_path=str(agent.socket), client_name="test", socket_timeout=PATIENCE)
                 for agent in (self.a, self.b))
@@ -59,6 +63,7 @@ class Clients(AgentTest):
         self.assertEqual(b.info()["bruit_members"], 2)
         live.close()
 
+    @unittest.skipUnless(redis, "redis-py is missing")
     def test_keys_with_redis_py_and_redis_cli(self):
         a, b = (redis.Redis(unix_socket_path=str(agent.socket), socket_timeout=PATIENCE) for agent in (self.a, self.b))
         wait_for(lambda: self.b.status()["ready"])
@@ -73,6 +78,7 @@ class Clients(AgentTest):
         with self.assertRaisesRegex(redis.ResponseError, "cannot be atomic"):
             a.lock("lock").acquire()
 
+    @unittest.skipUnless(redis, "redis-py is missing")
     def test_the_default_pipeline_of_redis_py_is_a_transaction(self):
         a, b = (redis.Redis(unix_socket_path=str(agent.socket), db=1, socket_timeout=PATIENCE)
                 for agent in (self.a, self.b))

@@ -17,6 +17,7 @@ namespace {
 
 using std::chrono::milliseconds;
 using testing::AllOf;
+using testing::AnyOf;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
@@ -171,7 +172,9 @@ TEST(SweepPlot, WhatCannotBeDrawnIsRefusedBeforeTheRuns) {
   };
   EXPECT_THAT(told({.file = "a.pdf"}), HasSubstr("ends in .svg or .png"));
   EXPECT_THAT(told({.file = "a.svg", .x = "rate"}), HasSubstr("--x rate"));
-  EXPECT_EQ(told({.file = "a.svg", .x = "strategy", .y = "lost_values"}), "accepted");
+  // The search for gnuplot comes last, after the arguments have been accepted.
+  EXPECT_THAT(told({.file = "a.svg", .x = "strategy", .y = "lost_values"}),
+              AnyOf("accepted", StartsWith("--plot needs the program gnuplot")));
   EXPECT_THAT(told({.file = "a.svg", .x = "flush-interval", .with_bound = true}),
               HasSubstr("--lower-bound"));
 }
